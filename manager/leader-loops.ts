@@ -22,6 +22,7 @@ import { TakenOver } from './dispatcher/taken-over.js';
 import { connectDns } from './dns/connect.js';
 import { RecordLoop } from './dns/record-loop.js';
 import type { Foundation } from './foundation.js';
+import { HostPathSurveyor } from './host-paths/surveyor.js';
 import { ImageCleaner } from './images/cleaner.js';
 import { ImageDistributor } from './images/distributor.js';
 import { imageEngines } from './images/engines.js';
@@ -67,6 +68,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new ImageDistributor({ ...asLeader, engines }),
     new RevisionCopier({ ...asLeader, engines, measured: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),
+    new HostPathSurveyor({ ...asLeader, callNode }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
     new CertificateLoop({
       ...asLeader,

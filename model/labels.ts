@@ -25,6 +25,9 @@ export const LAST_LINES_LABEL = 'swarm.last-lines';
 export const areLastLinesOff = (labels: Record<string, string>): boolean =>
   labels[LAST_LINES_LABEL]?.toLowerCase() === 'off';
 
+/** On a service: paths of the hosts, with commas between them, below which all nodes have the same files. */
+export const SHARED_PATHS_LABEL = 'swarm.shared-paths';
+
 /** For filters: `key` matches a label with that name, and `key=value` one with that value. */
 export function hasLabel(labels: Record<string, string>, wanted: string): boolean {
   const at = wanted.indexOf('=');

@@ -16,7 +16,8 @@ const TASK_REASONS = [
   'no_node', // the scheduler finds no node for it
   'node_down', // its node is down, and no other may run it
   'awaits_node', // its node is down, and it waits a while before it moves
-  'awaits_volume', // it needs the data of a volume, and cannot run on the node that has it
+  'awaits_volume', // it needs the data of a volume or a host folder, and cannot run on the node that has it
+  'awaits_path', // no node that could run it has the source of its bind mount, or the data in it
   'volume_held', // it is stopped or waits, since a move, a backup or a restore needs its volume for a moment
   'volume_replaced', // it is stopped, since another copy of its volume has become the true one
   'node_unfit', // it is stopped, since its node no longer meets its constraints

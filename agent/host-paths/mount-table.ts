@@ -1,5 +1,5 @@
 /** Reads /proc/self/mountinfo (proc_pid_mountinfo(5)). Pure. */
-import { isWithin } from '../../model/warnings/host-folders.js';
+import { isWithin } from '../../model/host-paths/binds.js';
 
 export interface MountEntry {
   /** The mounted folder, within its file system. */

@@ -5,7 +5,7 @@ import { filtersText } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { isOfTask } from '../../engine/own-containers.js';
 import { isAnonymousName } from '../../model/volume/anonymous.js';
-import { mayHaveData } from '../../model/warnings/host-folders.js';
+import { mayHaveData } from '../../model/host-paths/binds.js';
 import type { HostData } from '../../model/warnings/leave.js';
 import { readMark } from './marks.js';
 

@@ -11,7 +11,7 @@ export const engine = {
   ENGINE_REFUSED: row('{action}: {detail}', 'FAILED_PRECONDITION'),
   // The engine's own text comes first, because people search for it, and tables show only the beginning.
   BIND_SOURCE_MISSING: row(
-    'bind source path does not exist: {path}. Create it on each node that may run the service. If an empty folder will do, let Swarm create it: in the stack file, use the long form of the mount, with "create_host_path: true" under "bind". With --mount, add bind-create-src',
+    'bind source path does not exist: {path}. If another node has its data, keep the service there with a constraint. Only if the service is meant to begin without any files, create it',
     'FAILED_PRECONDITION',
   ),
   NOT_ALLOWED: row('this node does not allow {what}: its swarmd runs without --allow {what}', 'FAILED_PRECONDITION'),

@@ -8,4 +8,14 @@ export const hostPaths = {
   host_path_answer_ms: 3000,
   /** Nodes that a manager asks at a time. Each needs a connection of its own. */
   host_path_nodes_at_once_max: 100,
+  /** No event reports that a user has made a folder. Nodes are asked this often after a task has begun to wait for one. */
+  host_path_poll_first_ms: 2000,
+  /** The pauses grow to this. A deploy makes them short again. */
+  host_path_poll_max_ms: 15_000,
+  /** A deploy fails when a task has waited this long for a path. That is time for a poll and its answer. */
+  host_path_patience_ms: 6000,
+  /** Folders that tasks have written to are looked at this often. The record of a deleted one is then dropped. */
+  host_path_recheck_ms: 300_000,
+  /** Folders that no task mounts any more, in the record of one node. Others are found again by their content. */
+  host_paths_unused_max: 1000,
 } as const;

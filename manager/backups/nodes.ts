@@ -84,7 +84,7 @@ export function whyNoRestart(view: StoreView, volume: Volume): string | undefine
   const [refusal] = tasksOn(view, volume)
     .filter((task) => isWanted(task) && task.job_iteration === null)
     .flatMap((task) => [
-      ...new Demands(task, view.networks).refusals(nodeWithout(view, node, [task.id])),
+      ...Demands.of(task, view).refusals(nodeWithout(view, node, [task.id])),
       ...(awaitsBlockedUpdate(task, view)
         ? [`the update of ${task.service_name} waits. Complete it or roll it back`]
         : []),

@@ -16,6 +16,7 @@ import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { inSlices } from '../../lib/slices.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
+import { makeServiceSpec } from '../../proto/objects.js';
 import type { CallRow } from '../../proto/rpc/calls.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { isForReaders } from '../../proto/rpc/policy.js';
@@ -24,8 +25,9 @@ import type { Task } from '../../proto/types.js';
 import { guarded } from '../access/guard.js';
 import { StoredGrants } from '../access/stored-grants.js';
 import { requestCheck } from '../features/guards.js';
-import { findHostPaths } from '../host-paths/find.js';
 import { FilesetApi, type FilesetOptions } from '../filesets/requests.js';
+import { findHostPaths } from '../host-paths/find.js';
+import { withFreshPaths } from '../host-paths/preview.js';
 import type { MergedLogs } from '../logs/merged-logs.js';
 import type { GroupMember } from '../members/group.js';
 import { notLeader } from '../not-leader.js';
@@ -208,9 +210,18 @@ function handlers(options: Options): Handlers {
       const now = clock.now();
       return explained(await inSlices(explainTask(store.view, tasks.toExplain(ref, now), now), clock, signal));
     },
-    preview: (request, { signal }) => inSlices(previewOf(store.view, request, clock.now()), clock, signal),
-    previewDrain: ({ ref }, { signal }) =>
-      inSlices(previewDrain(store.view, resolveNode(store.view, ref), clock.now()), clock, signal),
+    preview: async (request, { signal, caller }) => {
+      // Only an administrator may learn what the hosts have.
+      const specs = limitedHolder(caller) ? [] : request.specs.map(makeServiceSpec);
+      const view = await withFreshPaths(options, store.view, specs, signal);
+      return inSlices(previewOf(view, request, clock.now()), clock, signal);
+    },
+    previewDrain: async ({ ref }, { signal }) => {
+      const tasks = [...store.view.tasks.byNode(resolveNode(store.view, ref).id)];
+      const specs = tasks.flatMap(({ service_id }) => store.view.services.get(service_id)?.spec ?? []);
+      const view = await withFreshPaths(options, store.view, [...new Set(specs)], signal);
+      return inSlices(previewDrain(view, resolveNode(view, ref), clock.now()), clock, signal);
+    },
     previewMove: (request) => previewMove(store.view, request),
     rebalance: (request) => rebalance(options, request),
     resolveImage: (request) => resolveImage(options, store.view, request),

@@ -58,7 +58,7 @@ export class Observer {
     const serviceIds = services.map(({ id }) => id);
     const rollback = revision.cause === 'rolled_back';
     this.#judge ??= new Judge(this.#clock, { serviceIds, rollback, deployed: revision.services });
-    const { verdicts, holdMs } = this.#judge.judge(observedOf(view, serviceIds, revision.created_at));
+    const { verdicts, holdMs, againMs = 0 } = this.#judge.judge(observedOf(view, serviceIds, revision.created_at));
     const now = this.#clock.monotonic();
     this.#steadyAt = holdMs === undefined ? undefined : Math.min(this.#steadyAt ?? Infinity, now + holdMs);
     const paired = (all: readonly Verdict[]): Judged[] =>
@@ -76,7 +76,7 @@ export class Observer {
     const limit = isOnHold ? undefined : this.#limitOf(revision);
     const late = limit && limit.leftMs <= 0 && failureOf(paired(failLate(verdicts, limit.why)), revision);
     if (late) return { end: late };
-    const waits = [limit?.leftMs ?? 0, (this.#steadyAt ?? now) - now].filter((ms) => ms > 0);
+    const waits = [limit?.leftMs ?? 0, againMs, (this.#steadyAt ?? now) - now].filter((ms) => ms > 0);
     return { isOnHold, unsettled, ...(waits.length > 0 && { againMs: Math.min(...waits) }) };
   }
 
@@ -140,5 +140,5 @@ function causeOf({ service, verdict }: Judged, revision: StackRevision): string 
   const status = service.update_status?.message ?? '';
   if (hasGoneBack(service, revision)) return `it was rolled back (${status})`;
   if (isUpdatePaused(service)) return [status, ...slotErrors(verdict).slice(0, 1)].join(': ');
-  return verdict.loop ?? verdict.message;
+  return verdict.loop ?? verdict.lack ?? verdict.message;
 }

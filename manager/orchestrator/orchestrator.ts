@@ -110,6 +110,8 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     node: (event) => {
       const isNews = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
       if (isNews || movesTasks(event.old, event.object)) this.#markNode(event.object);
+      // Another node may turn out to have the files that a task waits for.
+      else if (event.old.host_paths !== event.object.host_paths) for (const id of this.#stranded) this.mark(id);
     },
     volume: ({ object }) => this.#markUsers(object.name),
     cluster: (event) => {

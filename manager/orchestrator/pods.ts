@@ -96,7 +96,7 @@ export function mustFollowMembers(task: Task, view: StoreView): boolean {
   const pod = podDemand(next, view);
   const here = view.nodes.get(task.node_id);
   if (!pod || !here || pod.isUnsettled || pod.fits(nodeWithout(view, here, [task.id]))) return false;
-  const [demands, terms] = [new Demands(next, view.networks, pod), new VolumeTerms(view, next)];
+  const [demands, terms] = [Demands.of(next, view, pod), new VolumeTerms(view, next)];
   const suits = (node: Node): boolean => terms.allows(node.id) && demands.fits(nodeWithout(view, node, []));
   return [...view.nodes.values()].some((node) => node !== here && suits(node));
 }

@@ -7,6 +7,7 @@ import { isReplacedOn } from '../../model/volume/copies.js';
 import { isNamedBySlot, volumeNamesOf, type Mounter } from '../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../proto/types.js';
 import { isInPod, peerTasksOf } from '../pods/members.js';
+import { whyWithFolder } from '../host-paths/waits.js';
 import type { StoreView } from '../store/types.js';
 import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from '../volumes/needs.js';
 import { awaitsVolume, leftCopy, stoppedForHold } from '../volumes/waits.js';
@@ -27,7 +28,7 @@ export function whyOffVolume(task: Task, service: Service, view: StoreView): Tas
 
 /**
  * Returns the reason of a task that stays on its node, which is down, for as long as that takes: its data is there.
- * Undefined: its volumes let it go.
+ * Undefined: its volumes and folders let it go.
  */
 export function whyWithVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
   const node = view.nodes.get(task.node_id);
@@ -36,7 +37,7 @@ export function whyWithVolume(task: Task, service: Service, view: StoreView): Ta
   const volume = needsOf(task, service, view).find(
     ({ volume, isStrict }) => isStrict && volume?.node_id === node.id && hasHome(volume, view),
   )?.volume;
-  return volume && awaitsVolume(view, volume);
+  return volume ? awaitsVolume(view, volume) : whyWithFolder(task, view);
 }
 
 /** Whether a record of the task's volumes is yet to be made, which will say whether the task waits for its node. */

@@ -130,5 +130,5 @@ function memberIn(slot: number, service: Service, view: StoreView): Member | und
   });
   const task = { ...next, spec };
   const nodeIds = tasks.filter(occupies).map(({ node_id }) => node_id);
-  return { task, demands: new Demands(task, view.networks), terms: new VolumeTerms(view, task), nodeIds };
+  return { task, demands: Demands.of(task, view), terms: new VolumeTerms(view, task), nodeIds };
 }

@@ -16,8 +16,7 @@ import { runsReady } from '../../model/task/readiness.js';
  */
 export class Picture {
   readonly nodes = new Map<string, NodeInfo>();
-  readonly networks: StoreView['networks'];
-  readonly #view: StoreView;
+  readonly view: StoreView;
   /** The tasks that take up room, by service. */
   readonly #placed = new Map<string, Task[]>();
   /** Tasks that are being replaced, or that were already asked to move. */
@@ -35,8 +34,7 @@ export class Picture {
     return picture;
   }
   private constructor(view: StoreView) {
-    this.#view = view;
-    this.networks = view.networks;
+    this.view = view;
   }
 
   /**
@@ -44,10 +42,10 @@ export class Picture {
    * accept more tasks.
    */
   movable(service: Service): Map<string, Task[]> {
-    if (isInPod(service, this.#view)) return new Map(); // a move would interrupt the other services too
+    if (isInPod(service, this.view)) return new Map(); // a move would interrupt the other services too
     const movable = (this.#placed.get(service.id) ?? []).filter((task) => {
       if (!isWanted(task) || !runsReady(task) || this.#leaving.has(task.id)) return false;
-      if (!this.#isOpen(task.node_id) || isDirty(task, service, this.#view)) return false;
+      if (!this.#isOpen(task.node_id) || isDirty(task, service, this.view)) return false;
       return localVolumes(task.spec).length === 0; // otherwise their data would stay behind
     });
     const byNode = groupBy(movable, (task) => task.node_id);

@@ -41,7 +41,7 @@ function* movesOf(picture: Picture, service: Service): Steps<TaskMove[]> {
   if (!first) return [];
   // The task may be older than the present placement, but its successor is placed according to the latter.
   const sample = { ...first, spec: service.spec.task_template };
-  const demands = new Demands(sample, picture.networks);
+  const demands = Demands.of(sample, picture.view);
   const spread = {
     serviceId: service.id,
     readers: labelReaders(sample.spec.placement),

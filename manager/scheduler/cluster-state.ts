@@ -1,6 +1,7 @@
 import { must } from '../../lib/assert.js';
 import type { Clock } from '../../lib/clock.js';
 import { eachInSteps, type Steps } from '../../lib/slices.js';
+import { bindsOf } from '../../model/host-paths/binds.js';
 import { isWanted, occupies } from '../../model/task/state.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Task } from '../../proto/types.js';
@@ -16,13 +17,14 @@ function isPlaceable(task: Task): boolean {
 }
 
 /**
- * Returns a key for tasks that are placed alike: they belong to the same service and version, have the same volumes
- * and networks, and the same node if they have one. If there is no version, the key contains their demands. The tasks
+ * Returns a key for tasks that are placed alike: they belong to the same service and version, have the same volumes,
+ * paths and networks, and the same node if they have one. If there is no version, the key contains their demands. The tasks
  * of a pod differ by slot.
  */
 function groupKey(task: Task, view: StoreView): string {
   const { networks } = view;
   const has = [...volumeNamesOf(task), ...task.networks.map(({ network_id }) => network_id)];
+  has.push(...bindsOf(task).map(({ path }) => path));
   if (task.owner_task) has.push(task.owner_task.id);
   else if (membersOf(task.service_name, view).length > 0) has.push(String(task.slot));
   const key = `${task.service_id}@${task.spec_version.index} ${task.node_id} ${task.replaces && 'moves'} ${has.join()}`;
@@ -36,6 +38,12 @@ const concernsMembers = (event: StoreEvent): boolean =>
   event.kind === 'task'
     ? event.object.spec.network_owner !== ''
     : ['service', 'volume', 'cluster'].includes(event.kind);
+
+function concernsPaths(event: StoreEvent): boolean {
+  if (event.kind !== 'task') return event.kind === 'service' || event.kind === 'cluster';
+  const task = event.object;
+  return task.slot !== 0 && task.node_id !== '' && bindsOf(task).some(({ writes }) => writes);
+}
 
 /**
  * A task and its holder: a node while it takes up room there, or a group while it waits. Each known task keeps the same
@@ -114,6 +122,10 @@ export class ClusterState {
   readonly keptNodes = new Set<string>();
   /** Waiting groups whose tasks own pods. The services, tasks and volumes of their members decide where they fit. */
   readonly owners = new Set<Group>();
+  /** Waiting groups with bind mounts. The services and tasks that share their paths decide where they fit. */
+  readonly withPaths = new Set<Group>();
+  /** Whether tasks wait while nodes are asked about their paths. A preview goes by what is known. */
+  awaitsAnswers = true;
   /** A node was added, removed or changed. Waiting tasks may fit now, or wait for another reason. */
   nodesChanged = false;
   readonly networks: StoreView['networks'];
@@ -185,6 +197,7 @@ export class ClusterState {
   /** `view` is the stored state after the event, or a later one. */
   apply(event: StoreEvent, view: StoreView): void {
     if (this.owners.size > 0 && concernsMembers(event)) for (const group of this.owners) this.setDue(group);
+    if (this.withPaths.size > 0 && concernsPaths(event)) for (const group of this.withPaths) this.setDue(group);
     if (event.kind === 'node') {
       if (event.action === 'remove') this.#removeNode(event.object.id);
       else this.#putNode(event.object, view);
@@ -276,6 +289,7 @@ export class ClusterState {
     if (!group) {
       group = new Group(key, task);
       this.#groups.set(key, group);
+      if (task.slot !== 0 && bindsOf(task).length > 0) this.withPaths.add(group);
       for (const name of group.volumes)
         this.#byVolume.set(name, (this.#byVolume.get(name) ?? new Set<Group>()).add(group));
     }
@@ -305,6 +319,7 @@ export class ClusterState {
       if (groups?.delete(holder) && groups.size === 0) this.#byVolume.delete(name);
     }
     this.owners.delete(holder);
+    this.withPaths.delete(holder);
     this.due.delete(holder);
     this.dueBound.delete(holder);
   }

@@ -1,9 +1,12 @@
 import { knownFeatures } from '../../model/features/features.js';
 import type { Task } from '../../proto/types.js';
+import { pathTermsOf } from '../host-paths/terms.js';
+import type { StoreView } from '../store/types.js';
 import { available, staying } from './filters/available.js';
 import { constraints } from './filters/constraints.js';
 import { featureLevel } from './filters/features.js';
 import type { Demand, Filter, Networks } from './filters/filter.js';
+import { hostPaths } from './filters/host-paths.js';
 import { images } from './filters/images.js';
 import { encryption, extensions, networking } from './filters/networks.js';
 import { maxReplicas, ports } from './filters/occupancy.js';
@@ -48,9 +51,14 @@ export class Demands {
   readonly #ofNode: readonly Demand[];
   readonly #ofTasks: readonly Demand[];
 
-  /** `networks`: the stored ones. Not needed for tasks without networks. `ofPod`: what the task's members demand. */
-  constructor(task: Task, networks: Networks = NO_NETWORKS, ofPod?: Demand) {
-    const made = [...filters.map((filter) => filter(task, networks)), ofPod];
+  /** Includes those of the task's bind mounts. `ofPod`: what its members demand. */
+  static of(task: Task, view: StoreView, ofPod?: Demand): Demands {
+    const paths = pathTermsOf(task, view);
+    return new Demands(task, view.networks, [paths && hostPaths(paths), ofPod]);
+  }
+  /** `networks`: the stored ones. Not needed for tasks without networks. `more`: demands that depend on other tasks. */
+  constructor(task: Task, networks: Networks = NO_NETWORKS, more: readonly (Demand | undefined)[] = []) {
+    const made = [...filters.map((filter) => filter(task, networks)), ...more];
     const keys = made.map((demand) => (demand ? `+${demand.key}` : ''));
     this.key = keys.join('\t');
     this.nodeKey = keys.filter((_, at) => made[at]?.isOfNode).join('\t');

@@ -21,10 +21,8 @@ import { arriving, isLive } from './succession.js';
 /** It places all successors at once. A real drain moves them in turns, so equally good nodes may get other tasks. */
 export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<DrainPreview> {
   const draft = new Draft(view);
+  draft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
   const state = yield* ClusterState.of(draft, { now: () => now });
-  const drained: Node = { ...node, spec: { ...node.spec, availability: 'drain' } };
-  const info = state.nodes.get(node.id);
-  if (info) info.node = drained;
   const live = [...view.tasks.byNode(node.id)].filter(isLive);
   const successors = new Map<Task, Task>();
   const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {

@@ -26,7 +26,7 @@ const NO_ADDRESSES = 'it waits for its network addresses';
  * its state or of what it waits for. Iterates over all tasks of all nodes. `task`: as it is stored.
  */
 export function* explainTask(view: StoreView, task: Task, now: Millis): Steps<ExplainTaskResponse> {
-  const demands = new Demands(task, view.networks, podDemand(task, view));
+  const demands = Demands.of(task, view, podDemand(task, view));
   const terms = new VolumeTerms(view, task);
   const verdicts = yield* mapInSteps(view.nodes.values(), (node) => verdictOn(node, task, view, demands, terms));
   verdicts.sort((a, b) => compare(a.hostname, b.hostname) || compare(a.node_id, b.node_id));
@@ -126,6 +126,7 @@ function running({ running_since: since }: Task, on: string): string {
 
 function waitingForVolume({ status }: Task, { delay }: VolumeTerms): string {
   if (delay) return `The task cannot be placed yet: ${delay.text}`;
+  if (taskReason(status) === 'awaits_path') return `The task waits for a path of the host: ${status.err}`;
   return taskReason(status) === 'awaits_volume' ? `The task waits for its data: ${status.err}` : '';
 }
 

@@ -19,5 +19,5 @@ export function nodeWithout(view: StoreView, node: Node, ids: readonly string[])
 export function fitsOn(view: StoreView, task: Task, nodeId: string, leaving?: Task): boolean {
   const node = view.nodes.get(nodeId);
   if (!node) return false;
-  return new Demands(task, view.networks).fits(nodeWithout(view, node, [task.id, task.follows, leaving?.id ?? '']));
+  return Demands.of(task, view).fits(nodeWithout(view, node, [task.id, task.follows, leaving?.id ?? '']));
 }

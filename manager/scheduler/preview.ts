@@ -96,6 +96,7 @@ function besideOwner(task: Task, { spec }: Service, view: StoreView, leaving: Re
 
 /** Places all tasks that wait. Returns the decisions by the ids of their tasks. */
 export function* decisionsIn(state: ClusterState, now: Millis): Steps<Map<string, Decision>> {
+  state.awaitsAnswers = false;
   const byTask = new Map<string, Decision>();
   yield* eachInSteps(yield* schedule(state, now), (decision) => byTask.set(decision.from.id, decision));
   return byTask;
@@ -145,7 +146,7 @@ function tasksInTheWay(state: ClusterState, { service, succession: { restarted, 
   if (!first || service.spec.update_config?.order !== 'start_first') return 0;
   const writers = restarted.filter((task) => excludesSuccessor(task, service, state.view));
   if (writers.length > 0) return writers.length;
-  const demands = new Demands(first, state.networks);
+  const demands = Demands.of(first, state.view);
   const hasPlace = (nodeId: string): boolean => {
     const node = state.nodes.get(nodeId);
     return node !== undefined && demands.fits(node);

@@ -1,9 +1,12 @@
 import { rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { eachInSteps, type Steps } from '../../lib/slices.js';
+import { bindsOf } from '../../model/host-paths/binds.js';
 import { NO_ERROR, type TaskError } from '../../model/reasons.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import type { Node, Task, TaskStatus } from '../../proto/types.js';
+import { hasUncheckedPaths, pathTermsOf } from '../host-paths/terms.js';
+import { pathError } from '../host-paths/waits.js';
 import { podDemand } from '../pods/demand.js';
 import { Draft } from '../store/draft.js';
 import type { ClusterState, Group } from './cluster-state.js';
@@ -65,7 +68,7 @@ function* noteDue(state: ClusterState): Steps {
 /** Whether a node with freed room would take a task of the group. */
 function mayFitFreed(state: ClusterState, group: Group): boolean {
   if (group.nodeId !== '' ? !state.freed.has(group.nodeId) : state.freed.size === 0) return false;
-  const demands = new Demands(group.sample, state.networks);
+  const demands = Demands.of(group.sample, state.view);
   for (const id of group.nodeId === '' ? state.freed : [group.nodeId]) {
     const info = state.nodes.get(id);
     if (info && demands.fits(info)) return true;
@@ -91,7 +94,7 @@ class Pass {
   readonly #restricted: { group: Group; demands: Demands }[] = [];
   readonly #predecessors: Predecessors;
   readonly #keptRoom: KeptRoom;
-  /** The store with this pass's tasks that have volumes, and with their claims. */
+  /** The store with this pass's tasks that have volumes or paths, and with their claims. */
   readonly #draft: Draft;
 
   constructor(state: ClusterState, now: Millis, most: number) {
@@ -110,14 +113,26 @@ class Pass {
 
   /** Assigns tasks to the node with their data if they fit there. This comes before any ranking. */
   *returnToData(group: Group): Steps {
-    if (localVolumes(group.sample.spec).length === 0) return;
-    const demands = this.#demandsOf(group.sample);
-    yield* eachInSteps(group.tasks(), (task) => this.isFull || this.#goHome(task, demands, this.#termsOf(task)));
+    const { sample } = group;
+    if (this.#isUnchecked(sample)) return;
+    const preferred = pathTermsOf(sample, this.#draft)?.preferences() ?? [];
+    if (localVolumes(sample.spec).length + preferred.length === 0) return;
+    const demands = this.#demandsOf(sample);
+    yield* eachInSteps(group.tasks(), (task) => {
+      const terms = this.#termsOf(task);
+      if (this.isFull || this.#goHome(task, demands, terms) || this.#awaitsMembers(group)) return;
+      const isOpen = (info: NodeInfo): boolean =>
+        terms.allows(info.id) && terms.suitsAll(info.node) && this.#fits(task, demands, info);
+      preferred.some((ids) => this.#chooseOne(task, demands, (info) => ids.has(info.id) && isOpen(info)));
+    });
   }
 
   *place(group: Group): Steps {
     if (isImageUnchecked(group.sample, this.#state.nodes)) return; // the result changes the nodes, so it is due again
-    if (this.#awaitsMembers(group)) return;
+    if (this.#awaitsMembers(group) || this.#isUnchecked(group.sample)) return;
+    // A task that shares one of its paths may have got a node in this pass.
+    if (group.nodeId === '' && bindsOf(group.sample).length > 0) yield* this.returnToData(group);
+    if (group.isEmpty) return;
     const demands = this.#demandsOf(group.sample);
     if (group.volumes.length > 0 && this.#termsOf(group.sample).isBinding)
       return yield* this.#placeByTerms(group, demands);
@@ -139,7 +154,13 @@ class Pass {
       const node = this.#predecessors.nodeOf(task);
       const isFree = task.node_id === '' || task.node_id === node?.id;
       const demands = this.#demandsOf(task);
-      if (node && isFree && this.#fits(task, demands, node) && this.#termsOf(task).allows(node.id))
+      if (
+        node &&
+        isFree &&
+        !this.#isUnchecked(task) &&
+        this.#fits(task, demands, node) &&
+        this.#termsOf(task).allows(node.id)
+      )
         this.#assign(task, node, ASSIGNED);
       yield;
     }
@@ -154,15 +175,20 @@ class Pass {
   *explain(): Steps {
     const refusals = new Map<string, string>();
     for (const { group, demands, key } of this.#waiting) {
+      if (group.isEmpty) continue;
       const err = refusals.get(key) ?? this.#refusal(group, demands);
       refusals.set(key, err);
-      yield* eachInSteps(group.tell(err), (task) => this.#tell(task, { err, reason_code: 'no_node' }));
+      const error = this.#pathError(group.sample) ?? { err, reason_code: 'no_node' };
+      yield* eachInSteps(group.tell(error.err), (task) => this.#tell(task, error));
       yield;
     }
     for (const { group, demands } of this.#restricted) {
       group.forgetTold();
       for (const task of group.tasks()) {
-        const error = this.#termsOf(task).error((nodeId) => this.#refusalsOn(nodeId, task, demands));
+        const terms = this.#termsOf(task);
+        const ofPaths = terms.delay ? undefined : this.#pathError(task);
+        const ofVolumes = terms.error((nodeId) => this.#refusalsOn(nodeId, task, demands));
+        const error = ofPaths?.reason_code === 'awaits_path' ? ofPaths : (ofVolumes ?? ofPaths);
         this.#tell(task, error ?? { err: this.#refusal(group, demands), reason_code: 'no_node' });
         yield;
       }
@@ -176,7 +202,26 @@ class Pass {
   }
 
   #demandsOf(task: Task): Demands {
-    return new Demands(task, this.#state.networks, podDemand(task, this.#draft));
+    return Demands.of(task, this.#draft, podDemand(task, this.#draft));
+  }
+
+  /** Returns the task, and those of the members if it owns a pod. */
+  #withMembers(task: Task): Task[] {
+    return [task, ...(podDemand(task, this.#draft)?.memberTasks ?? [])];
+  }
+
+  /** Whether nodes are being asked about paths. Their answers change the nodes, so the task is due again. */
+  #isUnchecked(task: Task): boolean {
+    return this.#state.awaitsAnswers && this.#withMembers(task).some((one) => hasUncheckedPaths(one, this.#draft));
+  }
+
+  /** Undefined: no bind mount is the cause of the task's wait. */
+  #pathError(task: Task): TaskError | undefined {
+    const mounting = this.#withMembers(task).filter((one) => bindsOf(one).length > 0);
+    if (mounting.length === 0) return undefined;
+    const [demands, terms] = [new Demands(task, this.#state.networks), this.#termsOf(task)];
+    const othersOn = ({ id }: Node): string[] => [...this.#refusalsOn(id, task, demands), ...terms.refusals(id)];
+    return mounting.flatMap((one) => pathError(one, this.#draft, othersOn) ?? [])[0];
   }
 
   /** Whether the group's tasks own pods, and it is not known yet what their members need. */
@@ -277,11 +322,11 @@ class Pass {
     const expected = writes && terms?.expectedOn(info.id, writes);
     const to = { ...task, node_id: info.id, assigned_generic_resources, ...expected, status };
     this.#state.reserve(to);
-    this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claim(to, writes) }) });
+    if (terms || bindsOf(task).length > 0) this.#draft.tasks.put(to);
+    this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claim(writes) }) });
   }
 
-  #claim(assigned: Task, writes: readonly VolumeWrite[]): VolumeWrite[] {
-    this.#draft.tasks.put(assigned);
+  #claim(writes: readonly VolumeWrite[]): VolumeWrite[] {
     for (const { to } of writes) this.#draft.volumes.put(to);
     // If one transaction cannot hold them all, the task's successor claims the rest.
     const claimsFirst = writes.toSorted((a, b) => Number(a.from === a.to) - Number(b.from === b.to));

@@ -8,7 +8,8 @@ import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
 import { fitsPlacement } from '../../model/service/placement.js';
-import { isAlive } from '../orchestrator/task.js';
+import { pathTermsOf } from '../host-paths/terms.js';
+import { isAlive, takesTasks } from '../orchestrator/task.js';
 import type { StoreView } from '../store/types.js';
 import { boundServices, tasksOn } from '../volumes/find.js';
 import {
@@ -67,7 +68,8 @@ export class VolumeTerms {
     const needs = this.#service ? needsOf(task, this.#service, view) : [];
     this.#bonds = needs
       .filter(isKnown)
-      .map((need) => ({ ...need, home: hasHome(need.volume, view) ? need.volume.node_id : undefined }));
+      .map((need) => ({ ...need, home: hasHome(need.volume, view) ? need.volume.node_id : undefined }))
+      .map((bond) => (bond.isStrict || !this.#lacksPaths(bond) ? bond : { ...bond, isStrict: true }));
     this.delay = this.#delay(needs);
   }
 
@@ -165,6 +167,12 @@ export class VolumeTerms {
     return [...own, ...others.map((volume) => ({ from: volume, to: volume }))];
   }
 
+  /** Under `empty`, a task leaves its data if the node fails it. A path that another node has is no such reason. */
+  #lacksPaths({ home = '' }: Bond): boolean {
+    const node = this.#view.nodes.get(home);
+    if (!node || !this.#service || !takesTasks(node, this.#service)) return false;
+    return pathTermsOf(this.#task, this.#view)?.allows(node) === false;
+  }
   #delay(needs: readonly Need[]): Delay | undefined {
     // Only the service tells which records bind the task. The orchestrator is about to remove it.
     if (!this.#service && !this.#task.run && this.#names.length > 0 && tracksVolumes(this.#view.cluster()))

@@ -2,7 +2,7 @@
 import { STACK_LABEL } from '../../model/labels.js';
 import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
-import type { Cluster, Service, Task, Volume } from '../../proto/types.js';
+import type { Cluster, Node, Service, Task, Volume } from '../../proto/types.js';
 import { claimKeys } from './ports.js';
 import { namedIds } from './references.js';
 import type { StoreView, Table } from './types.js';
@@ -92,14 +92,14 @@ class Volumes extends DraftTable<Volume, StoreView['volumes']> {
   }
 }
 
-/** Services, tasks and volumes can be changed. Later commits show through, except in the objects that it has changed. */
+/** Services, tasks, volumes and nodes can be changed. Later commits show through, except in the changed objects. */
 export class Draft implements StoreView {
   readonly index: number;
   readonly services: Services;
   readonly tasks: Tasks;
   readonly volumes: Volumes;
   readonly clusters: StoreView['clusters'];
-  readonly nodes: StoreView['nodes'];
+  readonly nodes: DraftTable<Node, StoreView['nodes']>;
   readonly secrets: StoreView['secrets'];
   readonly configs: StoreView['configs'];
   readonly networks: StoreView['networks'];
@@ -122,7 +122,7 @@ export class Draft implements StoreView {
     this.tasks = new Tasks(view.tasks);
     this.volumes = new Volumes(view.volumes);
     this.clusters = view.clusters;
-    this.nodes = view.nodes;
+    this.nodes = new DraftTable(view.nodes);
     this.secrets = view.secrets;
     this.configs = view.configs;
     this.networks = view.networks;

@@ -161,7 +161,7 @@ function verdictOn(
       .map(({ id }) => `it has separate data in a volume ${name}, as ${id}`),
   );
   for (const { task, isActive } of followers) {
-    const demands = new Demands(task, view.networks);
+    const demands = Demands.of(task, view);
     const fits = isActive ? demands.fits(info) : demands.suits(info);
     if (!fits) refusals.push(`the service ${task.service_name} cannot run there: ${demands.refusals(info).join(', ')}`);
     else if (isActive) reserve(info, task);

@@ -57,7 +57,8 @@ function restoreNote({ policy, backup_status: { restore_failure: failure } }: Vo
   return `Its last backup is restored after ${limits.restore_after_loss_ms / 60_000} minutes without the node. `;
 }
 
-function troubleOf(node: Node | undefined, refusals: readonly string[]): string {
+/** Completes a sentence about a node that does not take a task. */
+export function troubleOf(node: Node | undefined, refusals: readonly string[]): string {
   if (!node) return 'was removed';
   if (node.status.has_left) return 'has left the swarm';
   if (node.status.state !== 'ready') return node.status.state === 'down' ? 'is down' : 'is not ready';

@@ -67,11 +67,14 @@ function failBehindStopped(seen: Observed, serviceIds: readonly string[], verdic
 /**
  * A service whose tasks fail repeatedly has failed once there is nothing else to wait for. As long as another service
  * is still starting, it may be what the tasks need. The user may just have removed the cause, so a new attempt must
- * have failed since the command began to wait. The next one comes within a minute.
+ * have failed since the command began to wait. The next one comes within a minute. A service that lacks a path of
+ * the host fails at the same point, since another one may create that.
  */
 export function failLooping(seen: Observed, serviceIds: readonly string[], verdicts: readonly Verdict[]): Verdict[] {
   const given = verdicts.map((verdict, i): Verdict => {
-    const { phase, loop } = verdict;
+    const { phase, loop, lack } = verdict;
+    if (phase === 'waiting' && lack !== undefined)
+      return { ...verdict, phase: 'failed', message: `${lack}. The task keeps waiting, and starts as soon as it can` };
     const tasks = [...(seen.tasks.get(serviceIds[i] ?? '')?.values() ?? [])];
     if (phase !== 'waiting' || loop === undefined || tasks.every(({ id }) => seen.first.has(id))) return verdict;
     const service = seen.services.get(serviceIds[i] ?? '');

@@ -8,6 +8,7 @@ import { failLooping } from './blocked.js';
 import { assess, slotErrors } from './converge.js';
 import { assessSchedule } from './job.js';
 import type { Observed, Verdict } from './observed.js';
+import { PathWaits } from './path-waits.js';
 import { watchPauseOf } from './pause.js';
 import { Probation } from './probation.js';
 import { assessStart } from './start.js';
@@ -32,6 +33,8 @@ export interface Judgement {
   verdicts: Verdict[];
   /** Set if nothing is left to wait for: how long that must hold, because a task may exit as soon as it has started. */
   holdMs: Millis | undefined;
+  /** A verdict may change after this time without any event. */
+  againMs?: Millis;
 }
 
 export const hasSucceeded = ({ phase }: Verdict): boolean => phase === 'converged' || phase === 'ended';
@@ -40,6 +43,7 @@ export class Judge {
   readonly #case: Case;
   readonly #steadiness: Steadiness;
   readonly #probation: Probation;
+  readonly #pathWaits: PathWaits;
   /** Services that have failed too often, by id. That stands, although the next attempt may run for a while. */
   readonly #givenUp = new Map<string, Verdict>();
 
@@ -47,6 +51,7 @@ export class Judge {
     this.#case = which;
     this.#steadiness = new Steadiness(clock, which.serviceIds);
     this.#probation = new Probation(clock);
+    this.#pathWaits = new PathWaits(clock);
   }
 
   /** Must be called with every observed state. */
@@ -62,14 +67,16 @@ export class Judge {
     verdicts.forEach((verdict, i) => {
       if (verdict.phase === 'failed' && each[i]?.hasRelapsed) this.#givenUp.set(serviceIds[i] ?? '', verdict);
     });
-    if (verdicts.some(({ phase }) => phase === 'waiting')) return { verdicts, holdMs: undefined };
+    const agains = each.flatMap(({ againMs }) => againMs ?? []);
+    if (verdicts.some(({ phase }) => phase === 'waiting'))
+      return { verdicts, holdMs: undefined, ...(agains.length > 0 && { againMs: Math.min(...agains) }) };
     // a job stays complete
     const runs = verdicts.some(({ phase, active }) => phase === 'converged' && active === undefined);
     const watches = verdicts.some(({ phase }) => phase === 'failed') ? [] : each.map(({ watchMs = 0 }) => watchMs);
     return { verdicts, holdMs: Math.max(this.#steadiness.holdMs(runs), ...watches) };
   }
 
-  #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis; hasRelapsed?: boolean } {
+  #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis; againMs?: Millis; hasRelapsed?: boolean } {
     const givenUp = this.#givenUp.get(id);
     if (givenUp) return { verdict: givenUp };
     const { rollback = false, deployed, started } = this.#case;
@@ -82,6 +89,9 @@ export class Judge {
     if (!service) return { verdict };
     const tasks = [...(seen.tasks.get(id)?.values() ?? [])];
     this.#probation.note(seen, tasks);
+    const lack = this.#pathWaits.longestOf(tasks);
+    if (lack && verdict.phase === 'waiting')
+      return lack.leftMs > 0 ? { verdict, againMs: lack.leftMs } : { verdict: { ...verdict, lack: lack.err } };
     const loop = verdict.phase === 'waiting' ? (verdict.loop ?? this.#probation.loopOf(service, tasks)) : undefined;
     if (loop !== undefined) return { verdict: { ...verdict, loop }, hasRelapsed: verdict.loop === undefined };
     const watch = verdict.phase === 'converged' ? this.#probation.watchOf(service, tasks) : undefined;

@@ -57,6 +57,8 @@ export interface Verdict {
   awaited?: string;
   /** Set if the service only waits for tasks that fail each time: the message for the user. */
   loop?: string;
+  /** Set if a task has waited too long for the source of a bind mount: its reason. */
+  lack?: string;
   /** Why the service failed, or the message of an update or rollback. */
   message: string;
 }

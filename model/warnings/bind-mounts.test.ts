@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode } from '../../proto/objects.js';
-import { STACK_LABEL } from '../labels.js';
-import { bound, db, h1, h2, named, record, taskOf, warnings } from './testing/cluster.js';
+import { HOST_PATHS_LEVEL as level } from '../features/table.js';
+import { SHARED_PATHS_LABEL, STACK_LABEL } from '../labels.js';
+import { bound, db, h1, h2, named, record, taskOf, warnings, withFolder } from './testing/cluster.js';
 
 const folder = bound('/srv/db');
 const PINNED = { on: 'node.hostname==h1' };
@@ -10,19 +11,32 @@ const PINNED = { on: 'node.hostname==h1' };
 test('a service that can change its node is warned once of a folder that it writes to', async () => {
   assert.equal(
     await warnings(db([folder])),
-    'db: its tasks can change their node, but the data in /srv/db stays on each host. Unless the nodes share it, ' +
-      'use a named volume, or keep the service on one node with "swarm service update --constraint-add node.hostname==NODE db"',
+    'db: its tasks can run on several nodes, and each uses the /srv/db of its own host. For one body of data, ' +
+      'use a named volume, or keep the service on one node with "swarm service update --constraint-add node.hostname==NODE db". ' +
+      'If all nodes have the same files there, give it the label swarm.shared-paths=/srv/db',
   );
-  assert.match(await warnings(db([folder], { labels: { [STACK_LABEL]: 's' } })), /deploy\.placement\.constraints$/);
-  assert.match(await warnings(db([folder]), { before: db([]) }), /data in \/srv\/db/);
+  assert.match(await warnings(db([folder], { labels: { [STACK_LABEL]: 's' } })), /deploy\.placement\.constraints\./);
+  assert.match(await warnings(db([folder]), { before: db([]) }), /uses the \/srv\/db/);
   assert.equal(await warnings(db([folder]), { before: db([folder]) }), '');
   assert.equal(await warnings(db([folder], { mode: { replicated: { replicas: 3 } } }), { before: db([folder]) }), '');
 });
 
+test('a task that returns to its folder needs no warning, until its service gets more replicas', async () => {
+  const several = { mode: { replicated: { replicas: 2 } } };
+  const setting = { level, before: db([folder]), nodes: [h1, withFolder(h2)] };
+  assert.equal(await warnings(db([folder]), { level }), '');
+  assert.match(await warnings(db([folder], several), setting), /several nodes, .*node\.hostname==h2/);
+  assert.equal(await warnings(db([folder], { ...several, labels: { [SHARED_PATHS_LABEL]: '/srv' } }), setting), '');
+  assert.equal(
+    await warnings(db([folder], several), { ...setting, nodes: [h1, withFolder(h2, { shared: true })] }),
+    '',
+  );
+});
+
 test('a service that loses its constraint or its volume is told which node has kept it', async () => {
-  assert.match(await warnings(db([folder]), { before: db([folder], PINNED) }), /node\.hostname==h1 db"$/);
+  assert.match(await warnings(db([folder]), { before: db([folder], PINNED) }), /node\.hostname==h1 db"\./);
   const tied = { before: db([folder, named('data')]), volumes: [record('data', { node_id: 'h2' })] };
-  assert.match(await warnings(db([folder]), tied), /node\.hostname==h2 db"$/);
+  assert.match(await warnings(db([folder]), tied), /node\.hostname==h2 db"\./);
 });
 
 test('there is no warning for a task that stays on its node, or for a path without data', async () => {
@@ -48,4 +62,9 @@ test('a change that really moves the task names the node and the folder', async 
     /^db\.1 moves away from h1, but the data in \/srv\/db stays on that host\. .*"rsync -a \/srv\/db NODE:\/srv\/"[^\n]*$/,
   );
   assert.equal(await warnings(before, { before, forecast: moving([]) }), '');
+  const nodes = new Map([['h1', withFolder(h1, { services: ['db', 'worker'] })]]);
+  assert.match(
+    await warnings(db([folder], { on: 'node.hostname==h2' }), { before, forecast: { ...moving(['db']), nodes } }),
+    /\ndb: worker also wrote to \/srv\/db on h1\./,
+  );
 });

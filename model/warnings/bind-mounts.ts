@@ -1,13 +1,18 @@
-/** Warns about changes of services that write to folders of the host, if their tasks can end up on another node. */
+/** Warns about changes of services that write to folders of the host, if a task may run without their data. */
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
-import { STACK_LABEL } from '../labels.js';
+import { isDeclaredShared, writtenFolders } from '../host-paths/binds.js';
+import { cleanPath, entryOf, findingOn, tracksHostPaths } from '../host-paths/entries.js';
+import { SHARED_PATHS_LABEL, STACK_LABEL } from '../labels.js';
+import { nodeName } from '../node/name.js';
 import { forecastOrNone, type Forecast } from '../service/forecast.js';
-import { leftFolderWarnings, writtenFolders } from './host-folders.js';
+import { isSoleUser } from '../volume/binding.js';
+import { firstTaskOf } from '../volume/policy.js';
+import { leftFolderWarnings, pathsLeftBy } from './host-folders.js';
 import type { Proposal, RuleAccess } from './proposal.js';
 import { needsOf, nodesFor, volumeFacts, type VolumeFacts } from './volume-facts.js';
 
@@ -25,19 +30,27 @@ export async function bindMountWarnings(proposal: Proposal, access: RuleAccess):
   const facts = changes.some(mayBringRisk) ? await factsOf(access) : undefined;
   return changes.flatMap((change) => {
     const moves = movedWarnings(change.spec, forecast);
-    return moves.length > 0 || !facts ? moves : looseWarnings(change, facts);
+    return moves.length > 0 || !facts ? moves : roamingWarnings(change, facts);
   });
 }
 
 /** The task of a global service never changes its node. */
-const foldersOf = ({ mode, task_template }: ServiceSpec): string[] =>
-  mode.global || mode.global_job ? [] : writtenFolders(task_template);
+function foldersOf(spec: ServiceSpec): string[] {
+  if (spec.mode.global || spec.mode.global_job) return [];
+  return writtenFolders(spec.task_template).filter((folder) => !isDeclaredShared(spec, cleanPath(folder)));
+}
 
 function mayBringRisk({ spec, before }: Change): boolean {
-  const tiesOf = ({ mode, autoscale, volumes, task_template: { placement, container_spec } }: ServiceSpec) => ({
-    ...{ mode, autoscale, volumes, placement },
-    mounts: container_spec.mounts,
-  });
+  const tiesOf = (one: ServiceSpec) => {
+    const { mode, autoscale, volumes, task_template } = one;
+    return {
+      mode,
+      autoscale,
+      volumes,
+      placement: task_template.placement,
+      mounts: task_template.container_spec.mounts,
+    };
+  };
   return !before || !sameMessage(tiesOf(spec), tiesOf(before));
 }
 
@@ -47,43 +60,72 @@ async function factsOf(access: RuleAccess): Promise<Facts> {
   return { nodes, records };
 }
 
-function movedWarnings(spec: ServiceSpec, { previews, restarted, nodes }: Forecast): string[] {
+function movedWarnings(spec: ServiceSpec, forecast: Forecast): string[] {
+  const { previews, restarted, nodes } = forecast;
   const moved = new Set(previews.find(({ name }) => name === spec.name)?.moved_task_ids);
   const leaving = restarted.filter(({ id }) => moved.has(id));
   return [...groupBy(leaving, ({ node_id }) => node_id)].flatMap(([nodeId, tasks]) => {
     const from = nodes.get(nodeId);
-    return from ? leftFolderWarnings({ tasks, from, sources: foldersOf(spec) }) : [];
+    if (!from) return [];
+    const paths = new Set(tasks.flatMap((task) => pathsLeftBy(task, { from, spec })));
+    return [
+      ...leftFolderWarnings({ tasks, from, spec }),
+      ...[...paths].flatMap((path) => splitWarnings(spec, from, path, forecast)),
+    ];
   });
 }
 
+/** Warns if other services keep writing to the folder that this one leaves. */
+function splitWarnings({ name }: ServiceSpec, from: Node, path: string, { previews }: Forecast): string[] {
+  const moves = (other: string): boolean => previews.some((one) => one.name === other && one.moved_task_ids.length > 0);
+  const staying = entryOf(from, path)?.services.filter((other) => !moves(other)) ?? [];
+  if (staying.length === 0) return [];
+  return [
+    `${name}: ${someOf(staying)} also wrote to ${path} on ${nodeName(from)}. ` +
+      'Services that share a folder need the same constraint, or each works on a copy of its own',
+  ];
+}
+
 /** Warns once: when the service gets the folder, or loses what has kept it on one node. */
-function looseWarnings({ spec, before }: Change, facts: Facts): string[] {
-  const known = before && canRoam(before, facts) ? foldersOf(before) : [];
-  const folders = foldersOf(spec).filter((folder) => !known.includes(folder));
-  if (folders.length === 0 || !canRoam(spec, facts)) return [];
+function roamingWarnings({ spec, before }: Change, facts: Facts): string[] {
+  const known = before ? roamingFolders(before, facts) : [];
+  const folders = roamingFolders(spec, facts).filter((folder) => !known.includes(folder));
+  if (folders.length === 0) return [];
   const constraint = `node.hostname==${(before && homeOf(before, facts)?.description?.hostname) || 'NODE'}`;
   const how =
     spec.labels[STACK_LABEL] === undefined
       ? `"swarm service update --constraint-add ${shellQuote(constraint)} ${shellQuote(spec.name)}"`
       : `"${constraint}" under deploy.placement.constraints`;
   return [
-    `${spec.name}: its tasks can change their node, but the data in ${someOf(folders)} stays on each host. ` +
-      `Unless the nodes share it, use a named volume, or keep the service on one node with ${how}`,
+    `${spec.name}: its tasks can run on several nodes, and each uses the ${someOf(folders)} of its own host. ` +
+      `For one body of data, use a named volume, or keep the service on one node with ${how}. ` +
+      `If all nodes have the same files there, give it the label ${SHARED_PATHS_LABEL}=${folders.join(',')}`,
   ];
 }
 
-/** A task that waits for its volume leaves only with a move, which has a warning of its own. */
-function canRoam(spec: ServiceSpec, facts: Facts): boolean {
-  const isTied = facts.records !== undefined && needsOf(spec, facts.records).some(({ onLoss }) => onLoss === 'wait');
-  return !isTied && openNodes(spec, facts).length > 1;
+/**
+ * Returns the folders to which nothing ties the service's tasks. A single task returns to its folder, and one that
+ * waits for its volume leaves only with a move, which has a warning of its own.
+ */
+function roamingFolders(spec: ServiceSpec, facts: Facts): string[] {
+  const { records } = facts;
+  const open = openNodes(spec, facts);
+  if (open.length < 2 || (records && needsOf(spec, records).some(({ onLoss }) => onLoss === 'wait'))) return [];
+  const returns = (folder: string): boolean =>
+    tracksHostPaths(records?.cluster) && isSoleUser(spec, folder, firstTaskOf(spec));
+  const isShared = (folder: string): boolean => open.some((node) => findingOn(node, cleanPath(folder)).shared);
+  return foldersOf(spec).filter((folder) => !returns(folder) && !isShared(folder));
 }
 
 const openNodes = (spec: ServiceSpec, facts: Facts): Node[] =>
   nodesFor(spec, facts).filter((node) => node.spec.availability !== 'drain' && !node.status.has_left);
 
-/** Returns the one node to which constraints or a volume tie the service. */
+/** Returns the one node to which its folders, a volume or constraints tie the service. */
 function homeOf(spec: ServiceSpec, facts: Facts): Node | undefined {
   const ids = facts.records ? needsOf(spec, facts.records).flatMap(({ record }) => record?.node_id || []) : [];
-  const [only, more] = ids.length > 0 ? facts.nodes.filter(({ id }) => ids.includes(id)) : openNodes(spec, facts);
+  const withData = facts.nodes.filter(
+    ({ id, host_paths }) => ids.includes(id) || host_paths.some(({ services }) => services.includes(spec.name)),
+  );
+  const [only, more] = withData.length > 0 ? withData : openNodes(spec, facts);
   return more ? undefined : only;
 }

@@ -5,10 +5,10 @@ import type { ComposeMount } from '../../proto/gen/swarm/v1/ComposeMount.js';
 import type { ComposeProject } from '../../proto/gen/swarm/v1/ComposeProject.js';
 import type { ComposeVolume } from '../../proto/gen/swarm/v1/ComposeVolume.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { mayHaveData } from '../host-paths/binds.js';
 import { shortName } from '../labels.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isAnonymousName, isCache, plainTarget } from '../volume/anonymous.js';
-import { mayHaveData } from './host-folders.js';
 import type { Proposal } from './proposal.js';
 
 export interface ComposeFacts {

@@ -6,9 +6,9 @@ import type { ComposeMount } from '../../proto/gen/swarm/v1/ComposeMount.js';
 import type { ComposeProject } from '../../proto/gen/swarm/v1/ComposeProject.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { isWithin, mayHaveData } from '../host-paths/binds.js';
 import { shortName, STACK_LABEL } from '../labels.js';
 import { dataWarnings, type ComposeFacts } from './compose-data.js';
-import { isWithin, mayHaveData } from './host-folders.js';
 import type { Proposal } from './proposal.js';
 
 /** Something that a service and a container of Compose cannot both have. */

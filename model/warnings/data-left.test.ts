@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode } from '../../proto/objects.js';
+import { HOST_PATHS_LEVEL as level } from '../features/table.js';
 import { boundTo, dataLeftBehind } from './data-left.js';
-import { accessTo, bound, db, h1, named, record, type Setting } from './testing/cluster.js';
+import { forgottenFolderWarnings } from './host-folders.js';
+import { accessTo, bound, db, h1, h2, named, record, withFolder, type Setting } from './testing/cluster.js';
 
 const folder = bound('/srv/db');
 const drain = async (setting: Setting, moving: string[] = []): Promise<string> =>
@@ -24,6 +26,25 @@ test('so does a change of labels that sends a task away', async () => {
     dataLeftBehind(accessTo({ before }), h1, makeNode({ spec: { labels } }).spec);
   assert.match((await change({ a: 'b' })).join(), /^db\.1 moves away from h1/);
   assert.deepEqual(await change({ a: 'c' }), []);
+});
+
+test('a drain says that a task waits for its folder, unless the nodes share that', async () => {
+  const nodes = (shared: boolean) => [h1, h2].map((node) => withFolder(node, { shared }));
+  const drainOf = async (shared: boolean): Promise<string> => {
+    const [from = h1] = nodes(shared);
+    const access = accessTo({ before: db([folder]), level, nodes: nodes(shared) });
+    return (await dataLeftBehind(access, from, { ...from.spec, availability: 'drain' })).join('\n');
+  };
+  assert.match(
+    await drainOf(false),
+    /^db\.1 stops and waits, since its data in \/srv\/db stays on h1\.[^\n]*constraint[^\n]*$/,
+  );
+  assert.equal(await drainOf(true), '');
+});
+
+test('the removal of a node names the folders of present services', () => {
+  assert.match(forgottenFolderWarnings(withFolder(h1), [db([folder])]).join(), /: \/srv\/db \(db\)\. .*empty$/);
+  assert.deepEqual(forgottenFolderWarnings(withFolder(h1), []), []);
 });
 
 test('the tasks of a service that was scaled up neither wait for their first copy nor follow it', async () => {

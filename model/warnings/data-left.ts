@@ -2,13 +2,15 @@
 import { collect } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { writtenFolders } from '../host-paths/binds.js';
+import { tracksHostPaths } from '../host-paths/entries.js';
 import { nodeName } from '../node/name.js';
 import { matches, parseConstraint } from '../service/constraint.js';
 import { volumesOn } from '../service/local-volumes.js';
 import { isTerminal } from '../task/state.js';
 import { onLossOf, tracksVolumes } from '../volume/binding.js';
 import type { Cluster, Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
-import { leftFolderWarnings, writtenFolders } from './host-folders.js';
+import { awaitedFolderWarning, awaitedPaths, forgottenFolderWarnings, leftFolderWarnings } from './host-folders.js';
 import { nodesFor } from './volume-facts.js';
 
 const COPY = '"swarm volume cp" copies volumes';
@@ -63,20 +65,27 @@ export async function dataLeftBehind(
   const leaving = isDrain ? withData : unfitTasks(node, { ...node, spec }, withData, await servicesOf(access));
   return [
     ...(isDrain ? drainWarnings : unfitWarnings)(named, leaving, records),
-    ...(await foldersLeft(access, node, leaving, records)),
+    ...(await foldersLeft(access, { from: node, isExcluded: !isDrain }, leaving, records)),
   ];
 }
 
-/** Returns the warnings about the folders of a node that is removed, if tasks still run there. */
+/** Returns the warnings about the folders of a node that is removed. */
 export async function foldersOfRemoved(access: LeftAccess, node: Node, records: VolumeRecords): Promise<string[]> {
+  if (tracksHostPaths(records.cluster)) {
+    const specs = node.host_paths.length > 0 ? (await servicesOf(access)).map(({ spec }) => spec) : [];
+    return forgottenFolderWarnings(node, specs);
+  }
   const { tasks } = await access.cluster.listTasks({ filters: { node: { values: [node.id] } } }, access.call);
-  return foldersLeft(access, node, await collect(tasks), { ...records, moving: [] });
+  return foldersLeft(access, { from: node, isExcluded: true }, await collect(tasks), { ...records, moving: [] });
 }
 
-/** Warns about tasks that really start on another node. One that follows a volume gets the warnings of that move. */
+/**
+ * Warns about tasks that wait for their folders, or start on another node without them. One that follows a volume gets
+ * the warnings of that move. `isExcluded`: constraints send the tasks away, and no drain.
+ */
 async function foldersLeft(
   access: LeftAccess,
-  from: Node,
+  { from, isExcluded }: { from: Node; isExcluded: boolean },
   tasks: readonly Task[],
   records: Outlook,
 ): Promise<string[]> {
@@ -85,15 +94,22 @@ async function foldersLeft(
       (volume) =>
         isMoving(volume, records) || (!reachesOtherNodes(volume) && onLossOf(volume, records.cluster) !== 'empty'),
     );
-  const writers = tasks.filter((task) => hasSuccessor(task) && writtenFolders(task.spec).length > 0 && !isTied(task));
+  const writers = tasks.filter((task) => hasSuccessor(task) && writtenFolders(task.spec).length > 0);
   if (writers.length === 0) return [];
   const nodes = (await collect((await access.cluster.listNodes({ filters: {} }, access.call)).nodes)).filter(
     ({ id, spec, status }) => id !== from.id && spec.availability === 'active' && status.state === 'ready',
   );
   return (await servicesOf(access)).flatMap(({ id, spec }) => {
     const own = writers.filter(({ service_id }) => service_id === id);
-    const [only, more] = own.length > 0 ? nodesFor(spec, { nodes }) : [];
-    return only ? leftFolderWarnings({ tasks: own, from, to: more ? undefined : nodeName(only) }) : [];
+    const others = own.length > 0 ? nodesFor(spec, { nodes }) : [];
+    const setting = { cluster: records.cluster, from, others, isExcluded };
+    const fates = own.map((task) => ({ task, paths: awaitedPaths(task, spec, setting) }));
+    const moving = fates.flatMap(({ task, paths }) => (paths.length > 0 || isTied(task) ? [] : task));
+    const [only, more] = others;
+    return [
+      ...fates.flatMap(({ task, paths }) => (paths.length > 0 ? awaitedFolderWarning(task, paths, setting) : [])),
+      ...(only ? leftFolderWarnings({ tasks: moving, from, spec, to: more ? undefined : nodeName(only) }) : []),
+    ];
   });
 }
 

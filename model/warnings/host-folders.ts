@@ -1,36 +1,13 @@
-/** The paths of a host in which tasks keep data. Nothing takes them along to another node. Pure. */
+/** Warns about tasks that must leave a node on whose host they keep data. Nothing takes a folder along. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
-import type { Node, Task, TaskSpec } from '../../proto/types.js';
+import type { Cluster, Node, ServiceSpec, Task } from '../../proto/types.js';
+import { bindsOf, followsData, isDeclaredShared, writtenFolders } from '../host-paths/binds.js';
+import { cleanPath, findingOn, isBare, reachesData, tracksHostPaths } from '../host-paths/entries.js';
+import { copySteps } from '../host-paths/words.js';
 import { nodeName } from '../node/name.js';
 import { taskName } from '../task/name.js';
 import { expandedOn } from '../template/context.js';
-
-/** A task mounts these to reach its own host, whichever that is. */
-const SYSTEM_TREES = [
-  ...['/dev', '/proc', '/sys', '/boot', '/run', '/var/run', '/var/lock', '/tmp', '/var/tmp', '/var/log'],
-  ...['/bin', '/sbin', '/lib', '/usr/bin', '/usr/sbin', '/usr/lib', '/usr/share/zoneinfo'],
-  ...['/etc/localtime', '/etc/timezone', '/etc/hosts', '/etc/hostname', '/etc/resolv.conf', '/etc/machine-id'],
-  ...['/etc/passwd', '/etc/group', '/etc/ssl/certs', '/var/lib/docker/containers'],
-];
-/** The same, but folders in them may have data. */
-const SYSTEM_FOLDERS = ['', '/etc', '/usr', '/var', '/var/lib/docker', '/var/lib/docker/volumes'];
-
-const withoutEnd = (path: string): string => path.replace(/\/$/, '');
-
-export const isWithin = (path: string, folder: string): boolean =>
-  `${withoutEnd(path)}/`.startsWith(`${withoutEnd(folder)}/`);
-
-export const mayHaveData = (path: string): boolean =>
-  !/\.sock(?:et)?$/.test(path) &&
-  !SYSTEM_FOLDERS.includes(withoutEnd(path)) &&
-  !SYSTEM_TREES.some((tree) => isWithin(path, tree));
-
-/** Returns the sources of the writable bind mounts that may have data. They may be templates. */
-export function writtenFolders({ container_spec: { mounts } }: TaskSpec): string[] {
-  const written = mounts.filter(({ type, source, read_only }) => type === 'bind' && !read_only && mayHaveData(source));
-  return [...new Set(written.map(({ source }) => withoutEnd(source)))].sort();
-}
 
 export interface Departure {
   /** Tasks of one service. */
@@ -38,25 +15,75 @@ export interface Departure {
   from: Node;
   /** The name of the new node, if it is known. */
   to?: string | undefined;
-  /** Default: all that the tasks write to. */
-  sources?: readonly string[];
+  /** That of the service after the change. Default: that of the tasks. */
+  spec?: ServiceSpec;
 }
 
-/** Returns the warning for tasks that leave a node, if they write to its folders. */
-export function leftFolderWarnings({ tasks, from, to = 'NODE', sources }: Departure): string[] {
-  const pathsOf = (task: Task): string[] =>
-    writtenFolders(task.spec)
-      .filter((source) => sources?.includes(source) ?? true)
-      .map((source) => expandedOn(from, task, source) ?? source);
-  const writers = tasks.filter((task) => pathsOf(task).length > 0);
-  const paths = [...new Set(writers.flatMap(pathsOf))];
+/** Returns the paths in which the task leaves data behind. */
+export function pathsLeftBy(task: Task, { from, spec }: Pick<Departure, 'from' | 'spec'>): string[] {
+  const labels = spec?.labels ?? task.service_labels;
+  const isLeft = (path: string): boolean => {
+    const found = findingOn(from, path);
+    return !found.shared && found.content !== 'special' && !isDeclaredShared({ labels }, path);
+  };
+  return writtenFolders(task.spec)
+    .filter((source) => !spec || writtenFolders(spec.task_template).includes(source))
+    .map((source) => cleanPath(expandedOn(from, task, source) ?? source))
+    .filter(isLeft);
+}
+
+/** Returns the warning for tasks that start on another node, if they write to folders of this one. */
+export function leftFolderWarnings(departure: Departure): string[] {
+  const { tasks, from, to = 'NODE' } = departure;
+  const writers = tasks.filter((task) => pathsLeftBy(task, departure).length > 0);
+  const paths = [...new Set(writers.flatMap((task) => pathsLeftBy(task, departure)))];
   const [[first], [path]] = [writers, paths];
   if (!first || path === undefined) return [];
   const [node, service] = [nodeName(from), shellQuote(first.service_name)];
   const who = `${someOf(writers.map(taskName).sort())} ${writers.length === 1 ? 'moves' : 'move'}`;
   const copy = `rsync -a ${shellQuote(path)} ${shellQuote(`${to}:${path.slice(0, path.lastIndexOf('/') + 1)}`)}`;
   return [
-    `${who} away from ${node}, but the data in ${someOf(paths)} stays on that host. Unless the nodes share it, ` +
+    `${who} away from ${node}, but the data in ${someOf(paths)} stays on that host. Unless the new node has a current copy, ` +
       `run "swarm service stop ${service}", copy it on ${node}, as with "${copy}", and run "swarm service start ${service}"`,
+  ];
+}
+
+interface Setting {
+  cluster: Cluster;
+  from: Node;
+  /** The nodes that could take the task otherwise. */
+  others: readonly Node[];
+  /** Whether the service's constraints exclude `from`. Then a copy of the data will do. */
+  isExcluded: boolean;
+}
+
+/** Returns the paths for which the task waits if it must leave its node. `spec`: that of its service. */
+export function awaitedPaths(task: Task, spec: ServiceSpec, { cluster, from, others, isExcluded }: Setting): string[] {
+  if (!tracksHostPaths(cluster)) return [];
+  const isReached = (path: string): boolean =>
+    others
+      .map((node) => findingOn(node, path))
+      .some((found) => reachesData(findingOn(from, path), found) || (isExcluded && !isBare(found)));
+  const followed = bindsOf(task).filter((bind) => bind.writes && followsData(spec, bind, task));
+  return followed.map(({ path }) => path).filter((path) => !isReached(path));
+}
+
+/** Returns the warning for a task that stops, and waits for these paths. */
+export function awaitedFolderWarning(task: Task, paths: readonly string[], { from, isExcluded }: Setting): string {
+  const steps = copySteps(task.service_name, someOf(paths), { needsConstraint: !isExcluded });
+  return `${taskName(task)} stops and waits, since its data in ${someOf(paths)} stays on ${nodeName(from)}. To move it, ${steps}`;
+}
+
+/** Returns the warning for a node that is removed, if it has the data of present services. */
+export function forgottenFolderWarnings(node: Node, specs: readonly ServiceSpec[]): string[] {
+  const bound = specs.filter(({ mode }) => !mode.global && !mode.global_job);
+  const lost = node.host_paths.flatMap(({ path, shared, services }) => {
+    const users = bound.filter((spec) => services.includes(spec.name) && !isDeclaredShared(spec, path));
+    return shared || users.length === 0 ? [] : [`${path} (${someOf(users.map(({ name }) => name))})`];
+  });
+  if (lost.length === 0) return [];
+  return [
+    `without ${nodeName(node)}, the swarm forgets that these folders have their data there: ${lost.join(', ')}. ` +
+      'Tasks then start on any node that has the path or may create it, even if it is empty',
   ];
 }

@@ -2,13 +2,13 @@
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
+import { isWithin } from '../host-paths/binds.js';
 import { shortName, STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isFollowed } from '../volume/copies.js';
 import { lastingName } from '../volume/names.js';
 import { firstTaskOf } from '../volume/policy.js';
-import { isWithin } from './host-folders.js';
 import { isUsedBy } from '../volume/copies.js';
 import { hasLocalData, type VolumeFacts } from './volume-facts.js';
 

@@ -14,7 +14,7 @@ const moveWith = (mount: MountInput): string[] =>
 
 test('a move names the folders that its tasks write to', () => {
   assert.deepEqual(moveWith(bound('/srv/db{{.Task.Slot}}')), [
-    'db.1 moves away from h1, but the data in /srv/db1 stays on that host. Unless the nodes share it, run ' +
+    'db.1 moves away from h1, but the data in /srv/db1 stays on that host. Unless the new node has a current copy, run ' +
       '"swarm service stop db", copy it on h1, as with "rsync -a /srv/db1 h2:/srv/", and run "swarm service start db"',
   ]);
   assert.deepEqual(moveWith({ ...bound('/srv/db'), read_only: true }), []);

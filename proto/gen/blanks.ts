@@ -130,7 +130,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "TmpfsOptions": () => ({ options: [], size_bytes: 0, mode: 0 }),
   "Driver": () => ({ options: {}, name: "" }),
   "HealthConfig": () => ({ test: [], interval: 0, timeout: 0, retries: 0, start_period: 0, start_interval: 0 }),
-  "HostPath": () => ({ services: [], path: "", content: "unknown", shared: false, written: false }),
+  "HostPath": () => ({ services: [], path: "", content: "unknown", shared: false, written: false, asked_after: 0 }),
   "FindHostPathsRequest": () => ({ paths: [] }),
   "FindHostPathsResponse": () => ({ paths: [], unanswered_node_ids: [] }),
   "FoundHostPath": () => ({ node_ids: [], path: "" }),

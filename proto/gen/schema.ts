@@ -3946,6 +3946,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 5
+        },
+        "asked_after": {
+         "type": "uint64",
+         "id": 6
         }
        },
        "nested": {

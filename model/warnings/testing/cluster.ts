@@ -1,5 +1,6 @@
 /** For tests: a cluster of the nodes h1 and h2 that answers what the warnings about data ask. */
 import assert from 'node:assert/strict';
+import type { HostPathInput } from '../../../proto/gen/swarm/v1/HostPath.js';
 import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
@@ -33,12 +34,18 @@ export const taskOf = ({ name, task_template: spec, mode }: ServiceSpec): Task =
     ...{ desired_state: 'running', status: { state: 'running' } },
   });
 
+/** Returns the node with a record of /srv/db. By default, the service "db" has its data there. */
+export const withFolder = (node: Node, entry: HostPathInput = {}): Node =>
+  makeNode({ ...node, host_paths: [{ path: '/srv/db', content: 'files', written: true, services: ['db'], ...entry }] });
+
 export interface Setting {
   /** The stored service. */
   before?: ServiceSpec;
   volumes?: Volume[];
   nodes?: Node[];
   forecast?: Forecast;
+  /** The cluster's feature level. Default: the first with volumes. */
+  level?: number;
 }
 
 /** The answers of nodes whose engines have neither projects of Compose nor anonymous volumes. */
@@ -48,7 +55,7 @@ export const plainEngines = {
   listAnonymousVolumes: () => Promise.resolve({ volumes: [] }),
 };
 
-export function accessTo({ before, volumes = [], nodes = [h1, h2] }: Setting): RuleAccess {
+export function accessTo({ before, volumes = [], nodes = [h1, h2], level = VOLUMES_LEVEL }: Setting): RuleAccess {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const stored = before ? [before] : [];
   const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -57,7 +64,7 @@ export function accessTo({ before, volumes = [], nodes = [h1, h2] }: Setting): R
     cluster: {
       ...{ preview: unexpected, findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected },
       ...plainEngines,
-      getCluster: () => Promise.resolve(cluster),
+      getCluster: () => Promise.resolve({ ...cluster, feature_level: level }),
       listVolumes: () => Promise.resolve({ volumes }),
       listNodes: () => Promise.resolve({ nodes }),
       listServices: () => Promise.resolve({ services }),

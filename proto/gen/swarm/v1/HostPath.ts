@@ -1,5 +1,6 @@
 // Original file: proto/host-path.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/host-path.proto
 
@@ -34,6 +35,7 @@ export interface HostPathInput {
   'shared'?: (boolean);
   'written'?: (boolean);
   'services'?: (string)[];
+  'asked_after'?: (number | string | Long);
 }
 
 export interface HostPath {
@@ -42,4 +44,5 @@ export interface HostPath {
   'shared': (boolean);
   'written': (boolean);
   'services': (string)[];
+  'asked_after': (number);
 }

@@ -1,0 +1,59 @@
+/** For tests: the nodes of a VolumeCluster, with paths on their hosts that the real surveyor asks about. */
+import { swarmError } from '../../lib/errors.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
+import type { PathFinding } from '../../model/host-paths/calls.js';
+import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
+import { makeNode } from '../../proto/objects.js';
+import { HostPathSurveyor } from '../host-paths/surveyor.js';
+import type { CallNode } from '../volumes/node-calls.js';
+import { VolumeCluster, type Wish } from './volume-cluster.js';
+
+/** "/a" mounts a path, "/a:ro" read-only, and "/a:create" with `create_host_path`. "a" is a volume. */
+export function mounting(texts: string[], { constraints = [], image = 'app:1', ...wish }: Wish = {}): Wish {
+  const mounts = texts.map((text, at): MountInput => {
+    const [source = '', option] = text.split(':');
+    const mount = { source, target: `/${at}`, read_only: option === 'ro' };
+    if (!source.startsWith('/')) return { ...mount, type: 'volume' };
+    return { ...mount, type: 'bind', bind_options: { create_mountpoint: option === 'create' } };
+  });
+  return { ...wish, task_template: { container_spec: { image, mounts }, placement: { constraints } } };
+}
+
+export class Hosts {
+  readonly cluster: VolumeCluster;
+  /** Nodes that never answer. */
+  readonly silent = new Set<string>();
+  questions = 0;
+  /** By "NODE:PATH". */
+  readonly #paths = new Map<string, PathFinding>();
+
+  static async start(level = FEATURE_LEVEL): Promise<Hosts> {
+    const hosts = new Hosts(await VolumeCluster.start('empty', level));
+    for (const id of ['h1', 'h2', 'h3']) await hosts.setLevel(id, FEATURE_LEVEL);
+    new HostPathSurveyor(hosts.options).start();
+    return hosts;
+  }
+  private constructor(cluster: VolumeCluster) {
+    this.cluster = cluster;
+  }
+
+  get options() {
+    return { ...this.cluster.options, callNode: this.#call as CallNode };
+  }
+  /** `places`: as "NODE:PATH". */
+  put(content: PathFinding['content'], places: string[], { shared = false } = {}): void {
+    for (const place of places) this.#paths.set(place, { content, shared });
+  }
+  setLevel(id: string, feature_level: number): Promise<void> {
+    const node = this.cluster.view.nodes.get(id)!;
+    const object = makeNode({ ...node, description: { ...node.description, feature_level } });
+    return this.cluster.change({ action: 'update', kind: 'node', object });
+  }
+
+  readonly #call = async (node: string, _: string, { paths }: { paths: string[] }): Promise<object> => {
+    this.questions++;
+    await (this.silent.has(node) ? new Promise(() => undefined) : Promise.resolve());
+    if (this.cluster.view.nodes.get(node)?.status.state !== 'ready') throw swarmError('NODE_AWAY', { node, why: '' });
+    return { found: paths.map((path) => this.#paths.get(`${node}:${path}`) ?? { content: 'missing', shared: false }) };
+  };
+}

@@ -1,0 +1,38 @@
+/** Finds tasks that wait for the source of a bind mount. Only a user can end that wait, so a command does not join it. */
+import type { Clock, Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import type { Task } from '../../proto/types.js';
+import { taskReason } from '../reasons.js';
+import { isWanted } from '../task/state.js';
+
+export interface PathWait {
+  err: string;
+  /** Until the wait counts. The user may just have made the path, and the leader must ask the nodes first. */
+  leftMs: Millis;
+}
+
+export class PathWaits {
+  readonly #clock: Clock;
+  /** When each task was first seen to wait. */
+  readonly #since = new Map<string, Millis>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns the longest wait among the tasks of a service. Must be called with every observed state. */
+  longestOf(tasks: readonly Task[]): PathWait | undefined {
+    const now = this.#clock.monotonic();
+    const waits = tasks.flatMap((task) => {
+      const { id, status } = task;
+      if (!isWanted(task) || taskReason(status) !== 'awaits_path') {
+        this.#since.delete(id);
+        return [];
+      }
+      const since = this.#since.get(id) ?? now;
+      this.#since.set(id, since);
+      return { err: status.err, leftMs: Math.max(0, since + limits.host_path_patience_ms - now) };
+    });
+    return waits.sort((a, b) => a.leftMs - b.leftMs)[0];
+  }
+}
