@@ -15,6 +15,7 @@ const holder = CI.caller.kind === 'user' ? CI.caller.holder : assert.fail();
 const container = (container_spec: ContainerSpecInput): ServiceSpecInput => ({ task_template: { container_spec } });
 const mount = (one: MountInput) => container({ mounts: [{ type: 'volume', target: '/x', ...one }] });
 const network = (target: string, driver_opts = {}) => ({ task_template: { networks: [{ target, driver_opts }] } });
+const sidecarOf = (network_owner: string) => ({ task_template: { networks: [], network_owner } });
 const port = (published_port: number) => ({
   endpoint_spec: { ports: [{ published_port, target_port: 80, publish_mode: 'host' as const }] },
 });
@@ -88,6 +89,8 @@ test('role deploy: no way of writing a service lets it reach a host or another s
     [/network "bridge"/, network('bridge')],
     [/uses the network bank_net/, network('bank_net')],
     [/uses the network bank_net/, network(bankNet)],
+    [/shares the network of the service bank_db/, sidecarOf('bank_db')],
+    [/shares the network of the service bank_later/, sidecarOf('bank_later')],
     [/uses the secret bank_key/, secret('bank_key')],
     [/uses the config bank_conf/, config('bank_conf')],
     [/publishes the port 22/, port(22)],
@@ -123,6 +126,7 @@ test('role deploy: it may use its own objects, and those that are shared with it
     container({ sysctls: { 'net.core.somaxconn': '1024' }, privileges: { no_new_privileges: true } }),
   ];
   for (const more of own) await update(CI, serviceOf('shop', 'web', more));
+  await ask(CI, 'createService', { spec: serviceOf('shop', 'sidecar', sidecarOf('shop_web')) });
   const sharing = callAs('deploy', ['network:bank_net', 'secret:bank_key', 'volume:bank_data', 'port:25']);
   for (const more of [network('bank_net'), secret('bank_key'), mount({ source: 'bank_data' }), port(25)])
     await update(sharing, serviceOf('shop', 'web', more));

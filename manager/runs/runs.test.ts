@@ -122,6 +122,17 @@ test('runs: none starts away from the data, unless it leaves the volumes out', a
   await assert.rejects(create('new'), { code: 'RUN_WITHOUT_DATA' });
 });
 
+test('runs: that of a service in the network of another one joins it too, or is refused', async () => {
+  const { cluster, api, stored, create, run } = await setUp();
+  await cluster.deploy('app', { task_template: { container_spec: { image: 'app:1' }, network_owner: 'web' } });
+  const { id, node_id } = cluster.task('web');
+  const task = stored(await run('app'));
+  assert.deepEqual([task.owner_task?.id, task.node_id], [id, node_id]);
+  await api.setStopped({ refs: ['web'], stopped: true }, ADMIN);
+  await cluster.settle();
+  await assert.rejects(create('app'), { code: 'RUN_WITHOUT_NETWORK' });
+});
+
 test('runs: exec=off holds, also between the creation and the start', async () => {
   const { cluster, create, follow } = await setUp();
   const { id } = (await create('web')).task;
