@@ -22,6 +22,8 @@ import { VolumeStore } from './volumes.js';
 export interface Wish extends ServiceSpecInput {
   /** Sources of its mounts. Default: "data". ":ro" at the end mounts one read-only. */
   mounts?: string[];
+  /** Whether its volumes start with the files of a project. */
+  isSeeded?: boolean;
   constraints?: string[];
   image?: string;
   cpus?: number;
@@ -33,15 +35,16 @@ const STEP_MS: Millis = 20;
 const WAY_UP: Partial<Record<TaskState, TaskState>> = { assigned: 'ready', ready: 'starting', starting: 'running' };
 
 export function specOf(name: string, wish: Wish = {}): ServiceSpec {
-  const { mounts: sources = ['data'], constraints = [], image = 'app:1', cpus = 0, ...spec } = wish;
+  const { mounts: sources = ['data'], constraints = [], image = 'app:1', cpus = 0, isSeeded, ...spec } = wish;
   const mounts = sources.map((text, at) => ({
     type: 'volume' as const,
     source: text.replace(/:ro$/, ''),
     target: `/${at}`,
     read_only: text.endsWith(':ro'),
   }));
+  const project_mounts = isSeeded ? mounts.map(({ source }) => ({ path: `./${source}`, volume: source })) : [];
   const resources = { reservations: { nano_cpus: cpus * 1e9 } };
-  const task_template = { container_spec: { image, mounts }, placement: { constraints }, resources };
+  const task_template = { container_spec: { image, mounts, project_mounts }, placement: { constraints }, resources };
   return makeServiceSpec({ name, mode: { replicated: { replicas: 1 } }, task_template, ...spec });
 }
 

@@ -5,7 +5,7 @@ import { isReproducible } from '../../model/project/mounts.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isJob } from '../../model/service/mode.js';
 import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
-import { boundNamesOf, isSharedBy, onLossOf, sharesName } from '../../model/volume/binding.js';
+import { boundNamesOf, isSharedBy, mayMissWrites, onLossOf, sharesName } from '../../model/volume/binding.js';
 import {
   copyOn,
   isFollowed,
@@ -254,7 +254,7 @@ function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User
     const hasData = ({ status, node_id }: Task): boolean =>
       status.written_volumes.includes(name) || stored.some((volume) => volume.node_id === node_id);
     const isLazy = isReproducible(sample, service.spec, name);
-    const own = isLazy ? all.filter(hasData) : all;
+    const own = isLazy ? all.filter((task) => hasData(task) || (isWanted(task) && mayMissWrites(task, view))) : all;
     if (isLazy && own.length + stored.length === 0) return [];
     const isBound = boundNamesOf(sample, service.spec).includes(name);
     return [{ service, tasks: own, sample, isBound, shares: isBound && sharesName(service.spec, name, sample) }];

@@ -10,8 +10,8 @@ export function filesetsOf(labels: Readonly<Record<string, string>>, { container
   return container_spec.project_mounts.flatMap(({ digest }) => (digest === '' ? [] : { stack, digest }));
 }
 
-export const mayBeReproducible = ({ volume, is_data, is_shared }: ProjectMount): boolean =>
-  volume !== '' && !is_data && !is_shared;
+export const mayBeReproducible = ({ volume, is_data, is_bound }: ProjectMount): boolean =>
+  volume !== '' && !is_data && !is_bound;
 
 /**
  * Whether the volume only counts as data once a task has written to it. Until then any node can make an equal copy from

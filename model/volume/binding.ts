@@ -52,6 +52,13 @@ export function boundNamesOf(task: Mounter, spec: ServiceSpec): string[] {
 }
 
 /**
+ * A store from a backup does not know of later writes to a project's files. Until all nodes have been asked, a task that
+ * needs a node treats such a volume like any other.
+ */
+export const mayMissWrites = (task: Mounter & { node_id?: string }, view: VolumeLookup): boolean =>
+  !task.node_id && (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0;
+
+/**
  * Returns the volumes whose true copies the task needs. A job that is not bound needs only those that belong to
  * another service. `spec`: that of the task's service now.
  */
@@ -60,7 +67,7 @@ export function bindingsOf(task: Mounter, spec: ServiceSpec, view: VolumeLookup)
   const own = boundNamesOf(task, spec);
   return volumeNamesOf(task).flatMap((name): Binding[] => {
     const records = [...view.volumes.byName(name)];
-    if (records.length === 0 && isReproducible(task, spec, name)) return [];
+    if (records.length === 0 && isReproducible(task, spec, name) && !mayMissWrites(task, view)) return [];
     const isOwn = own.includes(name);
     const volume = records.find(({ services }) => (isOwn ? services.includes(spec.name) : services.length > 0));
     if (volume?.shared && volume.survey === 'done') return [];

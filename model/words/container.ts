@@ -76,7 +76,7 @@ const projectMount = message<ProjectMount>({
   path: at('source', always),
   digest: at('files', (digest) => (digest === '' ? [] : [{ path: [], text: digest.slice(0, 12), exact: digest }])),
   is_data: at('data'),
-  is_shared: at('shared'),
+  is_bound: at('bound'),
 });
 
 const file = message<FileTarget>({

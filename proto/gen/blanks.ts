@@ -124,7 +124,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "RuntimeTarget": () => ({  }),
   "PullOptions": () => ({ registry_auth: "" }),
   "Mount": () => ({ type: "bind", source: "", target: "", read_only: false, bind_options: null, volume_options: null, tmpfs_options: null, consistency: "" }),
-  "ProjectMount": () => ({ path: "", digest: "", file: "", target: "", volume: "", is_data: false, is_shared: false }),
+  "ProjectMount": () => ({ path: "", digest: "", file: "", target: "", volume: "", is_data: false, is_bound: false }),
   "BindOptions": () => ({ propagation: "", non_recursive: false, create_mountpoint: false, read_only_non_recursive: false, read_only_force_recursive: false }),
   "VolumeOptions": () => ({ labels: {}, no_copy: false, driver_config: null, subpath: "" }),
   "TmpfsOptions": () => ({ options: [], size_bytes: 0, mode: 0 }),

@@ -3814,7 +3814,7 @@ export const schema: object = {
          "type": "bool",
          "id": 6
         },
-        "is_shared": {
+        "is_bound": {
          "type": "bool",
          "id": 7
         }

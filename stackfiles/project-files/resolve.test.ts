@@ -86,7 +86,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
 function mountLines({ name, task_template: { container_spec: spec } }: ServiceSpec): string[] {
   const copies = spec.project_mounts.filter(({ target }) => target).map(({ target, path }) => `${target} copy ${path}`);
   const mounts = spec.mounts.map(({ type, source, target, read_only, volume_options }) => {
-    const { is_data, is_shared } = spec.project_mounts.find(({ volume }) => volume === source) ?? {};
+    const { is_data, is_bound } = spec.project_mounts.find(({ volume }) => volume === source) ?? {};
     const words = [
       target,
       type,
@@ -94,7 +94,7 @@ function mountLines({ name, task_template: { container_spec: spec } }: ServiceSp
       volume_options?.subpath,
       read_only && 'ro',
       is_data && 'data',
-      is_shared && 'shared',
+      is_bound && 'bound',
     ];
     return words.filter(Boolean).join(' ');
   });
@@ -102,6 +102,14 @@ function mountLines({ name, task_template: { container_spec: spec } }: ServiceSp
 }
 
 const withData = (name: string, is_seeded = false): ProjectVolume => ({ name, has_data: true, is_seeded });
+
+test('project files: a folder with defaults binds its task at once if a node has written to it before', async (t) => {
+  const { deploy, state } = rig(t, { 'conf/a': '1' });
+  state.volumes = [withData('shop_project.conf', true)];
+  const services = { web: 'volumes: [./conf:/c]' };
+  assert.deepEqual((await deploy(services)).mounts, ['web /c volume shop_project.conf bound']);
+  assert.equal((await deploy(services)).restarts, false);
+});
 
 test('project files: a read-only path is copied, a writable one is a volume, and an absolute one is on the node', async (t) => {
   const { deploy } = rig(t, {
@@ -147,9 +155,9 @@ test('project files: services see each other in nested folders, and a volume sta
   });
   assert.deepEqual(nested.mounts, [
     'all /all copy .',
-    'all /all/app volume shop_project.app ro shared',
-    'app /app volume shop_project.app shared',
-    'web /files volume shop_project.app uploads ro shared',
+    'all /all/app volume shop_project.app ro bound',
+    'app /app volume shop_project.app bound',
+    'web /files volume shop_project.app uploads ro bound',
   ]);
   [state.specs, state.volumes] = [[], [withData('shop_project.app--uploads')]];
   const later = await deploy({ app: 'volumes: [./app:/app]', web: 'volumes: [./app/uploads:/files:ro]' });

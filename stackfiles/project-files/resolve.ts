@@ -71,17 +71,20 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
   const rewrite = (each: Project): Project => withVolumes(each, layout, (root) => ofRoots.get(root)?.file ?? '');
   const mountOf = (source: string, { digest, file, is_data }: Content): ProjectMount => ({
     ...{ path: projectPath(project, source), digest, file, is_data },
-    ...{ target: '', volume: '', is_shared: false },
+    ...{ target: '', volume: '', is_bound: false },
   });
   const services = Object.values(rewrite(project).services);
   const isShared = (root: VolumeRoot): boolean =>
     services.filter(({ volumes = [] }) => volumes.some(({ source }) => source === keyOfRoot(root))).length > 1;
+  // The store may not know of data that an earlier cluster has left on a node.
+  const isBound = (root: VolumeRoot): boolean =>
+    isShared(root) || inputs.get(root)?.deployed?.is_bound === true || found.get(root.volume)?.has_data === true;
   const mounts = {
     copies: new Map([...ofCopies].map(([source, content]) => [source, mountOf(source, content)])),
     volumes: new Map(
       [...ofRoots].map(([root, content]) => {
         const { volume } = root;
-        return [volume, { ...mountOf(root.source, content), volume, is_shared: !content.is_data && isShared(root) }];
+        return [volume, { ...mountOf(root.source, content), volume, is_bound: !content.is_data && isBound(root) }];
       }),
     ),
   };

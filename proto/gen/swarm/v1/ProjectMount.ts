@@ -8,7 +8,7 @@ export interface ProjectMountInput {
   'target'?: (string);
   'volume'?: (string);
   'is_data'?: (boolean);
-  'is_shared'?: (boolean);
+  'is_bound'?: (boolean);
 }
 
 export interface ProjectMount {
@@ -18,5 +18,5 @@ export interface ProjectMount {
   'target': (string);
   'volume': (string);
   'is_data': (boolean);
-  'is_shared': (boolean);
+  'is_bound': (boolean);
 }
