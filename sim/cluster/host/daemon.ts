@@ -21,7 +21,7 @@ import { PORT, type Machine } from './machine.js';
 import { steadyMeter } from './meter.js';
 import { Process } from './process.js';
 import { RaftFolder, taskFiles } from './storage.js';
-import { driverOptions, volumeWork } from './volume-work.js';
+import { driverOptions, projectMounts, volumeWork } from './volume-work.js';
 
 /** The simulated disks seal nothing. */
 const KEYS = { cipher: testCipher(), lockWith: () => Promise.resolve(false) };
@@ -92,6 +92,7 @@ export class Daemon {
         close: () => undefined,
         volumeWork: process.reach(volumeWork(host)),
         driverOptions: process.reach(driverOptions(host)),
+        projectMounts: process.reach(projectMounts(host)),
       }),
       probes: new FakeProbes().probes,
       meter: steadyMeter(host.engine, process.clock),

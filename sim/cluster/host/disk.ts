@@ -16,6 +16,8 @@ export interface Copy extends Content {
   readonly of: string;
   /** "": it has none. */
   mark: string;
+  /** It has got a project's files, and the node has not yet noticed a write. */
+  isPristine?: boolean;
 }
 
 /** The data of a staging volume. */
@@ -44,12 +46,21 @@ export class Disk {
     if (copy && copy.mark === (replaces ?? copy.mark)) copy.mark = mark;
     return copy && { mark: copy.mark };
   }
+  /** As `SeededVolumes.isWritten`: the first write that it finds marks the volume. */
+  isWritten(name: string): boolean {
+    const copy = this.volumes.get(name);
+    if (copy?.isPristine && copy.writes !== 0n) {
+      copy.isPristine = false;
+      copy.mark ||= `written-${copy.writes.toString(2).length}`;
+    }
+    return copy !== undefined && !copy.isPristine;
+  }
   /** Puts the content in the place of the volume's. Returns the name of a new volume with the old one, or "". */
   adopt(name: string, { writes, modified }: Content): string {
     const copy = this.mount(name);
     const aside = copy.writes === 0n ? '' : `${name}.old-${++this.#asides}`;
-    if (aside !== '') this.volumes.set(aside, { ...copy, mark: '' });
-    Object.assign(copy, { writes, modified });
+    if (aside !== '') this.volumes.set(aside, { ...copy, mark: '', isPristine: false });
+    Object.assign(copy, { writes, modified, isPristine: false });
     return aside;
   }
 }

@@ -45,6 +45,7 @@ export class NodeCalls {
       ...transferCalls,
       ...backupCalls(vault),
       ...logCalls,
+      ...previewCalls,
       'image-clean': () => ({}),
       'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
       ...routeCalls,
@@ -73,14 +74,15 @@ export class NodeCalls {
 }
 
 /** Simulated tasks write no lines. */
-const logCalls = {
-  'logs-search': () => ({}),
+const logCalls = { 'logs-search': () => ({}), 'logs-purge': () => ({}) };
+
+/** These only feed the warnings of plans. */
+const previewCalls = {
   'project-volumes': () => ({ volumes: [] }),
   'project-merge-preview': () => ({ conflicts: [] }),
   'anonymous-volumes': () => ({ volumes: [] }),
   'image-volumes': () => ({ images: [] }),
   'compose-projects': () => ({ projects: [], existing: [] }),
-  'logs-purge': () => ({}),
 };
 
 /** Simulated nodes have no visitors. */
@@ -92,6 +94,7 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
       now: clock.now(),
       found: [...disk.volumes].flatMap(([name, copy]): ResultOf<'volume-survey'>['found'] => {
         const isAsked = names?.includes(name) ?? true;
+        if (copy.mark === '' && (isAsked || marked)) disk.isWritten(name);
         if (!isAsked && !(marked && copy.mark !== '')) return [];
         return [[name, { ...findingOf(copy), ...((!isAsked || unread.includes(name)) && { modified: 0 }) }]];
       }),

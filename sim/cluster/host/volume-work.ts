@@ -1,7 +1,9 @@
 /** What an agent does to the volumes of a task, on the simulated disk. */
+import type { TaskProjectMounts } from '../../../agent/project/project-mounts.js';
 import type { Tunnels } from '../../../agent/tunnels.js';
 import type { TaskMounts } from '../../../agent/volumes/driver-options.js';
 import { swarmError } from '../../../lib/errors.js';
+import { mayBeReproducible } from '../../../model/project/mounts.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
 import type { Machine } from './machine.js';
 
@@ -17,6 +19,23 @@ export const volumeWork = ({ disk, engine }: Machine): Tunnels['volumeWork'] => 
     return disk.mark(name, mark, replaces);
   },
   removeLeft: () => Promise.resolve(),
+});
+
+/** A project's files are no writes, so the disk only notes that a volume has got them. */
+export const projectMounts = ({ disk, engine }: Machine): TaskProjectMounts => ({
+  prepare: (_task, { mounts }) => Promise.resolve({ mounts, files: [] }),
+  beforeStart: async (_task, { project_mounts }) => {
+    await engine.ping();
+    for (const copy of project_mounts.flatMap(({ volume }) => disk.volumes.get(volume) ?? []))
+      copy.isPristine ??= copy.writes === 0n;
+  },
+  written: async ({ spec }) => {
+    await engine.ping();
+    const watched = spec.container_spec.project_mounts.filter(mayBeReproducible);
+    return watched.map(({ volume }) => volume).filter((name) => disk.isWritten(name));
+  },
+  release: () => Promise.resolve(),
+  sweep: () => Promise.resolve(),
 });
 
 /** No simulated user changes the options of a volume. */

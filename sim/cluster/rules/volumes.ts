@@ -8,7 +8,7 @@ import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
 import { volumesOf } from '../host/engine.js';
 import { SERVICE_LABEL } from '../host/meter.js';
-import { DATA, hasOwnCopies, LOOSE, UPLOADS } from '../users/specs.js';
+import { DATA, hasOwnCopies, LOOSE, SEEDED_FOLDER, UPLOADS } from '../users/specs.js';
 
 /** A task leaves a stale copy with the orchestrator's next decision. Other loops may commit this often before. */
 const COMMITS_MAX = 20;
@@ -61,6 +61,7 @@ export class VolumeRules {
 function checkAssignment(view: StoreView, task: Task): void {
   for (const name of volumeNamesOf(task)) {
     if (isSpread(task, name, view)) continue;
+    if (name === SEEDED_FOLDER && [...view.volumes.byName(name)].length === 0) continue; // no write is known yet
     const volume = [...view.volumes.byName(name)].find((each) => isBound(task, each, view));
     rule(volume?.survey === 'done' && !volume.hold, 'volumes are ready', () => `${told(task)} was placed too early`);
     const isAllowed =

@@ -15,6 +15,8 @@ export const LOOSE = 'loose';
 export const UPLOADS = 'uploads';
 /** The only service whose tasks may have several copies of one volume, and that volume. Its user turns `x-shared` on and off. */
 export const [DATABASE, DATA] = ['db', 'data'];
+/** The volumes of a project's folders. One starts empty. The other has defaults, and binds no task until one writes. */
+export const [DATA_FOLDER, SEEDED_FOLDER] = ['app_project.data', 'app_project.conf'];
 /** The target of all backups. */
 export const VAULT = 'vault';
 /** Behaviour of each image. Those named `good` run forever. */
@@ -46,7 +48,13 @@ const VOLUMES = [
   { source: PER_SLOT, on_loss: 'wait' },
   { source: LOOSE, on_loss: 'empty' },
   { source: UPLOADS, on_loss: 'wait', shared_by_tasks: true },
+  { source: DATA_FOLDER, on_loss: 'wait' },
+  { source: SEEDED_FOLDER, on_loss: 'inherit' },
 ] as const;
+const PROJECT_MOUNTS = [
+  { path: './data', volume: DATA_FOLDER, is_data: true },
+  { path: './conf', volume: SEEDED_FOLDER },
+];
 
 export class Specs {
   readonly #dice: Dice;
@@ -143,10 +151,12 @@ export class Specs {
     const replicas = takesMany(volume.source) ? dice.between(1, 3) : 1;
     const job = { max_concurrent: isShared ? replicas : 1, total_completions: 2 };
     const mounts = [{ type: 'volume' as const, source: volume.source, target: '/data' }];
+    const project_mounts = PROJECT_MOUNTS.filter((mount) => mount.volume === volume.source);
+    const container_spec = { ...spec.task_template?.container_spec, mounts, project_mounts };
     return {
       ...spec,
       mode: isOfJob ? { replicated_job: job } : { replicated: { replicas } },
-      task_template: { ...spec.task_template, container_spec: { ...spec.task_template?.container_spec, mounts } },
+      task_template: { ...spec.task_template, container_spec },
       volumes: volume.on_loss === 'inherit' ? [] : [{ ...volume, backup: this.#backup() }],
       ...(hasHostPort(spec) && { endpoint_spec: null }),
       ...(!isShared && { autoscale: null }),
