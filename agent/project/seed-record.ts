@@ -1,12 +1,13 @@
 /**
  * What the project has put into a volume. The record is a file beside the volume's folder, where no container sees it.
- * It does not move with the data, and counts only for the folder that it was written for.
+ * It counts only for the folder that it was written for, so not after a restore.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { trySystemCall } from '../../lib/system-errors.js';
+import type { MovedSeed } from '../../model/project/calls.js';
 import { manifestText, parseManifest, type Manifest } from '../../model/project/manifest.js';
 
 const FILE = 'swarm-seed';
@@ -55,6 +56,17 @@ export function readSeed(volume: EngineVolume): SeedRecord | undefined {
     return undefined; // without a record, all that the volume has counts as written by tasks
   }
 }
+
+/** Returns the record for the node that the volume moves to. */
+export function exportSeed(volume: EngineVolume): MovedSeed | undefined {
+  const record = readSeed(volume);
+  if (!record?.digest) return undefined;
+  return { digest: record.digest, manifest: manifestText(record.base), isSettled: record.isSettled };
+}
+
+/** Gives a volume that has moved here its record. */
+export const importSeed = async (volume: EngineVolume, { digest, manifest, isSettled }: MovedSeed): Promise<void> =>
+  writeSeed(volume, { digest, base: parseManifest(manifest), isSettled, isWritten: true });
 
 /** Resolves when the disk has it. */
 export async function writeSeed(volume: EngineVolume, { base, ...rest }: SeedRecord): Promise<void> {

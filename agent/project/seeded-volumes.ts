@@ -76,7 +76,7 @@ export class SeededVolumes {
       if (!isDue(seed, record)) return;
       const { digest } = seed;
       await seed.read(async (fileset) => {
-        // The data has come by a move, a restore or a copy, with the files that it had.
+        // The data has come by a restore or a copy, with the files that it had.
         if (!record) return writeSeed(volume, { digest, base: fileset.manifest, isWritten: true, isSettled: true });
         const { steps, base, conflicts } = await mergeOf(tree, record.base, fileset.manifest);
         await applySteps(tree, fileset, steps);

@@ -4,12 +4,13 @@
  * Owns: for each volume that moves, the state of its files at the last pass. Never: changes a volume.
  */
 import { Readable } from 'node:stream';
-import { flush, folderOf, packList, type Folder } from '../../engine/archives/volume-folder.js';
+import { flush, folderOf, packList, type EngineVolume, type Folder } from '../../engine/archives/volume-folder.js';
 import type { Cancel, Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { noteSpent } from '../../lib/spent-buffers.js';
 import type { Changes, Transfer } from '../../model/volume/calls/transfer.js';
+import { exportSeed } from '../project/seed-record.js';
 import type { CallContext, CallHandlers } from '../server/calls.js';
 import { inUse, tidying } from './engine.js';
 import { differenceOf, manifestOf, type Difference, type Manifest } from './manifest.js';
@@ -19,7 +20,7 @@ import type { VolumeWork } from './work.js';
 interface Sending {
   staging: string;
   folder: Folder;
-  labels: Record<string, string>;
+  volume: EngineVolume;
   /** The state that the other node has. */
   sent?: Manifest;
   scanned?: { manifest: Manifest; difference: Difference; last: boolean } | undefined;
@@ -55,7 +56,8 @@ export class Sender {
         );
         if (last) await this.#checkAtRest(transfer.volume);
         sending.sent = manifest;
-        return { digest: manifest.digest, labels: sending.labels };
+        const seed = last ? exportSeed(sending.volume) : undefined;
+        return { digest: manifest.digest, labels: sending.volume.Labels ?? {}, ...(seed && { seed }) };
       },
       'transfer-close': (transfer) => Promise.resolve(this.#forget(transfer)).then(() => ({})),
     };
@@ -91,7 +93,7 @@ export class Sender {
     const [user] = await engine.containers({ volume: name }, true);
     await (user ? find(user.Id) : this.#work.copying(() => this.#work.holding(name, find)));
     if (!folder) throw swarmError('MOVE_UNREACHABLE', { name });
-    const sending = { staging, folder, labels: volume.Labels ?? {}, cancelExpiry: () => undefined };
+    const sending = { staging, folder, volume, cancelExpiry: () => undefined };
     this.#sendings.get(name)?.cancelExpiry();
     this.#sendings.set(name, sending);
     this.#keep({ volume: name, staging }, sending);

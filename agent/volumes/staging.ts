@@ -10,7 +10,9 @@ import type { Cancel, Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
+import type { MovedSeed } from '../../model/project/calls.js';
 import type { StagingCalls } from '../../model/volume/calls/staging.js';
+import { importSeed } from '../project/seed-record.js';
 import type { CallHandlers } from '../server/calls.js';
 import { Adoption } from './adoption.js';
 import { tidying, type VolumeEngine } from './engine.js';
@@ -47,10 +49,11 @@ export class Staging {
 
   get calls(): CallHandlers<keyof StagingCalls> {
     return {
-      'staging-adopt': async ({ labels, mark, ...names }, { signal }) => {
+      'staging-adopt': async ({ labels, mark, seed, ...names }, { signal }) => {
         const adopt = (filled: EngineVolume) => this.#adoption.adopt(filled, { name: names.volume, labels }, signal);
         const setAside = await this.resume(names, adopt);
         this.#sweep(names.staging);
+        if (seed) await this.#keepSeed(names.volume, seed);
         return { setAside, ...(mark !== undefined && (await this.#work.mark(names.volume, mark))) };
       },
       'staging-discard': async ({ volume }) => {
@@ -58,6 +61,16 @@ export class Staging {
         return {};
       },
     };
+  }
+
+  /** The data is in place already. Without the record, all of it counts as written by tasks, which loses nothing. */
+  async #keepSeed(name: string, seed: MovedSeed): Promise<void> {
+    try {
+      const volume = await this.#engine.named(name);
+      if (volume) await importSeed(volume, seed);
+    } catch (error) {
+      this.#log.warn({ volume: name, err: messageOf(error) }, 'cannot record the project files of a moved volume');
+    }
   }
 
   /**

@@ -27,6 +27,7 @@ export class VolumeTransfer {
   readonly #to: string;
   #root: Root = { uid: 0, gid: 0 };
   #labels: Record<string, string> = {};
+  #seed: ResultOf<'transfer-send'>['seed'];
 
   constructor(volume: Volume, run: Run, callNode: CallNode) {
     this.volume = volume;
@@ -78,6 +79,7 @@ export class VolumeTransfer {
       if (last && sent.digest !== received.digest) throw swarmError('MOVE_DIFFERS', { name: this.volume.name });
       // Such labels would tell the new node that the volume is one of its own marks.
       this.#labels = Object.fromEntries(Object.entries(sent.labels).filter(([key]) => !key.startsWith(OWN_LABELS)));
+      this.#seed = sent.seed;
     } finally {
       over.abort(swarmError('CANCELLED', { why: 'the pass has ended' }));
       upload.destroy();
@@ -86,7 +88,8 @@ export class VolumeTransfer {
 
   /** Returns the name under which the new node has set aside what it had, or "", and the mark that it has kept. */
   async adopt(mark: string): Promise<Adopted> {
-    const result = await this.#call(this.#to, 'staging-adopt', { ...this.#names, labels: this.#labels, mark });
+    const request = { ...this.#names, labels: this.#labels, mark, ...(this.#seed && { seed: this.#seed }) };
+    const result = await this.#call(this.#to, 'staging-adopt', request);
     return { setAside: String(result.setAside), mark: result.mark === mark ? mark : '' };
   }
 

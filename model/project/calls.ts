@@ -2,6 +2,13 @@
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 
+/** What a project has put into a volume that moves: see `SeedRecord`. */
+export interface MovedSeed {
+  digest: string;
+  manifest: string;
+  isSettled: boolean;
+}
+
 export interface ProjectCalls {
   /** Returns those of the volumes that exist. */
   'project-volumes': { request: { names: string[] }; result: { volumes: ProjectVolume[] } };

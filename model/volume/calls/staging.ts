@@ -2,6 +2,7 @@
  * A staging volume receives the data of a move or a restore. No task sees it until it is whole and takes the place of
  * the volume.
  */
+import type { MovedSeed } from '../../project/calls.js';
 
 /** Returns the name of the staging volume for one attempt of an operation. */
 export const stagingName = (volume: string, { id, attempts }: { id: string; attempts: number }): string =>
@@ -14,7 +15,13 @@ export interface StagingCalls {
    * if the node can keep it. Throws IN_USE while a container with the volume runs.
    */
   'staging-adopt': {
-    request: { volume: string; staging: string; labels: Record<string, string>; mark?: string };
+    request: {
+      volume: string;
+      staging: string;
+      labels: Record<string, string>;
+      mark?: string;
+      seed?: MovedSeed | undefined;
+    };
     result: { setAside: string; mark?: string };
   };
   /** Removes all staging volumes of the volume that no call uses. */

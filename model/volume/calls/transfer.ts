@@ -2,6 +2,7 @@
  * The calls that copy a volume into a staging volume (staging.ts) of another node, in passes. Each pass carries what
  * has changed since the one before. Only the last one carries folders, symbolic links and special files.
  */
+import type { MovedSeed } from '../../project/calls.js';
 
 /** The user and the group of a host that are root in its containers. */
 export interface Root {
@@ -39,7 +40,7 @@ export interface TransferCalls {
    */
   'transfer-send': {
     request: Transfer & { root: Root };
-    result: { digest: string; labels: Record<string, string> };
+    result: { digest: string; labels: Record<string, string>; seed?: MovedSeed | undefined };
   };
   /** On the new node: applies that download, which is the upload of the call, and writes the result to the disk. */
   'transfer-receive': { request: Transfer & { last: boolean }; result: { digest: string } };
