@@ -16,6 +16,9 @@ function readTimes(path: string): Map<string, Times> {
   return new Map(rows.map(([wall, used, name = '']) => [name, { wall: Number(wall), processor: Number(used) }]));
 }
 
+/** Returns the times of the slowest files, by their names. They are the same in every checkout. */
+export const committedTimes = (root: string): Map<string, Times> => readTimes(join(root, 'scripts', TIMES));
+
 /** How long each test file took when it last passed. A row has wall time, processor time and name, slowest first. */
 export class TimeRecord {
   readonly #path: string;
@@ -26,7 +29,7 @@ export class TimeRecord {
   constructor(root: string) {
     this.#path = join(root, 'dist', TIMES);
     this.#measured = readTimes(this.#path);
-    this.#committed = readTimes(join(root, 'scripts', TIMES));
+    this.#committed = committedTimes(root);
   }
 
   /** Returns the wall time, or 0 for an unknown file. */

@@ -5,6 +5,7 @@ import { CHECKOUT } from '../e2e/lab/programs.js';
 import { messageOf } from '../lib/errors.js';
 import type { Tally } from './run-tests.js';
 import { runTests } from './run-tests.js';
+import { inBatches } from './test-batches.js';
 import { TimeRecord, type Journal } from './test-record.js';
 import { tierOf, TIERS, type Tier } from './tiers.js';
 
@@ -46,7 +47,7 @@ export async function unit(selection: Selection): Promise<Tally> {
   const files = compiledFiles('.test.js', selection);
   if (files.length === 0 && words.length > 0) throw new Error(`no unit test matches ${words.join(' ')}`);
   return runTests({
-    files,
+    files: words.length > 0 ? files : inBatches(files, CHECKOUT),
     perCore: FILES_PER_CORE,
     verbose: words.length > 0,
     record: new TimeRecord(CHECKOUT),
