@@ -3,17 +3,19 @@ import { once } from 'node:events';
 import { must } from '../lib/assert.js';
 import { haproxyImage } from '../e2e/images/haproxy.js';
 import { loadImage } from '../e2e/images/load.js';
+import { LabSsh } from '../e2e/lab/ssh.js';
 import { Load, PATIENT } from '../e2e/load/load.js';
 import { loadProbeImage, PROBE_IMAGE } from '../e2e/load/probe-image.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
+import { Laptop } from '../e2e/scenarios/laptop.js';
 
 /*
  * Traces `swarm stack deploy` from the command to its exit: `npm run bench:rollout`.
  *
  * The service is the tutorial's: two replicas with a route, a readiness check and start-first, on two lab hosts, with
  * 20 requests a second. Its image is on the nodes. Prints each line of the command and each step of a task with its
- * time, for a changed service and for an unchanged one. Exit code 1 if a request fails, or if the unchanged deploy is
- * above its limit.
+ * time, for a changed service and for an unchanged one. Then a laptop deploys a project that mounts 2,000 files of
+ * 10 kB, by ssh. Exit code 1 if a request fails, or if an unchanged deploy is above its limit.
  */
 
 const SITE = 'shop.example.com';
@@ -29,9 +31,16 @@ services:
     deploy: { replicas: 2, update_config: { order: start-first } }
 `;
 
+const PROJECT = `
+services:
+  app: { image: busybox, command: sleep 1d, stop_signal: SIGKILL, volumes: ['./src:/src'] }
+`;
+
 const cleanups: (() => unknown)[] = [];
 try {
-  await measure(await Cluster.up({ after: (cleanup) => void cleanups.push(cleanup as () => unknown) }, 2));
+  const cluster = await Cluster.up({ after: (cleanup) => void cleanups.push(cleanup as () => unknown) }, 3, 2);
+  await measure(cluster);
+  await measureProjectFiles(cluster);
 } finally {
   for (const cleanup of cleanups) await cleanup();
 }
@@ -80,9 +89,27 @@ async function measure(cluster: Cluster): Promise<void> {
     console.log(`\n${times.length < 3 ? 'changed' : 'unchanged'}:`);
     times.push(await deploy(version));
   }
+  say = () => undefined;
   const { failed, sent } = await load.stop();
   const unchanged = times.pop() ?? 0;
   console.log(`\nchanged: ${times.map((time) => time.toFixed(1)).join(', ')} s; unchanged: ${unchanged.toFixed(1)} s`);
   console.log(`${failed} of ${sent} requests failed`);
   if (failed > 0 || unchanged > UNCHANGED_MAX_S) process.exitCode = 1;
+}
+
+async function measureProjectFiles({ lab }: Cluster): Promise<void> {
+  const ssh = await LabSsh.of(lab);
+  await ssh.serve('h1');
+  const laptop = new Laptop(lab, 'h3', { ...(await ssh.client('h3')), SWARM_HOST: 'ssh://root@h1' });
+  const fill = 'mkdir -p src/$n; base64 /dev/urandom | head -c 1000000 | split -b 10000 - src/$n/';
+  await laptop.run(`cat >compose.yaml; for n in $(seq 20); do ${fill}; done`, PROJECT);
+  const times: number[] = [];
+  while (times.length < 4) {
+    const began = performance.now();
+    await laptop.run('swarm stack deploy --resolve-image never files');
+    times.push((performance.now() - began) / 1000);
+  }
+  const [first, ...unchanged] = times.map((time) => time.toFixed(1));
+  console.log(`with 2,000 project files: first deploy ${first} s; unchanged: ${unchanged.join(', ')} s`);
+  if (Math.max(...times.slice(1)) > UNCHANGED_MAX_S) process.exitCode = 1;
 }
