@@ -129,3 +129,18 @@ test('logs are only recommended if a container has run', () => {
   assert.doesNotMatch(advice('failed', 'starting'), /logs/, 'its program does not exist');
   assert.doesNotMatch(advice('running', 'started', 3), /logs/, 'this task runs the previous version of the service');
 });
+
+test('a service of a stack whose tasks succeed is told how to run once', () => {
+  const advice = (state: TaskState): string => {
+    const seen = emptyObserved();
+    observe(seen, {
+      action: 'create',
+      service: makeService({ id: 's', spec: { labels: { 'com.docker.stack.namespace': 'shop' } } }),
+    });
+    observe(seen, { action: 'create', task: makeTask({ id: 't', service_id: 's', status: { state } }) });
+    const verdict: Verdict = { phase: 'waiting', running: 0, wanted: 1, rollingBack: false, slots: [], message: '' };
+    return failLooping(seen, ['s'], [{ ...verdict, loop: 'it ends' }])[0]?.message ?? '';
+  };
+  assert.match(advice('complete'), /give it restart: "no"/);
+  assert.doesNotMatch(advice('failed'), /restart/);
+});

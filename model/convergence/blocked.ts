@@ -89,8 +89,14 @@ export function failLooping(seen: Observed, serviceIds: readonly string[], verdi
     const other = (service && wayBack(service)) ?? removal;
     const present = tasks.filter((task) => task.spec_version.index === service?.spec_version.index);
     const logs = present.some(hasRun) ? ` "swarm service logs ${name}" may show the cause.` : '';
+    const hasSucceeded = present.some(({ status }) => status.state === 'complete');
+    const once = stack && hasSucceeded ? ' If it should run only once, give it restart: "no".' : '';
     const now = `Once the cause is gone, "swarm service update --force ${name}" tries at once`;
-    return { ...verdict, phase: 'failed', message: `${loop}. Swarm keeps trying.${logs} ${change} ${other}. ${now}` };
+    return {
+      ...verdict,
+      phase: 'failed',
+      message: `${loop}. Swarm keeps trying.${once}${logs} ${change} ${other}. ${now}`,
+    };
   });
   const judged = failBlocked(seen, serviceIds, given);
   return judged.some(({ phase }) => phase === 'waiting') ? failBlocked(seen, serviceIds, verdicts) : judged;
