@@ -9,6 +9,7 @@ import { bindMountWarnings } from './bind-mounts.js';
 import { firstVersionWarnings } from './canary.js';
 import { composeWarnings } from './compose.js';
 import { dependencyWarnings } from './dependencies.js';
+import { dockerSocketWarnings } from './docker-socket.js';
 import { encryptionWarnings } from './encryption.js';
 import { hostPortWarning } from './host-ports.js';
 import { monitorWarning } from './monitor.js';
@@ -60,6 +61,7 @@ const RULES = {
   volumes: volumeWarnings,
   anonymous: anonymousVolumeWarnings,
   folders: bindMountWarnings,
+  socket: dockerSocketWarnings,
 } satisfies Record<string, Rule>;
 
 export interface Warning {

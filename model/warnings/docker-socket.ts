@@ -1,0 +1,27 @@
+/** Under Compose, a proxy or a log collector sees all containers through Docker's socket. Here it sees those of one node. */
+import { collect } from '../../lib/listing.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
+import type { Proposal, RuleAccess } from './proposal.js';
+
+const SOCKETS = ['/var/run/docker.sock', '/run/docker.sock'];
+
+/** Warns once, when a service of a stack gets the socket. */
+export async function dockerSocketWarnings({ services }: Proposal, { cluster, call }: RuleAccess): Promise<string[]> {
+  const added = services.filter(({ spec, before }) => expectsOneHost(spec) && !(before && expectsOneHost(before)));
+  if (added.length === 0) return [];
+  const nodes = await collect((await cluster.listNodes({ filters: {} }, call)).nodes);
+  if (nodes.length < 2) return [];
+  return added.map(
+    ({ spec }) =>
+      `${spec.name}: through docker.sock, it lists and starts containers only on its own node, which may be any. ` +
+      'Use "mode: global" under deploy to run it on every node, or a constraint to choose one',
+  );
+}
+
+/** A constraint or the global mode shows that the file was written for a cluster. */
+function expectsOneHost({ labels, mode, task_template: { container_spec, placement } }: ServiceSpec): boolean {
+  if (labels[STACK_LABEL] === undefined || mode.global || mode.global_job || placement?.constraints.length)
+    return false;
+  return container_spec.mounts.some(({ type, source }) => type === 'bind' && SOCKETS.includes(source));
+}
