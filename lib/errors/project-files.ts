@@ -15,6 +15,10 @@ export const projectFiles = {
     '"x-folder" makes {path} the volume {volume}, but its data is in {source} on {node}. Stop the services that write there, and run this on that host: {command}. Then deploy again',
     'FAILED_PRECONDITION',
   ),
+  PROJECT_FOLDER_IN_VOLUME: row(
+    '"x-folder" makes {path} the new volume {volume}, which would hide what tasks have written there: that is in {holder}, with the rest of {parent}. Name {parent} in "x-folder" instead, or first fill the new volume with "swarm volume cp"',
+    'FAILED_PRECONDITION',
+  ),
   FILESET_DAMAGED: row('the project files are damaged: {why}', 'INVALID_ARGUMENT'),
   FILESET_MISSING: row(
     'no manager has these project files of the stack {stack}, as after a restore of the managers. Deploy the stack from its folder',

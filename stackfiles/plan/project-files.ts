@@ -16,7 +16,8 @@ export function fileLine(
   before: ProjectMount | undefined,
   preview: PreviewFilesetResponse | undefined,
 ): string | undefined {
-  if (!before && volume === '') return `${path}: copied to the nodes of its tasks`;
+  if (!before && volume === '')
+    return `${path}: ${digest === '' ? 'an empty folder' : 'copied to the nodes of its tasks'}`;
   if (!before || (before.is_data && !is_data))
     return `${path}: in the volume ${volume}${is_data ? '' : ", with the project's files"}`;
   if (before.digest === digest) return undefined;

@@ -1,4 +1,5 @@
 /** Decides which of this machine's files a mount gets. Pure, but for the reading of files through a listing. */
+import { posix } from 'node:path';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -23,9 +24,16 @@ export function copyContent({ path, listing, deployed }: ContentInput): Content 
   if (typeof listing === 'object') return { ...sent(path, listing), is_data: false };
   const kept = { ...unsent(deployed), is_data: false };
   if (listing === 'ignored') return kept;
-  return deployed?.digest
-    ? missing(path, kept)
-    : { ...kept, warnings: [`${path} does not exist, so tasks get an empty folder`] };
+  return deployed?.digest ? missing(path, kept) : kept;
+}
+
+/** One warning, and only for new mounts: projects have many optional folders, such as those for plugins. */
+export function emptyCopyWarnings(copies: readonly ContentInput[]): string[] {
+  const paths = copies.flatMap(({ path, listing, deployed }) => (listing === 'missing' && !deployed ? path : []));
+  if (paths.length === 0) return [];
+  const outcome =
+    paths.length === 1 ? 'does not exist, so tasks get an empty folder' : 'do not exist, so tasks get empty folders';
+  return [`${someOf(paths)} ${outcome}`];
 }
 
 /** Whether `volumeContent` must know what the nodes have. */
@@ -53,11 +61,9 @@ export function volumeContent(input: ContentInput, volume: string, found: Projec
       const others = hasFiles
         ? ` To send the other files, list ${data.path.replace(/^(\.\.?\/)+/, '')} in .swarmignore.`
         : '';
-      const copy =
-        file === '' ? `-C ${shellQuote(path)} .` : `-C ${shellQuote(path.replace(/\/[^/]*$/, ''))} ${shellQuote(file)}`;
       return asData(
         `${path} is not sent, and its volume starts empty: ${data.path === path ? 'it' : data.path} is ${data.what}.${others} ` +
-          `To start with this data, first run "tar -cf - ${copy} | swarm volume cp - NODE:${volume}"`,
+          `To start with this data, first run "${fillCommand(path, file, `NODE:${volume}`)}"`,
       );
     }
   }
@@ -69,6 +75,12 @@ export function volumeContent(input: ContentInput, volume: string, found: Projec
     is_data: !hasFiles && (deployed?.is_data ?? !found?.is_seeded),
     warnings: [...left, ...content.warnings],
   };
+}
+
+/** Returns the command that copies a path into a volume. `file`: as in a listing. */
+export function fillCommand(path: string, file: string, destination: string): string {
+  const [folder, entry] = file === '' ? [path, '.'] : [posix.dirname(path), file];
+  return `tar -cf - -C ${shellQuote(folder)} ${shellQuote(entry)} | swarm volume cp - ${shellQuote(destination)}`;
 }
 
 function sent(path: string, listing: Listing): Omit<Content, 'is_data'> {

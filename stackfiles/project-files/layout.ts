@@ -48,8 +48,8 @@ export interface Layout {
   /** The path on the hosts, by the path on this machine. */
   onHosts: ReadonlyMap<string, string>;
   roots: readonly VolumeRoot[];
-  /** The roots whose data tasks have so far written to a path of the hosts. */
-  leavingHosts: readonly { root: VolumeRoot; hostPath: string }[];
+  /** The roots whose data tasks have so far written to a path of the hosts. `source`: that mount, at or within the root. */
+  leavingHosts: readonly { root: VolumeRoot; source: string; hostPath: string }[];
 }
 
 export const deployedMounts = ({ specs }: Pick<Deployed, 'specs'>): ProjectMount[] =>
@@ -88,7 +88,7 @@ export function planLayout(project: Project, deployed: Deployed, hosts: HostFact
       source,
     );
     if (root?.key !== undefined) {
-      if (hostPath !== undefined && isWritable && root.source === source) leavingHosts.push({ root, hostPath });
+      if (hostPath !== undefined && isWritable) leavingHosts.push({ root, source, hostPath });
     } else if (hostPath !== undefined) onHosts.set(source, hostPath);
     else if (root) continue;
     else if (parent && candidates.get(source)?.length)

@@ -210,6 +210,13 @@ test('project files: a database is never sent into a volume, and the plan says h
   assert.deepEqual((await deploy({ reader: 'volumes: [./git/later.db:/c:ro]' })).sent, ['later.db']);
 });
 
+test('project files: read-only folders that do not exist get one warning, once', async (t) => {
+  const { deploy } = rig(t);
+  const stack = { web: 'volumes: [./mibs:/mibs:ro, ./modules:/modules:ro]' };
+  assert.equal((await deploy(stack)).warnings, './mibs, ./modules do not exist, so tasks get empty folders');
+  assert.equal((await deploy(stack)).warnings, '');
+});
+
 test('project files: a checkout that lacks a folder keeps the files of the last deploy', async (t) => {
   const { deploy, folder } = rig(t, { 'certs/key': '1', 'conf/a': '1' });
   const stack = { web: 'volumes: [./certs:/certs:ro, ./conf:/conf]' };
@@ -284,6 +291,38 @@ test('project files: x-folder gives a folder the keys of volumes, and waits for 
     [['shop_project.data', 's3']],
   );
   assert.deepEqual((await deploy(stack)).mounts, mounts);
+});
+
+test('project files: an x-folder above the mounts, or of a file, waits for the data of a host too', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'state/db/a': '1', 'acme.json': '1' });
+  const stack = { db: 'volumes: [./state/db:/db, ./acme.json:/acme.json]' };
+  state.onH1 = [join(folder, 'state/db'), join(folder, 'acme.json')];
+  await deploy(stack);
+  await assert.rejects(
+    deploy(stack, 'volumes: {a: {x-folder: ./state}}'),
+    /-C \S+\/shop\/state \. \| .* h1:shop_project\.state\./,
+  );
+  await assert.rejects(deploy(stack, 'volumes: {a: {x-folder: ./acme.json}}'), /-C \S+\/shop acme\.json \| /);
+});
+
+test('project files: an x-folder within a volume does not hide its data', async (t) => {
+  const { deploy, state } = rig(t);
+  const [stack, top] = [{ app: 'volumes: [./data:/data]' }, 'volumes: {db: {x-folder: ./data/db}}'];
+  await deploy(stack);
+  state.volumes = [withData('shop_project.data')];
+  await assert.rejects(deploy(stack, top), { code: 'PROJECT_FOLDER_IN_VOLUME' });
+  state.volumes.push(withData('shop_project.data--db'));
+  assert.equal((await deploy(stack, top)).mounts[1], 'app /data/db volume shop_project.data--db data');
+});
+
+test('project files: the plan names the data that the volume of an x-folder does not hold', async (t) => {
+  const { deploy, state, folder } = rig(t);
+  const stack = { app: 'volumes: [./state/db:/db, ./media:/media]' };
+  state.onH1 = [join(folder, 'media')];
+  await deploy(stack, '', false);
+  const { warnings } = await deploy(stack, 'volumes: {a: {x-folder: ./state}, b: {x-folder: ./media/raw}}', false);
+  assert.match(warnings, /\.\/state\/db stays the volume shop_project\.state--db, so the keys of volumes\.a do not/);
+  assert.match(warnings, /tasks that mount \.\/media keep using the host's \.\/media\/raw/);
 });
 
 test('project files: an x-folder that nothing mounts, or that two volumes name, is reported', () => {

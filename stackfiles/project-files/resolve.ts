@@ -1,7 +1,7 @@
 /** Gathers what the cluster and this machine have, and gives each mounted path of the project its form. Changes nothing. */
+import { posix } from 'node:path';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
-import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import { PROJECT_FILES_LEVEL } from '../../model/features/table.js';
@@ -12,7 +12,16 @@ import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import { convert } from '../convert/convert.js';
 import type { Project } from '../project.js';
 import type { StackSpecs } from '../stack-specs.js';
-import { asksNodes, copyContent, volumeContent, type Content, type ContentInput } from './content.js';
+import {
+  asksNodes,
+  copyContent,
+  emptyCopyWarnings,
+  fillCommand,
+  volumeContent,
+  type Content,
+  type ContentInput,
+} from './content.js';
+import { checkCovering, coveringRoots, uncoveredWarnings } from './declared.js';
 import {
   deployedMounts,
   hostCandidates,
@@ -61,13 +70,16 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
   const inputOf = contentInputs(input, layout, deployed);
   const inputs = new Map(usedRoots(project, layout).map((root) => [root, inputOf(root.source, root)]));
   const asked = [...inputs].flatMap(([root, one]) => (asksNodes(one) ? root : []));
-  const found = await findVolumes(access, stack, [...asked, ...layout.leavingHosts.map(({ root }) => root)]);
-  checkLeavingHosts(project, layout, hosts, found);
+  const toFill = [...layout.leavingHosts, ...coveringRoots(layout, deployed)].map(({ root }) => root);
+  const found = await findVolumes(access, stack, [...asked, ...toFill]);
+  checkLeavingHosts(project, layout, hosts, found, inputs);
+  checkCovering(project, layout, deployed, found);
 
   const ofRoots = new Map(
     [...inputs].map(([root, one]) => [root, volumeContent(one, root.volume, found.get(root.volume))]),
   );
-  const ofCopies = new Map(copiedPaths(project, layout).map((source) => [source, copyContent(inputOf(source))]));
+  const copies = new Map(copiedPaths(project, layout).map((source) => [source, inputOf(source)]));
+  const ofCopies = new Map([...copies].map(([source, one]) => [source, copyContent(one)]));
   const rewrite = (each: Project): Project => withVolumes(each, layout, (root) => ofRoots.get(root)?.file ?? '');
   const mountOf = (source: string, { digest, file, is_data }: Content): ProjectMount => ({
     ...{ path: projectPath(project, source), digest, file, is_data },
@@ -92,7 +104,12 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
       return { ...specs, services: specs.services.map((spec) => withProjectMounts(spec, mounts)) };
     },
     filesets: contents.flatMap(({ fileset }) => fileset ?? []),
-    warnings: [...hostWarnings(input, layout, hosts), ...contents.flatMap(({ warnings }) => warnings)],
+    warnings: [
+      ...hostWarnings(input, layout, hosts),
+      ...uncoveredWarnings(project, layout),
+      ...emptyCopyWarnings([...copies.values()]),
+      ...contents.flatMap(({ warnings }) => warnings),
+    ],
   };
 }
 
@@ -160,11 +177,14 @@ function checkLeavingHosts(
   layout: Layout,
   hosts: HostFacts,
   found: ReadonlyMap<string, ProjectVolume>,
+  inputs: ReadonlyMap<VolumeRoot, ContentInput>,
 ): void {
-  for (const { root, hostPath: source } of layout.leavingHosts) {
+  for (const { root, source: mounted, hostPath } of layout.leavingHosts) {
     if (found.has(root.volume)) continue;
-    const [node = 'NODE'] = holdersOf(hosts, source);
-    const command = `tar -cf - -C ${shellQuote(source)} . | swarm volume cp - ${shellQuote(`${node}:${root.volume}`)}`;
+    const [node = 'NODE'] = holdersOf(hosts, hostPath);
+    const source = posix.resolve(hostPath, posix.relative(mounted, root.source));
+    const listing = inputs.get(root)?.listing;
+    const command = fillCommand(source, typeof listing === 'object' ? listing.file : '', `${node}:${root.volume}`);
     throw swarmError('PROJECT_FOLDER_ON_HOST', {
       path: projectPath(project, root.source),
       volume: root.volume,
