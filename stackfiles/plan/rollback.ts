@@ -61,7 +61,11 @@ function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackIn
   if (current && modeOf(current.spec) !== modeOf(spec))
     return [`it was ${modeOf(spec).replace('_', '-')}, and the mode of a service cannot change: remove it first`];
   if (current && hasVersion([current.spec], spec)) return [];
-  return [...missingObjects(spec, input), ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : [])];
+  return [
+    ...missingObjects(spec, input),
+    ...(current ? staleFolders(current.spec, spec) : []),
+    ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : []),
+  ];
 }
 
 /** Another object with the same name does not count, since it may have other content. */
@@ -74,6 +78,17 @@ function missingObjects(spec: ServiceSpec, { secrets, configs, networks }: Rollb
     ...task.container_spec.configs.flatMap((ref) => (lacks(configs, ref.config_id) ? `config ${ref.config_name}` : [])),
     ...storedNetworks(task).flatMap(({ target }) => (lacks(usable, target) ? `network ${target}` : [])),
   ].map((what) => `${what} has been removed`);
+}
+
+/** The folder that "x-folder" has turned into a volume is still on its host, so a database would start on old data. */
+function staleFolders(current: ServiceSpec, restored: ServiceSpec): string[] {
+  const { mounts, project_mounts } = current.task_template.container_spec;
+  return restored.task_template.container_spec.mounts.flatMap(({ type, source, target }) => {
+    const now = mounts.find((mount) => mount.target === target && !mount.read_only);
+    if (type !== 'bind' || !now || !project_mounts.some(({ volume }) => volume !== '' && volume === now.source))
+      return [];
+    return `its data is in the volume ${now.source} now, and ${source} lacks what was written since`;
+  });
 }
 
 const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, and a rollback does not run it';
