@@ -6,8 +6,9 @@ import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFil
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { Operation, Plan } from '../plan/operations.js';
-import { conflictWarnings, fileLine } from '../plan/project-files.js';
+import { conflictWarnings, fileLine, hostLines } from '../plan/project-files.js';
 import type { LocalFileset } from '../project-files/reader.js';
+import type { ProjectFiles } from '../project-files/resolve.js';
 import type { Context, Report } from './context.js';
 
 const mountsOf = (spec: ServiceSpec | null | undefined): readonly ProjectMount[] =>
@@ -17,8 +18,7 @@ const mountsOf = (spec: ServiceSpec | null | undefined): readonly ProjectMount[]
 export async function withFileChanges(
   { cluster, call }: Context<'previewFileset'>,
   plan: Plan,
-  filesets: readonly LocalFileset[] = [],
-  ofProject: readonly string[] = [],
+  { filesets = [], onHosts = new Map(), warnings: ofProject = [] }: Partial<ProjectFiles> = {},
 ): Promise<Plan> {
   const { stack } = plan;
   const asked = new Map<string, Promise<PreviewFilesetResponse>>();
@@ -42,7 +42,9 @@ export async function withFileChanges(
         warnings.set(mount.path, conflictWarnings(spec, mount, before, preview));
       return fileLine(mount, before, preview);
     });
-    const files = [...new Set(await Promise.all(lines))].filter((line) => line !== undefined);
+    const files = [...new Set(await Promise.all(lines)), ...hostLines(spec, current?.spec, onHosts)].filter(
+      (line) => line !== undefined,
+    );
     return files.length > 0 ? { ...operation, files } : operation;
   };
   const operations = await Promise.all(plan.operations.map(described));

@@ -33,7 +33,7 @@ export interface DeployRequest {
   resolveImage: 'always' | 'changed' | 'never';
   credentials: Credentials;
   /** Those of the project that `wanted` mounts. */
-  files?: Pick<ProjectFiles, 'filesets' | 'warnings'>;
+  files?: Omit<ProjectFiles, 'convert'>;
 }
 
 export interface Planned {
@@ -75,13 +75,12 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     failedJobs,
     prune,
   };
-  const { filesets = [], warnings = [] } = request.files ?? {};
   return {
-    plan: await withFileChanges(context, plan(input), filesets, warnings),
+    plan: await withFileChanges(context, plan(input), request.files),
     services,
     history,
     credentials,
-    filesets,
+    filesets: request.files?.filesets ?? [],
   };
 }
 

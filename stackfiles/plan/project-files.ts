@@ -7,6 +7,7 @@ import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import type { ProjectFiles } from '../project-files/resolve.js';
 
 const NAMES_MAX = 10;
 
@@ -26,6 +27,19 @@ export function fileLine(
     return paths.length > 0 ? `${how} ${someOf(paths, NAMES_MAX)}` : [];
   });
   return `${path}: ${(file === '' && changes.join('; ')) || 'changed'}`;
+}
+
+/** Names the service's new mounts that stay paths of the hosts. */
+export function hostLines(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+  onHosts: ProjectFiles['onHosts'],
+): string[] {
+  const mounts = (one: ServiceSpec | undefined, path: string): boolean =>
+    one?.task_template.container_spec.mounts.some(({ source }) => source === path) ?? false;
+  return [...onHosts]
+    .filter(([hostPath]) => mounts(spec, hostPath) && !mounts(before, hostPath))
+    .map(([hostPath, { path, nodes }]) => `${path}: stays ${hostPath} on ${someOf(nodes) || 'the hosts'}`);
 }
 
 const CAUSES: Record<MergeConflict['cause'], string> = {

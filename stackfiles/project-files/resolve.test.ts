@@ -12,6 +12,7 @@ import { parseManifest } from '../../model/project/manifest.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import { makeCluster, makeNode, makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { hostLines } from '../plan/project-files.js';
 import { loadFiles, refusal } from '../testing/files.js';
 import { resolveProjectFiles } from './resolve.js';
 
@@ -71,10 +72,11 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
       reader,
       isRemote,
     });
-    const before = JSON.stringify(state.specs);
+    const before = state.specs;
     state.specs = resolved.convert(project).services.map(makeServiceSpec);
     return {
-      restarts: before !== JSON.stringify(state.specs),
+      restarts: JSON.stringify(before) !== JSON.stringify(state.specs),
+      staying: state.specs.flatMap((spec, i) => hostLines(spec, before[i], resolved.onHosts)),
       warnings: resolved.warnings.join('\n'),
       mounts: state.specs.flatMap(mountLines).map((line) => line.replace(folder, '$PWD')),
       sent: resolved.filesets.flatMap(({ manifest }) => [...parseManifest(manifest).keys()].filter(Boolean)),
@@ -233,10 +235,12 @@ test('project files: a path that a node has stays its path, also while it is dow
   state.onH1 = [join(folder, 'data')];
   assert.deepEqual(await deploy(stack, '', false), {
     restarts: true,
+    staying: [`./data: stays ${folder}/data on h1`],
     warnings: '',
     mounts: ['db /data bind $PWD/data'],
     sent: [],
   });
+  assert.deepEqual((await deploy(stack, '', false)).staying, []);
   state.isH1Down = true;
   assert.equal((await deploy(stack)).restarts, false);
 

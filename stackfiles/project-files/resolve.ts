@@ -39,11 +39,19 @@ type Access = ClusterAccess<
   'getCluster' | 'listServices' | 'listVolumes' | 'listNodes' | 'findHostPaths' | 'findProjectVolumes'
 >;
 
+export interface HostMount {
+  path: string;
+  /** Names of the nodes that have it. */
+  nodes: readonly string[];
+}
+
 export interface ProjectFiles {
   /** Converts the project, or one that differs from it in its images. */
   convert(project: Project): StackSpecs;
   /** What this machine can send. */
   filesets: readonly LocalFileset[];
+  /** The paths of the project that stay on the hosts, by their paths there. */
+  onHosts: ReadonlyMap<string, HostMount>;
   warnings: readonly string[];
 }
 
@@ -58,7 +66,12 @@ interface Input {
 /** Throws PROJECT_FOLDER_ON_HOST, and the errors of the reader. */
 export async function resolveProjectFiles(access: Access, input: Input): Promise<ProjectFiles> {
   const { stack, project } = input;
-  const asWritten = { convert: (each: Project) => convert(each, stack), filesets: [], warnings: [] };
+  const asWritten = {
+    convert: (each: Project) => convert(each, stack),
+    filesets: [],
+    onHosts: new Map(),
+    warnings: [],
+  };
   if (mountedPaths(project).length === 0) return asWritten;
   if ((await access.cluster.getCluster({}, access.call)).feature_level < PROJECT_FILES_LEVEL)
     return { ...asWritten, warnings: tooOldWarnings(input) };
@@ -104,6 +117,12 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
       return { ...specs, services: specs.services.map((spec) => withProjectMounts(spec, mounts)) };
     },
     filesets: contents.flatMap(({ fileset }) => fileset ?? []),
+    onHosts: new Map(
+      [...layout.onHosts].map(([source, hostPath]) => [
+        hostPath,
+        { path: projectPath(project, source), nodes: holdersOf(hosts, hostPath) },
+      ]),
+    ),
     warnings: [
       ...hostWarnings(input, layout, hosts),
       ...uncoveredWarnings(project, layout),
