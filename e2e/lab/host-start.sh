@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Starts a lab host: a process tree with its own namespaces. Its first process is host-init.sh.
 # Usage: host-start.sh NAME DIR [--outer FILE]... [--inner FILE]...
-# NAME "switch" only gets a network namespace. The FILEs are cgroup.procs files of cgroups for this host. The outer ones
+# The switch and the routers (nat1, nat2) only get a network namespace.
+# The FILEs are cgroup.procs files of cgroups for this host. The outer ones
 # become the roots of its cgroup namespace. With cgroup v2, its processes must then move to an inner one, because a
 # cgroup whose children have controllers cannot contain processes itself (kernel, cgroup-v2, "No Internal Process").
 set -euo pipefail
@@ -18,9 +19,10 @@ while [ $# -gt 0 ]; do
   shift 2
 done
 
-if [ "$name" = switch ]; then
-  exec unshare --net --uts bash "$here/switch-init.sh"
-fi
+case $name in
+  switch) exec unshare --net --uts bash "$here/switch-init.sh" ;;
+  nat*) exec unshare --net bash "$here/nat-init.sh" ;;
+esac
 
 # shellcheck disable=SC2016  # the inner shell expands these
 exec unshare --cgroup bash -c '

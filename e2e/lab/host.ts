@@ -24,13 +24,14 @@ import { CHECKOUT, mainFile } from './programs.js';
 import { bootId, hasErrno, processStat } from './processes.js';
 import { must, PATH, shellWord, until } from './run.js';
 import { layOut } from './software.js';
-import { hostDir, labDir } from './state.js';
+import { hostDir, labDir, type Wiring } from './state.js';
 
 const SCRIPTS = join(CHECKOUT, 'e2e/lab');
 export const GATEWAY = '10.77.0.254';
+export const MAIN_BRIDGE = 'br0';
 export const addressOf = (index: number): string => `10.77.0.${index + 1}`;
 
-/** Starts the process that owns the namespaces of a host or of the switch. Resolves when they are ready. */
+/** Starts the process that owns the namespaces of a host, a router or the switch. Resolves when they are ready. */
 export async function startInit(lab: string, host: string): Promise<ProcessId> {
   const dir = hostDir(lab, host);
   mkdirSync(dir, { recursive: true });
@@ -106,10 +107,9 @@ export function install(lab: string, host: string, release?: string): void {
 }
 
 /** A host that is switched on. */
-export interface RunningHost {
+export interface RunningHost extends Wiring {
   lab: string;
   name: string;
-  address: string;
   init: ProcessId;
 }
 
@@ -132,9 +132,14 @@ export function asUser(argv: readonly string[]): string[] {
   return ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', ...reading, '--', ...argv];
 }
 
-/** Returns the command line that runs `argv` in the network namespace of the switch. */
+/** Returns the command line that runs `argv` in the network namespace of the switch, or of a router. */
 export function inSwitch(init: ProcessId, argv: readonly string[]): string[] {
   return ['nsenter', '--target', String(init.pid), '--net', '--', ...argv];
+}
+
+/** Like `inSwitch`, for a daemon: it ends with the lab. */
+export function ownedBySwitch(lab: string, init: ProcessId, argv: readonly string[]): string[] {
+  return ['bash', join(SCRIPTS, 'host-enter.sh'), String(init.pid), ...cgroupFiles(lab, 'switch'), '--', ...argv];
 }
 
 /**
@@ -150,10 +155,10 @@ function cardAddress(ip: string): string {
 export async function plugIn(theSwitch: ProcessId, host: RunningHost): Promise<void> {
   const port = [
     `link add ${host.name} type veth peer name eth0 address ${cardAddress(host.address)} netns ${host.init.pid}`,
-    `link set ${host.name} master br0 up`,
+    `link set ${host.name} master ${host.bridge} up`,
   ];
   await must(inSwitch(theSwitch, ['ip', '-batch', '-']), { input: port.join('\n') });
-  const card = [`address add ${host.address}/24 dev eth0`, 'link set eth0 up', `route add default via ${GATEWAY}`];
+  const card = [`address add ${host.address}/24 dev eth0`, 'link set eth0 up', `route add default via ${host.gateway}`];
   await must(inHost(host, ['ip', '-batch', '-']), { input: card.join('\n') });
 }
 

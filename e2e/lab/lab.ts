@@ -10,7 +10,7 @@ import { labProblem } from './ready.js';
 import type { Result, RunOptions } from './run.js';
 import { must, run, start, until } from './run.js';
 import { foldersOf, usualSoftware, type Software } from './software.js';
-import type { HostState, LabState } from './state.js';
+import type { HostState, LabState, Wiring } from './state.js';
 import { claim, hostDir, isInUse, labDir, listLabs, loadState, removeFolder, saveInit, saveState } from './state.js';
 
 export interface LabOptions {
@@ -55,7 +55,12 @@ export class Lab {
     const state: LabState = {
       name: options.name,
       owner: thisProcess(),
-      hosts: names.map((name, index) => ({ name, address: hosts.addressOf(index) })),
+      hosts: names.map((name, index) => ({
+        name,
+        address: hosts.addressOf(index),
+        gateway: hosts.GATEWAY,
+        bridge: hosts.MAIN_BRIDGE,
+      })),
     };
     if (!claim(state))
       throw new Error(`a lab named ${options.name} is up: remove it first, or name this one otherwise`);
@@ -164,6 +169,11 @@ export class Lab {
     return start(hosts.inSwitch(this.#switch(), argv), { stdio });
   }
 
+  /** Runs a command in the network of the switch, which must succeed. What it leaves running ends with the lab. */
+  atSwitch(argv: readonly string[], options?: RunOptions): Promise<string> {
+    return must(hosts.ownedBySwitch(this.name, this.#switch(), argv), options);
+  }
+
   /** Runs `swarm ARGS` on a host, which must succeed. */
   swarm(host: string, args: readonly string[], options?: RunOptions): Promise<string> {
     return this.must(host, ['swarm', ...args], options);
@@ -188,8 +198,25 @@ export class Lab {
 
   /** Reconnects the host. */
   async heal(host: string): Promise<void> {
-    this.#host(host);
-    await must(hosts.inSwitch(this.#switch(), ['ip', 'link', 'set', host, 'master', 'br0']));
+    await this.atSwitch(['ip', 'link', 'set', host, 'master', this.#host(host).bridge]);
+  }
+
+  /** Connects a host to another bridge of the switch, also for later boots. Returns the one that it had. */
+  async setBridge(host: string, bridge: string): Promise<string> {
+    const state = this.#host(host);
+    const before = state.bridge;
+    state.bridge = bridge;
+    this.#save();
+    await this.heal(host);
+    return before;
+  }
+
+  /** Moves a host into another network, with a new network card. */
+  async rewire(host: string, wiring: Wiring): Promise<void> {
+    Object.assign(this.#host(host), wiring);
+    this.#save();
+    await this.atSwitch(['ip', 'link', 'delete', host]);
+    await hosts.plugIn(this.#switch(), this.#on(host));
   }
 
   /** Installs another release (release.ts) on a host, or else this checkout again. Its daemon is not restarted. */
@@ -292,7 +319,7 @@ export class Lab {
     return init;
   }
   #on(name: string): hosts.RunningHost {
-    return { lab: this.name, name, address: this.#host(name).address, init: this.#init(name) };
+    return { ...this.#host(name), lab: this.name, init: this.#init(name) };
   }
   #switch(): ProcessId {
     if (!this.#state.switch) throw new Error(`lab ${this.name} has no switch yet`);

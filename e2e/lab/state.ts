@@ -17,9 +17,16 @@ export const LABS_DIR = '/var/lib/swarm-lab';
 
 const DRAFT = '.draft-'; // a lab's name never starts with a dot
 
-export interface HostState {
-  name: string;
+/** Where a host is connected. */
+export interface Wiring {
   address: string;
+  gateway: string;
+  /** The bridge in the switch that its port belongs to. */
+  bridge: string;
+}
+
+export interface HostState extends Wiring {
+  name: string;
   /** The host's first process. Undefined while the host is off. */
   init?: ProcessId;
 }
@@ -66,7 +73,7 @@ export function removeFolder(lab: string): void {
 
 /** Saves everything except the hosts' first processes. */
 export function saveState(state: LabState): void {
-  const hosts = state.hosts.map(({ name, address }) => ({ name, address }));
+  const hosts = state.hosts.map(({ name, address, gateway, bridge }) => ({ name, address, gateway, bridge }));
   replace(stateFile(state.name), { ...state, hosts });
 }
 /** Saves the host's first process. Undefined means that the host is off. */
