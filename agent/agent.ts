@@ -191,6 +191,7 @@ export class Agent {
           },
           besides: (source, name) => engineNames.addressesOf(source, name),
         }),
+      onEncryption: () => this.#describe(),
       onAttached: (containers) => talk.attached(containers),
       onLeft: (containerId) => worker.containerLeft(containerId),
       onAbility: () => {
@@ -298,10 +299,16 @@ export class Agent {
       if (!isUp) return;
       const { tlsInfo, notice = '' } = owner?.describe() ?? {};
       const dataPathAddr = dataPath.known.announced;
-      const { wireguardKey, problems } = networks;
+      const { wireguardKey, problems, encryption } = networks;
       const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, listeners, notice };
       sessions.describe(
-        describeNode(info(), { ...own, bootId, shortcomings: shortcomings?.known ?? [], proxy: proxy?.status }),
+        describeNode(info(), {
+          ...own,
+          encryption,
+          bootId,
+          shortcomings: shortcomings?.known ?? [],
+          proxy: proxy?.status,
+        }),
       );
     };
     const onInfo = (told: EngineInfo): void => {

@@ -7,6 +7,7 @@ import { BUILD, FEATURE_LEVEL } from '../lib/version.js';
 import { makeNodeDescription } from '../proto/objects.js';
 import type { NodeDescription } from '../proto/types.js';
 import type { EngineInfo } from './engine/engine.js';
+import type { EncryptionStatus } from '../proto/gen/swarm/v1/EncryptionStatus.js';
 
 /** Maximum length of a shortcoming. Managers refuse longer ones. */
 const SHORTCOMING_BYTES = 1024;
@@ -22,6 +23,7 @@ export interface OwnFacts {
   notice: string;
   /** See NodeDescription. */
   wireguardKey: string;
+  encryption?: EncryptionStatus | undefined;
   /** Why no task in an overlay network, or in an encrypted one, can start here. "": tasks can start. */
   problems: { networks: string; encryption: string };
   tlsInfo?: TlsInfoInput | undefined;
@@ -64,6 +66,9 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     feature_level: FEATURE_LEVEL,
     network_problem: cut(networks, limits.status_text_bytes_max),
     encryption_problem: cut(encryption, limits.status_text_bytes_max),
+    encryption: own.encryption
+      ? { ...own.encryption, problem: cut(own.encryption.problem, limits.status_text_bytes_max) }
+      : null,
     docker_api: own.apiAt,
     page: own.pageAt,
     boot_id: own.bootId ?? '',

@@ -2,7 +2,7 @@
  * Ports that the cluster itself needs on its nodes. If the mesh published a service on one of them, the cluster would
  * lose the port on every node at once. The managers could then no longer communicate to undo it.
  */
-import { wireguardPortOf } from '../model/network/encryption.js';
+import { encryptionOf, wireguardPortOf } from '../model/network/encryption.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import { isEncrypted } from '../model/network/needs.js';
 import { listenersOfManagers } from '../model/node/listeners.js';
@@ -13,6 +13,9 @@ export const DATA_PATH_PORT_DEFAULT = 4789;
 
 export const dataPathPortOf = (view: StoreView): number => view.cluster()?.data_path_port || DATA_PATH_PORT_DEFAULT;
 
+export const needsWireguard = (view: StoreView): boolean =>
+  encryptionOf(view.cluster()) !== 'off' || [...view.networks.values()].some(isEncrypted);
+
 /**
  * Returns what the cluster needs its ports for, by their keys, such as "tcp/2377". `at`: the address at which a service
  * would publish, or "" for all.
@@ -20,7 +23,7 @@ export const dataPathPortOf = (view: StoreView): number => view.cluster()?.data_
 export function reservedPorts(view: StoreView, at = ''): Map<string, string> {
   const ofNetworks = dataPathPortOf(view);
   const uses = new Map([[`udp/${ofNetworks}`, 'packets of networks between the nodes']]);
-  if ([...view.networks.values()].some(isEncrypted))
+  if (needsWireguard(view))
     uses.set(`udp/${wireguardPortOf(ofNetworks)}`, 'packets of encrypted networks between the nodes');
   for (const { flag, address, port } of listenersOfManagers(view.nodes.values()))
     if (at === '' || address === '' || address === at) uses.set(`tcp/${port}`, `${flag} of a manager`);

@@ -62,6 +62,8 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     node_address: orEmpty(subnet),
     node_address6: orEmpty(subnet),
     data_path_port: port,
+    encryption: anything,
+    behind_nat: anything,
   }),
   endpoint: fields<NetworkEndpoint>({
     key,
@@ -102,6 +104,8 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     ingress_address6: orEmpty(address),
     ingress_mac: orEmpty(hardwareAddress),
     wireguard_key: orEmpty(wireguardKey),
+    encryption: anything,
+    other_addrs: list(address, limits.tunnel_addresses_max),
   }),
 };
 

@@ -50,9 +50,10 @@ bundle() {
 
 # command:package, in Debian 12's names
 needed=(dockerd:docker.io docker:docker.io iptables:iptables ip:iproute2 busybox:busybox-static
-  unshare:util-linux nsenter:util-linux mount:mount hostname:hostname nft:nftables conntrack:conntrack curl:curl tar:tar docker-registry:docker-registry systemctl:systemd)
+  unshare:util-linux nsenter:util-linux mount:mount hostname:hostname nft:nftables conntrack:conntrack curl:curl tar:tar docker-registry:docker-registry systemctl:systemd
+  wg:wireguard-tools wireguard-go:wireguard-go)
 # for scenarios only
-[ -z "$lenient" ] || needed+=(prometheus:prometheus wg:wireguard-tools wireguard-go:wireguard-go tcpdump:tcpdump chromium:chromium mmdebstrap:mmdebstrap
+[ -z "$lenient" ] || needed+=(prometheus:prometheus tcpdump:tcpdump chromium:chromium mmdebstrap:mmdebstrap
   vde_switch:vde-switch wirefilter:vde-wirefilter)
 
 debian_packages() {

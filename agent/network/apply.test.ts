@@ -227,6 +227,8 @@ test('networks: a run that cannot read the kernel leaves its changes to the next
   const host = new FakeHost(new FakeEngine({ clock, images: {} }));
   const records = new Records();
   const applier = new Applier({
+    selfAddr: () => '192.168.0.100',
+    tunnels: { reconcile: () => Promise.resolve(), noteChange() {}, noteOwnEnd() {}, stop() {} },
     ...{ nodeId: 'self', ownPorts: () => new Map(), clock, log: silentLog, commands: host, records },
     ...{ devices: { look: () => Promise.resolve([...host.devices.values()]) }, onRepaired: undefined },
     kernel: new Kernel({ commands: host, log: silentLog }),

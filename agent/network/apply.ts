@@ -6,7 +6,7 @@
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { isEncrypted } from '../../model/network/encryption.js';
+import { usesTunnel } from '../../model/network/encryption.js';
 import type { EngineNetwork } from '../engine/engine.js';
 import { canonicalSubnet, overlaps, subnetOf } from '../../lib/ip.js';
 import { Claims } from './claims.js';
@@ -27,6 +27,8 @@ import { entry, partOf, type Part } from './program.js';
 import { trialText } from './table.js';
 import type { Device } from './readback.js';
 import { addressKey, before, kindOf, nothingDirty, type Dirty, type Records } from './records.js';
+import { clampPart, underlayOf } from './mtu.js';
+import type { Tunnels } from './tunnels/tunnels.js';
 
 export interface ApplyOptions {
   nodeId: string;
@@ -38,6 +40,8 @@ export interface ApplyOptions {
   records: Records;
   devices: Pick<Devices, 'look'>;
   kernel: Kernel;
+  tunnels: Pick<Tunnels, 'reconcile' | 'noteChange' | 'noteOwnEnd' | 'stop'>;
+  selfAddr: () => string;
   nameServer: Pick<NameServer, 'update' | 'listen'>;
   /** See NetworksOptions. */
   onRepaired: (() => void) | undefined;
@@ -140,7 +144,10 @@ export class Applier {
    * Applies all due changes. Returns the errors of entries and connections, which stay due. `mayRemove`: see Devices.
    */
   async run({ devices, everything }: Due, { mayRemove }: { mayRemove: boolean }): Promise<string[]> {
-    const { records, nodeId } = this.#options;
+    const { records, nodeId, tunnels } = this.#options;
+    const errors: string[] = [];
+    if (devices ?? everything) tunnels.noteChange();
+    await attempt(errors, () => tunnels.reconcile());
     const dirty = this.#dirty;
     this.#dirty = nothingDirty();
     this.#underWay = dirty;
@@ -161,7 +168,6 @@ export class Applier {
     // The kernel accepts no overlapping subnets in a set, and a new network may overlap with one of the engine's.
     const hasChanged = devices?.networks ?? [...dirty.units].some((unit) => kindOf(unit) === 'network');
     if (this.#networks && hasChanged) this.#want.claim('engine', insidePart(this.#networks, records), touched);
-    const errors: string[] = [];
     const { kernel } = this.#options;
     if (records.networks.size > 0) {
       await attempt(errors, () => this.#program(touched, { devices, everything }));
@@ -180,7 +186,7 @@ export class Applier {
     return errors;
   }
   /** Updates the firewall and the name servers. Call it after the run that got `devices`. */
-  async followUp({ left, failures }: DevicesState): Promise<void> {
+  async followUp({ left, failures, ownEnd }: DevicesState): Promise<void> {
     const problems = [...left, ...[...failures.values()].map(messageOf)];
     const { commands, records } = this.#options;
     const { mesh, networks } = records;
@@ -189,7 +195,7 @@ export class Applier {
       networks.size > 0,
     );
     await attempt(problems, () => keepRules(commands, 'iptables', rules));
-    const port = [...networks.values()].find(isEncrypted)?.data_path_port;
+    const port = [...networks.values()].find(usesTunnel)?.data_path_port;
     const mesh6 = mesh.flatMap(({ vni, ipam }) =>
       ipam.some(({ subnet }) => subnet.includes(':')) ? bridgeOf(vni) : [],
     );
@@ -198,6 +204,7 @@ export class Applier {
       await attempt(problems, () => keepRules(commands, 'ip6tables', rules6));
     this.#mayHaveRules6 = rules6.length > 0;
     await attempt(problems, () => keepInputChains(commands, openings(networks.size > 0, port), this.#refused));
+    if (ownEnd) this.#options.tunnels.noteOwnEnd(ownEnd);
     const unheard = await this.#listen();
     this.#problems = unheard === '' ? problems : [...problems, unheard];
   }
@@ -219,6 +226,7 @@ export class Applier {
 
   /** Stops the work that continues after the runs. */
   stop(): Promise<void> {
+    this.#options.tunnels.stop();
     return this.#forgetting.stop();
   }
 
@@ -231,6 +239,11 @@ export class Applier {
     for (const name of replaced) this.#rebuilt.add(name);
     for (const key of this.#want.keys()) if (replaced.has(deviceOf(key))) touched.add(key);
     if (networks) this.#networks = networks;
+    this.#claimClamps(touched);
+  }
+  #claimClamps(touched: Set<string>): void {
+    const { records, selfAddr } = this.#options;
+    this.#want.claim('clamps', clampPart(records.networks.values(), underlayOf(this.#devices, selfAddr())), touched);
   }
 
   async #program(touched: ReadonlySet<string>, due: Due): Promise<void> {
@@ -250,6 +263,7 @@ export class Applier {
   async #repair(due: Due): Promise<void> {
     const { kernel, log, devices } = this.#options;
     this.#devices = await devices.look(); // addresses may have changed since the last check
+    this.#claimClamps(new Set());
     if (!this.#networks) {
       // Until the engine lists its networks, keep their entries from an earlier process. The engine may be slow, and
       // the table may have to be created again before it answers.

@@ -1,13 +1,12 @@
 /**
- * Converts changed entries into the input of the programs that write them: `ip -batch`, `bridge -batch`, `nft -f` and
- * `wg set`. Pure.
+ * Converts changed entries into the input of the programs that write them: `ip -batch`, `bridge -batch` and `nft -f`.
+ * Pure.
  */
 import { swarmError } from '../../lib/errors.js';
 import { shown } from '../../proto/check.js';
 import { line, refusal, word } from './line.js';
 import { WIREGUARD } from './names-of-devices.js';
 import { chainRules, isSetName, SETS, TABLE } from './table.js';
-import { peerWords } from './wireguard.js';
 
 export interface EntryChange {
   key: string;
@@ -25,13 +24,10 @@ export interface Batches {
   /** Additions for ip and bridge. */
   ipAdd: string[];
   bridgeAdd: string[];
-  /** Arguments of `wg set`, for each peer. */
-  peersAdd: string[][];
   /** Lines of one transaction. */
   nft: string[];
   bridgeRemove: string[];
   ipRemove: string[];
-  peersRemove: string[][];
   /** Keys of entries that contain unsafe words. They are skipped. */
   refused: Set<string>;
 }
@@ -47,11 +43,9 @@ export function toBatches(changes: readonly EntryChange[]): Batches {
   const batches: Batches = {
     ipAdd: [],
     bridgeAdd: [],
-    peersAdd: [],
     nft: [],
     bridgeRemove: [],
     ipRemove: [],
-    peersRemove: [],
     refused: new Set(),
   };
   const elements = new Elements();
@@ -86,9 +80,6 @@ function addChange(batches: Batches, elements: Elements, { key, have, want }: En
     case 'port':
       if (want !== undefined) batches.bridgeAdd.push(line`fdb replace ${b} dev ${a} master static`);
       else batches.bridgeRemove.push(line`fdb del ${b} dev ${a} master`);
-      break;
-    case 'peer':
-      (want === undefined ? batches.peersRemove : batches.peersAdd).push(peerWords(b, want));
       break;
     case 'chain':
       elements.chain(word(a), want !== undefined);

@@ -8,19 +8,18 @@
  */
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { isEncrypted, wireguardPortOf } from '../../model/network/encryption.js';
+import { usesTunnel, wireguardPortOf } from '../../model/network/encryption.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { Engine, EngineInfo, EngineNetwork, EngineNetworkConfig } from '../engine/engine.js';
 import { output, type Commands } from './commands.js';
 import { line } from './line.js';
 import { MtuErrors } from './mtu-errors.js';
-import { engineNameOf, vniOf, WIREGUARD } from './names-of-devices.js';
+import { engineNameOf, vniOf } from './names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import {
   planDevices,
   readRoutes,
   readSysctls,
-  underlayOf,
   wantedSysctls,
   type DevicePlan,
   type Here,
@@ -29,6 +28,8 @@ import {
 } from './plan-devices.js';
 import { readDevices, type Device } from './readback.js';
 import type { Wireguard } from './wireguard.js';
+import { tunnelMtu, underlayOf } from './mtu.js';
+import { ownEndOf, type OwnEnd } from './tunnels/own-end.js';
 
 export interface DevicesState {
   /** All devices of the host after the changes. Undefined if they could not be listed. */
@@ -41,6 +42,8 @@ export interface DevicesState {
   replaced: Set<string>;
   /** What could not be removed yet, as messages. */
   left: string[];
+  /** Undefined if the check has failed. */
+  ownEnd?: OwnEnd;
 }
 
 export interface DevicesOptions {
@@ -121,7 +124,7 @@ export class Devices {
     try {
       // In this order: a starting engine answers only when its bridges exist.
       const networks = await engine.listNetworks();
-      const { devices, tunnel } = await this.#withTunnel(wanted, await this.look(), state.replaced);
+      const { devices, tunnel } = await this.#withTunnel(wanted, networks, await this.look());
       state.devices = devices;
       const routes = (await Promise.all([this.#routes('-4'), this.#routes('-6')])).flat();
       const sysctls = readSysctls(await output(commands, ['sysctl', '-e', ...wantedSysctls(wanted)]));
@@ -136,6 +139,7 @@ export class Devices {
       const isQuiet = isEmpty(plan);
       state.networks = isQuiet ? networks : await engine.listNetworks();
       if (!isQuiet) state.devices = await this.look();
+      state.ownEnd = ownEndOf(wanted, state.devices, here);
       await this.#mtuErrors.keep(state.devices, isQuiet ? routes : await this.#routes('-4'));
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;
@@ -149,24 +153,22 @@ export class Devices {
     return readRoutes(await output(this.#options.commands, ['ip', family, '-json', 'route', 'show']));
   }
 
-  /** Creates the device of encrypted networks before their VXLAN devices. */
+  /** Creates the WireGuard device before the VXLAN devices that send through it. */
   async #withTunnel(
     wanted: readonly NodeNetwork[],
+    existing: readonly EngineNetwork[],
     devices: Device[],
-    replaced: Set<string>,
   ): Promise<{ devices: Device[] } & Pick<Here, 'tunnel'>> {
     const { wireguard, selfAddr } = this.#options;
-    const network = wanted.find(isEncrypted);
+    const network = wanted.find(usesTunnel);
     if (!network) return { devices, tunnel: { problem: '' } };
     try {
       await wireguard.look();
       const { address } = wireguard;
       if (address === undefined) return { devices, tunnel: { problem: wireguard.problem } };
       const port = wireguardPortOf(network.data_path_port);
-      const isNew = await wireguard.keep({ port, underlay: underlayOf(devices, selfAddr()) }, devices);
-      // Otherwise, it would have no peers until the next check, and the first packets of other nodes would wait for
-      // seconds.
-      if (isNew) replaced.add(WIREGUARD);
+      const mtu = tunnelMtu(wanted, underlayOf(devices, selfAddr()), existing);
+      const isNew = await wireguard.keep({ port, mtu }, devices);
       return { devices: isNew ? await this.look() : devices, tunnel: { address } };
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;

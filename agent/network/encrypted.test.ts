@@ -240,7 +240,7 @@ test('encrypted networks: managers never get an invalid key, whatever the tool p
 });
 
 test('encrypted networks: a peer that has answered from another address stays there, until its record changes', async (t) => {
-  const { host, repairs, open } = ableNode(t);
+  const { host, clock, repairs, open } = ableNode(t);
   const networks = await withSecrets(open);
   const peer = must(host.tunnel.peers.get(KEY), 'the peer');
   peer.endpoint = '192.168.0.77:31000';
@@ -256,7 +256,8 @@ test('encrypted networks: a peer that has answered from another address stays th
   host.tunnel.silent.add(KEY);
   peer.endpoint = '192.168.0.77:4790';
   await networks.check();
-  assert.deepEqual([peer.endpoint, repairs.count], ['192.168.0.50:4790', 1], 'one that never answered has not roamed');
+  await clock.advance(20_000);
+  assert.deepEqual([peer.endpoint, repairs.count], ['192.168.0.50:4790', 0], 'one that never answered has not roamed');
   await networks.close();
 });
 

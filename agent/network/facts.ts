@@ -1,23 +1,25 @@
 /** Converts what was read from the kernel and the engine into the lines of model/network/facts.ts. Pure. */
+import { isEncrypted, tunnelEndOf } from '../../model/network/encryption.js';
 import { facts, namesOf } from '../../model/network/facts.js';
 import type { Engine, EngineNetwork, NetworkContainer } from '../engine/engine.js';
 import { addressPart, canonicalAddress, canonicalSubnet } from '../../lib/ip.js';
-import { bridgeOf, BRIDGE_OPTION, vniOf, vxlanOf } from './names-of-devices.js';
+import { bridgeOf, BRIDGE_OPTION, tunneledOf, vniOf, vxlanOf } from './names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { entry, type Part } from './program.js';
 import type { Device } from './readback.js';
 import type { Records } from './records.js';
 import { backendsOf } from './table.js';
-import { hostOf } from './wireguard.js';
+import type { TunnelState } from './wireguard.js';
 
 export interface InForce {
   networks: readonly EngineNetwork[];
   devices: readonly Device[];
   entries: Part;
+  tunnel?: TunnelState | undefined;
 }
 
 /** `records` contain the users' names of networks. The kernel has only numbers. */
-export function factsInForce({ networks, devices, entries }: InForce, records: Records): string[] {
+export function factsInForce({ networks, devices, entries, tunnel }: InForce, records: Records): string[] {
   const lines: string[] = [];
   const userName = (id: string): string => records.networks.get(id)?.name ?? id;
   const byBridge = new Map(
@@ -42,15 +44,20 @@ export function factsInForce({ networks, devices, entries }: InForce, records: R
       .map(({ subnet, gateway }) => `${subnet} by ${gateway}`);
     lines.push(facts.network(nameOf(bridge.name), vxlan.vxlan.vni, vxlan.vxlan.port, written));
   }
+  const inTunnel = [...records.peers.values()].filter(({ wireguard_key }) => tunnel?.peers.has(wireguard_key));
+  if ([...records.networks.values()].some(isEncrypted))
+    lines.push(...inTunnel.map(({ addr, wireguard_key }) => facts.tunnel(addr, wireguard_key)));
+  // Managers do not know which transport a pair has chosen, and name the peer by its address for both.
+  const addrByEnd = new Map(inTunnel.map((peer) => [tunnelEndOf(peer), peer.addr]));
   const nodeAddresses = new Set<string>();
   for (const [key, value] of entries) if (/^element node_addresses6? /.test(key)) nodeAddresses.add(value);
   for (const [key, value] of entries) {
     const [kind, first = '', second = ''] = key.split(' ');
     if (kind === 'neighbour') {
-      const at = entries.get(entry.forward(first, value));
+      const end = entries.get(entry.forward(first, value));
+      const at = first === tunneledOf(vniOf(first) ?? 0) ? (addrByEnd.get(end) ?? end) : end;
       if (at !== undefined) lines.push(facts.remote(nameOf(first), second, value, at));
-    } else if (kind === 'peer') lines.push(facts.tunnel(hostOf(value), second));
-    else if (kind === 'element' && (first === 'members' || first === 'members6')) lines.push(facts.member(second));
+    } else if (kind === 'element' && (first === 'members' || first === 'members6')) lines.push(facts.member(second));
     else if (kind === 'address' && !nodeAddresses.has(addressPart(second))) {
       const address = addressPart(second);
       const backends = drawn(entries, entries.get(entry.element('vips', first, address)), (i) =>

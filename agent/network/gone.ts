@@ -15,7 +15,7 @@ import type { Dirty, Records, Unit } from './records.js';
  * Owners of claimed entries: a record, this node itself, other networks of the engine, or an address whose container
  * has ended.
  */
-export type Claimant = Unit | 'host' | 'engine' | `gone/${string}`;
+export type Claimant = Unit | 'host' | 'engine' | 'clamps' | `gone/${string}`;
 
 export class Gone {
   readonly #clock: Clock;

@@ -7,11 +7,10 @@ import type { Log } from '../../lib/log.js';
 import { shown } from '../../proto/check.js';
 import { changesBetween, toBatches, type Batches, type EntryChange } from './batches.js';
 import { output, type Commands } from './commands.js';
-import { bridgeOf, isOwnDevice, vniOf, vxlanOf, WIREGUARD } from './names-of-devices.js';
+import { bridgeOf, isOwnDevice, isVxlan, vniOf } from './names-of-devices.js';
 import type { Part } from './program.js';
 import { addressEntries, forwardEntries, neighbourEntries, readTable, type Device } from './readback.js';
 import { NFT_LIST, TABLE, tableText } from './table.js';
-import { readTunnel, type TunnelState } from './wireguard.js';
 
 export interface KernelRead {
   entries: Part;
@@ -19,8 +18,6 @@ export interface KernelRead {
   structure: string | undefined;
   /** Whether somebody has removed our table or changed its rules. */
   isAltered: boolean;
-  /** State of encrypted networks. */
-  tunnel: Pick<TunnelState, 'port'>;
 }
 
 export class Kernel {
@@ -38,23 +35,19 @@ export class Kernel {
 
   /** Reads the kernel's entries. `devices` must be up to date. */
   async read(devices: readonly Device[]): Promise<KernelRead> {
-    const hasTunnel = devices.some(({ name }) => name === WIREGUARD);
-    const [dump, forward, neighbours, table] = await Promise.all([
-      hasTunnel ? this.#readTunnel() : '',
+    const [forward, neighbours, table] = await Promise.all([
       output(this.#commands, ['bridge', '-json', 'fdb', 'show']),
       output(this.#commands, ['ip', '-json', 'neigh', 'show', 'nud', 'permanent']),
       this.#readTable(),
     ]);
-    const tunnel = readTunnel(dump, this.#have);
     const entries: Part = new Map([
       ...addressEntries(devices),
       ...forwardEntries(forward),
       ...neighbourEntries(neighbours),
-      ...tunnel.peers,
       ...(table?.entries ?? []),
     ]);
     const isAltered = this.#structure !== undefined && table?.structure !== this.#structure;
-    return { entries, structure: table?.structure, isAltered, tunnel };
+    return { entries, structure: table?.structure, isAltered };
   }
 
   /**
@@ -115,18 +108,6 @@ export class Kernel {
     await output(this.#commands, ['nft', '-f', '-'], `table ${TABLE}\ndelete table ${TABLE}\n`);
   }
 
-  /**
-   * Returns "" if the tool fails. Only encrypted networks need it: their entries are then written again, and that
-   * failure is reported.
-   */
-  async #readTunnel(): Promise<string> {
-    try {
-      return await output(this.#commands, ['wg', 'show', WIREGUARD, 'dump']);
-    } catch (error) {
-      if (!(error instanceof SwarmError)) throw error;
-      return '';
-    }
-  }
   async #readTable() {
     const { code, stdout, stderr } = await this.#commands.run([...NFT_LIST, 'table', ...TABLE.split(' ')]);
     if (code === 0) return readTable(stdout);
@@ -143,23 +124,15 @@ export class Kernel {
     batches: Batches,
     whenDone = () => Promise.resolve(),
   ): Promise<void> {
-    const { ipAdd, bridgeAdd, peersAdd, nft, bridgeRemove, ipRemove, peersRemove, refused } = batches;
+    const { ipAdd, bridgeAdd, nft, bridgeRemove, ipRemove, refused } = batches;
     if (refused.size > 0)
       this.#log.error({ entries: [...refused].map(shown) }, 'skipped entries that cannot be written');
     const have = this.#have;
     this.#have = undefined;
-    const added = await Promise.all([
-      this.#batch('ip', ipAdd),
-      this.#batch('bridge', bridgeAdd),
-      this.#setPeers(peersAdd),
-    ]);
+    const added = await Promise.all([this.#batch('ip', ipAdd), this.#batch('bridge', bridgeAdd)]);
     if (nft.length > 0) await output(this.#commands, ['nft', '-f', '-'], nft.join('\n') + '\n');
     await whenDone();
-    const removed = [
-      await this.#batch('bridge', bridgeRemove),
-      await this.#batch('ip', ipRemove),
-      await this.#setPeers(peersRemove),
-    ];
+    const removed = [await this.#batch('bridge', bridgeRemove), await this.#batch('ip', ipRemove)];
     // The entry may have been removed with its device, which is no failure. If it still exists, the next check finds
     // it.
     for (const error of removed)
@@ -177,18 +150,7 @@ export class Kernel {
     if (lines.length === 0) return undefined;
     return failureOf(output(this.#commands, [program, '-force', '-batch', '-'], lines.join('\n') + '\n'));
   }
-  async #setPeers(peers: readonly string[][]): Promise<SwarmError | undefined> {
-    let failure: SwarmError | undefined;
-    for (let at = 0; at < peers.length; at += PEERS_AT_ONCE) {
-      const words = peers.slice(at, at + PEERS_AT_ONCE).flat();
-      failure ??= await failureOf(output(this.#commands, ['wg', 'set', WIREGUARD, ...words]));
-    }
-    return failure;
-  }
 }
-
-/** The system limits the length of a command line. */
-const PEERS_AT_ONCE = 1000;
 
 async function failureOf(command: Promise<string>): Promise<SwarmError | undefined> {
   try {
@@ -212,7 +174,7 @@ function deviceOf(key: string): string | undefined {
 function usable(devices: readonly Device[]): Set<string> {
   const isLoose = ({ name, master }: Device): boolean => {
     const vni = vniOf(name);
-    return vni !== undefined && name === vxlanOf(vni) && master !== bridgeOf(vni);
+    return vni !== undefined && isVxlan(name) && master !== bridgeOf(vni);
   };
   return new Set(devices.filter((device) => !isLoose(device)).map(({ name }) => name));
 }

@@ -8,6 +8,8 @@ import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
  */
 export const bridgeOf = (vni: number): string => `sw-${digitsOf(vni)}`;
 export const vxlanOf = (vni: number): string => `vx-${digitsOf(vni)}`;
+/** The second VXLAN device of a network with both transports. It sends through WireGuard. */
+export const tunneledOf = (vni: number): string => `vw-${digitsOf(vni)}`;
 /** The ends of the veth pair for ICMP errors (mtu-errors.ts): the port of the bridge, and the end that takes them. */
 export const errorPortOf = (vni: number): string => `icmp-${digitsOf(vni)}`;
 export const errorInletOf = (vni: number): string => `${ERROR_INLETS}${digitsOf(vni)}`;
@@ -16,7 +18,7 @@ export const ERROR_INLETS = 'icmpin-';
 /** Four digits at least: shorter names, such as vx-100, belong to other programs. */
 const digitsOf = (vni: number): string => vni.toString(16).padStart(4, '0');
 
-/** The device that encrypted networks of this node share (model/network/encryption.ts). */
+/** The device for all encrypted traffic of this node (model/network/encryption.ts). */
 export const WIREGUARD = 'wg-swarm';
 
 /**
@@ -24,10 +26,12 @@ export const WIREGUARD = 'wg-swarm';
  * with its port.
  */
 export function vniOf(device: string): number | undefined {
-  const digits = /^(?:sw|vx|icmp)-([0-9a-f]{4,6})$/.exec(device)?.[1] ?? '';
+  const digits = /^(?:sw|vx|vw|icmp)-([0-9a-f]{4,6})$/.exec(device)?.[1] ?? '';
   const vni = parseInt(digits, 16);
   return vni > 0 && digits === digitsOf(vni) ? vni : undefined;
 }
+
+export const isVxlan = (device: string): boolean => /^v[xw]-/.test(device) && vniOf(device) !== undefined;
 
 /** Whether the device is one of ours. */
 export const isOwnDevice = (device: string): boolean => device === WIREGUARD || vniOf(device) !== undefined;

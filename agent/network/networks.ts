@@ -13,7 +13,7 @@ import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import { isEncrypted } from '../../model/network/encryption.js';
+import { usesTunnel } from '../../model/network/encryption.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { noNetworkChanges } from '../../proto/network-changes.js';
 import { facts } from '../../model/network/facts.js';
@@ -52,6 +52,8 @@ import { probeByUdp, silentMembers, type SilentMembersOptions } from './silent-m
 import { TABLE } from './table.js';
 import { attachmentsOf, networkingOf } from './task-networking.js';
 import { Wireguard } from './wireguard.js';
+import { Tunnels } from './tunnels/tunnels.js';
+import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus.js';
 
 export interface NetworksOptions {
   nodeId: string;
@@ -78,6 +80,8 @@ export interface NetworksOptions {
   onLeft: (containerId: string | undefined) => void;
   /** Called when `wireguardKey` or `problems` have changed, or when programs of the host were installed or removed. */
   onAbility?: () => void;
+  /** Called when `encryption` has changed. */
+  onEncryption?: () => void;
   /** Called after a repair. Somebody had changed our settings, and may have changed more on this host. */
   onRepaired?: (() => void) | undefined;
   /** Default: datagrams. See SilentMembersOptions. */
@@ -100,6 +104,7 @@ export class Networks {
   readonly #devices: Devices;
   readonly #kernel: Kernel;
   readonly #wireguard: Wireguard;
+  readonly #tunnels: Tunnels;
   readonly #applier: Applier;
   readonly #ability: Ability;
   readonly #attached: Attached;
@@ -125,6 +130,15 @@ export class Networks {
     this.#wireguard = new Wireguard(commands);
     this.#devices = new Devices({ nodeId, engine, commands, log, selfAddr, wireguard: this.#wireguard });
     this.#kernel = new Kernel({ commands, log });
+    this.#tunnels = new Tunnels({
+      ...{ records: this.#records, wireguard: this.#wireguard, clock, log },
+      onDue: () => void this.#enforcement.request(),
+      onStages: (stages) => {
+        this.#records.putStages(stages, this.#applier.dirty);
+        this.#store.write([...stages.keys()].map((id) => `pair/${id}` as const));
+      },
+      onStatus: () => options.onEncryption?.(),
+    });
     this.#applier = new Applier({
       nodeId,
       ownPorts: () => ownPortsPart(options.ownPort?.(), options.listeners ?? []),
@@ -134,6 +148,8 @@ export class Networks {
       records: this.#records,
       devices: this.#devices,
       kernel: this.#kernel,
+      tunnels: this.#tunnels,
+      selfAddr,
       nameServer: options.nameServer,
       onRepaired: options.onRepaired,
     });
@@ -143,7 +159,7 @@ export class Networks {
       applier: this.#applier,
       onChange: () => {
         options.onAbility?.();
-        const isEncrypting = [...this.#records.networks.values()].some(isEncrypted);
+        const isEncrypting = [...this.#records.networks.values()].some(usesTunnel);
         if (isEncrypting && this.#wireguard.problem === '') void this.check();
       },
     });
@@ -215,7 +231,9 @@ export class Networks {
     for (const one of begun) if (one.status === 'rejected') throw one.reason;
   }
   async #readStore(): Promise<void> {
-    this.#records.apply(this.#filter.admit(await this.#store.open(), 'full'), 'full', this.#applier.dirty);
+    const stored = await this.#store.open();
+    this.#records.putStages(this.#store.stages, this.#applier.dirty);
+    this.#records.apply(this.#filter.admit(stored, 'full'), 'full', this.#applier.dirty);
     this.#store.write(this.#filter.refused); // deletes them from the disk
     this.#applier.told();
     this.#reconciler.changed(this.#records.networks.keys());
@@ -224,6 +242,9 @@ export class Networks {
   /** Public key of this node's end of encrypted networks. "" if it cannot encrypt, or this is not known yet. */
   get wireguardKey(): string {
     return this.#wireguard.publicKey;
+  }
+  get encryption(): EncryptionStatus {
+    return this.#tunnels.status;
   }
   /** Why no task in an overlay network, and why none in an encrypted one, can start here. "" if tasks can. */
   get problems(): { networks: string; encryption: string } {
@@ -236,6 +257,7 @@ export class Networks {
     this.#records.apply(this.#filter.admit(told, kind), kind, dirty);
     this.#applier.told();
     this.#store.write(dirty.units);
+    if (kind === 'full' || told.update_peers.length + told.remove_peers.length > 0) this.#tunnels.noteChange();
     void this.#enforcement.request();
     const { networks } = this.#records;
     const changed = [...new Set([...before.keys(), ...networks.keys()])].filter(
@@ -313,12 +335,12 @@ export class Networks {
     const { engine, nodeId } = this.#options;
     await this.settled();
     const devices = await this.#devices.look();
-    const reading = Promise.all([engine.listNetworks(), this.#kernel.read(devices)]);
-    const [networks, { entries, tunnel, isAltered }] = await reading.finally(() => void this.check());
+    const reading = Promise.all([engine.listNetworks(), this.#kernel.read(devices), this.#wireguard.read()]);
+    const [networks, { entries, isAltered }, tunnel] = await reading.finally(() => void this.check());
     const unreached = await misaddressed(engine, networks, this.#records, nodeId);
-    const inForce = factsInForce({ networks, devices, entries }, this.#records);
+    const inForce = factsInForce({ networks, devices, entries, tunnel }, this.#records);
     const altered = isAltered ? [facts.altered(TABLE)] : [];
-    const unanswering = (await this.#silentMembers(devices)).map((addr) => facts.silent(addr, tunnel.port));
+    const unanswering = (await this.#silentMembers(devices)).map((addr) => facts.silent(addr, tunnel?.port ?? 0));
     return [...inForce, ...altered, ...unreached, ...unanswering, ...this.#filter.facts].sort();
   }
   async #silentMembers(devices: readonly Device[]): Promise<string[]> {

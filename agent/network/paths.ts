@@ -11,7 +11,8 @@ import { facts, type NetworkRecords } from '../../model/network/facts.js';
 import type { Commands } from './commands.js';
 import { line } from './line.js';
 import { vxlanOf } from './names-of-devices.js';
-import { mtuOfRoute, underlayOf, VXLAN_BYTES, type RouteAnswer } from './plan-devices.js';
+import { underlayOf, VXLAN_BYTES } from './mtu.js';
+import { mtuOfRoute, type RouteAnswer } from './plan-devices.js';
 import { answerOf, type Device } from './readback.js';
 
 /** A host refuses about one datagram in a second for each sender (net.ipv4.icmp_ratelimit). */

@@ -2,9 +2,10 @@
  * Plans which of the engine's networks and which devices of the kernel must be created, repaired and removed. Pure.
  *
  * Each network is one of the engine's bridge networks, with the same gateway on every node, and a VXLAN device that is
- * one more port of its bridge. Neither the device nor its port learns addresses from packets.
+ * one more port of its bridge. Neither the device nor its port learns addresses from packets. While the swarm
+ * encrypts all networks, a second VXLAN device leads into the tunnel.
  */
-import { isEncrypted } from '../../model/network/encryption.js';
+import { hasBothTransports, isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
 import { bridgeMacOf } from '../../model/network/facts.js';
 import { isOfHost } from '../../model/network/reach.js';
@@ -23,8 +24,9 @@ import {
   type Block,
 } from '../../lib/ip.js';
 import { line, refusal } from './line.js';
-import { bridgeOf, BRIDGE_OPTION, engineNameOf, vniOf, vxlanOf, WIREGUARD } from './names-of-devices.js';
+import { bridgeOf, BRIDGE_OPTION, engineNameOf, tunneledOf, vniOf, vxlanOf, WIREGUARD } from './names-of-devices.js';
 import { answerOf, type Device } from './readback.js';
+import { carriedMtu, MTU_DEFAULT, MTU_LEAST_OF_IPV6, mtuOf, underlayOf, VXLAN_BYTES } from './mtu.js';
 
 export interface Route {
   /** Such as "10.1.0.0/16". */
@@ -72,28 +74,27 @@ export interface DevicePlan {
   problems: Map<string, string>;
 }
 
-/** Bytes that VXLAN adds to a packet, over IPv4 and over IPv6. */
-export const VXLAN_BYTES = { ipv4: 50, ipv6: 70 };
-const MTU_DEFAULT = 1500;
-const MTU_LEAST_OF_IPV6 = 1280; // RFC 8200, section 5
-
 /** The engine turns this on when it starts. If somebody turns it off, no packet leaves its network. */
 const FORWARDS = 'net.ipv4.ip_forward';
 
 /** The kernel settings that the devices of a network need. */
-const settingsOf = ({ vni, ingress, ipam }: NodeNetwork, mtu = MTU_DEFAULT): [name: string, value: string][] => [
-  // The node's own connections to 127.0.0.1 leave by this bridge.
-  ...(ingress ? [[`net.ipv4.conf.${bridgeOf(vni)}.route_localnet`, '1'] as [string, string]] : []),
-  // Needed if an administrator has turned IPv6 off for new devices. The engine turns it on for its bridge only.
-  ...(mtu >= MTU_LEAST_OF_IPV6 && ipam.some(({ subnet }) => isIpv6(subnet))
-    ? [[`net.ipv6.conf.${vxlanOf(vni)}.disable_ipv6`, '0'] as [string, string]]
-    : []),
-];
+function settingsOf({ vni, ingress, ipam }: NodeNetwork, vxlans: readonly string[], mtu = MTU_DEFAULT): Setting[] {
+  const hasIpv6 = mtu >= MTU_LEAST_OF_IPV6 && ipam.some(({ subnet }) => isIpv6(subnet));
+  return [
+    // The node's own connections to 127.0.0.1 leave by this bridge.
+    ...(ingress ? [[`net.ipv4.conf.${bridgeOf(vni)}.route_localnet`, '1'] satisfies Setting] : []),
+    // Needed if an administrator has turned IPv6 off for new devices. The engine turns it on for its bridge only.
+    ...(hasIpv6 ? vxlans.map((name): Setting => [`net.ipv6.conf.${name}.disable_ipv6`, '0']) : []),
+  ];
+}
+type Setting = [name: string, value: string];
 
 /** Returns the names of the settings that must be read. */
 export const wantedSysctls = (wanted: readonly NodeNetwork[]): string[] => [
   FORWARDS,
-  ...wanted.flatMap((network) => settingsOf(network).map(([name]) => name)),
+  ...wanted.flatMap((network) =>
+    settingsOf(network, [vxlanOf(network.vni), tunneledOf(network.vni)]).map(([name]) => name),
+  ),
 ];
 
 const NO_ADDRESS = 'this node has no address for overlay networks that other nodes can reach';
@@ -123,18 +124,19 @@ export function planDevices(wanted: readonly NodeNetwork[], seen: Seen, here: He
   // The engine itself removes the bridges that it knows.
   const vnis = new Set(wanted.map(({ vni }) => vni));
   const ofEngine = new Set(seen.networks.map(({ options }) => options[BRIDGE_OPTION]));
+  const surplus = new Set(wanted.filter((network) => !hasBothTransports(network)).map(({ vni }) => tunneledOf(vni)));
   plan.deleteLinks = seen.devices.flatMap(({ name }) => {
     const vni = vniOf(name);
-    return vni === undefined || vnis.has(vni) || ofEngine.has(name) ? [] : [name];
+    return vni === undefined || (vnis.has(vni) && !surplus.has(name)) || ofEngine.has(name) ? [] : [name];
   });
   // Last, because this also deletes the VXLAN devices that send through it.
   const hasTunnel = seen.devices.some(({ name }) => name === WIREGUARD);
-  if (hasTunnel && !wanted.some(isEncrypted)) plan.deleteLinks.push(WIREGUARD);
+  if (hasTunnel && !wanted.some(usesTunnel)) plan.deleteLinks.push(WIREGUARD);
   return plan;
 }
 
 function problemOf(network: NodeNetwork, { networks, routes }: Seen, { tunnel }: Here): string | undefined {
-  if (isEncrypted(network) && 'problem' in tunnel)
+  if ((isEncrypted(network) || network.encryption === 'required') && 'problem' in tunnel)
     return `it must be encrypted, and this node cannot encrypt: ${tunnel.problem}`;
   const name = engineNameOf(network);
   const namesake = networks.find((each) => each.name === name && each.labels[NETWORK_LABEL] !== network.id);
@@ -169,63 +171,47 @@ function makeOne(
   here: Here,
 ): void {
   const { id, vni } = network;
-  const end = endHere(network, here);
-  const [bridge, device] = [bridgeOf(vni), vxlanOf(vni)];
+  const bridge = bridgeOf(vni);
   const byName = new Map(devices.map((each) => [each.name, each]));
-  const mtu = mtuOf(network, devices, end);
+  const underlay = underlayOf(devices, here.local);
+  const mtu = mtuOf(network, underlay);
   const config = engineNetwork(network, here, mtu);
   const standing = networks.filter((each) => each.labels[NETWORK_LABEL] === id);
   const found = standing.find((each) => fits(each, config) && byName.has(bridge));
-  const ip = [
-    ...bridgeLines(network, found && byName.get(bridge)),
-    ...vxlanLines(network, { end, mtu: carried(mtu, found, end), isNewBridge: !found }, byName.get(device)),
-  ];
+  const ends = endsHere(network, here, byName.get(WIREGUARD), carriedMtu(network, underlay, found ? [found] : []));
+  const ip = [...bridgeLines(network, found && byName.get(bridge)), ...vxlanLines(network, ends, byName, !found)];
   // Without the bridge, nothing reaches the network's containers.
   const evict = byName.has(bridge) ? [] : standing.map((each) => each.id);
   const remove = standing.flatMap((each) => (each === found ? [] : [each.id]));
   // A bridge of ours that the engine does not know prevents it from creating the new one.
   const isUnknown = !networks.some(({ options }) => options[BRIDGE_OPTION] === bridge);
   const clear = byName.has(bridge) && isUnknown ? [line`link delete dev ${bridge}`] : [];
-  const sysctls = settingsOf(network, mtu).flatMap(([name, value]) =>
-    found && values.get(name) === value ? [] : [`${name}=${value}`],
-  );
+  const sysctls = settingsOf(
+    network,
+    ends.map(({ name }) => name),
+    mtu,
+  ).flatMap(([name, value]) => (found && values.get(name) === value ? [] : [`${name}=${value}`]));
   if (!found || remove.length + ip.length + sysctls.length > 0) {
     plan.make.set(id, { evict, remove, clear, network: found ? undefined : config, ip, sysctls });
   }
 }
 
-/**
- * This node's end of a network: the source address of its VXLAN packets, and the only device that sends them. An empty
- * `link` allows every device.
- */
+/** A VXLAN device: the source address of its packets, and the only device that sends them ("" allows every device). */
 interface End {
+  name: string;
   local: string;
   link: string;
+  mtu: number;
 }
-function endHere(network: NodeNetwork, { local, tunnel }: Here): End {
-  return isEncrypted(network) && 'address' in tunnel ? { local: tunnel.address, link: WIREGUARD } : { local, link: '' };
+function endsHere(network: NodeNetwork, here: Here, wireguard: Device | undefined, mtu: number): End[] {
+  const plain = { name: vxlanOf(network.vni), local: here.local, link: '', mtu };
+  // An existing tunnel keeps working without the tool, and its pairs have no other way.
+  const local = 'address' in here.tunnel ? here.tunnel.address : wireguard?.addresses.map(addressPart)[0];
+  if (local === undefined || !usesTunnel(network)) return [plain];
+  // The kernel refuses a larger MTU than the sending device supports.
+  const tunneled = { local, link: WIREGUARD, mtu: Math.min(mtu, (wireguard?.mtu ?? Infinity) - VXLAN_BYTES.ipv6) };
+  return isEncrypted(network) ? [{ ...plain, ...tunneled }] : [plain, { name: tunneledOf(network.vni), ...tunneled }];
 }
-
-/** Returns facts about the device with this address, by which the host's packets leave. */
-export const underlayOf = (devices: readonly Device[], local: string): { mtu: number; isIpv6: boolean } => {
-  const device = devices.find(({ addresses }) => addresses.map(addressPart).includes(local));
-  return { mtu: device?.mtu ?? MTU_DEFAULT, isIpv6: local.includes(':') };
-};
-
-function mtuOf({ options }: NodeNetwork, devices: readonly Device[], { local, link }: End): number {
-  const { mtu, isIpv6 } = underlayOf(devices, local);
-  const most = mtu - (isIpv6 ? VXLAN_BYTES.ipv6 : VXLAN_BYTES.ipv4);
-  const asked = Number(options[NETWORK_OPTIONS.mtu]);
-  if (!(asked > 0)) return most;
-  return link === '' ? asked : Math.min(asked, most); // the kernel refuses more than the device supports
-}
-
-/**
- * Returns the MTU of the VXLAN device. Containers keep the MTU that their network was created with. If the host's is
- * smaller by now, the bridge would drop their large packets silently. This way, the sender learns the new limit (ICMP).
- */
-const carried = (mtu: number, found: EngineNetwork | undefined, { link }: End): number =>
-  link === '' ? Math.max(mtu, Number(found?.options[NETWORK_OPTIONS.mtu] ?? 0)) : mtu;
 
 /**
  * An engine that keeps its rules in nftables drops packets from outside, except to ports that it published itself.
@@ -315,26 +301,47 @@ function bridgeLines({ vni, ipam, ingress, node_address }: NodeNetwork, bridge: 
 }
 
 function vxlanLines(
-  { vni, data_path_port: port }: NodeNetwork,
-  { end: { local, link }, mtu, isNewBridge }: { end: End; mtu: number; isNewBridge: boolean },
-  found: Device | undefined,
+  network: NodeNetwork,
+  ends: readonly End[],
+  devices: ReadonlyMap<string, Device>,
+  isNewBridge: boolean,
 ): string[] {
-  const [bridge, name] = [bridgeOf(vni), vxlanOf(vni)];
+  // Over IPv6, the kernel accepts two devices with one VNI only if the link-local one is created second.
+  const firstWrong = ends.findIndex((end) => !isRight(network, end, devices.get(end.name)));
+  const wrong = firstWrong < 0 ? [] : ends.slice(firstWrong);
+  return [
+    ...wrong.filter(({ name }) => devices.has(name)).map(({ name }) => line`link delete dev ${name}`),
+    ...ends.flatMap((end) =>
+      endLines(network, end, wrong.includes(end) ? undefined : devices.get(end.name), isNewBridge),
+    ),
+  ];
+}
+
+function isRight({ vni, data_path_port: port }: NodeNetwork, { local, link }: End, found: Device | undefined): boolean {
   const { vxlan } = found ?? {};
-  const isRight =
+  return (
     vxlan?.vni === vni &&
     vxlan.port === port &&
     canonicalAddress(vxlan.local) === canonicalAddress(local) &&
     vxlan.link === link &&
     vxlan.proxy &&
-    !vxlan.learning;
+    !vxlan.learning
+  );
+}
+
+function endLines(
+  { vni, data_path_port: port }: NodeNetwork,
+  { name, local, link, mtu }: End,
+  found: Device | undefined,
+  isNewBridge: boolean,
+): string[] {
+  const bridge = bridgeOf(vni);
   const isPort = found?.master === bridge && found.isUp && !found.learning && found.mtu === mtu;
-  if (isRight && isPort && !isNewBridge) return [];
+  if (isPort && !isNewBridge) return [];
   const by = link === '' ? '' : line` dev ${link}`;
   const added = `${line`link add ${name} type vxlan id ${vni} dstport ${port} local ${local}`}${by} nolearning proxy`;
   return [
-    ...(found && !isRight ? [line`link delete dev ${name}`] : []),
-    ...(isRight ? [] : [added]),
+    ...(found ? [] : [added]),
     // With a smaller MTU, the device has no IPv6, and the kernel accepts no settings for its addresses.
     mtu < MTU_LEAST_OF_IPV6
       ? line`link set dev ${name} mtu ${mtu} master ${bridge}`

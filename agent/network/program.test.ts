@@ -21,6 +21,7 @@ import {
   peerRecord,
   serviceRecord,
 } from '../testing/network.js';
+import { readTunnel } from './wireguard.js';
 
 const SELF = 'self';
 
@@ -102,6 +103,7 @@ test('program: entries of two networks, a service with a published port, and a c
     'element nodes 10.0.0.7',
     'element pairs sw-1000 . sw-1000',
     'element pairs sw-1001 . sw-1001',
+    'element plain 192.168.0.1',
     'element port_at_backends 127.0.0.1 . udp . 53 . 0 = 10.0.0.11',
     'element port_at_backends 127.0.0.1 . udp . 53 . 1 = 10.0.0.12',
     'element port_at_targets 127.0.0.1 . udp . 53 = 5353',
@@ -215,8 +217,6 @@ test('program: a task that stops serving changes only the elements of its servic
     bridgeAdd: [],
     bridgeRemove: [],
     ipRemove: [],
-    peersAdd: [],
-    peersRemove: [],
     nft: [
       'delete element inet swarm backends { 10.0.1.2 . 1 : 10.0.1.12 }',
       'delete element inet swarm vips { "sw-1001" . 10.0.1.2 : goto n2_10.0.1.2 }',
@@ -364,7 +364,12 @@ test('program: what is read back equals what the managers derive from the same r
         ];
       });
       const { entries, records } = program;
-      assert.deepEqual(factsInForce({ networks: engineNetworks, devices, entries }, records), factsOf(records, SELF));
+      const keys = [...records.peers.values()].flatMap(({ wireguard_key }) => wireguard_key || []);
+      const tunnel = readTunnel(['own', ...keys].join('\n'));
+      assert.deepEqual(
+        factsInForce({ networks: engineNetworks, devices, entries, tunnel }, records),
+        factsOf(records, SELF),
+      );
     }),
     { numRuns: 200 },
   );

@@ -11,8 +11,8 @@ import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
 import { addressPart, canonicalAddress, canonicalSubnet } from '../../lib/ip.js';
 import { fromChain, markOf } from './mark.js';
-import { endOf, isEncrypted, wireguardPortOf } from '../../model/network/encryption.js';
-import { bridgeOf, vxlanOf, WIREGUARD } from './names-of-devices.js';
+import { endOf, hasBothTransports, tunnelEndOf, usesTunnel, wireguardPortOf } from '../../model/network/encryption.js';
+import { bridgeOf, tunneledOf, vxlanOf } from './names-of-devices.js';
 import { kindOf, type Records, type Unit } from './records.js';
 import { chainFor, type SetName } from './table.js';
 
@@ -27,8 +27,6 @@ export const entry = {
   /** The matching entry of the bridge, which leads to the VXLAN device. */
   port: (device: string, mac: string) => `port ${device} ${mac}`,
   neighbour: (device: string, address: string) => `neighbour ${device} ${address}`,
-  /** Another node in the tunnel of encrypted networks, by its key. The value is the address for its packets. */
-  peer: (key: string) => `peer ${WIREGUARD} ${key}`,
   chain: (name: string) => `chain ${name}`,
   element: (set: SetName, ...parts: (string | number)[]) => `element ${set} ${parts.join(' . ')}`,
 };
@@ -41,6 +39,8 @@ export function partOf(unit: Unit, records: Records, self: string): Part {
     case 'network':
       given(records.networks.get(key), (network) => network_(part, network));
       break;
+    case 'pair':
+      break; // it changes the entries of its peer
     case 'peer':
       given(records.peers.get(key), (peer) => peer_(part, peer, records));
       break;
@@ -68,7 +68,9 @@ function network_(part: Part, network: NodeNetwork): void {
   part.set(entry.element('bridges', bridge), '');
   part.set(entry.element('pairs', bridge, bridge), '');
   part.set(entry.element('vxlan_ports', data_path_port), '');
-  if (isEncrypted(network)) part.set(entry.element('vxlan_ports', wireguardPortOf(data_path_port)), '');
+  if (usesTunnel(network))
+    for (const set of ['vxlan_ports', 'tunnel_ports'] as const)
+      part.set(entry.element(set, wireguardPortOf(data_path_port)), '');
   for (const { subnet, gateway } of ipam) {
     const written = canonicalSubnet(subnet);
     if (isIpv6(subnet)) {
@@ -97,14 +99,16 @@ function network_(part: Part, network: NodeNetwork): void {
   part.set(entry.element('node_addresses6', bridge), own6);
 }
 
-function peer_(part: Part, peer: NetworkPeer, { networks, mesh }: Records): void {
-  const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
+function peer_(part: Part, peer: NetworkPeer, records: Records): void {
+  const { mesh } = records;
+  const { addr, ingress_address, ingress_address6, ingress_mac } = peer;
   part.set(entry.element(isIpv6(addr) ? 'members6' : 'members', canonicalAddress(addr)), '');
-  const encrypted = [...networks.values()].find(isEncrypted);
-  if (encrypted && key !== '') part.set(entry.peer(key), endpointOf(addr, wireguardPortOf(encrypted.data_path_port)));
+  if (records.acceptsPlainFrom(peer.node_id))
+    part.set(entry.element(isIpv6(addr) ? 'plain6' : 'plain', canonicalAddress(addr)), '');
   if (mesh.length === 0 || ingress_address === '') return;
   const own6 = ingress_address6 === '' ? [] : [canonicalAddress(ingress_address6)];
-  for (const network of mesh) remote(part, network, { addresses: [ingress_address, ...own6], mac: ingress_mac }, peer);
+  for (const network of mesh)
+    remote(part, wayTo(peer, network, records), { addresses: [ingress_address, ...own6], mac: ingress_mac });
   const mark = markOf(ingress_address);
   part.set(entry.element('nodes', ingress_address), '');
   for (const address of own6) part.set(entry.element('nodes6', address), '');
@@ -113,7 +117,8 @@ function peer_(part: Part, peer: NetworkPeer, { networks, mesh }: Records): void
   part.set(entry.element('back', mark), ingress_mac);
 }
 
-function endpoint_(part: Part, endpoint: NetworkEndpoint, { networks, peers }: Records, self: string): void {
+function endpoint_(part: Part, endpoint: NetworkEndpoint, records: Records, self: string): void {
+  const { networks, peers } = records;
   const { network_id, node_id, addresses, mac } = endpoint;
   const network = networks.get(network_id);
   if (!network) return;
@@ -123,21 +128,24 @@ function endpoint_(part: Part, endpoint: NetworkEndpoint, { networks, peers }: R
     return;
   }
   const peer = peers.get(node_id);
-  if (peer) remote(part, network, { addresses, mac }, peer);
+  if (peer) remote(part, wayTo(peer, network, records), { addresses, mac });
 }
 
-/** Such as "10.0.0.2:4790" or "[fd00::2]:4790". */
-const endpointOf = (addr: string, port: number): string =>
-  `${isIpv6(addr) ? `[${canonicalAddress(addr)}]` : addr}:${String(port)}`;
+/** The VXLAN device for a peer's packets, and the address of the other end. Undefined: there is no way to the peer. */
+interface Way {
+  device: string;
+  at: string | undefined;
+}
+const wayTo = (peer: NetworkPeer, network: NodeNetwork, records: Records): Way =>
+  hasBothTransports(network) && records.transportTo(peer.node_id) === 'tunnel'
+    ? { device: tunneledOf(network.vni), at: tunnelEndOf(peer) }
+    : { device: vxlanOf(network.vni), at: endOf(network, peer) };
 
 function remote(
   part: Part,
-  network: NodeNetwork,
+  { device, at }: Way,
   { addresses, mac }: { addresses: readonly string[]; mac: string },
-  peer: NetworkPeer,
 ): void {
-  const device = vxlanOf(network.vni);
-  const at = endOf(network, peer);
   if (at === undefined) return;
   part.set(entry.forward(device, mac), canonicalAddress(at));
   part.set(entry.port(device, mac), '');

@@ -1,7 +1,7 @@
 /** Reads devices, and entries with the keys of program.ts, from the JSON output of ip, bridge and nft. Pure. */
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { canonicalAddress } from '../../lib/ip.js';
-import { vniOf, WIREGUARD } from './names-of-devices.js';
+import { isVxlan, vniOf, WIREGUARD } from './names-of-devices.js';
 import { entry, type Part } from './program.js';
 import { chainRules, endsDrawn, isOwnChain, isSetName, type SetName } from './table.js';
 
@@ -81,7 +81,6 @@ function deviceOf(link: LinkAnswer): Device {
   };
 }
 
-const isVxlan = (device: string): boolean => device.startsWith('vx-') && vniOf(device) !== undefined;
 const isBridge = (device: string): boolean => device.startsWith('sw-') && vniOf(device) !== undefined;
 
 /**

@@ -1,8 +1,8 @@
 /**
  * The records on disk, in <state dir>/networks, one entry for each. With them, a restarted swarmd keeps all networks
  * and names while no manager answers. Changes are collected while a write is under way, and writes are not forced to
- * the disk, because a manager sends all records again. A full disk must not stop the network: the next change also
- * writes what has failed.
+ * the disk, because a manager sends all records again. The stages of pairs are the exception. A full disk must not stop
+ * the network: the next change also writes what has failed.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -19,6 +19,7 @@ import type { PublishedPort, PublishedPortInput } from '../../proto/gen/swarm/v1
 import { BatchWriter, isLocked } from '../batch-writer.js';
 import { onDisk, type Database, type Databases } from '../database.js';
 import { kindOf, type Records, type Unit } from './records.js';
+import { PAIR_STAGES, type PairStage } from './tunnels/pair.js';
 
 const codecs = {
   network: codec<NodeNetworkInput, NodeNetwork>('NodeNetwork'),
@@ -39,6 +40,8 @@ export class RecordStore {
   #writer: BatchWriter;
   readonly #dirty = new Set<Unit>();
   #writing: Promise<void> | undefined;
+  /** The stages of pairs that `open` has found, by node id. */
+  readonly stages = new Map<string, PairStage>();
 
   constructor(options: {
     stateDir: string;
@@ -99,7 +102,8 @@ export class RecordStore {
       await this.#db.put(NODE_KEY, Buffer.from(this.#nodeId), { sync: true });
     }
     const found = noNetworkChanges();
-    for await (const [key, value] of this.#db.iterator()) if (key !== NODE_KEY) addRecord(found, key as Unit, value);
+    for await (const [key, value] of this.#db.iterator())
+      if (key !== NODE_KEY) addRecord(found, this.stages, key as Unit, value);
     return found;
   }
   async #writeAll(): Promise<void> {
@@ -111,6 +115,7 @@ export class RecordStore {
         // A new record does not contain its node's id yet.
         const owner = { type: 'put' as const, key: NODE_KEY, value: Buffer.from(this.#nodeId) };
         await this.#writer.write([owner, ...units.map((unit) => this.#operation(unit))]);
+        if (units.some((unit) => kindOf(unit) === 'pair')) await this.#db.put(owner.key, owner.value, { sync: true });
       } catch (error) {
         for (const unit of units) this.#dirty.add(unit);
         this.#log.error({ path: this.#path, err: messageOf(error) }, 'cannot write the record of networks');
@@ -140,11 +145,15 @@ export class RecordStore {
         return encode(codecs.port, ports.get(key));
       case 'peer':
         return encode(codecs.peer, peers.get(key));
+      case 'pair': {
+        const stage = this.#records.stageOf(key);
+        return stage === 'new' ? undefined : Buffer.from(stage);
+      }
     }
   }
 }
 
-function addRecord(found: NetworkChanges, unit: Unit, value: Uint8Array): void {
+function addRecord(found: NetworkChanges, stages: Map<string, PairStage>, unit: Unit, value: Uint8Array): void {
   switch (kindOf(unit)) {
     case 'network':
       found.update_networks.push(codecs.network.decode(value));
@@ -161,5 +170,10 @@ function addRecord(found: NetworkChanges, unit: Unit, value: Uint8Array): void {
     case 'peer':
       found.update_peers.push(codecs.peer.decode(value));
       break;
+    case 'pair': {
+      const text = Buffer.from(value).toString();
+      stages.set(unit.slice('pair/'.length), PAIR_STAGES.find((stage) => stage === text) ?? 'encrypted');
+      break;
+    }
   }
 }

@@ -1,11 +1,12 @@
 /**
  * The network records that managers have sent to this node, by key, with indexes that keep the cost of a change at its
  * size. Each change marks the units that must be processed again. A unit is one record, with the kernel entries and
- * names that follow from it.
+ * names that follow from it. Only the stages of pairs (tunnels/pair.ts) are this node's own records.
  */
 import { must } from '../../lib/assert.js';
 import { canonicalAddress, type Family } from '../../lib/ip.js';
-import { isEncrypted } from '../../model/network/encryption.js';
+import { limits } from '../../lib/limits.js';
+import { modeOf, type EncryptionMode } from '../../model/network/encryption.js';
 import type { NetworkRecords } from '../../model/network/facts.js';
 import { sameMessage } from '../../proto/objects.js';
 import { noNetworkChanges } from '../../proto/network-changes.js';
@@ -15,8 +16,9 @@ import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
+import type { PairStage } from './tunnels/pair.js';
 
-type Kind = 'network' | 'endpoint' | 'service' | 'port' | 'peer';
+type Kind = 'network' | 'endpoint' | 'service' | 'port' | 'peer' | 'pair';
 /** Such as "endpoint/<key>". The record may exist, be new, or be removed. */
 export type Unit = `${Kind}/${string}`;
 
@@ -85,6 +87,36 @@ export class Records implements NetworkRecords {
   #absent: ReadonlySet<string> = new Set();
   #mesh: readonly NodeNetwork[] = [];
 
+  #encryption: EncryptionMode = 'off';
+  /** By node id. They outlast the peers' records, which a node has only while it takes part in a network. */
+  readonly #stages = new Map<string, PairStage>();
+
+  /** The swarm's setting, as of the last network record. */
+  get encryption(): EncryptionMode {
+    return this.#encryption;
+  }
+  stageOf(nodeId: string): PairStage {
+    return this.#stages.get(nodeId) ?? 'new';
+  }
+  /** How packets travel to a peer. Those of networks with the option `encrypted` always take the tunnel. */
+  transportTo(nodeId: string): 'plain' | 'tunnel' {
+    const isPlain = this.#encryption === 'on' ? this.stageOf(nodeId) === 'plain' : this.#encryption === 'off';
+    return isPlain ? 'plain' : 'tunnel';
+  }
+  acceptsPlainFrom(nodeId: string): boolean {
+    return this.transportTo(nodeId) === 'plain' || (this.#encryption === 'on' && this.stageOf(nodeId) === 'switching');
+  }
+  putStages(stages: ReadonlyMap<string, PairStage>, dirty: Dirty): void {
+    for (const [id, stage] of stages) {
+      this.#put('pair', this.#stages, id, stage === 'new' ? undefined : stage, dirty);
+      dirty.units.add(`peer/${id}`);
+    }
+    for (const [key, { node_id }] of this.endpoints) if (stages.has(node_id)) dirty.units.add(`endpoint/${key}`);
+    if (this.#stages.size <= limits.tunnel_pairs_max || this.peers.size === 0) return;
+    for (const id of this.#stages.keys())
+      if (!this.peers.has(id)) this.#put('pair', this.#stages, id, undefined, dirty);
+  }
+
   /** The ingress network and its extensions. */
   get mesh(): readonly NodeNetwork[] {
     return this.#mesh;
@@ -120,6 +152,7 @@ export class Records implements NetworkRecords {
    * Applies changes. Adds to `dirty` what must be processed again: the changed records, and those that depend on them.
    */
   apply(changes: NetworkChanges, kind: 'full' | 'increment', dirty: Dirty): void {
+    this.#followEncryption(changes, dirty);
     const removals = kind === 'full' ? this.#missingIn(changes) : changes;
     for (const key of removals.remove_endpoints) this.#putEndpoint(key, undefined, dirty);
     for (const key of removals.remove_ports) this.#putPort(key, undefined, dirty);
@@ -158,6 +191,22 @@ export class Records implements NetworkRecords {
     };
   }
 
+  /** All networks carry the setting, and change together. Call it before the changes are applied. */
+  #followEncryption({ update_networks: [network] }: NetworkChanges, dirty: Dirty): void {
+    if (!network) return;
+    const [was, mode] = [this.#encryption, modeOf(network.encryption)];
+    this.#encryption = mode;
+    const putAll = (ids: Iterable<string>, stage: PairStage): void =>
+      this.putStages(new Map([...ids].map((id) => [id, stage])), dirty);
+    if (mode === 'off' && this.#stages.size > 0) putAll(this.#stages.keys(), 'new');
+    // Traffic that flows must not stop until its tunnel is there.
+    if (was === 'off' && mode === 'on') putAll(this.#peersInNetworks(), 'plain');
+    if (mode !== was) for (const id of this.peers.keys()) dirty.units.add(`peer/${id}`);
+  }
+  #peersInNetworks(): string[] {
+    const hosting = new Set([...this.endpoints.values()].map(({ node_id }) => node_id));
+    return [...this.peers.keys()].filter((id) => this.#mesh.length > 0 || hosting.has(id));
+  }
   #missingIn(changes: NetworkChanges) {
     const missing = (records: ReadonlyMap<string, unknown>, keys: string[]): string[] => {
       const told = new Set(keys);
@@ -188,7 +237,7 @@ export class Records implements NetworkRecords {
   }
   /**
    * Everything in a network depends on its number and kind. The entries of peers also depend on whether there is a
-   * network for published ports, or an encrypted one.
+   * network for published ports.
    */
   #putNetwork(id: string, network: NodeNetwork | undefined, dirty: Dirty): void {
     const before = this.#put('network', this.networks, id, network, dirty);
@@ -199,8 +248,8 @@ export class Records implements NetworkRecords {
     if (isOfMesh) {
       this.#mesh = [...this.networks.values()].filter(({ ingress }) => ingress);
       this.#touchPorts(this.ports.keys(), dirty);
+      for (const key of this.peers.keys()) dirty.units.add(`peer/${key}`);
     }
-    if (isOfMesh || either.some(isEncrypted)) for (const key of this.peers.keys()) dirty.units.add(`peer/${key}`);
   }
   #putPeer(id: string, peer: NetworkPeer | undefined, dirty: Dirty): void {
     this.#put('peer', this.peers, id, peer, dirty);

@@ -10,7 +10,7 @@ import type { NetworkRecords } from '../../model/network/facts.js';
 import { pause } from '../pause.js';
 import { output, type Commands } from './commands.js';
 import { WIREGUARD } from './names-of-devices.js';
-import { readTunnel } from './wireguard.js';
+import { readTunnel, type TunnelState } from './wireguard.js';
 
 /** A member of an earlier version does not refuse the datagram. There, WireGuard itself answers after ten seconds. */
 const PATIENCE: Millis = 11_000;
@@ -32,15 +32,15 @@ export interface SilentMembersOptions {
  */
 export async function silentMembers(records: NetworkRecords, options: SilentMembersOptions): Promise<string[]> {
   const { commands, clock, probe, signal } = options;
-  const received = async (): Promise<ReadonlyMap<string, number>> =>
-    readTunnel(await output(commands, ['wg', 'show', WIREGUARD, 'dump'])).received;
+  const received = async (): Promise<TunnelState['peers']> =>
+    readTunnel(await output(commands, ['wg', 'show', WIREGUARD, 'dump'])).peers;
   const before = await received();
   const waiting = new Map([...members(records)].filter(([key]) => before.has(key)));
   const begun = clock.monotonic();
   for (let wait = PAUSE.first; waiting.size > 0; wait = Math.min(2 * wait, PAUSE.most)) {
     probe([...waiting.keys()].map(tunnelAddressOf));
     const now = await received();
-    for (const key of waiting.keys()) if (now.get(key) !== before.get(key)) waiting.delete(key);
+    for (const key of waiting.keys()) if (now.get(key)?.received !== before.get(key)?.received) waiting.delete(key);
     if (waiting.size === 0 || signal.aborted || clock.monotonic() - begun >= PATIENCE) break;
     await pause(clock, wait, signal);
   }

@@ -69,10 +69,16 @@ export const SETS = {
   inside6: intervals('ipv6_addr'),
   /** Address ranges of containers that users run by hand. */
   ranges: intervals('ipv4_addr'),
-  /** The ports for VXLAN, and the nodes that may send it to us. */
+  /** The ports for VXLAN, plain or encrypted, and among them that of WireGuard. */
   vxlan_ports: set('inet_service'),
+  tunnel_ports: set('inet_service'),
+  /** The other nodes, and those that may send us plain VXLAN. */
   members: set('ipv4_addr'),
   members6: set('ipv6_addr'),
+  plain: set('ipv4_addr'),
+  plain6: set('ipv6_addr'),
+  /** Bridges whose TCP segments must fit the tunnel (mtu.ts). */
+  clamps: map('ifname : verdict', [0]),
   /**
    * The ingress addresses of all nodes; the mark for the node by which a connection came in; and the way back to it.
    */
@@ -164,11 +170,23 @@ export function chainFor(
 export const backendsOf = (chain: string): number => Number(CHOOSING.exec(chain)?.[2] ?? 0);
 const CHOOSING = /^([npa])(\d+)(?:_|$)/i;
 
+/** Names the chain that limits the packets of a new TCP connection to this size. */
+export const clampChain = (mtu: number): string => `mtu_${String(mtu)}`;
+const CLAMPING = /^mtu_(\d+)$/;
+const TCP_IP_HEADERS = { ipv4: 40, ipv6: 60 };
+/** The kernel only ever lowers the option. */
+const clampRules = (mtu: number): string[] =>
+  Object.entries(TCP_IP_HEADERS).map(
+    ([family, bytes]) => `meta nfproto ${family} tcp option maxseg size set ${mtu - bytes}`,
+  );
+
 /**
- * Returns the rules of a chain that chooses a backend, or of one for a node by which connections come in (from_). They
- * name no map, because the kernel checks all elements of a map for each new rule that does.
+ * Returns the rules of a chain that chooses a backend or clamps, or of one for a node by which connections come in
+ * (from_). They name no map, because the kernel checks all elements of a map for each new rule that does.
  */
 export function chainRules(name: string): string[] {
+  const [, mtu] = CLAMPING.exec(name) ?? [];
+  if (mtu !== undefined) return clampRules(Number(mtu));
   const [, letter, backends = ''] = CHOOSING.exec(name) ?? [];
   if (letter === undefined) {
     const mark = parseInt(name.slice('from_'.length), 16);
@@ -181,7 +199,8 @@ export function chainRules(name: string): string[] {
   return families.map((family) => choose(`jhash ${family} saddr mod ${backends} seed 0x5357`));
 }
 
-export const isOwnChain = (name: string): boolean => CHOOSING.test(name) || /^from_[0-9a-f]+$/.test(name);
+export const isOwnChain = (name: string): boolean =>
+  CHOOSING.test(name) || CLAMPING.test(name) || /^from_[0-9a-f]+$/.test(name);
 
 /** Returns commands that create the table without elements. They replace an existing one in the same transaction. */
 export function tableText(): string {
@@ -205,7 +224,10 @@ const CHAINS: Record<string, string[]> = {
     'type filter hook prerouting priority -300',
     'iifname @bridges ip daddr 127.0.0.0/8 drop',
     `iifname "${ERROR_INLETS}*" drop`,
+    'tcp flags & syn == syn iifname vmap @clamps',
   ],
+  // Both directions are clamped, so the node with the smallest MTU on the way decides, without any ICMP.
+  entering: ['type filter hook postrouting priority 0', 'tcp flags & syn == syn oifname vmap @clamps'],
   // After connection tracking, and before addresses are translated. Marks connections with the node by which they came
   // in through the ingress network. Their answers leave by the same node: the frame gets the hardware address of that
   // node's bridge, so this node's routes do not matter.
@@ -347,7 +369,13 @@ const CHAINS: Record<string, string[]> = {
   // Encrypted packets from other nodes are for networks, never for a program of this host. The refusal shows the sender
   // that this node answers (silent-members.ts).
   decrypted: ['udp dport @vxlan_ports accept', 'meta l4proto udp reject', 'drop'],
-  underlay: ['ip saddr @members goto admitted', 'ip6 saddr @members6 goto admitted', 'drop'],
+  // WireGuard authenticates its packets itself, and a peer behind NAT may send from any address.
+  underlay: [
+    'udp dport @tunnel_ports accept',
+    'ip saddr @plain goto admitted',
+    'ip6 saddr @plain6 goto admitted',
+    'drop',
+  ],
   // A datagram that begins with 0 is no VXLAN packet, but a probe. The refusal shows that it has arrived (paths.ts).
   admitted: ['meta l4proto udp @th,64,8 0 reject', 'accept'],
   // Packets to an address of a bridge. At the end, only those to virtual addresses without backends are left.

@@ -1,5 +1,5 @@
 /**
- * This node's end of encrypted networks: its key, and the device for their packets.
+ * This node's WireGuard device and its key. tunnels/ decides about its peers.
  *
  * The private key is in the kernel while the device exists, so that connections survive a restart of swarmd. It is on
  * no disk: a host that has booted has a new one. If the kernel has no WireGuard, the program wireguard-go creates an
@@ -13,7 +13,6 @@ import { tunnelAddressOf } from '../../model/network/encryption.js';
 import { output, outputIfAny, runs, type Commands } from './commands.js';
 import { line } from './line.js';
 import { WIREGUARD } from './names-of-devices.js';
-import { entry, type Part } from './program.js';
 import { answerOf, type Device } from './readback.js';
 
 interface KeyPair {
@@ -21,29 +20,18 @@ interface KeyPair {
   public: string;
 }
 
-/** Bytes that WireGuard adds to a packet, over IPv4 and over IPv6. */
-const ADDED = { ipv4: 60, ipv6: 80 };
-/**
- * The least MTU of IPv6, which the packets inside use (RFC 8200, section 5). Packets that are too large for the network
- * are fragmented.
- */
-const MTU_LEAST = 1280;
 /** If an administrator has turned IPv6 off for new devices, this one needs it turned on. */
 const HAS_IPV6 = `net.ipv6.conf.${WIREGUARD}.disable_ipv6=0`;
 
-/**
- * NAT gateways and firewalls let packets in only for a while after one has left, often for 30 s. A node cannot tell
- * whether it is behind one, so all send something this often. It also shows the others where the node is now.
- */
-const KEEPALIVE_SECONDS = '25';
+/** The system limits the length of a command line. */
+const PEERS_AT_ONCE = 1000;
 
 const VERSION = ['wg', '--version'];
 const MISSING = 'this program is missing: install wireguard-tools';
 
 export interface WantedTunnel {
   port: number;
-  /** Facts about the device that sends the encrypted packets, and whether their addresses are IPv6. */
-  underlay: { mtu: number; isIpv6: boolean };
+  mtu: number;
 }
 
 export class Wireguard {
@@ -102,7 +90,7 @@ export class Wireguard {
       throw failed(`another program uses UDP port ${wanted.port}: "ss -ulnp" shows which`, error);
     }
   }
-  async #keep({ port, underlay }: WantedTunnel, devices: readonly Device[]): Promise<boolean> {
+  async #keep({ port, mtu }: WantedTunnel, devices: readonly Device[]): Promise<boolean> {
     const { address } = this;
     if (!this.#keys || address === undefined) throw failed(this.#problem);
     const found = devices.find(({ name }) => name === WIREGUARD);
@@ -113,7 +101,6 @@ export class Wireguard {
       await this.#setKey(this.#keys, ['listen-port', String(port)]);
       await output(this.#commands, ['ip', 'link', 'set', 'dev', WIREGUARD, 'alias', this.#keys.public]);
     }
-    const mtu = Math.max(MTU_LEAST, underlay.mtu - (underlay.isIpv6 ? ADDED.ipv6 : ADDED.ipv4));
     if (isSet && found?.isUp && found.mtu === mtu && found.addresses.includes(`${address}/64`)) return false;
     await output(this.#commands, ['sysctl', '-q', '-w', HAS_IPV6]);
     const lines = [
@@ -122,6 +109,23 @@ export class Wireguard {
     ];
     await output(this.#commands, ['ip', '-batch', '-'], lines.join('\n') + '\n');
     return true;
+  }
+
+  /** Returns undefined if the device is not set up, or the tool fails. `keep` reports why. */
+  async read(): Promise<TunnelState | undefined> {
+    if (!this.#keys) return undefined;
+    try {
+      const state = readTunnel(await output(this.#commands, ['wg', 'show', WIREGUARD, 'dump']));
+      return state.publicKey === this.#keys.public ? state : undefined;
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error;
+      return undefined;
+    }
+  }
+  /** `changes`: arguments of `wg set`, for each peer. */
+  async setPeers(changes: readonly string[][]): Promise<void> {
+    for (let at = 0; at < changes.length; at += PEERS_AT_ONCE)
+      await output(this.#commands, ['wg', 'set', WIREGUARD, ...changes.slice(at, at + PEERS_AT_ONCE).flat()]);
   }
 
   async #look(): Promise<void> {
@@ -196,13 +200,6 @@ export class Wireguard {
   }
 }
 
-/** Returns the arguments of `wg set` that add or remove the node with this key. */
-export const peerWords = (key: string, endpoint: string | undefined): string[] =>
-  endpoint === undefined
-    ? ['peer', key, 'remove']
-    : ['peer', key, 'endpoint', endpoint, 'allowed-ips', allowedOf(key), 'persistent-keepalive', KEEPALIVE_SECONDS];
-const allowedOf = (key: string): string => `${tunnelAddressOf(key)}/128`;
-
 const failed = (detail: string, cause?: unknown): SwarmError =>
   swarmError('COMMAND_FAILED', { command: 'wg', detail }, { cause });
 
@@ -219,33 +216,29 @@ export interface TunnelState {
   privateKey: string;
   publicKey: string;
   port: number;
-  /** Entries of the other nodes, in the form of program.ts. */
-  peers: Part;
-  /** Bytes from each peer, by its key. */
-  received: ReadonlyMap<string, number>;
+  /** By their keys. */
+  peers: ReadonlyMap<string, WireguardPeer>;
 }
 
-/**
- * Reads the output of `wg show DEVICE dump`: a line for the device, and one for each peer. `written`: the entries that
- * this node has written, if it knows them.
- *
- * WireGuard sends to the address and port from which a peer's last authentic packet came. That is no change to repair,
- * so a peer that has answered counts as being where it was written.
- */
-export function readTunnel(text: string, written?: ReadonlyMap<string, string>): TunnelState {
+export interface WireguardPeer {
+  endpoint: string;
+  allowed: string;
+  /** Seconds, or "off". */
+  keepalive: string;
+  hasHandshake: boolean;
+  /** In bytes. */
+  received: number;
+  sent: number;
+}
+
+/** Reads the output of `wg show DEVICE dump`: a line for the device, and one for each peer. */
+export function readTunnel(text: string): TunnelState {
   const [own = '', ...rest] = text.trimEnd().split('\n');
   const [privateKey = '', publicKey = '', port = '0'] = own.split('\t');
-  const received = new Map<string, number>();
-  const peers = rest.map((peer): [string, string] => {
-    const [key = '', , endpoint = '', allowed = '', handshake = '0', bytes = '0', , keepalive] = peer.split('\t');
-    received.set(key, Number(bytes));
-    const given = handshake === '0' ? undefined : written?.get(entry.peer(key));
-    const at = given ?? endpoint.replace(/:\d+$/, `:${port}`);
-    if (allowed !== allowedOf(key)) return [entry.peer(key), `${at} for ${allowed}`];
-    return [entry.peer(key), keepalive === KEEPALIVE_SECONDS ? at : `${at} without keepalive`];
+  const peers = rest.map((peer): [string, WireguardPeer] => {
+    const [key = '', , endpoint = '', allowed = '', handshake = '0', received, sent, keepalive = ''] = peer.split('\t');
+    const counters = { received: Number(received), sent: Number(sent) };
+    return [key, { endpoint, allowed, keepalive, hasHandshake: handshake !== '0', ...counters }];
   });
-  return { privateKey, publicKey, port: Number(port), peers: new Map(peers), received };
+  return { privateKey, publicKey, port: Number(port), peers: new Map(peers) };
 }
-
-/** Returns the host of endpoints such as "10.0.0.2:4790" and "[fd00::2]:4790". */
-export const hostOf = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');

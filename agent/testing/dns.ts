@@ -18,7 +18,17 @@ export const local = (last: number): string => `127.${100 + ((process.pid >> 8) 
 
 export function network(name: string, gateways: Record<string, string>, more: Partial<NodeNetwork> = {}): NodeNetwork {
   return {
-    ...{ id: `id-${name}`, name, vni: 4096, internal: false, attachable: false, ingress: false, extension: false },
+    ...{
+      id: `id-${name}`,
+      name,
+      vni: 4096,
+      internal: false,
+      attachable: false,
+      ingress: false,
+      extension: false,
+      encryption: 'unset',
+      behind_nat: false,
+    },
     ...{ options: {}, labels: {}, range: '', node_address: '', node_address6: '', data_path_port: 4789 },
     ipam: Object.entries(gateways).map(([subnet, gateway]) => ({ subnet, gateway, ip_range: '', aux_addresses: {} })),
     ...more,

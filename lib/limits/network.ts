@@ -10,6 +10,18 @@ export const network = {
    * datagrams in a burst (net.ipv4.icmp_msgs_burst).
    */
   network_paths_probed_max: 32,
+  /** Milliseconds without a first handshake after which two nodes use plain VXLAN. WireGuard tries every 5 s. */
+  tunnel_handshake_ms: 20_000,
+  /** Milliseconds for which a node still accepts plain VXLAN after that handshake. Its peer looks for one every 6 s. */
+  tunnel_switch_ms: 10_000,
+  /** Further addresses of a node that its peers try. Each takes 6 s, and every node gets all of them. */
+  tunnel_addresses_max: 4,
+  /** With more peers, only nodes behind NAT send keepalives. Each peer costs a handshake every two minutes. */
+  tunnel_keepalive_peers_max: 100,
+  /** Pairs that a node remembers before it forgets those with nodes that were removed. Twice the largest swarm. */
+  tunnel_pairs_max: 10_000,
+  /** Peers on plain VXLAN that a node names. All descriptions are stored, so they must not grow with the swarm. */
+  plain_peers_reported_max: 8,
   /** Milliseconds that a system program may take. A large batch takes some hundreds. */
   network_command_ms: 30_000,
   /** Output of such a program. A table of 10,000 services with 10 backends each has about 20 MB. */

@@ -29,6 +29,7 @@ export async function createCluster(options: {
   addressing?: Pick<Cluster, 'default_addr_pool' | 'subnet_size' | 'data_path_port'>;
 }): Promise<Cluster> {
   const { spec, now, random, addressing } = options;
+  const { network_encryption: encryption = 'unset' } = spec;
   const id = newId(random);
   const root = await createRoot(id, now, random);
   const digest = rootDigest(root.certificatePem);
@@ -41,6 +42,7 @@ export async function createCluster(options: {
       heartbeat_period: spec.heartbeat_period || HEARTBEAT_PERIOD,
       node_cert_expiry: spec.node_cert_expiry || CERT_EXPIRY,
       on_loss: spec.on_loss === 'empty' ? 'empty' : 'wait',
+      network_encryption: encryption === 'unset' ? 'on' : encryption,
     },
     root_ca: {
       certificate: Buffer.from(root.certificatePem),

@@ -73,7 +73,15 @@ export class SettingsApi {
       const on_loss = asked.on_loss === 'inherit' ? cluster.spec.on_loss : asked.on_loss;
       const alert_delay = asked.alert_delay || cluster.spec.alert_delay;
       const log_retention = asked.log_retention ?? cluster.spec.log_retention;
-      const spec = { ...asked, on_loss, alert_delay, log_retention, ...nextRouteSettings(asked, cluster.spec) };
+      const network_encryption = (asked.network_encryption === 'unset' ? cluster.spec : asked).network_encryption;
+      const spec = {
+        ...asked,
+        on_loss,
+        alert_delay,
+        log_retention,
+        network_encryption,
+        ...nextRouteSettings(asked, cluster.spec),
+      };
       const rotate = request.rotate_unlock_key;
       const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root's key may also have the key of the Docker API's CA.
@@ -109,6 +117,7 @@ export function validateClusterSpec(spec: ClusterSpec): void {
   checkExternalCas(spec.external_cas);
   checkRouteSettings(spec);
   checkRetention(spec.log_retention);
+  knownWord('encryption', spec.network_encryption);
   knownWord('on-loss', spec.on_loss);
   if (spec.on_loss === 'restore')
     throw swarmError('INVALID_FIELD', { field: 'on-loss', value: spec.on_loss, expected: CLUSTER_ON_LOSS });

@@ -33,6 +33,7 @@ import type { AttachedContainers } from '../../proto/gen/swarm/v1/AttachedContai
 import type { ContainerStatus } from '../../proto/gen/swarm/v1/ContainerStatus.js';
 import type { DiscreteGenericResource } from '../../proto/gen/swarm/v1/DiscreteGenericResource.js';
 import type { Emulation } from '../../proto/gen/swarm/v1/Emulation.js';
+import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus.js';
 import type { EngineDescription } from '../../proto/gen/swarm/v1/EngineDescription.js';
 import type { GenericResource } from '../../proto/gen/swarm/v1/GenericResource.js';
 import type { NamedGenericResource } from '../../proto/gen/swarm/v1/NamedGenericResource.js';
@@ -121,6 +122,14 @@ const description = fields<NodeDescription>({
   feature_level: anything,
   network_problem: sentence,
   encryption_problem: sentence,
+  encryption: optional(
+    fields<EncryptionStatus>({
+      state: oneOf(['unable', 'idle', 'ready']),
+      problem: sentence,
+      addresses: list(address, limits.tunnel_addresses_max),
+      plain_peers: list(id, limits.plain_peers_reported_max),
+    }),
+  ),
   docker_api: all(word, orEmpty(listenAddr)),
   page: all(word, orEmpty(listenAddr)),
   listeners: all(size, list(fields<OwnListener>({ flag: word, address: word, port }), Infinity)),

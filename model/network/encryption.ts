@@ -1,17 +1,47 @@
 /**
- * Encrypted networks (`--opt encrypted`). Each node has one WireGuard device for all of them, and their VXLAN packets
- * travel between these devices. A node's address in this tunnel follows from its key. It is link-local, so a packet to
- * it never leaves through another device, whatever happens to this one. Pure.
+ * Encryption between nodes: of all networks, by the swarm's setting, or of single ones (`--opt encrypted`). Each node has
+ * one WireGuard device, and VXLAN packets travel between these devices. A node's address in this tunnel follows from its
+ * key. It is link-local, so a packet to it never leaves through another device, whatever happens to this one. Pure.
  */
 import { createHash } from 'node:crypto';
 import { canonicalAddress } from '../../lib/ip.js';
 import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NodeDescription } from '../../proto/gen/swarm/v1/NodeDescription.js';
+import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
+import type { Cluster, ClusterSpec, Node } from '../../proto/types.js';
 import { NETWORK_OPTIONS } from './options.js';
+import { isLoopback } from './reach.js';
+
+export const ENCRYPTION_MODES = ['on', 'required', 'off'] as const;
+export type EncryptionMode = (typeof ENCRYPTION_MODES)[number];
+export type EncryptionState = NetworkPeer['encryption'];
+
+export const modeOf = (stored: ClusterSpec['network_encryption'] = 'unset'): EncryptionMode =>
+  stored === 'unset' ? 'off' : stored;
+export const encryptionOf = (cluster: Pick<Cluster, 'spec'> | undefined): EncryptionMode =>
+  modeOf(cluster?.spec.network_encryption);
 
 /** Any value enables encryption, as in Docker. */
 export const isEncrypted = ({ options }: { options: Readonly<Record<string, string>> }): boolean =>
   Object.hasOwn(options, NETWORK_OPTIONS.encrypted);
+
+/** Whether each pair of nodes chooses between the tunnel and plain VXLAN for this network. */
+export const hasBothTransports = (network: NodeNetwork): boolean =>
+  !isEncrypted(network) && modeOf(network.encryption) !== 'off';
+export const usesTunnel = (network: NodeNetwork): boolean => isEncrypted(network) || hasBothTransports(network);
+
+/** Returns what peers can expect of the node. They wait for one that is `idle`. */
+export function encryptionStateOf({ description, status }: Node): EncryptionState {
+  if (!description) return 'idle';
+  const state = description.encryption?.state ?? 'unable';
+  return state === 'ready' && status.state === 'down' ? 'idle' : state;
+}
+
+/** Whether managers see the node at an address that it does not have. */
+export function isBehindNat({ description, status: { addr } }: Node): boolean {
+  if (!description?.data_path_addr || addr === '' || isLoopback(addr)) return false;
+  return addr !== description.data_path_addr && !description.encryption?.addresses.includes(addr);
+}
 
 /** Whether new tasks in encrypted networks can start on such a node. */
 export const canEncrypt = (
@@ -27,11 +57,12 @@ export function tunnelAddressOf(key: string): string {
   return canonicalAddress(`fe80::${(digits.match(/.{4}/g) ?? []).join(':')}`);
 }
 
-/** Returns the address to which packets for this peer's containers go, or undefined if there is no way to them. */
-export function endOf(
+/** Returns the peer's address in the tunnel, or undefined if it has none. */
+export const tunnelEndOf = ({ wireguard_key: key }: Pick<NetworkPeer, 'wireguard_key'>): string | undefined =>
+  key === '' ? undefined : tunnelAddressOf(key);
+
+/** Returns the address of the peer's end of a network, apart from the swarm's setting. Undefined: it has none. */
+export const endOf = (
   network: { options: Readonly<Record<string, string>> },
-  { addr, wireguard_key: key }: Pick<NetworkPeer, 'addr' | 'wireguard_key'>,
-): string | undefined {
-  if (!isEncrypted(network)) return addr;
-  return key === '' ? undefined : tunnelAddressOf(key);
-}
+  peer: Pick<NetworkPeer, 'addr' | 'wireguard_key'>,
+): string | undefined => (isEncrypted(network) ? tunnelEndOf(peer) : peer.addr);

@@ -19,3 +19,6 @@ const isIn = (blocks: BlockList, address: string): boolean => blocks.check(addre
 export const isLoopback = (address: string): boolean => isAddress(address) && isIn(LOOPBACK, address);
 /** Whether a host can have this address. Loopback is included, since it works if all nodes are on one host. */
 export const isOfHost = (address: string): boolean => isAddress(address) && !isIn(NOWHERE, address);
+
+/** Whether the interface was made for containers. Such bridges and veth pairs carry no traffic between hosts. */
+export const isContainerInterface = (name: string): boolean => /^(docker|br-|veth|sw-|vx-)/.test(name);

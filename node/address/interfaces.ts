@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { canonicalAddress } from '../../lib/ip.js';
-import { isOfHost } from '../../model/network/reach.js';
+import { isOfHost, isContainerInterface } from '../../model/network/reach.js';
 import { formatAddr, parseAddr, type HostPort } from '../../proto/rpc/address.js';
 import { sourceAddress } from './route.js';
 
@@ -90,7 +90,7 @@ export function advertiseAddress(flag: string, listen: HostPort, interfaces: rea
     checkReachable(listen.host, '--listen-addr', formatAddr(listen));
     return listen;
   }
-  const candidates = preferV4(interfaces.filter((entry) => !entry.internal && !isContainerBridge(entry.interface)));
+  const candidates = preferV4(interfaces.filter((entry) => !entry.internal && !isContainerInterface(entry.interface)));
   if (candidates.length === 1) return { host: (candidates[0] as InterfaceAddress).address, port: listen.port };
   const detail =
     candidates.length === 0
@@ -98,9 +98,6 @@ export function advertiseAddress(flag: string, listen: HostPort, interfaces: rea
       : `multiple addresses: ${candidates.map((entry) => `${entry.address} on ${entry.interface}`).join(', ')}`;
   throw swarmError('ADDRESS_UNCLEAR', { detail });
 }
-
-/** Whether a container engine made this interface. Such bridges and veth pairs carry no traffic between hosts. */
-const isContainerBridge = (name: string): boolean => /^(docker|docker_gwbridge|br-|veth|sw-|vx-)/.test(name);
 
 /** Whether the host chose this address for itself (RFC 3927, RFC 4291 2.5.6). Other networks cannot reach it. */
 export const isLinkLocal = ({ address }: InterfaceAddress): boolean => /^(169\.254\.|fe[89ab][0-9a-f]:)/i.test(address);
@@ -116,8 +113,8 @@ export function clientNames(
   advertised: string | undefined,
   interfaces: readonly InterfaceAddress[],
 ): string[] {
-  const onBridges = interfaces.filter((entry) => isContainerBridge(entry.interface) && !isLinkLocal(entry));
-  const own = interfaces.filter((entry) => !isContainerBridge(entry.interface));
+  const onBridges = interfaces.filter((entry) => isContainerInterface(entry.interface) && !isLinkLocal(entry));
+  const own = interfaces.filter((entry) => !isContainerInterface(entry.interface));
   const addresses = [...own, ...onBridges].map(({ address }) => address);
   return [...given, ...(advertised ? [parseAddr(advertised).host] : []), ...addresses];
 }

@@ -88,7 +88,9 @@ import type { DrainPreviewInput as _swarm_v1_DrainPreviewInput, DrainPreview as 
 import type { DrainedTaskInput as _swarm_v1_DrainedTaskInput, DrainedTask as _swarm_v1_DrainedTask } from './swarm/v1/DrainedTask.js';
 import type { DriverInput as _swarm_v1_DriverInput, Driver as _swarm_v1_Driver } from './swarm/v1/Driver.js';
 import type { EmulationInput as _swarm_v1_EmulationInput, Emulation as _swarm_v1_Emulation } from './swarm/v1/Emulation.js';
+import type { EncryptionInput as _swarm_v1_EncryptionInput, Encryption as _swarm_v1_Encryption } from './swarm/v1/Encryption.js';
 import type { EncryptionConfigInput as _swarm_v1_EncryptionConfigInput, EncryptionConfig as _swarm_v1_EncryptionConfig } from './swarm/v1/EncryptionConfig.js';
+import type { EncryptionStatusInput as _swarm_v1_EncryptionStatusInput, EncryptionStatus as _swarm_v1_EncryptionStatus } from './swarm/v1/EncryptionStatus.js';
 import type { EndRunRequestInput as _swarm_v1_EndRunRequestInput, EndRunRequest as _swarm_v1_EndRunRequest } from './swarm/v1/EndRunRequest.js';
 import type { EndRunResponseInput as _swarm_v1_EndRunResponseInput, EndRunResponse as _swarm_v1_EndRunResponse } from './swarm/v1/EndRunResponse.js';
 import type { EndSilenceRequestInput as _swarm_v1_EndSilenceRequestInput, EndSilenceRequest as _swarm_v1_EndSilenceRequest } from './swarm/v1/EndSilenceRequest.js';
@@ -512,7 +514,9 @@ export interface ProtoGrpcType {
       DrainedTask: MessageTypeDefinition<_swarm_v1_DrainedTaskInput, _swarm_v1_DrainedTask>
       Driver: MessageTypeDefinition<_swarm_v1_DriverInput, _swarm_v1_Driver>
       Emulation: MessageTypeDefinition<_swarm_v1_EmulationInput, _swarm_v1_Emulation>
+      Encryption: MessageTypeDefinition<_swarm_v1_EncryptionInput, _swarm_v1_Encryption>
       EncryptionConfig: MessageTypeDefinition<_swarm_v1_EncryptionConfigInput, _swarm_v1_EncryptionConfig>
+      EncryptionStatus: MessageTypeDefinition<_swarm_v1_EncryptionStatusInput, _swarm_v1_EncryptionStatus>
       EndRunRequest: MessageTypeDefinition<_swarm_v1_EndRunRequestInput, _swarm_v1_EndRunRequest>
       EndRunResponse: MessageTypeDefinition<_swarm_v1_EndRunResponseInput, _swarm_v1_EndRunResponse>
       EndSilenceRequest: MessageTypeDefinition<_swarm_v1_EndSilenceRequestInput, _swarm_v1_EndSilenceRequest>

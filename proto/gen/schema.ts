@@ -1207,6 +1207,10 @@ export const schema: object = {
         "boot_id": {
          "type": "string",
          "id": 22
+        },
+        "encryption": {
+         "type": "EncryptionStatus",
+         "id": 30
         }
        },
        "reserved": [
@@ -1448,6 +1452,10 @@ export const schema: object = {
         "log_retention": {
          "type": "LogRetention",
          "id": 15
+        },
+        "network_encryption": {
+         "type": "Encryption.Mode",
+         "id": 30
         }
        }
       },
@@ -1604,6 +1612,50 @@ export const schema: object = {
         "is_told": {
          "type": "bool",
          "id": 3
+        }
+       }
+      },
+      "Encryption": {
+       "fields": {},
+       "nested": {
+        "Mode": {
+         "values": {
+          "unset": 0,
+          "off": 1,
+          "on": 2,
+          "required": 3
+         }
+        }
+       }
+      },
+      "EncryptionStatus": {
+       "fields": {
+        "state": {
+         "type": "State",
+         "id": 1
+        },
+        "problem": {
+         "type": "string",
+         "id": 2
+        },
+        "addresses": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "plain_peers": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "unable": 0,
+          "idle": 1,
+          "ready": 2
+         }
         }
        }
       },
@@ -8768,6 +8820,14 @@ export const schema: object = {
         "extension": {
          "type": "bool",
          "id": 14
+        },
+        "encryption": {
+         "type": "Encryption.Mode",
+         "id": 30
+        },
+        "behind_nat": {
+         "type": "bool",
+         "id": 31
         }
        }
       },
@@ -8916,6 +8976,15 @@ export const schema: object = {
         "ingress_address6": {
          "type": "string",
          "id": 6
+        },
+        "encryption": {
+         "type": "EncryptionStatus.State",
+         "id": 30
+        },
+        "other_addrs": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 31
         }
        }
       },

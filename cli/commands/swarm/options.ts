@@ -23,6 +23,7 @@ export const ENTER_TIMEOUT_MS = 120_000;
 const MASK_LENGTH_MAX = 29; // Docker's limit
 import type { Machine } from '../../endpoint/route.js';
 import { machineFor } from './machine.js';
+import { ENCRYPTION_MODES } from '../../../model/network/encryption.js';
 
 export interface DaemonFlags extends PageFlags {
   stateDir: string;
@@ -214,6 +215,15 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
       if (max_bytes === 0)
         throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'a size. To keep none: --keep-logs off' });
       setRetention(spec, { max_bytes });
+    },
+  ),
+  text(
+    '--encryption <on|required|off>',
+    'Encrypt all traffic between nodes with WireGuard. With "on", two nodes that have never had a tunnel may use plain VXLAN (default on)',
+    (spec, value, flag) => {
+      const mode = ENCRYPTION_MODES.find((each) => each === value.toLowerCase());
+      if (!mode) throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on, required or off' });
+      spec.network_encryption = mode;
     },
   ),
   text(

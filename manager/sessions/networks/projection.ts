@@ -3,7 +3,7 @@
  * from everything that is stored, then updated by the events of each commit, at a cost in proportion to what they
  * change. Every manager derives the same records for an index.
  */
-import { isEncrypted } from '../../../model/network/needs.js';
+import { encryptionOf, isBehindNat } from '../../../model/network/encryption.js';
 import { claimedHosts } from '../../../model/route/hosts.js';
 import { changedHosts } from '../../../model/route/maintenance.js';
 import { runsProxy } from '../../../model/route/settings.js';
@@ -11,6 +11,7 @@ import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../proto/types.js';
 import { changesStandby } from '../../orchestrator/canary-traffic.js';
+import { needsWireguard } from '../../reserved-ports.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../store/types.js';
 import { dispatch, type Watches } from '../../store/watches.js';
 import { RecordLog } from './record-log.js';
@@ -154,13 +155,7 @@ export class NetworkProjection {
     service: (event) => this.#noteService(event),
     node: (event) => this.#noteNode(event),
     network: ({ action, object }) => this.#noteNetwork(object, action),
-    cluster: (event) => {
-      if (event.action === 'update' && event.old.data_path_port !== event.object.data_path_port)
-        for (const { id } of this.#view.networks.values()) this.#touched.networks.add(id);
-      this.#putProxy();
-      for (const host of changedHosts(event.action === 'update' ? event.old : undefined, event.object))
-        for (const service of this.#view.services.byRouteHost(host)) this.#putService(service);
-    },
+    cluster: (event) => this.#noteCluster(event),
     issuer: () => this.#putProxy(),
     certificate: ({ object }) => this.#putHosts([object.host]),
     secret: ({ object }) => {
@@ -169,6 +164,22 @@ export class NetworkProjection {
       for (const service of users) if (service.spec.routes.some((route) => route.users)) this.#putService(service);
     },
   };
+  #noteCluster(event: EventOf<'cluster'>): void {
+    const { object: cluster } = event;
+    const old = event.action === 'update' ? event.old : undefined;
+    if (
+      old?.data_path_port !== cluster.data_path_port ||
+      old.spec.network_encryption !== cluster.spec.network_encryption
+    )
+      for (const { id } of this.#view.networks.values()) this.#touched.networks.add(id);
+    if (encryptionOf(old) !== encryptionOf(cluster)) {
+      this.#followMesh();
+      for (const node of this.#view.nodes.values()) this.#putNode(node);
+    }
+    this.#putProxy();
+    for (const host of changedHosts(old, cluster))
+      for (const service of this.#view.services.byRouteHost(host)) this.#putService(service);
+  }
   #noteService(event: EventOf<'service'>): void {
     const { object: service, action } = event;
     const old = action === 'update' ? event.old : undefined;
@@ -201,8 +212,8 @@ export class NetworkProjection {
       this.#put('node', node.id, []);
       this.#setRanges(node.id, []);
     } else this.#putNode(node);
-    const changesProxy = old !== undefined && runsProxy(old) !== runsProxy(node);
-    if (changesProxy || !sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
+    const changesPart = old !== undefined && [runsProxy, isBehindNat].some((fact) => fact(old) !== fact(node));
+    if (changesPart || !sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
     // Whether its tasks serve depends only on its state, and their lasting names on its description.
     const isDown = node.status.state === 'down';
     if (!old || (old.status.state === 'down') !== isDown || !isSameHost(old.description, node.description))
@@ -225,7 +236,7 @@ export class NetworkProjection {
   }
   #followMesh(): void {
     this.#ingress = ingressOf(this.#view)?.id;
-    this.#encrypts = [...this.#view.networks.values()].some(isEncrypted);
+    this.#encrypts = needsWireguard(this.#view);
   }
 
   #putTasks(tasks: Iterable<Task>): void {

@@ -11,7 +11,8 @@ import type { RoutedService } from '../../../proto/gen/swarm/v1/RoutedService.js
 import type { RouteTarget } from '../../../proto/gen/swarm/v1/RouteTarget.js';
 import type { ServedCertificate } from '../../../proto/gen/swarm/v1/ServedCertificate.js';
 import { bridgeMacOf, macOf } from '../../../model/network/facts.js';
-import { isOfHost } from '../../../model/network/reach.js';
+import { encryptionOf, encryptionStateOf, isBehindNat } from '../../../model/network/encryption.js';
+import { isLoopback, isOfHost } from '../../../model/network/reach.js';
 import { containerName } from '../../../model/task/name.js';
 import { isAtLeast, isTerminal } from '../../../model/task/state.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../proto/types.js';
@@ -151,8 +152,8 @@ function namesIn(networkId: string, aliases: readonly string[], olderTasks: read
 }
 
 /**
- * Returns the node as its peers see it, and its containers that were started by hand. `encrypts`: there are encrypted
- * networks. Otherwise the key is left out, so that a new key is not sent to all nodes for no use.
+ * Returns the node as its peers see it, and its containers that were started by hand. `encrypts`: some network is
+ * encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes for no use.
  */
 export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
   const addr = dataPathOf(node);
@@ -161,7 +162,9 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
   const ingress_mac = ingress_address === '' ? '' : bridgeMacOf(ingress_address);
   const wireguard_key = encrypts ? (node.description?.wireguard_key ?? '') : '';
   const addresses = { addr, ingress_address, ingress_address6, ingress_mac };
-  const peer: NetworkPeer = { node_id: node.id, ...addresses, wireguard_key };
+  const encryption = encryptionOf(view.cluster()) === 'off' ? 'unable' : encryptionStateOf(node);
+  const other_addrs = wireguard_key === '' ? [] : otherAddressesOf(node);
+  const peer: NetworkPeer = { node_id: node.id, ...addresses, wireguard_key, encryption, other_addrs };
   const records: ProjectedRecord[] = [{ group: PEERS, kind: 'peers', value: peer }];
   for (const { network_id, container_id, name, addresses, mac, aliases } of attachedOf(node, view)) {
     const value: NetworkEndpoint = {
@@ -181,6 +184,13 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
     records.push({ group: network_id, kind: 'endpoints', value, own: value, isLocal: false });
   }
   return records;
+}
+
+/** Returns where else peers may reach the node: the address that managers see, and those of its interfaces. */
+function otherAddressesOf(node: Node): string[] {
+  const all = new Set([node.status.addr, ...(node.description?.encryption?.addresses ?? [])]);
+  all.delete(dataPathOf(node));
+  return [...all].filter((addr) => isOfHost(addr) && !isLoopback(addr)).slice(0, limits.tunnel_addresses_max);
 }
 
 /** Returns undefined while the allocator has not given the network what it needs. */
@@ -205,6 +215,8 @@ export function networkRecord(network: Network, nodeId: string, view: StoreView)
     node_address: spec.ingress ? own : '',
     node_address6: spec.ingress ? own6 : '',
     data_path_port: dataPathPortOf(view),
+    encryption: view.cluster()?.spec.network_encryption ?? 'unset',
+    behind_nat: node !== undefined && isBehindNat(node),
   };
 }
 

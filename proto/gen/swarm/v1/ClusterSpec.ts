@@ -7,6 +7,7 @@ import type { _swarm_v1_VolumePolicy_OnLossInput, _swarm_v1_VolumePolicy_OnLoss 
 import type { ProxySettingsInput as _swarm_v1_ProxySettingsInput, ProxySettings as _swarm_v1_ProxySettings } from '../../swarm/v1/ProxySettings.js';
 import type { AcmeSettingsInput as _swarm_v1_AcmeSettingsInput, AcmeSettings as _swarm_v1_AcmeSettings } from '../../swarm/v1/AcmeSettings.js';
 import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as _swarm_v1_LogRetention } from '../../swarm/v1/LogRetention.js';
+import type { _swarm_v1_Encryption_ModeInput, _swarm_v1_Encryption_Mode } from '../../swarm/v1/Encryption.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ClusterSpecInput {
@@ -25,6 +26,7 @@ export interface ClusterSpecInput {
   'proxy'?: (_swarm_v1_ProxySettingsInput | null);
   'acme'?: (_swarm_v1_AcmeSettingsInput | null);
   'log_retention'?: (_swarm_v1_LogRetentionInput | null);
+  'network_encryption'?: (_swarm_v1_Encryption_ModeInput);
   '_task_history_retention_limit'?: "task_history_retention_limit";
 }
 
@@ -44,4 +46,5 @@ export interface ClusterSpec {
   'proxy': (_swarm_v1_ProxySettings | null);
   'acme': (_swarm_v1_AcmeSettings | null);
   'log_retention': (_swarm_v1_LogRetention | null);
+  'network_encryption': (_swarm_v1_Encryption_Mode);
 }

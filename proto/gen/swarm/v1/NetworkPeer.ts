@@ -1,5 +1,6 @@
 // Original file: proto/dispatcher.proto
 
+import type { _swarm_v1_EncryptionStatus_StateInput, _swarm_v1_EncryptionStatus_State } from '../../swarm/v1/EncryptionStatus.js';
 
 export interface NetworkPeerInput {
   'node_id'?: (string);
@@ -8,6 +9,8 @@ export interface NetworkPeerInput {
   'ingress_mac'?: (string);
   'wireguard_key'?: (string);
   'ingress_address6'?: (string);
+  'encryption'?: (_swarm_v1_EncryptionStatus_StateInput);
+  'other_addrs'?: (string)[];
 }
 
 export interface NetworkPeer {
@@ -17,4 +20,6 @@ export interface NetworkPeer {
   'ingress_mac': (string);
   'wireguard_key': (string);
   'ingress_address6': (string);
+  'encryption': (_swarm_v1_EncryptionStatus_State);
+  'other_addrs': (string)[];
 }

@@ -7,6 +7,7 @@ import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsIn
 import type { EmulationInput as _swarm_v1_EmulationInput, Emulation as _swarm_v1_Emulation } from '../../swarm/v1/Emulation.js';
 import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _swarm_v1_ProxyStatus } from '../../swarm/v1/ProxyStatus.js';
 import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _swarm_v1_OwnListener } from '../../swarm/v1/OwnListener.js';
+import type { EncryptionStatusInput as _swarm_v1_EncryptionStatusInput, EncryptionStatus as _swarm_v1_EncryptionStatus } from '../../swarm/v1/EncryptionStatus.js';
 
 export interface NodeDescriptionInput {
   'hostname'?: (string);
@@ -30,6 +31,7 @@ export interface NodeDescriptionInput {
   'proxy'?: (_swarm_v1_ProxyStatusInput | null);
   'listeners'?: (_swarm_v1_OwnListenerInput)[];
   'boot_id'?: (string);
+  'encryption'?: (_swarm_v1_EncryptionStatusInput | null);
 }
 
 export interface NodeDescription {
@@ -54,4 +56,5 @@ export interface NodeDescription {
   'proxy': (_swarm_v1_ProxyStatus | null);
   'listeners': (_swarm_v1_OwnListener)[];
   'boot_id': (string);
+  'encryption': (_swarm_v1_EncryptionStatus | null);
 }

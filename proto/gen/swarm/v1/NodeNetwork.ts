@@ -1,6 +1,7 @@
 // Original file: proto/dispatcher.proto
 
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from '../../swarm/v1/IpamConfig.js';
+import type { _swarm_v1_Encryption_ModeInput, _swarm_v1_Encryption_Mode } from '../../swarm/v1/Encryption.js';
 
 export interface NodeNetworkInput {
   'id'?: (string);
@@ -17,6 +18,8 @@ export interface NodeNetworkInput {
   'data_path_port'?: (number);
   'node_address6'?: (string);
   'extension'?: (boolean);
+  'encryption'?: (_swarm_v1_Encryption_ModeInput);
+  'behind_nat'?: (boolean);
 }
 
 export interface NodeNetwork {
@@ -34,4 +37,6 @@ export interface NodeNetwork {
   'data_path_port': (number);
   'node_address6': (string);
   'extension': (boolean);
+  'encryption': (_swarm_v1_Encryption_Mode);
+  'behind_nat': (boolean);
 }

@@ -1,0 +1,57 @@
+/**
+ * Finds the endpoint at which a peer answers. WireGuard itself follows a peer to wherever its last authentic packet came
+ * from, so an endpoint that works is left alone. While the peer is silent, its candidates take turns. Pure.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { canonicalAddress } from '../../../lib/ip.js';
+import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
+import { formatAddr } from '../../../proto/rpc/address.js';
+import type { WireguardPeer } from '../wireguard.js';
+
+/** WireGuard repeats a handshake after a little more than 5 s, so each candidate gets one. */
+export const TURN: Millis = 6_000;
+/** WireGuard answers data within 10 s. */
+const ANSWERED_WITHIN: Millis = 15_000;
+/** Keepalives get no answer. This is more than all of them between two handshakes. */
+const KEEPALIVE_BYTES = 400;
+
+export interface Search {
+  /** The address that the peer announces. */
+  addr: string;
+  /** How many candidates were tried before the present one, and when that got its turn. */
+  turn: number;
+  turnAt: Millis;
+  /** WireGuard's counters when the peer was last heard. */
+  heard: Pick<WireguardPeer, 'received' | 'sent'>;
+  /** Since when the peer owes an answer. */
+  askedAt: Millis | undefined;
+  isConnected: boolean;
+}
+
+export interface SearchFacts {
+  peer: Pick<NetworkPeer, 'addr' | 'other_addrs' | 'encryption'>;
+  port: number;
+  /** Undefined: the device does not have the peer. */
+  found: WireguardPeer | undefined;
+  now: Millis;
+}
+
+/** Returns the next state, and the endpoint that the peer must have. */
+export function nextEndpoint(last: Search | undefined, facts: SearchFacts): { search: Search; endpoint: string } {
+  const { peer, port, found, now } = facts;
+  const candidates = [peer.addr, ...peer.other_addrs];
+  const candidate = (turn: number): string =>
+    formatAddr({ host: canonicalAddress(candidates[turn % candidates.length] ?? peer.addr), port });
+  const heard = { received: found?.received ?? 0, sent: found?.sent ?? 0 };
+  const first: Search = { addr: peer.addr, turn: 0, turnAt: now, heard, askedAt: undefined, isConnected: false };
+  if (!found || (last && last.addr !== peer.addr)) return { search: first, endpoint: candidate(0) };
+  const { endpoint, hasHandshake } = found;
+  if (last?.heard.received !== heard.received) return { search: { ...first, isConnected: hasHandshake }, endpoint };
+  const askedAt = last.askedAt ?? (heard.sent - last.heard.sent > KEEPALIVE_BYTES ? now : undefined);
+  const isConnected = hasHandshake && now - (askedAt ?? now) < ANSWERED_WITHIN;
+  const search = { ...last, askedAt, isConnected };
+  if (isConnected || now - last.turnAt < TURN) return { search, endpoint };
+  // An idle peer answers nowhere. When it returns, the address that its administrator chose must come first.
+  const turn = peer.encryption === 'idle' ? 0 : last.turn + 1;
+  return { search: { ...search, turn, turnAt: now }, endpoint: candidate(turn) };
+}
