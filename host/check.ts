@@ -46,7 +46,7 @@ export interface HostView {
 
 const API_MIN = 41; // Docker Engine 20.10 has API 1.41
 const { disk_free_least_bytes: DISK_BAD, disk_free_advised_bytes: DISK_POOR } = limits;
-const MTU_MIN = 1280 + 50; // IPv6 needs 1280 bytes in an overlay, whose packets carry 50 more
+const MTU_MIN = 1280; // the least of IPv6, and that of some VPNs
 
 interface EngineFacts extends EngineStorage {
   ServerVersion: string;
@@ -259,11 +259,16 @@ async function checkVxlan(view: HostView): Promise<Finding> {
   return { subject, level: 'poor', found, fix: 'modprobe vxlan' };
 }
 
-/** Only encrypted networks need WireGuard, so a host without it passes. One whose WireGuard takes no key does not. */
+/** A swarm can run without WireGuard, so a host without it passes. One whose WireGuard takes no key does not. */
 async function checkWireguard(view: HostView): Promise<Finding> {
   const subject = 'wireguard';
   const unable = (why: string, fix: string, level: Finding['level'] = 'good'): Finding => {
-    return { subject, level, found: `tasks in encrypted networks cannot run here: ${why}`, fix };
+    return {
+      subject,
+      level,
+      found: `tasks in encrypted networks cannot run here, and other traffic cannot be encrypted: ${why}`,
+      fix,
+    };
   };
   if ((await view.run('wg', ['--version'])).code !== 0)
     return unable('the program wg is missing', 'apt-get install wireguard-tools');

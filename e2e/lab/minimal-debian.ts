@@ -17,12 +17,15 @@ const INSTALLED = ['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo'];
 /** Patterns, because not every release has all. */
 const OFFERED = [
   ...['docker.io', 'docker-cli', 'apparmor', 'ca-certificates', 'nftables', 'conntrack', 'iptables', 'iproute2'],
-  ...['ufw', 'firewalld', 'netbase'],
+  ...['ufw', 'firewalld', 'netbase', 'wireguard-tools', 'wireguard-go'],
 ].map((name) => `?exact-name(${name})`);
 
 /** Throws SoftwareUnavailable. */
 export async function minimalDebian(release = 'bookworm'): Promise<MinimalDebian> {
-  const folder = await cached(`minimal-${release}`, async (draft) => {
+  const digest = createHash('sha256')
+    .update([...INSTALLED, ...OFFERED].join())
+    .digest('hex');
+  const folder = await cached(`minimal-${release}-${digest.slice(0, 8)}`, async (draft) => {
     const [root, repository] = [join(draft, 'root'), join(draft, 'repository')];
     mkdirSync(join(repository, 'partial'), { recursive: true });
     const download = ['apt-get', '-qq', '-o', `Dir::Cache::archives=${repository}`, '-d', 'install', ...OFFERED];

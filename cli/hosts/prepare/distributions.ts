@@ -1,6 +1,8 @@
 /** How each family of distributions gets Docker Engine, and the tools that swarmd runs. */
 
-export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'sysctl'] as const;
+/** A node runs without these, so a release that lacks their packages is no obstacle. */
+export const ENCRYPTION_TOOLS = ['wg', 'wireguard-go'] as const;
+export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'sysctl', ...ENCRYPTION_TOOLS] as const;
 export type Tool = (typeof TOOLS)[number];
 
 /** Its scripts get the names of packages as arguments. */
@@ -37,9 +39,18 @@ export interface Family {
 /** needrestart would restart the host's services, also an engine that is there. */
 const UNATTENDED = 'export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1';
 
+const WIREGUARD = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
+
 const APT: PackageManager = {
   name: 'apt',
-  tools: { nft: 'nftables', conntrack: 'conntrack', iptables: 'iptables', ip: 'iproute2', sysctl: 'procps' },
+  tools: {
+    nft: 'nftables',
+    conntrack: 'conntrack',
+    iptables: 'iptables',
+    ip: 'iproute2',
+    sysctl: 'procps',
+    ...WIREGUARD,
+  },
   refresh: 'apt-get update -qq',
   offered: `apt-cache show --no-all-versions "$@" | awk '/^Package:/ { name = $2 } /^Version:/ { print name, $2 }'`,
   // apt refuses to work after a power failure in dpkg, until dpkg has gone on. What dpkg cannot finish, apt repairs.
@@ -57,6 +68,7 @@ const DNF: PackageManager = {
     iptables: 'iptables-nft',
     ip: 'iproute',
     sysctl: 'procps-ng',
+    ...WIREGUARD,
   },
   refresh: 'dnf -q -y makecache',
   offered: String.raw`dnf -q -y repoquery --latest-limit=1 --queryformat '%{name} %{version}\n' "$@"`,

@@ -38,6 +38,7 @@ echo "system=$(uname -s)"
 (. /etc/os-release && echo "ids=$ID $ID_LIKE" && echo "distribution=$PRETTY_NAME")
 [ -d /run/systemd/system ] && echo systemd=yes
 for program in ${[...TOOLS, ...PACKAGE_MANAGERS, 'docker'].join(' ')}; do command -v $program >/dev/null && echo program=$program; done
+{ [ -d /sys/module/wireguard ] || modprobe --dry-run wireguard; } && echo wireguard=kernel
 [ -e /snap/bin/docker ] && echo snap=yes
 echo "dockerd=$(dockerd --version)"
 engine=$(docker version --format '{{.Server.Version}}') && echo "engine=$engine"
@@ -66,7 +67,7 @@ export function factsOf(output: string): Facts {
     family: familyOf(one('ids').split(' '), programs),
     hasSystemd: one('systemd') !== '',
     engine: engineOf(one, programs.has('docker')),
-    missingTools: TOOLS.filter((tool) => !programs.has(tool)),
+    missingTools: TOOLS.filter((tool) => !programs.has(tool) && (tool !== 'wireguard-go' || one('wireguard') === '')),
     unfinished: all('unfinished'),
     firewall: firewall && { kind: firewall, rules: all('rule') },
     addresses: all('address')

@@ -7,7 +7,9 @@ export interface Ports {
   last: number;
 }
 
-/** Lets one address in. */
+export const ANYWHERE = 'any';
+
+/** Lets one address in, or all: ANYWHERE. */
 export interface Rule extends Ports {
   from: string;
 }
@@ -31,16 +33,21 @@ const UFW: Firewall = {
   name: 'ufw',
   isActive: `ufw status | grep -q '^Status: active'`,
   list: 'ufw show added',
-  spelled: (rule) => `allow from ${rule.from} to any port ${rangeOf(rule, ':')} proto ${rule.protocol}`,
+  spelled: (rule) =>
+    rule.from === ANYWHERE
+      ? `allow ${rangeOf(rule, ':')}/${rule.protocol}`
+      : `allow from ${rule.from} to any port ${rangeOf(rule, ':')} proto ${rule.protocol}`,
   add: 'for rule; do ufw $rule comment swarm-ts || exit; done',
 };
+
+const sourceOf = ({ from }: Rule): string =>
+  from === ANYWHERE ? '' : `family="ipv${isIPv6(from) ? 6 : 4}" source address="${from}" `;
 
 const FIREWALLD: Firewall = {
   name: 'firewalld',
   isActive: 'firewall-cmd --quiet --state',
   list: 'firewall-cmd --permanent --list-rich-rules',
-  spelled: (rule) =>
-    `rule family="ipv${isIPv6(rule.from) ? 6 : 4}" source address="${rule.from}" port port="${rangeOf(rule)}" protocol="${rule.protocol}" accept`,
+  spelled: (rule) => `rule ${sourceOf(rule)}port port="${rangeOf(rule)}" protocol="${rule.protocol}" accept`,
   // A node's packets may arrive in any zone. A reload would drop the engine's rules, so each rule is added twice. What
   // `list` reads is written last.
   add: `for rule; do shift; set -- "$@" "--add-rich-rule=$rule"; done

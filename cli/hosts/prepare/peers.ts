@@ -1,6 +1,7 @@
 /** The addresses and ports by which nodes reach each other. Pure. */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../../lib/ip.js';
+import { isPrivateAddress } from '../../../model/dns/addresses.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import type { Node } from '../../../proto/types.js';
 import type { Facts } from './facts.js';
@@ -15,7 +16,7 @@ export interface AddressChoice {
 
 const DATA_PATH_PORT = 4789;
 
-/** Workers get the managers' ports too, because they may be promoted. Encrypted networks use the port after VXLAN's. */
+/** Workers get the managers' ports too, because they may be promoted. WireGuard uses the port after VXLAN's. */
 export function portsBetween(nodes: readonly Node[], dataPathPort: number, { listen_addr }: AddressChoice): Ports[] {
   const managers = nodes.flatMap(({ manager_status }) => (manager_status ? [parseAddr(manager_status.addr).port] : []));
   const tcp = new Set([...managers, split(listen_addr).port ?? 2377]);
@@ -25,6 +26,14 @@ export function portsBetween(nodes: readonly Node[], dataPathPort: number, { lis
     { protocol: 'udp', first, last: first + 1 },
   ];
 }
+
+/** Returns those of `portsBetween` that may be open to all: mutual TLS and WireGuard, but not VXLAN. */
+export const authenticatedAmong = (ports: readonly Ports[]): Ports[] =>
+  ports.map((each) => ({ ...each, first: each.last }));
+
+/** Whether a host with only these addresses needs NAT to reach the manager. */
+export const needsNat = (addresses: readonly string[], manager: string): boolean =>
+  addresses.length > 0 && addresses.every(isPrivateAddress) && isIP(manager) !== 0 && !isPrivateAddress(manager);
 
 export function addressesOfNode({ status, manager_status, description }: Node): string[] {
   return addressesAmong([status.addr, split(manager_status?.addr ?? '').host, description?.data_path_addr ?? '']);

@@ -2,13 +2,20 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode } from '../../../proto/objects.js';
 import { factsOf, type Facts } from './facts.js';
-import { addressesOfNewcomer, addressesOfNode, portsBetween } from './peers.js';
+import { addressesOfNewcomer, addressesOfNode, needsNat, portsBetween } from './peers.js';
 import { inWords, isNeeded, planFor, type Wishes } from './plan.js';
 
 type Lines = Record<string, string | string[]>;
 
-const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'sysctl'];
-const FIT = { system: 'Linux', ids: 'debian ', systemd: 'yes', engine: '28.5.1', program: [...TOOLS, 'apt', 'docker'] };
+const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'sysctl', 'wg'];
+const FIT = {
+  wireguard: 'kernel',
+  system: 'Linux',
+  ids: 'debian ',
+  systemd: 'yes',
+  engine: '28.5.1',
+  program: [...TOOLS, 'apt', 'docker'],
+};
 const BARE = { engine: '', program: ['apt', 'dnf', 'ip', 'sysctl'] };
 const NO_CHOICE = { listen_addr: '', advertise_addr: '', data_path_addr: '' };
 const PORTS = portsBetween([], 0, NO_CHOICE);
@@ -34,7 +41,7 @@ test('a host that has everything gets nothing, also with the oldest engine', () 
 test('the packages are those of the distribution, or of its nearest relative', () => {
   assert.match(
     plan({ ...BARE, ids: 'linuxmint ubuntu debian' }),
-    /^Install with apt: docker.io, nftables, conntrack, iptables \(.*\nStart Docker Engine.*$/,
+    /^Install with apt: docker.io, nftables, conntrack, iptables, wireguard-tools \(.*\nStart Docker Engine.*$/,
   );
   assert.match(plan({ ...BARE, ids: 'fedora ' }), /^Install with dnf: moby-engine, nftables, conntrack-tools/);
   assert.match(plan({ ...BARE, ids: 'amzn fedora' }), /^Install with dnf: docker, /);
@@ -55,7 +62,7 @@ test('an engine that is there is at most started', () => {
   assert.equal(plan({ ...stopped, program: [...TOOLS, 'apt'], socket: 'yes' }), '');
   assert.equal(
     plan({ program: ['apt', 'docker', 'ip', 'sysctl', 'iptables'] }),
-    'Install with apt: nftables, conntrack',
+    'Install with apt: nftables, conntrack, wireguard-tools',
   );
 });
 
@@ -75,6 +82,19 @@ test('a firewall gets the rules that it lacks', () => {
   const rule = ['2377 proto tcp', '4789:4790 proto udp'].map((to) => `ufw allow from 10.0.0.11 to any port ${to}`);
   assert.equal(plan({ firewall: 'ufw', rule }, { peers }), 'Open in ufw: 2377/tcp, 4789-4790/udp, only for 10.0.0.1');
   assert.equal(plan({ firewall: 'ufw' }, { peers: { addresses: [], ports: PORTS } }), '');
+});
+
+test('a kernel without WireGuard gets wireguard-go', () => {
+  assert.equal(plan({ wireguard: '' }), 'Install with apt: wireguard-go');
+});
+
+test('a node behind NAT is let in from anywhere, but not at the port of plain VXLAN', () => {
+  const peers = { addresses: [], ports: PORTS, areBehindNat: true };
+  assert.match(plan({ firewall: 'ufw' }, { peers }), /^Open in ufw: 2377\/tcp, 4790\/udp, for all addresses/);
+  assert.equal(plan({ firewall: 'ufw', rule: ['ufw allow 2377/tcp', 'ufw allow 4790/udp'] }, { peers }), '');
+  assert.ok(needsNat(['192.168.1.5'], '203.0.113.1'));
+  assert.ok(!needsNat(['192.168.1.5'], '10.0.0.1'));
+  assert.ok(!needsNat(['10.0.0.5', '203.0.113.5'], '203.0.113.1'));
 });
 
 test('a host that could join before needs no step now', () => {

@@ -3,7 +3,8 @@ import { someOf } from '../../../lib/some-of.js';
 import { isOlder } from '../release.js';
 import { fromDocker, START_ENGINE, type EnginePackages, type PackageManager } from './distributions.js';
 import type { Facts } from './facts.js';
-import { rangeOf, type Firewall, type Ports, type Rule } from './firewalls.js';
+import { ANYWHERE, rangeOf, type Firewall, type Ports, type Rule } from './firewalls.js';
+import { authenticatedAmong } from './peers.js';
 
 export const OLDEST_ENGINE = '20.10';
 
@@ -24,6 +25,8 @@ export interface Plan {
 export interface Peers {
   addresses: readonly string[];
   ports: readonly Ports[];
+  /** Some are behind NAT, so their addresses are unknown, and may change. */
+  areBehindNat?: boolean;
 }
 
 export interface Wishes {
@@ -77,12 +80,14 @@ function installing({ family: { manager }, missingTools, unfinished }: Facts, en
 }
 
 /** All that a node needs when others join. */
-export function opening({ firewall }: Facts, { addresses, ports }: Peers): Step[] {
+export function opening({ firewall }: Facts, { addresses, ports, areBehindNat }: Peers): Step[] {
   if (!firewall) return [];
-  const rules = addresses
-    .flatMap((from) => ports.map((each) => ({ ...each, from })))
-    .filter((rule) => !firewall.rules.some((line) => line.includes(firewall.kind.spelled(rule))));
-  return rules.length > 0 ? [{ kind: 'open', firewall: firewall.kind, rules }] : [];
+  const named = addresses.flatMap((from) => ports.map((each) => ({ ...each, from })));
+  const unnamed = areBehindNat ? authenticatedAmong(ports).map((each) => ({ ...each, from: ANYWHERE })) : [];
+  return [named, unnamed].flatMap((wanted): Step[] => {
+    const rules = wanted.filter((rule) => !firewall.rules.some((line) => line.includes(firewall.kind.spelled(rule))));
+    return rules.length > 0 ? [{ kind: 'open', firewall: firewall.kind, rules }] : [];
+  });
 }
 
 /** Whether no node can start without a step. Tools serve only some tasks, and the user may have opened the ports. */
@@ -100,7 +105,10 @@ export function inWords(step: Step): string {
     case 'open': {
       const ports = new Set(step.rules.map((rule) => `${rangeOf(rule)}/${rule.protocol}`));
       const addresses = new Set(step.rules.map(({ from }) => from));
-      return `Open in ${step.firewall.name}: ${[...ports].join(', ')}, only for ${someOf([...addresses])}`;
+      const whom = addresses.has(ANYWHERE)
+        ? 'for all addresses, since a node is behind NAT'
+        : `only for ${someOf([...addresses])}`;
+      return `Open in ${step.firewall.name}: ${[...ports].join(', ')}, ${whom}`;
     }
     case 'runtime':
       return `Install for swarm-ts alone: ${step.words}`;

@@ -4,7 +4,7 @@ import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { isOlder } from '../release.js';
-import { START_ENGINE, type PackageManager } from './distributions.js';
+import { ENCRYPTION_TOOLS, START_ENGINE, type PackageManager } from './distributions.js';
 import type { Reached } from './survey.js';
 import { OLDEST_ENGINE, tooOld, type Step } from './plan.js';
 
@@ -57,14 +57,17 @@ export async function carryOut(site: Site, step: Step): Promise<void> {
 async function install(site: Site, { manager, engine, tools }: Step & { kind: 'install' }): Promise<void> {
   // One broken source fails the refresh, while the others may have all that we need.
   const refreshed = await whenFree(site, manager, 'fetching the lists of packages', manager.refresh);
-  const packages = [...tools];
+  const optional = ENCRYPTION_TOOLS.map((tool) => manager.tools[tool]).filter((name) => tools.includes(name));
+  const asked = [...(engine ? [engine.main, ...engine.extras] : []), ...optional];
+  const offered = versionsIn(asked.length > 0 ? (await run(site, manager.offered, asked)).output : '');
+  const packages = tools.filter((name) => offered.has(name) || !optional.includes(name));
   if (engine) {
-    const offered = versionsIn((await run(site, manager.offered, [engine.main, ...engine.extras])).output);
     const version = offered.get(engine.main);
     if (version !== undefined && isOlder(version, OLDEST_ENGINE))
       throw failure(site, tooOld(`the distribution's Docker Engine ${version}`));
     packages.unshift(engine.main, ...engine.extras.filter((name) => offered.has(name)));
   }
+  if (packages.length === 0) return;
   const { ok, output } = await whenFree(site, manager, `installing ${packages.join(', ')}`, manager.install, packages);
   // Lists that could not be fetched are the usual reason for an unknown package.
   const both = [refreshed.output, output].map(endOf).filter(Boolean).join('\n');

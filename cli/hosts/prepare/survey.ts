@@ -2,6 +2,7 @@
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { someOf } from '../../../lib/some-of.js';
+import { isBehindNat } from '../../../model/network/encryption.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { Node } from '../../../proto/types.js';
 import type { App, Io } from '../../app.js';
@@ -13,7 +14,7 @@ import { asRoot } from '../shell.js';
 import { FACTS_SCRIPT, factsOf, type Facts } from './facts.js';
 import { rangeOf, type Ports } from './firewalls.js';
 import { inLanes } from './lanes.js';
-import { addressesOfNewcomer, addressesOfNode, type AddressChoice } from './peers.js';
+import { addressesOfNewcomer, addressesOfNode, needsNat, type AddressChoice } from './peers.js';
 import { opening, planFor, type Peers, type Plan } from './plan.js';
 
 export type Reached = Pick<Host, 'name' | 'shell'>;
@@ -59,16 +60,24 @@ export async function planGrowth(
     const facts = await survey(host, manager);
     return { host, facts, addresses: addressesOfNewcomer(facts, manager, choice) };
   });
+  const behindNat = fresh.filter(({ addresses }) => needsNat(addresses, manager));
+  // An older or idle node does not list its addresses, so a second interface would look like NAT.
+  const hasNodeBehindNat = nodes.some((node) => node.description?.encryption?.state === 'ready' && isBehindNat(node));
   const ofNewcomers = await inLanes(fresh, limits.hosts_at_once_max, ({ host, facts }) => {
     const others = fresh.filter((other) => other.host !== host).flatMap(({ addresses }) => addresses);
     const addresses = [...new Set([...nodes.flatMap(addressesOfNode), ...others])];
-    return planOf(host, facts, hasOwnEngine, { addresses, ports });
+    const areBehindNat = hasNodeBehindNat || behindNat.some((other) => other.host !== host);
+    return planOf(host, facts, hasOwnEngine, { addresses, ports, areBehindNat });
   });
 
   const visits = await inLanes(nodes, limits.hosts_at_once_max, (node) => visit(app, hosts, node));
   const seen = visits.filter((each) => typeof each !== 'string');
   const unseen = visits.filter((each) => typeof each === 'string');
-  const peers = { addresses: [...new Set(fresh.flatMap(({ addresses }) => addresses))], ports };
+  const peers = {
+    addresses: [...new Set(fresh.flatMap(({ addresses }) => addresses))],
+    ports,
+    areBehindNat: behindNat.length > 0,
+  };
   if (unseen.length > 0 && [...fresh, ...seen].some(({ facts }) => facts.firewall)) {
     const open = `${ports.map((each) => `${rangeOf(each)}/${each.protocol}`).join(', ')} for ${peers.addresses.join(', ')}`;
     app.io.err(`Warning: if these nodes have a firewall too, open ${open} there: ${someOf(unseen)}\n`);

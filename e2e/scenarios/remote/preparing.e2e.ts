@@ -88,7 +88,10 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
     const before = await on(h3, ITS_OWN);
     const { code, stderr } = await user.try(`${SWARM} node add --yes --role manager ssh://${GUEST}@h3`);
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /h3, Debian.*\n {2}Install with apt: nftables, conntrack, iproute2\nOn /);
+    assert.match(
+      stderr,
+      /h3, Debian.*\n {2}Install with apt: nftables, conntrack, iproute2, wireguard-tools(, wireguard-go)?\nOn /,
+    );
     assert.match(stderr, /h2, Debian.*\n {2}Open in firewalld: 2377\/tcp, 4789-4790\/udp, only for 10.77.0.3\n/);
     assert.equal(await on(h3, ITS_OWN), before);
     assert.equal(await on(h3, 'find /usr/local/lib/swarm-ts -name node -type f'), '');
@@ -108,6 +111,9 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
         await inTask(server, `wget -qO- ${addresses.map((at) => `http://${at}/`).join(' ')}`),
         'h1\nh2\nh3\n',
       );
+    assert.doesNotMatch(await user.type(`${SWARM} status`), /plain VXLAN|cannot be encrypted/);
+    for (const server of user.servers)
+      assert.match(await on(server, 'wg show wg-swarm latest-handshakes'), /^(\S+\t[1-9]\d+\n){2}$/);
     const connects = async (host: string): Promise<boolean> =>
       (await user.try(`timeout 2 bash -c ': </dev/tcp/${host}/2377'`)).code === 0;
     await until('a manager without a firewall answers', () => connects('h3'));
