@@ -2,14 +2,11 @@
  * Ports that the cluster itself needs on its nodes. If the mesh published a service on one of them, the cluster would
  * lose the port on every node at once. The managers could then no longer communicate to undo it.
  */
-import { encryptionOf, wireguardPortOf } from '../model/network/encryption.js';
+import { DATA_PATH_PORT_DEFAULT, encryptionOf, wireguardPortOf } from '../model/network/encryption.js';
 import { parseAddr } from '../proto/rpc/address.js';
 import { isEncrypted } from '../model/network/needs.js';
 import { listenersOfManagers } from '../model/node/listeners.js';
 import type { StoreView } from './store/types.js';
-
-/** UDP port of VXLAN (RFC 7348, section 8; Docker reference, `swarm init --data-path-port`). */
-export const DATA_PATH_PORT_DEFAULT = 4789;
 
 export const dataPathPortOf = (view: StoreView): number => view.cluster()?.data_path_port || DATA_PATH_PORT_DEFAULT;
 

@@ -248,7 +248,7 @@ export class Networks {
   }
   /** Why no task in an overlay network, and why none in an encrypted one, can start here. "" if tasks can. */
   get problems(): { networks: string; encryption: string } {
-    return { networks: this.#ability.problem, encryption: this.#wireguard.problem };
+    return { networks: this.#ability.problem || this.#tunnels.problem, encryption: this.#wireguard.problem };
   }
 
   update(told: NetworkChanges, kind: 'full' | 'increment'): void {

@@ -22,6 +22,12 @@ export class FakeTunnel {
     this.#received++;
   }
 
+  /** Makes it a new device. Silent peers stay silent. */
+  reset(): void {
+    [this.#privateKey, this.#port] = ['', 0];
+    this.peers.clear();
+  }
+
   /** Runs `wg show DEVICE dump` or `wg set DEVICE …`. `words`: the arguments after the device. */
   run(verb: string, words: readonly string[], input: string): Outcome {
     if (verb === 'show') return { code: 0, stdout: this.#dump(), stderr: '' };

@@ -174,7 +174,7 @@ export class FakeHost implements Commands {
   readonly input6Rules: string[] = [];
   /** Whether the host has the tool wg, and WireGuard in its kernel. */
   hasWireguard = false;
-  tunnel = new FakeTunnel();
+  readonly tunnel = new FakeTunnel();
   /** Alias of the tunnel's device: `ip link set dev DEVICE alias …`. */
   #alias = '';
   /** Devices that cannot become ports, because their bridge is missing. */
@@ -301,7 +301,7 @@ export class FakeHost implements Commands {
     if (!this.hasWireguard) return 'Error: Unknown device type.';
     if (this.devices.has(WIREGUARD)) return 'RTNETLINK answers: File exists';
     this.devices.set(WIREGUARD, { ...device(WIREGUARD), mtu: 1420, isUp: false });
-    this.tunnel = new FakeTunnel();
+    this.tunnel.reset();
     this.#alias = '';
     return '';
   }

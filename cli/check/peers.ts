@@ -27,7 +27,7 @@ export interface Peer {
   manager?: string;
   /** Its endpoint of the overlay networks: an address and a UDP port. */
   data?: { host: string; port: number };
-  /** Its endpoint of encrypted networks. Only set if tasks in one run there: otherwise the port is closed. */
+  /** Its WireGuard endpoint. Only set if it is in use: otherwise the port is closed. */
   encrypted?: { host: string; port: number };
   /**
    * There are encrypted networks, and the node runs no task in any other network. So the port in `data` may be closed.

@@ -15,10 +15,12 @@ import { rotateJoinToken } from '../ca/tokens.js';
 import { nextUnlockKey } from '../ca/unlock-key.js';
 import type { Store, StoreView } from '../store/types.js';
 import { checkLabels } from './validate/labels.js';
+import { checkWireguardPort } from './validate/network-spec.js';
 import { knownWord } from './validate/problem.js';
 import { checkRouteSettings, nextRouteSettings } from './validate/route-settings.js';
 import { checkAlertDelay } from '../../model/health/times.js';
 import { checkRetention } from '../../model/logs/retention.js';
+import { encryptionOf } from '../../model/network/encryption.js';
 import { CLUSTER_ON_LOSS } from '../../model/volume/policy.js';
 import { assertVersion } from './versions.js';
 
@@ -82,6 +84,7 @@ export class SettingsApi {
         network_encryption,
         ...nextRouteSettings(asked, cluster.spec),
       };
+      if (encryptionOf(cluster) === 'off' && encryptionOf({ spec }) !== 'off') checkWireguardPort(view);
       const rotate = request.rotate_unlock_key;
       const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root's key may also have the key of the Docker API's CA.

@@ -8,7 +8,7 @@ import { featureLevel } from './filters/features.js';
 import type { Demand, Filter, Networks } from './filters/filter.js';
 import { hostPaths } from './filters/host-paths.js';
 import { images } from './filters/images.js';
-import { encryption, extensions, networking } from './filters/networks.js';
+import { encryption, extensions, networking, requiredEncryption } from './filters/networks.js';
 import { maxReplicas, ports } from './filters/occupancy.js';
 import { optIns } from './filters/opt-ins.js';
 import { ownerNode } from './filters/owner-node.js';
@@ -51,10 +51,14 @@ export class Demands {
   readonly #ofNode: readonly Demand[];
   readonly #ofTasks: readonly Demand[];
 
-  /** Includes those of the task's bind mounts. `ofPod`: what its members demand. */
+  /** Includes those of the task's bind mounts, and of the swarm. `ofPod`: what its members demand. */
   static of(task: Task, view: StoreView, ofPod?: Demand): Demands {
     const paths = pathTermsOf(task, view);
-    return new Demands(task, view.networks, [paths && hostPaths(paths), ofPod]);
+    return new Demands(task, view.networks, [
+      paths && hostPaths(paths),
+      ofPod,
+      requiredEncryption(task, view.cluster()),
+    ]);
   }
   /** `networks`: the stored ones. Not needed for tasks without networks. `more`: demands that depend on other tasks. */
   constructor(task: Task, networks: Networks = NO_NETWORKS, more: readonly (Demand | undefined)[] = []) {

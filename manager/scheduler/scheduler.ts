@@ -69,7 +69,7 @@ export class Scheduler implements LeaderLoop {
   }
 
   #note(commit: Commit): void {
-    if (commit.reset) this.#isOutdated = true;
+    if (commit.reset || commit.events.some(changesEncryption)) this.#isOutdated = true;
     this.#events.push(...commit.events);
     this.#wake();
   }
@@ -155,3 +155,9 @@ function isCurrent({ from, node, volumes = [] }: Decision, view: StoreView, writ
   if (view.tasks.get(from.id) !== from || (node && view.nodes.get(node.id) !== node)) return false;
   return volumes.every(({ from }) => from === (written.get(from.id) ?? view.volumes.get(from.id)));
 }
+
+/** That changes the demands of all waiting tasks. */
+const changesEncryption = (event: StoreEvent): boolean =>
+  event.kind === 'cluster' &&
+  event.action === 'update' &&
+  event.old.spec.network_encryption !== event.object.spec.network_encryption;

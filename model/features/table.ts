@@ -135,3 +135,5 @@ export const HOST_PATHS_LEVEL = 12;
 export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ name }}")', level: 12 };
 /** From this level on, a deploy sends the files of its project along. */
 export const PROJECT_FILES_LEVEL = 12;
+/** From this level on, a swarm can encrypt all its networks. */
+export const ENCRYPTION_LEVEL = 12;

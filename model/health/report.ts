@@ -10,6 +10,7 @@ import { STACK_LABEL } from '../labels.js';
 import { isJob } from '../service/mode.js';
 import { anonymousVolumeNotes } from './anonymous-volumes.js';
 import { trace, troublesOf, type Trouble } from './causes.js';
+import { encryptionNotes } from './encryption.js';
 import { loneTrouble } from './lone-trouble.js';
 import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
 import { recentOutage } from './outage.js';
@@ -44,7 +45,15 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
     trials: services.flatMap((service) => trialOf(service, facts) ?? []),
     silences,
     is_own_copy: outage !== undefined,
-    notes: outage === undefined ? [...recentOutage(facts), ...anonymousVolumeNotes(facts), ...notesOf(facts)] : [],
+    notes:
+      outage === undefined
+        ? [
+            ...recentOutage(facts),
+            ...anonymousVolumeNotes(facts),
+            ...encryptionNotes(view.cluster(), [...view.nodes.values()]),
+            ...notesOf(facts),
+          ]
+        : [],
   };
 }
 

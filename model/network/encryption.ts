@@ -48,6 +48,8 @@ export const canEncrypt = (
   description: Pick<NodeDescription, 'wireguard_key' | 'encryption_problem'> | null | undefined,
 ): boolean => !!description?.wireguard_key && !description.encryption_problem;
 
+/** UDP port of VXLAN (RFC 7348, section 8; Docker reference, `swarm init --data-path-port`). */
+export const DATA_PATH_PORT_DEFAULT = 4789;
 /** WireGuard uses the next UDP port after that of VXLAN. */
 export const wireguardPortOf = (dataPathPort: number): number => dataPathPort + 1;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { makeNetwork, makeNode, makeServiceSpec } from '../../proto/objects.js';
+import { makeCluster, makeNetwork, makeNode, makeServiceSpec } from '../../proto/objects.js';
 import type { RouteList } from '../cluster-api.js';
 import { STACK_LABEL } from '../labels.js';
 import { parseRoute, parseRoutes } from '../route/syntax.js';
@@ -31,7 +31,10 @@ test('route warnings: the first route restarts tasks, opens a way out, and bypas
   const back = makeNetwork({ id: 'back', spec: { internal: true, driver_config } });
   const warnings = (before: string, ingress: object) => {
     const networks = [back, makeNetwork({ id: 'mesh', spec: { ingress: true, ...ingress } })];
-    return routedNetworkWarnings(change(before, 'a:80'), { cluster: { listNetworks: answer({ networks }) }, call });
+    return routedNetworkWarnings(change(before, 'a:80'), {
+      cluster: { getCluster: () => Promise.resolve(makeCluster({})), listNetworks: answer({ networks }) },
+      call,
+    });
   };
   assert.match((await warnings('', {})).join('\n'), /^web: .*restarts its tasks.*\n.*a way out\n.*in plain text.*$/);
   assert.equal((await warnings('', { driver_config })).length, 2);

@@ -7,6 +7,7 @@ import { someOf } from '../../lib/some-of.js';
 import type { Network, Route, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
 import { ROUTE_LABEL, STACK_LABEL } from '../labels.js';
+import { encryptionOf } from '../network/encryption.js';
 import { isEncrypted, storedNetworks, usesMesh } from '../network/needs.js';
 import { howToMakeRoom } from '../network/room.js';
 import { nodeName } from '../node/name.js';
@@ -32,13 +33,14 @@ export const routeLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
 /** Proxies reach tasks by the ingress network, which may be less closed than the service's own networks. */
 export async function routedNetworkWarnings(
   { services, networks: created = [] }: Proposal,
-  { cluster, call }: ClusterAccess<'listNetworks'>,
+  { cluster, call }: ClusterAccess<'listNetworks' | 'getCluster'>,
 ): Promise<string[]> {
   const changes = services.filter(becomesRouted);
   if (changes.length === 0) return [];
   const stored = await collect((await cluster.listNetworks({ filters: {} }, call)).networks);
   const all: Pick<Network, 'id' | 'spec'>[] = [...stored, ...created.map((spec) => ({ id: spec.name, spec }))];
-  const isPlain = stored.some((network) => network.spec.ingress && !isEncrypted(network));
+  const isOff = encryptionOf(await cluster.getCluster({}, call)) === 'off';
+  const isPlain = isOff && stored.some((network) => network.spec.ingress && !isEncrypted(network));
   return changes.flatMap(({ spec, before }) => {
     const targets = storedNetworks(spec.task_template).map(({ target }) => target);
     const own = all.filter(({ id, spec: { name } }) => targets.includes(id) || targets.includes(name));

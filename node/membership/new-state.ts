@@ -1,4 +1,4 @@
-import { DATA_PATH_PORT_DEFAULT } from '../../manager/reserved-ports.js';
+import { DATA_PATH_PORT_DEFAULT } from '../../model/network/encryption.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import { formatAddr, type HostPort } from '../../proto/rpc/address.js';
 import type { NodeState } from '../state/directory.js';

@@ -20,7 +20,7 @@ const POLL = { expecting: 1_000, searching: TURN, resting: 20_000 } satisfies Re
 
 export interface TunnelsOptions {
   records: Records;
-  wireguard: Pick<Wireguard, 'read' | 'setPeers' | 'problem'>;
+  wireguard: Pick<Wireguard, 'read' | 'setPeers' | 'problem' | 'publicKey'>;
   clock: Clock;
   log: Log;
   /** Must lead to a call of `reconcile`. */
@@ -49,6 +49,14 @@ export class Tunnels {
   get status(): EncryptionStatus {
     const { problem } = this.#options.wireguard;
     return { ...this.#ownEnd, ...(problem !== '' && { state: 'unable', problem }), plain_peers: this.#plainPeers };
+  }
+
+  /** Why peers cannot reach this node's tasks, although the swarm does not require encryption; "" if they can. */
+  get problem(): string {
+    const { records, wireguard } = this.#options;
+    const isCutOff =
+      wireguard.publicKey === '' && [...records.peers.keys()].some((id) => records.stageOf(id) === 'encrypted');
+    return isCutOff ? `its peers accept only encrypted traffic from it: ${wireguard.problem}` : '';
   }
 
   /** Call it when the devices and the host's firewall are set up. */

@@ -1,7 +1,7 @@
 import { DEFAULT_ENGINE, engineOf } from '../../../engine/address.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
-import { isEncrypted, wireguardPortOf } from '../../../model/network/encryption.js';
+import { encryptionStateOf, isBehindNat, isEncrypted, wireguardPortOf } from '../../../model/network/encryption.js';
 import { doubtLine } from '../../../model/volume/doubts.js';
 import { storedNode, storedTask } from '../../../proto/objects.js';
 import { unary } from '../../call.js';
@@ -121,12 +121,15 @@ async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
   const others = nodes.map(storedNode).filter(({ id }) => id !== status.node_id);
   return others.map((node) => {
     const host = node.description?.data_path_addr || node.status.addr;
+    const isInTunnel = encryptionStateOf(node) === 'ready';
+    // A node behind NAT opens its tunnels itself.
+    const hasOpenPort = isInTunnel ? !isBehindNat(node) : inUse?.encrypted.has(node.id);
     return {
       name: nodeName(node),
       networks: () => networksOf(node.id),
       ...(node.manager_status && { manager: node.manager_status.addr }),
       ...(host !== '' && { data: { host, port } }),
-      ...(host !== '' && inUse?.encrypted.has(node.id) && { encrypted: { host, port: wireguardPortOf(port) } }),
+      ...(host !== '' && hasOpenPort && { encrypted: { host, port: wireguardPortOf(port) } }),
       lacksOpenNetworks: inUse?.open.has(node.id) === false,
     };
   });

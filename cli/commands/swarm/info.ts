@@ -14,6 +14,7 @@ import { retentionOf } from '../../../model/logs/retention.js';
 import type { LogRetention } from '../../../proto/gen/swarm/v1/LogRetention.js';
 import type { AddCommand } from '../shared.js';
 import { warnOfUnchosen } from '../volume/notes.js';
+import { modeOf, type EncryptionMode } from '../../../model/network/encryption.js';
 
 /** Defaults of a cluster that stores no value (proto/cluster.proto). */
 const DEFAULT_POOL = ['10.0.0.0/8'];
@@ -38,6 +39,7 @@ interface ClusterFacts {
   feature_level: number;
   on_loss: OnLoss;
   keep_logs: string;
+  encryption: EncryptionMode;
 }
 
 /**
@@ -53,6 +55,7 @@ async function factsOf({ control }: App, { manager }: LocalStatus): Promise<Clus
       subnet_size: subnet_size || DEFAULT_SUBNET_SIZE,
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
+      encryption: modeOf(cluster.spec?.network_encryption),
       on_loss: cluster.spec?.on_loss ?? 'inherit',
       keep_logs: keptText(cluster.spec?.log_retention, feature_level),
     };
@@ -117,6 +120,7 @@ function factLines(facts: ClusterFacts | undefined): string[] {
     ` Feature Level: ${facts.feature_level}`,
     ` On Loss: ${facts.on_loss === 'inherit' ? 'empty (not chosen: see --on-loss of "swarm update")' : facts.on_loss}`,
     ` Keep Logs: ${facts.keep_logs}`,
+    ` Encryption: ${facts.encryption}`,
     ` Default Address Pool: ${facts.default_addr_pool.join('  ')}`,
     ` SubnetSize: ${facts.subnet_size}`,
     ` Data Path Port: ${facts.data_path_port}`,

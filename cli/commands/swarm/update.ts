@@ -1,17 +1,19 @@
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
+import { unableNodes } from '../../../model/health/encryption.js';
 import { checkAlertDelay } from '../../../model/health/times.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
 import { checkRoutesAvailable } from '../../../model/route/available.js';
 import { runsCommands } from '../../../model/volume/methods/table.js';
-import { makeCluster } from '../../../proto/objects.js';
-import type { ClusterSpec } from '../../../proto/types.js';
+import { makeCluster, storedNode } from '../../../proto/objects.js';
+import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { addFlags, applyFlags, collect, isAnyGiven, text, withoutDefaults } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
 import { routeSettingFlags } from '../../flags/route-settings.js';
 import { parseDuration } from '../../flags/units.js';
+import { asLines } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
 import { clusterFlags, warnOfSnapshots } from './options.js';
@@ -73,6 +75,7 @@ export const addCommand: AddCommand = (command, app) => {
       await unary(app.control, 'UpdateCluster', { version: cluster.version.index, spec: cluster.spec });
       app.io.out('Swarm updated.\n');
       if (isOfRoutes) warnOfMissingContact(app, cluster.spec);
+      if (command.getOptionValueSource('encryption') === 'cli') await warnOfUnableNodes(app, cluster);
       if (cluster.spec.exec_off && !wasOff) await warnOfBackups(app);
       if (locked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
       const { unlock_key: key } = await unary(app.control, 'GetUnlockKey', {});
@@ -84,6 +87,11 @@ export const addCommand: AddCommand = (command, app) => {
 function warnOfMissingContact(app: App, { acme }: ClusterSpec): void {
   if (!acme?.eab_id || acme.email !== '') return;
   app.io.err('Warning: some authorities, such as Google, refuse an external account without --acme-email\n');
+}
+
+async function warnOfUnableNodes(app: App, cluster: Cluster): Promise<void> {
+  const { nodes } = await unary(app.control, 'ListNodes', {});
+  app.io.err(asLines(unableNodes(cluster, nodes.map(storedNode)).map((text) => `Warning: ${text}`)));
 }
 
 async function warnOfBackups(app: App): Promise<void> {

@@ -139,7 +139,7 @@ export function checkNetworkFree(
     throw swarmError('LIMIT_REACHED', { what: 'the number of networks', limit: limits.networks_max });
   const ingress = spec.ingress && !spec.extension ? ingressOf(networks) : undefined;
   if (ingress) throw swarmError('INGRESS_EXISTS', { id: ingress.id });
-  checkWireguardPort(view, spec);
+  if (isEncrypted({ spec })) checkWireguardPort(view);
   const wish = wishOf({ spec });
   if (wish.vni === 0 && wish.subnets.length === 0) return;
   const others = networks
@@ -171,8 +171,7 @@ export function checkNetworkFree(
 /**
  * Throws if a service publishes the port of encrypted networks. Nodes would send each other's packets to that service.
  */
-function checkWireguardPort(view: StoreView, spec: NetworkSpec): void {
-  if (!isEncrypted({ spec })) return;
+export function checkWireguardPort(view: StoreView): void {
   const port = wireguardPortOf(dataPathPortOf(view));
   const [service] = view.services.byPort(`udp/${port}`);
   if (service)

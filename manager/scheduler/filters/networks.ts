@@ -1,6 +1,7 @@
-import { canEncrypt } from '../../../model/network/encryption.js';
+import { canEncrypt, encryptionOf, encryptionStateOf } from '../../../model/network/encryption.js';
 import { isEncrypted, isInMesh, needsAddresses, storedNetworks } from '../../../model/network/needs.js';
 import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
+import type { Cluster, Task } from '../../../proto/types.js';
 import { nodeLevel } from '../../features/levels.js';
 import { ingressOf } from '../../store/references.js';
 import { nodes, type Demand, type Filter } from './filter.js';
@@ -23,6 +24,13 @@ const encrypts: Demand = {
   explain: (count) => `cannot encrypt overlay networks on ${nodes(count)}`,
 };
 
+const encryptsAll: Demand = {
+  ...encrypts,
+  key: 'encrypts all',
+  fits: ({ node }) => encryptionStateOf(node) !== 'unable',
+  refusals: () => ['it cannot encrypt overlay networks, which the swarm requires ("swarm status" says why)'],
+};
+
 const knowsExtensions: Demand = {
   key: 'extension',
   isOfNode: true,
@@ -43,6 +51,10 @@ export const encryption: Filter = (task, networks) => {
   const mesh = isInMesh(task) ? ingressOf(networks.values()) : undefined;
   return [...used, ...(mesh ? [mesh] : [])].some(isEncrypted) ? encrypts : undefined;
 };
+
+/** The same for all networks, if the swarm requires encryption. */
+export const requiredEncryption = (task: Task, cluster: Cluster | undefined): Demand | undefined =>
+  encryptionOf(cluster) === 'required' && needsAddresses(task) ? encryptsAll : undefined;
 
 /** If the task has its address in an extension of the ingress network, the node's version can use that. */
 export const extensions: Filter = (task, networks) =>

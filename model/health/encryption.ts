@@ -1,0 +1,63 @@
+/**
+ * Says where traffic between nodes is not encrypted. These are notes, and no alerts: the traffic flows, and the swarm's
+ * setting allows it.
+ */
+import { groupBy } from '../../lib/group-by.js';
+import { someOf } from '../../lib/some-of.js';
+import type { Cluster, Node } from '../../proto/types.js';
+import { isPrivateAddress } from '../dns/addresses.js';
+import { ENCRYPTION_LEVEL } from '../features/table.js';
+import { DATA_PATH_PORT_DEFAULT, encryptionOf, encryptionStateOf, wireguardPortOf } from '../network/encryption.js';
+import { nodeName } from '../node/name.js';
+
+export function encryptionNotes(cluster: Cluster | undefined, nodes: readonly Node[]): string[] {
+  if (!cluster || nodes.length < 2) return [];
+  const mode = encryptionOf(cluster);
+  if (mode === 'off') return exposure(cluster, nodes);
+  return [...unableNodes(cluster, nodes), ...(mode === 'on' ? plainPairs(cluster, nodes) : [])];
+}
+
+/** Whoever has chosen `off` is not told again. */
+function exposure({ spec, feature_level }: Cluster, nodes: readonly Node[]): string[] {
+  const exposed = nodes.filter(({ description, status }) => {
+    const addr = description?.data_path_addr || status.addr;
+    return addr !== '' && !isPrivateAddress(addr);
+  });
+  if (exposed.length === 0 || spec.network_encryption === 'off') return [];
+  const run = feature_level < ENCRYPTION_LEVEL ? 'Upgrade all managers, and run' : 'Run';
+  return [
+    `Traffic between nodes is not encrypted by default, and uses the public addresses of ${namesOf(exposed)}. ${run} "swarm update --encryption on", which restarts no task`,
+  ];
+}
+
+/** Names the nodes that cannot encrypt, what follows from that, and the remedy. */
+export function unableNodes(cluster: Cluster, nodes: readonly Node[]): string[] {
+  const mode = encryptionOf(cluster);
+  if (mode === 'off') return [];
+  const unable = nodes.filter((node) => node.status.state !== 'down' && encryptionStateOf(node) === 'unable');
+  const effect = mode === 'required' ? 'No overlay network works on' : 'Traffic cannot be encrypted on';
+  return [...groupBy(unable, causeOf)]
+    .slice(0, CAUSES_MAX)
+    .map(([cause, all]) => `${effect} ${namesOf(all)}: ${cause}`);
+}
+const CAUSES_MAX = 5;
+const causeOf = ({ description }: Node): string =>
+  description?.encryption?.problem ?? 'swarmd is too old for --encryption. Run "swarm upgrade"';
+
+function plainPairs({ data_path_port }: Cluster, nodes: readonly Node[]): string[] {
+  const up = new Map(nodes.filter(({ status }) => status.state !== 'down').map((node) => [node.id, node]));
+  const pairs = new Set<string>();
+  let isBlocked = false;
+  for (const node of up.values()) {
+    for (const peer of node.description?.encryption?.plain_peers.flatMap((id) => up.get(id) ?? []) ?? []) {
+      pairs.add([node, peer].map(nodeName).sort().join(' and '));
+      isBlocked ||= [node, peer].every((each) => encryptionStateOf(each) === 'ready');
+    }
+  }
+  if (pairs.size === 0) return [];
+  const port = wireguardPortOf(data_path_port || DATA_PATH_PORT_DEFAULT);
+  const advice = isBlocked ? `. Open UDP port ${port} between them` : '';
+  return [`These nodes have no tunnel yet, and use plain VXLAN: ${someOf([...pairs].sort())}${advice}`];
+}
+
+const namesOf = (nodes: readonly Node[]): string => someOf(nodes.map(nodeName).sort());
