@@ -63,7 +63,7 @@ export const MEANT: readonly Meant[] = [
   {
     reason: 'a node also says what its daemon knows of its host',
     where:
-      /\.Description\.(DataPathAddr|FeatureLevel|Emulation(\..+)?|Shortcomings|SwarmVersion|Tunnels|WireguardKey)$/,
+      /\.Description\.(DataPathAddr|FeatureLevel|(Emulation|Encryption)(\..+)?|Shortcomings|SwarmVersion|Tunnels|WireguardKey)$/,
     when: (docker) => docker === '',
   },
   {

@@ -23,6 +23,8 @@ export class ServiceUnderLoad {
   readonly #client: Task;
   readonly #vip: string;
   readonly #rate: number;
+  /** The number of requests in all calls of `during`. */
+  answered = 0;
 
   private constructor(cluster: Cluster, stranger: string, client: Task, vip: string, rate: number) {
     this.#cluster = cluster;
@@ -66,6 +68,7 @@ export class ServiceUnderLoad {
     for (const load of loads) {
       const counted = await load.stop();
       assert.equal(counted.failed, 0, `${what}\n${describe(counted)}`);
+      this.answered += counted.ok;
     }
   }
 }

@@ -18,13 +18,14 @@ import {
   mustInTask,
   networkId,
 } from '../probe.js';
+import { overheard } from '../wire.js';
 
 const WORD = 'a-word-that-nobody-else-says';
 /** Fills packets up to the maximum size of the network. */
 const LONG = `${WORD}${'x'.repeat(8000)}`;
 
 test('encrypted networks: packets cannot be read or forged, and a node without encryption gets no task', async (t) => {
-  const cluster = await Cluster.up(t, 3);
+  const cluster = await Cluster.up(t, 3, 3, 1, {}, ['--encryption', 'off']);
   await loadProbeImage(cluster.lab);
   await cluster.swarm('network', 'create', 'open');
   assert.equal((await cluster.trySwarm('network', 'create', '--opt', 'encrypted', 'secret')).stderr, '');
@@ -48,7 +49,7 @@ test('encrypted networks: packets cannot be read or forged, and a node without e
         ['secret', false],
       ] as const) {
         const url = await urlOf('h2', network);
-        const heard = await overheard(cluster, 'h1', () => mustInTask(cluster, on('h1'), fetching(url)));
+        const heard = await overheard(cluster.lab, 'h1', () => mustInTask(cluster, on('h1'), fetching(url)));
         assert.equal(heard.includes(WORD), isReadable, network);
         assert.match(heard, isReadable ? /\.4789: / : /\.4790: /, network);
       }
@@ -129,20 +130,6 @@ test('encrypted networks: packets cannot be read or forged, and a node without e
     assert.doesNotMatch(left, /wg-swarm|vx-|swarm-ts|wireguard/);
   });
 });
-
-/** Returns the readable content of all packets at a host's network card while `talk` runs. */
-async function overheard(cluster: Cluster, host: string, talk: () => Promise<unknown>): Promise<string> {
-  const listening = cluster.lab.start(host, ['tcpdump', '--immediate-mode', '-Anli', 'eth0', 'udp']);
-  const [stdout, stderr] = [must(listening.stdout, 'its output'), must(listening.stderr, 'its errors')];
-  const said: Buffer[] = [];
-  stdout.on('data', (chunk: Buffer) => said.push(chunk));
-  const ended = new Promise((resolve) => stdout.once('close', resolve));
-  await new Promise((resolve) => stderr.once('data', resolve)); // wait for "listening on eth0"
-  await talk();
-  await cluster.lab.must(host, ['pkill', '-INT', 'tcpdump']);
-  await ended;
-  return Buffer.concat(said).toString('latin1');
-}
 
 async function vniOf(cluster: Cluster, network: string): Promise<number> {
   const id = await networkId(cluster, network);
