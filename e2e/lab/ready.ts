@@ -17,6 +17,7 @@ export const COMMANDS = [
   'nft',
   'conntrack',
   'curl',
+  'wg',
 ];
 
 /** Returns the file of a command, or undefined if this machine lacks it. */

@@ -6,13 +6,13 @@ const ofServices =
 const ofHosts = 'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy yes';
 const shared: Readonly<Record<string, string>> = {
   ca: '',
-  init: `${ofHosts} ipv6 keep-logs keep-logs-size on-loss`,
+  init: `${ofHosts} encryption ipv6 keep-logs keep-logs-size on-loss`,
   join: ofHosts,
   'join-token': '',
   leave: '',
   unlock: '',
   'unlock-key': '',
-  update: 'alert-delay exec keep-logs keep-logs-size last-lines on-loss',
+  update: 'alert-delay encryption exec keep-logs keep-logs-size last-lines on-loss',
   'node demote': 'detach force',
   'node inspect': '',
   'node ls': '',

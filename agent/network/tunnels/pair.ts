@@ -16,6 +16,8 @@ import type { EncryptionMode, EncryptionState } from '../../../model/network/enc
 export const PAIR_STAGES = ['new', 'plain', 'switching', 'encrypted'] as const;
 export type PairStage = (typeof PAIR_STAGES)[number];
 
+export const hasHadTunnel = (stage: PairStage): boolean => stage === 'switching' || stage === 'encrypted';
+
 export interface PairFacts {
   mode: Exclude<EncryptionMode, 'off'>;
   states: readonly [own: EncryptionState, peer: EncryptionState];

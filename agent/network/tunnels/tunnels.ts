@@ -13,7 +13,7 @@ import type { Records } from '../records.js';
 import type { Wireguard } from '../wireguard.js';
 import { TURN, type Search } from './endpoint.js';
 import { IDLE, type OwnEnd } from './own-end.js';
-import { nextStage, type PairStage } from './pair.js';
+import { hasHadTunnel, nextStage, type PairStage } from './pair.js';
 import { planPeers } from './peers.js';
 
 const POLL = { expecting: 1_000, searching: TURN, resting: 20_000 } satisfies Record<string, Millis>;
@@ -55,7 +55,7 @@ export class Tunnels {
   get problem(): string {
     const { records, wireguard } = this.#options;
     const isCutOff =
-      wireguard.publicKey === '' && [...records.peers.keys()].some((id) => records.stageOf(id) === 'encrypted');
+      wireguard.publicKey === '' && [...records.peers.keys()].some((id) => hasHadTunnel(records.stageOf(id)));
     return isCutOff ? `its peers accept only encrypted traffic from it: ${wireguard.problem}` : '';
   }
 

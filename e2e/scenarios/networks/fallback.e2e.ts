@@ -64,7 +64,7 @@ test('fallback: only a pair that has never had a tunnel uses plain VXLAN, and st
     const heard = await overheard(lab, 'h1', () =>
       until('h1 drops it', async () => !(await pages.reaches('h2', 'h1'))),
     );
-    assert.ok(heard.includes(`> ${lab.address('h1')}.4789: VXLAN`), 'it has arrived');
+    assert.ok(heard.includes(`> ${lab.address('h1')}.4789: VXLAN, flags [I]`), 'it has arrived');
     await lab.startSwarmd('h2');
     await pages.untilAllTalk(['h1', 'h2']);
   });
@@ -81,7 +81,7 @@ test('fallback: only a pair that has never had a tunnel uses plain VXLAN, and st
       await differences(cluster); // waits until its networks are set up
       await lab.exec('h3', ['curl', '--max-time', '2', '--noproxy', '*', ...NODES.map(() => 'http://127.0.0.1:8100/')]);
     });
-    assert.ok(!heard.includes('.4789: '), 'there is plain VXLAN');
+    assert.equal(/.*VXLAN, flags \[I\].*\n.*/.exec(heard)?.[0], undefined);
   });
 
   await chapter('"off" returns to plain VXLAN, and removes the tunnel', async () => {

@@ -16,11 +16,13 @@ test('networks: the oldest supported nft accepts our table', async (t) => {
   const lab = await Lab.up({ name: `tools-${process.pid}`, hosts: 1, owned: true, software });
   t.after(() => lab.down());
   assert.match(await lab.must('h1', ['nft', '--version']), / v0\.9\.8 /);
-  const chains = ['n2_10.0.1.2', 'p2_tcp_80', 'a2_127.0.0.1_udp_53', 'N2', 'P2', 'A2', 'from_c9'].map((name) => ({
-    key: entry.chain(name),
-    have: undefined,
-    want: '',
-  }));
+  const chains = ['n2_10.0.1.2', 'p2_tcp_80', 'a2_127.0.0.1_udp_53', 'N2', 'P2', 'A2', 'from_c9', 'mtu_1338'].map(
+    (name) => ({
+      key: entry.chain(name),
+      have: undefined,
+      want: '',
+    }),
+  );
   const bridge = 'link add sw-1001 type bridge\nlink add vx-1001 master sw-1001 type vxlan id 4097 dstport 4789\n';
   await lab.must('h1', ['ip', '-batch', '-'], { input: bridge });
   const devices = readDevices(await lab.must('h1', ['ip', '-json', '-details', 'address', 'show']));

@@ -23,6 +23,7 @@ test('two NATs: one forwarded port is enough, also when that router changes its 
   await pages.untilAllTalk(NODES);
   await nat.changeAddress();
   await pages.untilAllTalk(NODES);
+  await cluster.until('the managers see the new address', () => cluster.node('h2').status.addr === nat.outerAddress);
 });
 
 test('two NATs: all pairs talk over a VPN with an MTU of 1280', async (t) => {
