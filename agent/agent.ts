@@ -93,6 +93,8 @@ export interface AgentOptions {
   logHost?: LogHost | undefined;
   /** Default: one that answers containers at the gateways of their networks. */
   nameServer?: NetworksOptions['nameServer'];
+  /** Undefined: the node does not probe its paths to other nodes. */
+  sendProbe?: NetworksOptions['sendProbe'];
   /** Runs the system's programs that configure networks. */
   commands: Commands;
   /**
@@ -198,6 +200,9 @@ export class Agent {
         this.#describe();
         shortcomings?.lookAgain();
       },
+      sendProbe: this.#options.sendProbe,
+      onPaths: () => this.#describe(),
+      onAvoided: () => talk.avoid(),
       onRepaired: () => shortcomings?.lookAgain(),
       clock,
       random,
@@ -308,6 +313,8 @@ export class Agent {
           bootId,
           shortcomings: shortcomings?.known ?? [],
           proxy: proxy?.status,
+          paths: networks.paths.status,
+          dataPathMtu: networks.paths.mtu,
         }),
       );
     };

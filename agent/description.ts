@@ -1,4 +1,5 @@
 import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
+import type { PathStatus } from '../proto/gen/swarm/v1/PathStatus.js';
 import type { ProxyStatus } from '../proto/gen/swarm/v1/ProxyStatus.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
 import { cut } from '../lib/cut.js';
@@ -35,6 +36,8 @@ export interface OwnFacts {
   bootId?: string | undefined;
   listeners?: readonly OwnListener[] | undefined;
   proxy?: ProxyStatus | undefined;
+  dataPathMtu?: number;
+  paths?: PathStatus | undefined;
 }
 
 export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
@@ -74,5 +77,7 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     boot_id: own.bootId ?? '',
     listeners: [...(own.listeners ?? [])],
     proxy: own.proxy ?? null,
+    data_path_mtu: own.dataPathMtu ?? 0,
+    paths: own.paths ?? null,
   });
 }

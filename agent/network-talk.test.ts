@@ -17,7 +17,10 @@ function talk() {
     update: (changes: NetworkChanges, kind: string) => told.push(`${kind} ${changes.remove_networks.join()}`),
     applied: () => Promise.resolve({ err: outcomes.shift() ?? '' }),
     facts: () => facts(),
-    paths: () => Promise.resolve({ facts: ['a black hole'], notes: ['a narrow path'] }),
+    paths: {
+      test: () => Promise.resolve({ paths: [], facts: ['a black hole'], notes: ['a narrow path'] }),
+      avoidedTasks: new Set<string>(),
+    },
     listeners: (ports: readonly string[]) => Promise.resolve(ports.map((port) => ({ port, program: 'nginx' }))),
   };
   const reply = (message: AgentMessageInput): void => void said.push(message);
@@ -65,12 +68,12 @@ test('network talk: reports a failure, and the success of a later retry', async 
 
 test('network talk: answers a check with what is in force, or with the reason why it could not look', async () => {
   const { it, said, reply, clock, fail } = talk();
-  it.check({ check_id: 'c1', ports: [] }, 7, reply);
+  it.check({ check_id: 'c1', peer_ids: [], ports: [] }, 7, reply);
   await clock.advance(0);
   fail(new Error('nft is gone'));
-  it.check({ check_id: 'c2', ports: [] }, 8, reply);
+  it.check({ check_id: 'c2', peer_ids: [], ports: [] }, 8, reply);
   await clock.advance(0);
-  it.check({ check_id: 'c3', ports: ['tcp/80'] }, 9, reply);
+  it.check({ check_id: 'c3', peer_ids: [], ports: ['tcp/80'] }, 9, reply);
   await clock.advance(0);
   assert.deepEqual(said, [
     { network_report: { check_id: 'c1', sequence: 7, facts: ['a black hole', 'a fact'], notes: ['a narrow path'] } },
@@ -112,6 +115,7 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
     networks: { ...networks, applied: () => after(20, 'kernel').then(() => ({ err: '' })) },
     proxy: {
       update: () => after(10, 'proxy').then(() => it.openRequests(['t1'])),
+      avoid: () => undefined,
       owns: ({ port }) => port === 'tcp/80',
     },
     clock,
@@ -122,7 +126,7 @@ test('network talk: the proxy gets changes after the kernel, and the answer wait
   it.begun();
   const open = '{"open_requests":{"task_ids":["t1"]}}';
   assert.deepEqual(steps.splice(0), ['kernel', 'proxy', open, '{"network_ack":{"sequence":1,"err":""}}', open]);
-  it.check({ check_id: 'c', ports: ['tcp/80', 'tcp/81'] }, 2, send);
+  it.check({ check_id: 'c', peer_ids: [], ports: ['tcp/80', 'tcp/81'] }, 2, send);
   await clock.advance(0);
   assert.deepEqual(steps.join().match(/tcp\/\d+/g), ['tcp/81'], 'the proxy is no foreign listener');
 });

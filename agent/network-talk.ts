@@ -7,12 +7,13 @@ import type { Clock, Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
+import type { NetworkReport } from '../proto/gen/swarm/v1/NetworkReport.js';
 import type { PortListener } from '../proto/gen/swarm/v1/PortListener.js';
 import type { NetworkChanges } from '../proto/gen/swarm/v1/NetworkChanges.js';
 import { sameMessage } from '../proto/objects.js';
 import type { AttachedContainer } from '../proto/types.js';
 import type { Proxy } from './ingress/proxy.js';
-import type { PathReport } from './network/paths.js';
+import type { Paths } from './network/paths/paths.js';
 import type { Outcome } from './network/record-reconciler.js';
 import type { Reply } from './session.js';
 
@@ -26,13 +27,12 @@ export interface ToldNetworks {
   applied(): Promise<Outcome>;
   /** Returns what is in force, as lines of model/network/facts.ts. */
   facts(): Promise<string[]>;
-  /** Finds narrow paths to other nodes. */
-  paths(): Promise<PathReport>;
+  readonly paths: Pick<Paths, 'test' | 'avoidedTasks'>;
   /** Finds programs of the host that listen on these ports. */
   listeners(ports: readonly string[]): Promise<PortListener[]>;
 }
 
-type ToldProxy = Pick<Proxy, 'update' | 'owns'>;
+type ToldProxy = Pick<Proxy, 'update' | 'avoid' | 'owns'>;
 
 export class NetworkTalk {
   readonly #networks: ToldNetworks;
@@ -62,6 +62,7 @@ export class NetworkTalk {
     this.#networks.update(networks, set);
     // The proxy may ask a new task only when the kernel knows the way to it.
     const inForce = this.#networks.applied().then(async (outcome) => {
+      this.avoid();
       await this.#proxy?.update(networks, set);
       return outcome;
     });
@@ -69,9 +70,14 @@ export class NetworkTalk {
     if (!needs_no_ack) this.#wanted = this.#told;
     this.#acknowledge(inForce, this.#told, sequence, reply);
   }
-  check({ check_id, ports }: NetworkCheck, sequence: number, reply: Reply): void {
+  /** Tells the proxy which tasks this node cannot reach. */
+  avoid(): void {
+    this.#proxy?.avoid(this.#networks.paths.avoidedTasks);
+  }
+  check(check: NetworkCheck, sequence: number, reply: Reply): void {
+    const { check_id } = check;
     const answer = async (): Promise<void> => {
-      const found = ports.length > 0 ? { listeners: await this.#listeners(ports) } : await this.#verify();
+      const found = await this.#find(check);
       reply({ network_report: { check_id, sequence, ...found } });
     };
     answer().catch((error: unknown) =>
@@ -99,8 +105,10 @@ export class NetworkTalk {
   async #listeners(ports: readonly string[]): Promise<PortListener[]> {
     return (await this.#networks.listeners(ports)).filter((listener) => !this.#proxy?.owns(listener));
   }
-  async #verify(): Promise<PathReport> {
-    const [inForce, { facts, notes }] = await Promise.all([this.#networks.facts(), this.#networks.paths()]);
+  async #find({ ports, peer_ids }: NetworkCheck): Promise<Partial<NetworkReport>> {
+    if (ports.length > 0) return { listeners: await this.#listeners(ports) };
+    if (peer_ids.length > 0) return this.#networks.paths.test(peer_ids);
+    const [inForce, { facts, notes }] = await Promise.all([this.#networks.facts(), this.#networks.paths.test([])]);
     return { facts: [...inForce, ...facts].sort(), notes };
   }
   #tell(attached: readonly AttachedContainer[]): void {

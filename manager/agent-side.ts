@@ -71,6 +71,7 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
     recentUse,
     questions: {
       verifyNetworks: async () => dispatcher.checks.verifyAll(),
+      testPaths: async (request) => dispatcher.checks.paths.test(request),
       findListeners: async (request) => dispatcher.checks.findListeners(request),
     },
     dial,

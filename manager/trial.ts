@@ -74,7 +74,7 @@ export async function startTrialManager({
     uploads: { missing: unavailable, receive: unavailable, load: unavailable },
     filesets: unavailable,
     visits: { announce: unavailable, onAuditEvent: unavailable, noteLoad: unavailable },
-    questions: { verifyNetworks: unavailable, findListeners: unavailable },
+    questions: { verifyNetworks: unavailable, testPaths: unavailable, findListeners: unavailable },
   });
   return { control: controlHandlers(api), stop: () => allocator.stop() };
 }

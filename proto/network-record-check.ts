@@ -105,6 +105,7 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     ingress_mac: orEmpty(hardwareAddress),
     wireguard_key: orEmpty(wireguardKey),
     encryption: anything,
+    mtu: anything,
     other_addrs: list(address, limits.tunnel_addresses_max),
   }),
 };

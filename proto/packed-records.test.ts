@@ -22,7 +22,7 @@ function endpoint(slot: number, more: Partial<NetworkEndpoint> = {}, task_id = n
 }
 const peer: NetworkPeer = {
   ...{ node_id, addr: '192.168.0.200', ingress_address: '10.0.0.7', ingress_mac: bridgeMacOf('10.0.0.7') },
-  ...{ wireguard_key: '', ingress_address6: '', encryption: 'unable', other_addrs: [] },
+  ...{ wireguard_key: '', ingress_address6: '', encryption: 'unable', other_addrs: [], mtu: 0 },
 };
 
 const bytesOf = (record: PackedRecord | undefined): Buffer => {

@@ -31,6 +31,9 @@ export class ProxyOnDemand implements Proxy {
     if (this.#records.proxy || this.#loading) await this.#logged(this.#follow());
     else if (isFirst) void this.#logged(this.#removeLeft());
   }
+  avoid(taskIds: ReadonlySet<string>): void {
+    if (this.#records.avoid(taskIds) && this.#loading) void this.#logged(this.#follow());
+  }
 
   get status(): ProxyStatus | undefined {
     return this.#loaded?.status;

@@ -126,3 +126,18 @@ test('proxy plan: until the reload, a private route keeps its rules or is closed
     'its rules are unknown',
   );
 });
+
+test('proxy plan: unreachable tasks get requests only if no other task may', () => {
+  const records = recordsOf({
+    update_routes: [{ ...service('web', 'a.test:80,tls=none'), canary_percent: 0 }],
+    update_targets: [target('web', 1), target('web', 2), target('web', 3, { canary: true })],
+  });
+  const servedWithout = (...taskIds: string[]): string[] => {
+    records.avoid(new Set(taskIds));
+    const servers = [...plan(records, new Set()).backends.values()].flatMap((backend) => [...backend]);
+    return servers.flatMap(([name, weight]) => (weight > 0 ? name.slice(0, 2) : []));
+  };
+  assert.deepEqual(servedWithout('t1'), ['t2']);
+  assert.deepEqual(servedWithout('t1', 't2'), ['t1', 't2']);
+  assert.deepEqual(servedWithout(), ['t1', 't2']);
+});

@@ -20,10 +20,13 @@ import {
 } from './setup.js';
 import { weigh } from './weights.js';
 
-type Records = Pick<ProxyRecords, 'proxy' | 'services' | 'targets'>;
+type Records = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided'>;
 
 /** `certified`: the hosts for which the proxy has a certificate. */
-export function plan({ proxy, services, targets }: Records, certified: Pick<ReadonlySet<string>, 'has'>): Plan {
+export function plan(
+  { proxy, services, targets, avoided }: Records,
+  certified: Pick<ReadonlySet<string>, 'has'>,
+): Plan {
   const backends = new Map<string, Servers>();
   const rules = new Map<string, Rules>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
@@ -43,7 +46,8 @@ export function plan({ proxy, services, targets }: Records, certified: Pick<Read
       timeout: timeout / 1e6,
       rules: own?.name ?? '',
     });
-    if (!backends.has(name)) backends.set(name, serversOf(targetsOf.get(key) ?? [], service, route));
+    if (!backends.has(name))
+      backends.set(name, serversOf(preferred(targetsOf.get(key) ?? [], service, avoided), service, route));
     return name;
   };
 
@@ -90,6 +94,12 @@ function rulesByRoute(service: RoutedService): ReadonlyMap<Route, Rules | undefi
   );
   knownRules.set(service, rules);
   return rules;
+}
+
+/** Leaves out the avoided tasks, if another one may get requests. */
+function preferred(targets: RouteTarget[], service: RoutedService, avoided: ReadonlySet<string>): RouteTarget[] {
+  const reachable = targets.filter(({ key }) => !avoided.has(key));
+  return reachable.some(({ canary }) => !canary || service.canary_percent !== 0) ? reachable : targets;
 }
 
 function serversOf(targets: readonly RouteTarget[], service: RoutedService, route: Route): Servers {

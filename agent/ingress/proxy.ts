@@ -13,6 +13,8 @@ export interface Proxy {
    * requests, or is reported as having open ones. Never rejects, and waits for no container or image.
    */
   update(changes: NetworkChanges, kind: 'full' | 'increment'): Promise<void>;
+  /** These tasks get new requests only if no other task of their service can. */
+  avoid(taskIds: ReadonlySet<string>): void;
   /** Undefined: the node runs none. */
   readonly status: ProxyStatus | undefined;
   /** Returns what was answered since the last call. */
@@ -42,7 +44,7 @@ export interface ProxyEvents {
 export type CreateProxy = (events: ProxyEvents) => Proxy;
 
 /** A proxy that follows records which somebody else keeps. */
-export interface LoadedProxy extends Omit<Proxy, 'update' | 'remove'> {
+export interface LoadedProxy extends Omit<Proxy, 'update' | 'avoid' | 'remove'> {
   /** Like `Proxy.update`, after the records have changed. */
   follow(): Promise<void>;
 }

@@ -65,6 +65,7 @@ export class ProxyRecords {
   readonly #certificates = new Table(admitCertificate);
   readonly #lost = new Table((record: LostTarget) => record);
   #servicesById = new Map<string, RoutedService>();
+  #avoided: ReadonlySet<string> = new Set();
   #source = '';
   #version = 0;
 
@@ -85,6 +86,14 @@ export class ProxyRecords {
     if (changed.includes(true)) this.#version++;
   }
 
+  /** Returns whether that is a change. */
+  avoid(taskIds: ReadonlySet<string>): boolean {
+    if (taskIds.size === this.#avoided.size && [...taskIds].every((id) => this.#avoided.has(id))) return false;
+    this.#avoided = taskIds;
+    this.#version++;
+    return true;
+  }
+
   /** Rises with each change. */
   get version(): number {
     return this.#version;
@@ -103,6 +112,10 @@ export class ProxyRecords {
   /** The ids of the tasks whose nodes are down. */
   get lost(): Pick<ReadonlySet<string>, 'has'> {
     return this.#lost;
+  }
+  /** The ids of the tasks that this node cannot reach. */
+  get avoided(): ReadonlySet<string> {
+    return this.#avoided;
   }
   /** Whether any route does. */
   get logsRequests(): boolean {

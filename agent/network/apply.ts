@@ -16,7 +16,7 @@ import { Forgetting, StaleFlows } from './conntrack.js';
 import type { Devices, DevicesState } from './devices.js';
 import { Fallback } from './dns/fallback.js';
 import type { NameServer } from './dns/server.js';
-import { keepInputChains, keepRules, openings, tunnelRules, wantedRules } from './firewall.js';
+import { keepInputChains, keepRules, openings, probeOpenings, tunnelRules, wantedRules } from './firewall.js';
 import { Gone, type Claimant } from './gone.js';
 import { forgetInside, unforeseen } from './neighbours-inside.js';
 import type { Kernel } from './kernel.js';
@@ -95,6 +95,10 @@ export class Applier {
   /** Addresses of containers that users run by hand here. The next run considers them. */
   set ownContainers(addresses: ReadonlySet<string>) {
     this.#gone.ownContainers = addresses;
+  }
+  /** As of the last check. */
+  get devices(): readonly Device[] {
+    return this.#devices;
   }
   /** Undefined until the engine has listed them. */
   get engineNetworks(): readonly EngineNetwork[] | undefined {
@@ -203,7 +207,8 @@ export class Applier {
     if (rules6.length > 0 || this.#mayHaveRules6)
       await attempt(problems, () => keepRules(commands, 'ip6tables', rules6));
     this.#mayHaveRules6 = rules6.length > 0;
-    await attempt(problems, () => keepInputChains(commands, openings(networks.size > 0, port), this.#refused));
+    const opened = [...openings(networks.size > 0, port), ...probeOpenings(networks.size > 0, port)];
+    await attempt(problems, () => keepInputChains(commands, opened, this.#refused));
     if (ownEnd) this.#options.tunnels.noteOwnEnd(ownEnd);
     const unheard = await this.#listen();
     this.#problems = unheard === '' ? problems : [...problems, unheard];

@@ -164,32 +164,6 @@ test('encrypted networks: if another program uses the port, the error says so', 
   await networks.close();
 });
 
-test('encrypted networks: a member that does not answer, or has stopped answering, is reported', async (t) => {
-  for (const kind of ['silent', 'blocked'] as const) {
-    const { host, clock, open } = ableNode(t);
-    const networks = await withSecrets(open);
-    assert.deepEqual(await networks.facts(), expected(SECRET_WEB));
-    host.tunnel[kind].add(KEY);
-    const asked = networks.facts();
-    await clock.advance(12_000);
-    const surplus = (await asked).filter((fact) => !expected(SECRET_WEB).includes(fact));
-    assert.deepEqual(surplus, [
-      'member 192.168.0.1: does not answer encrypted packets. Check that it is up, and that firewalls open UDP port 4790 between the nodes',
-    ]);
-    await networks.close();
-  }
-});
-
-test('encrypted networks: a member without tasks in them may have no tunnel, and is not asked', async (t) => {
-  const { host, open } = ableNode(t);
-  const networks = await withSecrets(open);
-  const idle = { ...SECRET_WEB, update_endpoints: (SECRET_WEB.update_endpoints ?? []).slice(0, 1) };
-  networks.update(changesOf(idle), 'full');
-  host.tunnel.silent.add(KEY); // it gets keepalives anyway
-  assert.deepEqual(await networks.facts(), expected(idle));
-  await networks.close();
-});
-
 test('encrypted networks: after a restart without the tool, running tasks keep the tunnel', async (t) => {
   const { host, clock, open } = ableNode(t);
   const first = await withSecrets(open);

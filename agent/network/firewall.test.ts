@@ -12,7 +12,13 @@ const inShort = (commands: string[][]): string[] => commands.map(([verb, chain])
 
 test('firewall: missing rules are inserted at the top, existing ones stay', () => {
   assert.deepEqual(planRules(lines(...ours), wanted), []);
-  assert.deepEqual(inShort(planRules(lines(), wanted)), ['-I DOCKER-USER', '-I DOCKER-USER', '-I INPUT', '-I INPUT']);
+  assert.deepEqual(inShort(planRules(lines(), wanted)), [
+    '-I DOCKER-USER',
+    '-I DOCKER-USER',
+    '-I INPUT',
+    '-I INPUT',
+    '-I INPUT',
+  ]);
   const [first = '', ...others] = ours;
   assert.deepEqual(planRules(lines(...others), wanted), [['-I', ...first.split(' ').slice(1)]]);
 });
@@ -27,7 +33,7 @@ test('firewall: foreign rules are never touched; outdated and duplicate ones of 
     ['-D DOCKER-USER -o sw-2000', '-D DOCKER-USER -o sw-2000', '-D DOCKER-USER -o sw-1000'],
   );
   assert.equal(planRules(lines(foreign, ...ours), wantedRules([], true)).length, 2, 'no port is published');
-  assert.equal(planRules(lines(foreign, ...ours), wantedRules([], false)).length, 4, 'no network is left');
+  assert.equal(planRules(lines(foreign, ...ours), wantedRules([], false)).length, 5, 'no network is left');
 });
 
 test('firewall: without the engine’s chain the rules are in FORWARD, and move when it exists', () => {

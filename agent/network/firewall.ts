@@ -1,8 +1,8 @@
 /**
  * Rules in the host's own firewall. They allow published ports to lead into the ingress network, because the engine
- * drops forwarded packets by default. They also allow containers to reach our name server, and packets of encrypted
- * networks to leave their tunnel, because a firewall may drop all incoming packets. Our own table decides which
- * container may ask which gateway. Each rule has a comment by which we find it again.
+ * drops forwarded packets by default. They also allow containers to reach our name server, packets of encrypted
+ * networks to leave their tunnel, and answers to probes (paths/), because a firewall may drop all incoming packets. Our
+ * own table decides which container may ask which gateway. Each rule has a comment by which we find it again.
  */
 import type { Complaint } from './complaint.js';
 import { messageOf } from '../../lib/errors.js';
@@ -47,7 +47,8 @@ export function wantedRules(meshBridges: readonly string[], hasNetworks: boolean
       `-i ${bridge} -m conntrack --ctstate DNAT --ctdir REPLY ${comment} -j ACCEPT`,
     ])
     .map((text): Rule => ({ where: 'crossing', text }));
-  return [...crossing, ...(hasNetworks ? questions : [])];
+  const answers: Rule = { where: 'INPUT', text: `-i ${BRIDGES}+ -p icmp -m icmp --icmp-type 3/3 ${comment} -j ACCEPT` };
+  return [...crossing, ...(hasNetworks ? [...questions, answers] : [])];
 }
 
 /** Returns the commands that make the rules equal to `wanted`. `listing`: the output of `iptables -S`. */
@@ -80,6 +81,10 @@ export const tunnelRules = (port: number | undefined): Rule[] =>
         {
           where: 'INPUT',
           text: `-i ${WIREGUARD} -p udp -m udp --dport ${port} -m comment --comment ${COMMENT} -j ACCEPT`,
+        },
+        {
+          where: 'INPUT',
+          text: `-i ${WIREGUARD} -p ipv6-icmp -m icmp6 --icmpv6-type 1/4 -m comment --comment ${COMMENT} -j ACCEPT`,
         },
       ];
 
@@ -146,6 +151,20 @@ export const openings = (hasNetworks: boolean, port: number | undefined): Openin
     family: 'ip6',
     comment: `${COMMENT} encrypted`,
     match: port === undefined ? undefined : `iifname "${WIREGUARD}" udp dport ${port}`,
+  },
+];
+
+/** The same for the answers to this node's probes. */
+export const probeOpenings = (hasNetworks: boolean, port: number | undefined): Opening[] => [
+  {
+    family: 'ip',
+    comment: `${COMMENT} probes`,
+    match: hasNetworks ? `iifname "${BRIDGES}*" icmp type destination-unreachable` : undefined,
+  },
+  {
+    family: 'ip6',
+    comment: `${COMMENT} tunnel probes`,
+    match: port === undefined ? undefined : `iifname "${WIREGUARD}" icmpv6 type destination-unreachable`,
   },
 ];
 

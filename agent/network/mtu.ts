@@ -18,7 +18,7 @@ import { clampChain } from './table.js';
 
 /** Bytes that each adds to a packet, over IPv4 and over IPv6. Within the tunnel, VXLAN uses IPv6. */
 export const VXLAN_BYTES = { ipv4: 50, ipv6: 70 };
-const WIREGUARD_BYTES = { ipv4: 60, ipv6: 80 };
+export const WIREGUARD_BYTES = { ipv4: 60, ipv6: 80 };
 /** WireGuard pads packets to a multiple of this. */
 const PADDING = 16;
 export const MTU_DEFAULT = 1500;

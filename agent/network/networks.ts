@@ -36,26 +36,23 @@ import { watchNetworks } from './engine-events.js';
 import { factsInForce, misaddressed } from './facts.js';
 import { Kernel } from './kernel.js';
 import { listenersOn } from './listeners.js';
-import { WIREGUARD } from './names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { Notices } from './notices.js';
 import { ownPortsPart } from './own-ports.js';
-import { checkPaths, type PathReport } from './paths.js';
-import type { Device } from './readback.js';
+import { Paths, type PathHost } from './paths/paths.js';
 import { RecordFilter } from './record-filter.js';
 import { RecordReconciler, together, type Conditions, type Outcome } from './record-reconciler.js';
 import { RecordStore } from './record-store.js';
 import { Records } from './records.js';
 import { Repairs } from './repairs.js';
 import { Retry } from './retry.js';
-import { probeByUdp, silentMembers, type SilentMembersOptions } from './silent-members.js';
 import { TABLE } from './table.js';
 import { attachmentsOf, networkingOf } from './task-networking.js';
 import { Wireguard } from './wireguard.js';
 import { Tunnels } from './tunnels/tunnels.js';
 import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus.js';
 
-export interface NetworksOptions {
+export interface NetworksOptions extends PathHost {
   nodeId: string;
   engine: Engine;
   commands: Commands;
@@ -84,8 +81,6 @@ export interface NetworksOptions {
   onEncryption?: () => void;
   /** Called after a repair. Somebody had changed our settings, and may have changed more on this host. */
   onRepaired?: (() => void) | undefined;
-  /** Default: datagrams. See SilentMembersOptions. */
-  probe?: SilentMembersOptions['probe'];
   clock: Clock;
   random: Random;
   log: Log;
@@ -97,6 +92,7 @@ const LISTED: Millis = 250;
 const RETRY: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
 export class Networks {
+  readonly paths: Paths;
   readonly #options: NetworksOptions;
   readonly #records = new Records();
   readonly #filter: RecordFilter;
@@ -165,6 +161,7 @@ export class Networks {
     });
     const noteOutcome = (err: string): void => {
       this.#retry.note(err);
+      this.paths.changed();
       this.#ability.tell();
     };
     const backoff = new Backoff({ ...RETRY, random });
@@ -193,6 +190,7 @@ export class Networks {
         noteOutcome(err);
       },
     });
+    this.paths = new Paths({ ...options, records: this.#records, applier: this.#applier, networks: this });
     this.#notices = new Notices({ commands, clock, random, log, onLoss: () => this.#repairs.noticed() });
     this.#repairs = new Repairs({
       clock,
@@ -340,20 +338,7 @@ export class Networks {
     const unreached = await misaddressed(engine, networks, this.#records, nodeId);
     const inForce = factsInForce({ networks, devices, entries, tunnel }, this.#records);
     const altered = isAltered ? [facts.altered(TABLE)] : [];
-    const unanswering = (await this.#silentMembers(devices)).map((addr) => facts.silent(addr, tunnel?.port ?? 0));
-    return [...inForce, ...altered, ...unreached, ...unanswering, ...this.#filter.facts].sort();
-  }
-  async #silentMembers(devices: readonly Device[]): Promise<string[]> {
-    if (!devices.some(({ name }) => name === WIREGUARD) || this.#wireguard.problem !== '') return [];
-    const { commands, clock, probe = probeByUdp } = this.#options;
-    return silentMembers(this.#records, { commands, clock, probe, signal: this.#stop.signal });
-  }
-  /** Probes the paths to other nodes. Takes a few seconds if one of them loses packets. */
-  async paths(): Promise<PathReport> {
-    const { commands, clock, random, selfAddr } = this.#options;
-    await this.settled();
-    const devices = await this.#devices.look();
-    return checkPaths(this.#records, { commands, clock, random, local: selfAddr(), devices });
+    return [...inForce, ...altered, ...unreached, ...this.#filter.facts].sort();
   }
   /** Whether a service receives this node's connections to the port. `address`: "" for all addresses. */
   isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {
@@ -381,6 +366,7 @@ export class Networks {
   async close(): Promise<void> {
     this.#stop.abort();
     this.#repairs.stop();
+    this.paths.stop();
     this.#retry.stop();
     this.#cancelLook();
     await Promise.all(this.#watching);

@@ -40,6 +40,8 @@ export interface Dirty {
   ports: Set<PublishedPort>;
   /** Addresses (see `addressKey`) that the record with their key did not have before. */
   newAddresses: Set<string>;
+  /** Keys of services with endpoints behind a path that has broken or healed. */
+  redirected: Set<string>;
 }
 
 export const nothingDirty = (): Dirty => ({
@@ -48,6 +50,7 @@ export const nothingDirty = (): Dirty => ({
   services: new Map(),
   ports: new Set(),
   newAddresses: new Set(),
+  redirected: new Set(),
 });
 
 export const addressKey = (networkId: string, address: string): string => `${networkId} ${address}`;
@@ -87,6 +90,8 @@ export class Records implements NetworkRecords {
   #absent: ReadonlySet<string> = new Set();
   #mesh: readonly NodeNetwork[] = [];
 
+  /** See `avoid`. */
+  #unreachable: ReadonlySet<string> = new Set();
   #encryption: EncryptionMode = 'off';
   /** By node id. They outlast the peers' records, which a node has only while it takes part in a network. */
   readonly #stages = new Map<string, PairStage>();
@@ -124,21 +129,36 @@ export class Records implements NetworkRecords {
 
   /** Returns the IPv4 addresses of the serving endpoints of a service in a network. */
   backends(serviceKey: string): string[] {
-    return addressesOf(this.servingOf(serviceKey), 4);
+    return addressesOf(this.#preferred(this.servingOf(serviceKey)), 4);
   }
   /** Returns the addresses to which the published ports of a service lead. */
   portBackends(serviceId: string, family: Family): string[] {
     const present = this.#mesh.filter(({ id }) => !this.#absent.has(id));
-    return addressesOf(
-      present.flatMap(({ id }) => this.servingOf(`${serviceId}/${id}`)),
-      family,
-    );
+    return addressesOf(this.#preferred(present.flatMap(({ id }) => this.servingOf(`${serviceId}/${id}`))), family);
   }
   /** Notes which extensions are not set up here. Published ports leave out their tasks until they are. */
   noteAbsent(networkIds: readonly string[], dirty: Dirty): void {
     if (networkIds.length === this.#absent.size && networkIds.every((id) => this.#absent.has(id))) return;
     this.#absent = new Set(networkIds);
     this.#touchPorts(this.ports.keys(), dirty);
+  }
+  /** Notes where broken paths lead. Endpoints there are backends only if their service has no others. */
+  avoid(places: readonly Place[], dirty: Dirty): void {
+    const before = this.avoided;
+    this.#unreachable = new Set(places.map(placeKey));
+    for (const endpoint of [...before, ...this.avoided]) {
+      this.#touchService(endpoint, dirty);
+      dirty.redirected.add(serviceKeyOf(endpoint));
+    }
+  }
+  get avoided(): NetworkEndpoint[] {
+    if (this.#unreachable.size === 0) return [];
+    return [...this.endpoints.values()].filter((endpoint) => this.#unreachable.has(placeKey(endpoint)));
+  }
+  #preferred(endpoints: NetworkEndpoint[]): NetworkEndpoint[] {
+    if (this.#unreachable.size === 0) return endpoints;
+    const reachable = endpoints.filter((endpoint) => !this.#unreachable.has(placeKey(endpoint)));
+    return reachable.length > 0 ? reachable : endpoints;
   }
   /** Whether an endpoint has the address. */
   isAssigned(address: string): boolean {
@@ -310,6 +330,8 @@ export class Records implements NetworkRecords {
   }
 }
 
+type Place = Pick<NetworkEndpoint, 'node_id' | 'network_id'>;
+const placeKey = ({ node_id, network_id }: Place): string => `${node_id}/${network_id}`;
 const serviceKeyOf = ({ service_id, network_id }: NetworkEndpoint): string => `${service_id}/${network_id}`;
 
 /** In the kernel's notation, sorted and without duplicates. */

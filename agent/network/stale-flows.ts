@@ -49,7 +49,7 @@ export class Suspects {
     return this.#ports.size > 0 || [...this.#responders].some(isIpv6);
   }
 
-  note({ endpoints, services, ports }: Dirty): void {
+  note({ endpoints, services, ports, redirected }: Dirty): void {
     for (const { before, after } of endpoints.values()) {
       const kept = after?.serving ? after.addresses : [];
       for (const address of before?.serving ? before.addresses : [])
@@ -58,6 +58,10 @@ export class Suspects {
     for (const [key, before] of services) {
       if (before?.virtual_ip && before.virtual_ip !== this.#records.services.get(key)?.virtual_ip)
         this.#virtualIps.add(before.virtual_ip);
+    }
+    for (const key of redirected) {
+      const address = this.#records.services.get(key)?.virtual_ip;
+      if (address) this.#virtualIps.add(address);
     }
     this.#notePorts(ports);
   }

@@ -367,17 +367,21 @@ const CHAINS: Record<string, string[]> = {
     'drop',
   ],
   // Encrypted packets from other nodes are for networks, never for a program of this host. The refusal shows the sender
-  // that this node answers (silent-members.ts).
-  decrypted: ['udp dport @vxlan_ports accept', 'meta l4proto udp reject', 'drop'],
-  // WireGuard authenticates its packets itself, and a peer behind NAT may send from any address.
-  underlay: [
-    'udp dport @tunnel_ports accept',
-    'ip saddr @plain goto admitted',
-    'ip6 saddr @plain6 goto admitted',
+  // that this node answers (paths/).
+  decrypted: [
+    'udp dport @vxlan_ports accept',
+    'meta l4proto udp reject',
+    'icmpv6 type destination-unreachable accept',
     'drop',
   ],
-  // A datagram that begins with 0 is no VXLAN packet, but a probe. The refusal shows that it has arrived (paths.ts).
-  admitted: ['meta l4proto udp @th,64,8 0 reject', 'accept'],
+  // WireGuard authenticates its packets itself, and a peer behind NAT may send from any address.
+  underlay: ['udp dport @tunnel_ports accept', 'ip saddr @plain accept', 'ip6 saddr @plain6 accept', 'drop'],
+  // A datagram that begins with 0 is no VXLAN packet, but a probe. The refusal shows that it has arrived (paths/).
+  // After the host's firewall, which must get the chance to drop it.
+  probed: [
+    'type filter hook input priority 200',
+    'udp dport @vxlan_ports udp dport != @tunnel_ports @th,64,8 0 reject',
+  ],
   // Packets to an address of a bridge. At the end, only those to virtual addresses without backends are left.
   own: [
     'iifname . ip daddr @gateways accept',

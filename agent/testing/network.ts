@@ -27,6 +27,7 @@ import { BRIDGE_OPTION, ERROR_INLETS, WIREGUARD } from '../network/names-of-devi
 import { FakeErrorsTable } from './fake-mtu-errors.js';
 import { FakeTable } from './fake-table.js';
 import { FakeTunnel } from './fake-tunnel.js';
+import type { PathHost } from '../network/paths/paths.js';
 import type { Device } from '../network/readback.js';
 import { trialText } from '../network/table.js';
 import { nothingDirty, Records } from '../network/records.js';
@@ -94,18 +95,18 @@ export function node(t: TestContext) {
   const repairs = { count: 0 };
   const names = { table: new NameTable(new Records(), 'self') };
   /** Opens the networks. `lacks`: the host cannot have networks, and `open` must throw. */
-  const open = async ({ lacks = false } = {}): Promise<Networks> => {
+  const open = async ({ lacks = false, ...paths }: { lacks?: boolean } & PathHost = {}): Promise<Networks> => {
     const networks: Networks = new Networks({
       nodeId: 'self',
       engine,
       commands: host,
       stateDir,
       selfAddr: () => addr,
+      ...paths,
       onLeft: () => undefined,
       onAttached: (containers) => attached.push(containers),
       onAbility: () => abilities.push(networks.problems),
       onRepaired: () => void repairs.count++,
-      probe: () => host.tunnel.probe(),
       clock,
       random: new SeededRandom(1),
       log: silentLog,

@@ -5,11 +5,17 @@ export const network = {
    * hundred nodes fit into one answer.
    */
   network_differences_bytes_max: 128 * 1024,
+  /** Paths that a node probes every 5 s. With more peers, each waits longer for its turn, and the traffic stays the same. */
+  network_paths_per_turn: 16,
   /**
-   * Members whose paths a node probes for one `network verify`. All nodes probe at once, and Linux refuses at most 50
-   * datagrams in a burst (net.ipv4.icmp_msgs_burst).
+   * Paths that a node probes at once because they are suspect, or for a command. All nodes may do so together, and Linux
+   * answers at most 50 datagrams in a burst (net.ipv4.icmp_msgs_burst).
    */
   network_paths_probed_max: 32,
+  /** Broken paths in a node's description, which is stored. More would show no other cause. */
+  network_paths_reported_max: 16,
+  /** Changes of these that all nodes together report in the long run. Each is a write to raft. */
+  network_path_reports_per_second: 10,
   /** Milliseconds without a first handshake after which two nodes use plain VXLAN. WireGuard tries every 5 s. */
   tunnel_handshake_ms: 20_000,
   /** Milliseconds for which a node still accepts plain VXLAN after that handshake. Its peer looks for one every 6 s. */

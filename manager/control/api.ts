@@ -244,6 +244,7 @@ function handlers(options: Options): Handlers {
     getNetwork: ({ ref }) => networks.get(ref),
     removeNetwork: (request) => networks.remove(request),
     verifyNetworks: (_, call) => nodeQuestions(options, call.caller).verifyNetworks(),
+    testPaths: (request, call) => nodeQuestions(options, call.caller).testPaths(request),
     findListeners: (request, call) => nodeQuestions(options, call.caller).findListeners(request),
     findHostPaths: (request, { signal }) => findHostPaths(options, request, signal),
 

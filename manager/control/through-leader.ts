@@ -4,6 +4,8 @@ import type { FindListenersRequest } from '../../proto/gen/swarm/v1/FindListener
 import type { FindListenersResponse } from '../../proto/gen/swarm/v1/FindListenersResponse.js';
 import type { PlanRebootRequest } from '../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import type { PlanRebootResponse } from '../../proto/gen/swarm/v1/PlanRebootResponse.js';
+import type { TestPathsRequest } from '../../proto/gen/swarm/v1/TestPathsRequest.js';
+import type { TestPathsResponse } from '../../proto/gen/swarm/v1/TestPathsResponse.js';
 import type { UpdateNodeRequest } from '../../proto/gen/swarm/v1/UpdateNodeRequest.js';
 import type { VerifyNetworksResponse } from '../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import { storedNode } from '../../proto/objects.js';
@@ -17,6 +19,7 @@ import type { LeaderLink } from './leader-link.js';
 /** Requests to all nodes. Only the leader can make them, since it knows where their sessions are. */
 export interface NodeQuestions {
   verifyNetworks: () => Promise<VerifyNetworksResponse>;
+  testPaths: (request: TestPathsRequest) => Promise<TestPathsResponse>;
   findListeners: (request: FindListenersRequest) => Promise<FindListenersResponse>;
 }
 
@@ -76,6 +79,11 @@ export function nodeQuestions(options: LeaderOptions, caller: Caller): NodeQuest
   const patience = { timeoutMs: TIMEOUT_MS };
   return {
     verifyNetworks: () => ask(questions.verifyNetworks, (leader) => unary(leader, 'VerifyNetworks', {}, patience)),
+    testPaths: (request) =>
+      ask(
+        () => questions.testPaths(request),
+        (leader) => unary(leader, 'TestPaths', request, patience),
+      ),
     findListeners: (request) =>
       ask(
         () => questions.findListeners(request),

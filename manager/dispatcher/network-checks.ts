@@ -23,13 +23,14 @@ import { nodeName } from '../resolve.js';
 import { recordsFor } from '../sessions/networks/node-networks.js';
 import type { NetworkProjection } from '../sessions/networks/projection.js';
 import { dataPathOf } from '../sessions/networks/records.js';
-import type { StoreView } from '../store/types.js';
+import type { Store, StoreView } from '../store/types.js';
+import { PathTests } from './path-tests.js';
 
 /**
- * A node reads its kernel's state, which takes some hundredths of a second for each thousand facts. It waits 11 s for
- * members that do not answer encrypted packets.
+ * A node reads its kernel's state, which takes some hundredths of a second for each thousand facts. It waits up to 14 s
+ * for peers that do not answer its probes.
  */
-const ANSWER_TIMEOUT: Millis = 15_000;
+const ANSWER_TIMEOUT: Millis = 20_000;
 const LISTENERS_TIMEOUT: Millis = 2_000;
 /** While services change, the expected state has often changed when the answer arrives. */
 const ATTEMPTS = 5;
@@ -38,6 +39,7 @@ const ATTEMPTS = 5;
 const NODES_AT_ONCE = 100;
 
 export interface ChecksOptions {
+  store: Store;
   view: StoreView;
   clock: Clock;
   random: Random;
@@ -52,11 +54,16 @@ interface Answer {
 }
 
 export class NetworkChecks {
+  readonly paths: PathTests;
   readonly #options: ChecksOptions;
   readonly #asked = new Map<string, (answer: Answer | Error) => void>();
 
   constructor(options: ChecksOptions) {
     this.#options = options;
+    this.paths = new PathTests({
+      ...options,
+      probe: async (nodeId, peer_ids) => (await this.#ask(nodeId, { peer_ids })).report.paths,
+    });
   }
 
   answered({ report, index }: CheckedNetworks): void {
@@ -128,7 +135,11 @@ export class NetworkChecks {
 
   async #ask(
     nodeId: string,
-    { ports = [], timeout = ANSWER_TIMEOUT }: { ports?: readonly string[]; timeout?: Millis } = {},
+    {
+      ports = [],
+      peer_ids = [],
+      timeout = ANSWER_TIMEOUT,
+    }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
   ): Promise<Answer> {
     const { clock, random, sendTo } = this.#options;
     const check_id = newId(random);
@@ -137,7 +148,7 @@ export class NetworkChecks {
       this.#asked.set(check_id, resolve);
       const silent = `no answer within ${timeout / 1000} s`;
       cancel = clock.after(timeout, () => resolve(swarmError('UNREACHABLE', { addr: 'it', detail: silent })));
-      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports] } }))
+      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids } }))
         resolve(swarmError('UNREACHABLE', { addr: 'it', detail: 'it is not connected to a manager' }));
     });
     cancel();

@@ -75,6 +75,10 @@ export class Term {
       expired: (id) => this.#lose(relay(id), swarmError('CANCELLED', { why: 'no beat came in time' }), RELAY_GRACE),
     });
     this.#presence.start();
+    if (view.cluster()?.tests_paths)
+      this.checks.paths
+        .storeState()
+        .catch((error: unknown) => log.warn({ err: messageOf(error) }, 'cannot end the path test of the last leader'));
     this.#unwatch = store.watch((commit) => this.#note(commit));
   }
 

@@ -78,7 +78,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     uploads: { missing: unused, receive: unused, load: unused },
     visits: { announce: unused, onAuditEvent: unused, noteLoad: unused },
     filesets: unused,
-    questions: { verifyNetworks: unused, findListeners: unused },
+    questions: { verifyNetworks: unused, testPaths: unused, findListeners: unused },
   });
   const server = new RpcServer(parts);
   server.addService(Control.service, controlHandlers(api));

@@ -6,8 +6,10 @@
 import { assert } from '../../lib/assert.js';
 import { type Steps } from '../../lib/slices.js';
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
+import { needsAddresses } from '../../model/network/needs.js';
 import type { Service, Task } from '../../proto/types.js';
 import { Demands } from '../scheduler/demands.js';
+import type { NodeInfo } from '../scheduler/node-info.js';
 import { labelReaders } from '../scheduler/spread.js';
 import type { StoreView } from '../store/types.js';
 import { nextMove } from './next-move.js';
@@ -46,7 +48,8 @@ function* movesOf(picture: Picture, service: Service): Steps<TaskMove[]> {
     serviceId: service.id,
     readers: labelReaders(sample.spec.placement),
     gives: (node: { id: string }) => (movable.get(node.id)?.length ?? 0) > 0,
-    takes: demands.fits.bind(demands),
+    takes: (node: NodeInfo) =>
+      demands.fits(node) && !(needsAddresses(sample) && node.node.description?.paths?.reaches_nobody),
   };
   // In a large cluster, most services have at most one task on each node. This spares them the ranking of all nodes.
   const isCrowded = (id: string): boolean => (picture.nodes.get(id)?.activeOf(service.id) ?? 0) > 1;

@@ -229,3 +229,20 @@ test('scheduler: a task goes to the node with its data, however full that is, un
   assert.equal(await placed(1, 'n1', { ...full, spec: { ...full.spec, availability: 'drain' } }), 'n2');
   assert.equal(await placed(1, 'gone'), 'n2');
 });
+
+test('scheduler: a node that reaches no other gets tasks in overlay networks only when the others are full', async () => {
+  const paths = { broken: [{ node_id: 'n2', mtu: 1450 }], reaches_nobody: true };
+  const isolated = makeNode({ ...node('n1', 'a', 0), description: { resources: { nano_cpus: 9 }, paths } });
+  const placesIn = async (networks: { target: string }[]): Promise<(string | undefined)[]> => {
+    const clock = new SimClock();
+    const tasks = [1, 2, 3, 4].map((id) => task(id, { cpus: 1, max: 0, spread: true }));
+    const store = await storeWith(clock, [
+      ...[isolated, node('n2', 'b', 3)].map((one) => create('node', one)),
+      service,
+      ...tasks.map((one) => create('task', makeTask({ ...one, spec: { ...one.spec, networks } }))),
+    ]);
+    return atOnce(schedule(atOnce(ClusterState.of(store.view, clock)), clock.now())).map((one) => one.node?.id);
+  };
+  assert.deepEqual(await placesIn([{ target: 'overlay' }]), ['n2', 'n2', 'n2', 'n1']);
+  assert.deepEqual(await placesIn([]), ['n1', 'n2', 'n1', 'n2']);
+});

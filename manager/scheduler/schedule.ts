@@ -2,6 +2,8 @@ import { rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { eachInSteps, type Steps } from '../../lib/slices.js';
 import { bindsOf } from '../../model/host-paths/binds.js';
+import { needsAddresses } from '../../model/network/needs.js';
+import { isolatedNodes } from '../../model/network/paths.js';
 import { NO_ERROR, type TaskError } from '../../model/reasons.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import type { Node, Task, TaskStatus } from '../../proto/types.js';
@@ -15,7 +17,7 @@ import { Demands } from './demands.js';
 import { isImageUnchecked } from './filters/images.js';
 import { KeptRoom } from './kept-room.js';
 import { Predecessors } from './predecessors.js';
-import { candidates, labelReaders, treeOf, type Candidates, type Tree } from './spread.js';
+import { avoiding, candidates, labelReaders, treeOf, type Candidates, type Tree } from './spread.js';
 import { VolumeTerms, type VolumeWrite } from './volume-terms.js';
 
 /** The scheduler's decision about one task. */
@@ -96,6 +98,7 @@ class Pass {
   readonly #keptRoom: KeptRoom;
   /** The store with this pass's tasks that have volumes or paths, and with their claims. */
   readonly #draft: Draft;
+  #isolated: ReadonlySet<string> | undefined;
 
   constructor(state: ClusterState, now: Millis, most: number) {
     this.#state = state;
@@ -295,7 +298,14 @@ class Pass {
     }
   }
 
-  #candidates(task: Task, demands: Demands): Candidates {
+  /** In an overlay network, a task is of little use on a node that reaches no other. */
+  #candidates(task: Task, demands: Demands): Omit<Candidates, 'tasks'> {
+    if (!needsAddresses(task)) return this.#ranked(task, demands);
+    this.#isolated ??= isolatedNodes(this.#state.view.nodes);
+    return avoiding(this.#isolated, () => this.#ranked(task, demands));
+  }
+
+  #ranked(task: Task, demands: Demands): Candidates {
     const { placement } = task.spec;
     const readers = labelReaders(placement);
     const preferences = placement?.preferences.map(({ spread }) => spread?.spread_descriptor) ?? [];

@@ -222,3 +222,21 @@ class Leaf implements Candidates {
     this.#ranked.give(this.#taken);
   }
 }
+
+/** Chooses a node of `avoided` only when no other is left, whatever the spread. `open` begins a choice among all. */
+export function avoiding(avoided: ReadonlySet<string>, open: () => Candidates): Omit<Candidates, 'tasks'> {
+  let choice = open();
+  let isAvoiding = avoided.size > 0;
+  return {
+    next(hasRoom, place) {
+      if (!isAvoiding) return choice.next(hasRoom, place);
+      const chosen = choice.next((info) => !avoided.has(info.id) && hasRoom(info), place);
+      if (chosen) return chosen;
+      isAvoiding = false;
+      choice.close();
+      choice = open();
+      return choice.next(hasRoom, place);
+    },
+    close: () => choice.close(),
+  };
+}

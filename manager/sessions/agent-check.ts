@@ -41,6 +41,8 @@ import type { Farewell } from '../../proto/gen/swarm/v1/Farewell.js';
 import type { NetworkAck } from '../../proto/gen/swarm/v1/NetworkAck.js';
 import type { NetworkPosition } from '../../proto/gen/swarm/v1/NetworkPosition.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
+import type { NetworkPath } from '../../proto/gen/swarm/v1/NetworkPath.js';
+import type { PathStatus } from '../../proto/gen/swarm/v1/PathStatus.js';
 import type { NetworkReport } from '../../proto/gen/swarm/v1/NetworkReport.js';
 import type { NodeDescription } from '../../proto/gen/swarm/v1/NodeDescription.js';
 import type { OpenRequests } from '../../proto/gen/swarm/v1/OpenRequests.js';
@@ -91,6 +93,15 @@ const listenAddr = rule('an address with a port', (text: string) => {
   }
 });
 
+const path = fields<NetworkPath>({
+  node_id: id,
+  port,
+  encrypted: anything,
+  mtu: amount,
+  carried: amount,
+  may_lack_icmp: anything,
+});
+
 const description = fields<NodeDescription>({
   hostname: word,
   platform: optional(fields<Platform>({ architecture: word, os: word })),
@@ -133,6 +144,10 @@ const description = fields<NodeDescription>({
   docker_api: all(word, orEmpty(listenAddr)),
   page: all(word, orEmpty(listenAddr)),
   listeners: all(size, list(fields<OwnListener>({ flag: word, address: word, port }), Infinity)),
+  data_path_mtu: amount,
+  paths: optional(
+    fields<PathStatus>({ broken: list(path, limits.network_paths_reported_max), reaches_nobody: anything }),
+  ),
   proxy: optional(fields<ProxyStatus>({ state: anything, problem: sentence, image: bytes(SENTENCE_BYTES) })),
 });
 
@@ -220,6 +235,7 @@ const message = fields<AgentMessage>({
         sequence: amount,
         facts: anything,
         notes: anything,
+        paths: list(path, limits.network_paths_probed_max),
         err: anything,
         listeners: list(fields<PortListener>({ port: word, program: bytes(WORD_BYTES) }), Infinity),
       }),

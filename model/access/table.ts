@@ -69,6 +69,7 @@ export const CLUSTER_CALLS = {
   getNetwork: 'view',
   removeNetwork: 'deploy',
   verifyNetworks: 'admin',
+  testPaths: 'admin',
   findListeners: 'deploy',
   findHostPaths: 'admin',
 

@@ -131,6 +131,8 @@ export const MOMENTS_LEVEL = 11;
 export const ARCHIVE_LEVEL = 11;
 /** From this level on, a node says which sources of bind mounts it has, and the store knows where tasks have written. */
 export const HOST_PATHS_LEVEL = 12;
+/** Nodes probe their paths to each other. */
+export const PATHS_LEVEL = 12;
 /** No field marks it. An older node would reject such a task, and an older manager would not keep it from that node. */
 export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ name }}")', level: 12 };
 /** From this level on, a deploy sends the files of its project along. */

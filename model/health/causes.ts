@@ -119,6 +119,8 @@ class Tracer {
     }
     // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
     if (problem.rule.topic === 'proxy') return this.#firstWith(problem);
+    // One firewall or router breaks the paths of many nodes.
+    if (problem.rule.topic === 'paths') return this.#firstWith(problem);
     // An authority that is down hurts all sites in the same way.
     if (isOfCertificate(problem)) return this.#firstCertificateWith(problem);
     // The same nodes are missing for all volumes. Any other doubt has its own remedy, which must not be hidden.

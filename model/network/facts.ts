@@ -43,8 +43,8 @@ export const facts = {
   /** Only reported if that has happened. The node then restores them. */
   altered: (table: string) => `nftables table ${table}: somebody has deleted or changed its rules`,
   /** Only reported if there is such a member. */
-  silent: (addr: string, port: number) =>
-    `member ${addr}: does not answer encrypted packets. Check that it is up, and that firewalls open UDP port ${port} between the nodes`,
+  silent: (addr: string, port: number, isEncrypted: boolean) =>
+    `member ${addr}: does not answer ${isEncrypted ? 'encrypted' : 'VXLAN'} packets. Check that it is up, and that firewalls open UDP port ${port} between the nodes`,
   /** Only reported if there is such a member. `fitting`: the largest MTU of a network that the path carries. */
   blackHole: (addr: string, arrives: number, needed: number, fitting: number) =>
     `member ${addr}: packets of ${arrives} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with ${mtuOption(fitting)}`,
@@ -61,7 +61,7 @@ export const facts = {
   unused: (record: string, why: string) => `not used: ${record}: ${why}`,
 };
 
-const mtuOption = (mtu: number): string => `--opt ${NETWORK_OPTIONS.mtu}=${mtu}`;
+export const mtuOption = (mtu: number): string => `--opt ${NETWORK_OPTIONS.mtu}=${mtu}`;
 const listed = (items: readonly string[]): string => (items.length === 0 ? 'nothing' : items.join(', '));
 
 /** Returns the sorted facts. `self`: the node's own id. */

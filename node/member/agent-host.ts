@@ -9,6 +9,7 @@ import { ContentsMeter } from '../../agent/disk/contents-meter.js';
 import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import type { CreateProxy } from '../../agent/ingress/proxy.js';
 import type { AgentOwner, NodeUpdate } from '../../agent/owner.js';
+import { sendProbe } from '../../agent/network/paths/probe.js';
 import { hostProbes } from '../../agent/ready/probes.js';
 import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
@@ -81,6 +82,7 @@ export class AgentHost implements Part, AgentOwner {
       bootId: bootId(),
       allowed: options.allowed,
       commands: options.commands,
+      sendProbe,
       shortcomings: options.shortcomings,
       disk: diskSpace,
       meter: meterOf(options),

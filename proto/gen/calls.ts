@@ -51,6 +51,7 @@ export interface ControlCalls {
   GetNetwork: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/GetNetworkResponse.js").GetNetworkResponse; answerName: "GetNetworkResponse"; isStream: false };
   RemoveNetwork: { request: import("./swarm/v1/RemoveNetworkRequest.js").RemoveNetworkRequest; answer: import("./swarm/v1/RemoveNetworkResponse.js").RemoveNetworkResponse; answerName: "RemoveNetworkResponse"; isStream: false };
   VerifyNetworks: { request: import("./swarm/v1/VerifyNetworksRequest.js").VerifyNetworksRequest; answer: import("./swarm/v1/VerifyNetworksResponse.js").VerifyNetworksResponse; answerName: "VerifyNetworksResponse"; isStream: false };
+  TestPaths: { request: import("./swarm/v1/TestPathsRequest.js").TestPathsRequest; answer: import("./swarm/v1/TestPathsResponse.js").TestPathsResponse; answerName: "TestPathsResponse"; isStream: false };
   FindListeners: { request: import("./swarm/v1/FindListenersRequest.js").FindListenersRequest; answer: import("./swarm/v1/FindListenersResponse.js").FindListenersResponse; answerName: "FindListenersResponse"; isStream: false };
   FindHostPaths: { request: import("./swarm/v1/FindHostPathsRequest.js").FindHostPathsRequest; answer: import("./swarm/v1/FindHostPathsResponse.js").FindHostPathsResponse; answerName: "FindHostPathsResponse"; isStream: false };
   ListRoutes: { request: import("./swarm/v1/ListRoutesRequest.js").ListRoutesRequest; answer: import("./swarm/v1/ListRoutesResponse.js").ListRoutesResponse; answerName: "ListRoutesResponse"; isStream: false };

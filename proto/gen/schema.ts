@@ -1199,6 +1199,14 @@ export const schema: object = {
          "type": "ProxyStatus",
          "id": 20
         },
+        "data_path_mtu": {
+         "type": "uint32",
+         "id": 51
+        },
+        "paths": {
+         "type": "PathStatus",
+         "id": 50
+        },
         "listeners": {
          "rule": "repeated",
          "type": "OwnListener",
@@ -1233,6 +1241,47 @@ export const schema: object = {
         "port": {
          "type": "uint32",
          "id": 3
+        }
+       }
+      },
+      "PathStatus": {
+       "fields": {
+        "broken": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "reaches_nobody": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "NetworkPath": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "port": {
+         "type": "uint32",
+         "id": 2
+        },
+        "encrypted": {
+         "type": "bool",
+         "id": 3
+        },
+        "mtu": {
+         "type": "uint32",
+         "id": 4
+        },
+        "carried": {
+         "type": "uint32",
+         "id": 5
+        },
+        "may_lack_icmp": {
+         "type": "bool",
+         "id": 6
         }
        }
       },
@@ -1561,6 +1610,10 @@ export const schema: object = {
         "feature_level": {
          "type": "uint32",
          "id": 13
+        },
+        "tests_paths": {
+         "type": "bool",
+         "id": 50
         },
         "recovered_at": {
          "type": "string",
@@ -6959,6 +7012,10 @@ export const schema: object = {
          "requestType": "VerifyNetworksRequest",
          "responseType": "VerifyNetworksResponse"
         },
+        "TestPaths": {
+         "requestType": "TestPathsRequest",
+         "responseType": "TestPathsResponse"
+        },
         "FindListeners": {
          "requestType": "FindListenersRequest",
          "responseType": "FindListenersResponse"
@@ -8039,6 +8096,27 @@ export const schema: object = {
         }
        }
       },
+      "TestPathsRequest": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "TestPathsResponse": {
+       "fields": {
+        "paths": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "untested": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
       "VerifyNetworksRequest": {
        "fields": {}
       },
@@ -8426,6 +8504,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 6
+        },
+        "paths": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 50
         }
        }
       },
@@ -8965,6 +9048,10 @@ export const schema: object = {
          "type": "string",
          "id": 3
         },
+        "mtu": {
+         "type": "uint32",
+         "id": 50
+        },
         "ingress_mac": {
          "type": "string",
          "id": 4
@@ -9035,6 +9122,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 2
+        },
+        "peer_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 50
         }
        }
       },

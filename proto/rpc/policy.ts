@@ -98,6 +98,7 @@ const table: Record<string, Record<string, Row>> = {
     GetNetwork: reads(READERS),
     RemoveNetwork: removes(USERS),
     VerifyNetworks: reads(USERS),
+    TestPaths: acts(USERS),
     FindListeners: reads(USERS),
     FindHostPaths: reads(USERS),
     ListRoutes: reads(USERS),

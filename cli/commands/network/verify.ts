@@ -15,8 +15,8 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 Asks each node which addresses, published ports and DNS names are really set up there, and compares them with
-those that the managers have stored. Each node also probes its paths to other nodes: one that loses large packets
-without an error is a difference, and one that is only narrow gets a note. The exit code is 1 if a node differs or
+those that the managers have stored. Each node also probes its paths to other nodes: one that is blocked or loses
+large packets is a difference, and one that is only narrow gets a note. The exit code is 1 if a node differs or
 does not answer.`,
     )
     .action(

@@ -5,7 +5,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { nodeName } from '../../../model/node/name.js';
 import { makeCluster } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
-import type { NodeRole } from '../../../proto/types.js';
+import type { Node, NodeRole } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { addNode, buildOf, installOn, nodeOn, packageOf, untilReady } from '../../hosts/add-node.js';
@@ -15,6 +15,7 @@ import { readPackage } from '../../hosts/packages.js';
 import { portsBetween } from '../../hosts/prepare/peers.js';
 import { prepare } from '../../hosts/prepare/prepare.js';
 import { planGrowth } from '../../hosts/prepare/survey.js';
+import { testPaths } from '../../hosts/test-paths.js';
 import { managersOf, viewOf } from '../../hosts/view.js';
 import { parseSshAddress } from '../../remote/ssh.js';
 import type { AddCommand } from '../shared.js';
@@ -32,6 +33,7 @@ const HELP = `
 Each host needs Linux and a login by ssh: as root, or as a user who may use sudo without a password. If it lacks Docker
 Engine or other programs, or a firewall is active there or on a node, the command shows what it would change, and asks.
 Each host gets the version that the managers run. A host that is a member stays as it is.
+At the end, each host probes its network paths to other nodes. A broken one is a warning, with the likely cause.
 The other flags are those of "swarm join". Paths in them are paths on the host.
 
 Examples:
@@ -61,15 +63,21 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
   const cluster = makeCluster(await unary(control, 'GetCluster', {}));
   const view = await viewOf(control, unary);
   const strangers: Host[] = [];
+  const members: Node[] = [];
   // All hosts are checked before one changes: two managers are worse than one or three. ssh may ask at each login.
   for (const host of addresses.map((address) => hosts.at(address))) {
     const node = await nodeOn(host, view, cluster.id);
-    if (!node) strangers.push(host);
-    else io.out(`${host.name} is already the ${node.spec.role} ${nodeName(await untilReady(app, host, node.id))}.\n`);
+    if (!node) {
+      strangers.push(host);
+      continue;
+    }
+    const member = await untilReady(app, host, node.id);
+    members.push(member);
+    io.out(`${host.name} is already the ${node.spec.role} ${nodeName(member)}.\n`);
   }
   if (strangers.length < addresses.length && flags.length > 0)
     io.err(`Warning: members keep their settings, so ${flags.join(' ')} had no effect there.\n`);
-  if (strangers.length === 0) return;
+  if (strangers.length === 0) return testPaths(app, members);
 
   const { role } = options;
   const build = buildOf(view);
@@ -97,10 +105,12 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
     const bin = must(bins.get(host), 'a host that is prepared');
     const joining = { role, token: joinTokenOf(cluster, role), manager, flags, bin };
     const node = await addNode(app, host, joining);
+    members.push(node);
     io.out(`${host.name} has joined as the ${role} ${nodeName(node)}, and is ready.\n`);
     const runs = node.description?.swarm_version ?? '';
     if (runs !== build) io.err(`Warning: it runs ${runs}, while the managers run ${build}.\n`);
   }
+  await testPaths(app, members);
 }
 
 /** Refuses what every host would refuse, and an IP address that only one of several hosts can have. */

@@ -144,7 +144,7 @@ export class NetworkProjection {
   }
 
   get #isMeshInUse(): boolean {
-    return this.#entrances.ports + this.#entrances.routes > 0;
+    return this.#entrances.ports + this.#entrances.routes > 0 || this.#view.cluster()?.tests_paths === true;
   }
   #exists(group: Group): boolean {
     return group === PEERS || group === PROXY || this.#view.networks.get(group) !== undefined;
@@ -177,6 +177,8 @@ export class NetworkProjection {
       for (const node of this.#view.nodes.values()) this.#putNode(node);
     }
     this.#putProxy();
+    if (event.action === 'update' && event.old.tests_paths !== event.object.tests_paths)
+      for (const { id } of this.#view.nodes.values()) this.#touched.nodes.add(id);
     for (const host of changedHosts(old, cluster))
       for (const service of this.#view.services.byRouteHost(host)) this.#putService(service);
   }

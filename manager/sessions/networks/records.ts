@@ -164,7 +164,8 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
   const addresses = { addr, ingress_address, ingress_address6, ingress_mac };
   const encryption = encryptionOf(view.cluster()) === 'off' ? 'unable' : encryptionStateOf(node);
   const other_addrs = wireguard_key === '' ? [] : otherAddressesOf(node);
-  const peer: NetworkPeer = { node_id: node.id, ...addresses, wireguard_key, encryption, other_addrs };
+  const mtu = node.description?.data_path_mtu ?? 0;
+  const peer: NetworkPeer = { node_id: node.id, ...addresses, wireguard_key, encryption, other_addrs, mtu };
   const records: ProjectedRecord[] = [{ group: PEERS, kind: 'peers', value: peer }];
   for (const { network_id, container_id, name, addresses, mac, aliases } of attachedOf(node, view)) {
     const value: NetworkEndpoint = {

@@ -270,7 +270,7 @@ test('networks: a node whose version has no lasting names is correct without the
     const verdict = dispatcher.checks.verifyAll();
     await clock.advance(0);
     const check = must(told.agent.got.findLast(({ network_check }) => network_check)?.network_check, 'a check');
-    const answer = { check_id: check.check_id, sequence: 99, facts, err: '', listeners: [], notes };
+    const answer = { check_id: check.check_id, sequence: 99, facts, err: '', listeners: [], notes, paths: [] };
     told.agent.session.receive({ network_report: answer });
     return (await verdict).nodes.find(({ node_id }) => node_id === 'n1');
   };

@@ -15,6 +15,7 @@ export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'cri
 export const WORDS_OF_RULES: Record<string, string> = {
   node_down: 'Down',
   manager_unreachable: 'Unreachable',
+  path_broken: 'Path broken',
   disk_exhausted: 'Disk full',
   log_unlimited: 'Log without limit',
   disk_full: 'Disk nearly full',

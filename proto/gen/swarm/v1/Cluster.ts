@@ -27,6 +27,7 @@ export interface ClusterInput {
   'last_outage'?: (_swarm_v1_DowntimeInput | null);
   'log_purges'?: (_swarm_v1_LogPurgeInput)[];
   'maintenance'?: (_swarm_v1_MaintenanceInput)[];
+  'tests_paths'?: (boolean);
 }
 
 export interface Cluster {
@@ -48,4 +49,5 @@ export interface Cluster {
   'last_outage': (_swarm_v1_Downtime | null);
   'log_purges': (_swarm_v1_LogPurge)[];
   'maintenance': (_swarm_v1_Maintenance)[];
+  'tests_paths': (boolean);
 }

@@ -140,6 +140,8 @@ import type { TakeDnsNameRequestInput as _swarm_v1_TakeDnsNameRequestInput, Take
 import type { TakeDnsNameResponseInput as _swarm_v1_TakeDnsNameResponseInput, TakeDnsNameResponse as _swarm_v1_TakeDnsNameResponse } from '../../swarm/v1/TakeDnsNameResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
 import type { TestAlertChannelResponseInput as _swarm_v1_TestAlertChannelResponseInput, TestAlertChannelResponse as _swarm_v1_TestAlertChannelResponse } from '../../swarm/v1/TestAlertChannelResponse.js';
+import type { TestPathsRequestInput as _swarm_v1_TestPathsRequestInput, TestPathsRequest as _swarm_v1_TestPathsRequest } from '../../swarm/v1/TestPathsRequest.js';
+import type { TestPathsResponseInput as _swarm_v1_TestPathsResponseInput, TestPathsResponse as _swarm_v1_TestPathsResponse } from '../../swarm/v1/TestPathsResponse.js';
 import type { TimelineRequestInput as _swarm_v1_TimelineRequestInput, TimelineRequest as _swarm_v1_TimelineRequest } from '../../swarm/v1/TimelineRequest.js';
 import type { TimelineResponseInput as _swarm_v1_TimelineResponseInput, TimelineResponse as _swarm_v1_TimelineResponse } from '../../swarm/v1/TimelineResponse.js';
 import type { UpdateBackupTargetRequestInput as _swarm_v1_UpdateBackupTargetRequestInput, UpdateBackupTargetRequest as _swarm_v1_UpdateBackupTargetRequest } from '../../swarm/v1/UpdateBackupTargetRequest.js';
@@ -974,6 +976,15 @@ export interface ControlClient extends grpc.Client {
   testAlertChannel(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
   testAlertChannel(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_TestAlertChannelResponse>): grpc.ClientUnaryCall;
   
+  TestPaths(argument: _swarm_v1_TestPathsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  TestPaths(argument: _swarm_v1_TestPathsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  TestPaths(argument: _swarm_v1_TestPathsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  TestPaths(argument: _swarm_v1_TestPathsRequestInput, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  testPaths(argument: _swarm_v1_TestPathsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  testPaths(argument: _swarm_v1_TestPathsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  testPaths(argument: _swarm_v1_TestPathsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  testPaths(argument: _swarm_v1_TestPathsRequestInput, callback: grpc.requestCallback<_swarm_v1_TestPathsResponse>): grpc.ClientUnaryCall;
+  
   Timeline(argument: _swarm_v1_TimelineRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
   Timeline(argument: _swarm_v1_TimelineRequestInput, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
   timeline(argument: _swarm_v1_TimelineRequestInput, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_swarm_v1_TimelineResponse>;
@@ -1265,6 +1276,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   TestAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_TestAlertChannelResponseInput>;
   
+  TestPaths: grpc.handleUnaryCall<_swarm_v1_TestPathsRequest, _swarm_v1_TestPathsResponseInput>;
+  
   Timeline: grpc.handleServerStreamingCall<_swarm_v1_TimelineRequest, _swarm_v1_TimelineResponseInput>;
   
   UpdateBackupTarget: grpc.handleUnaryCall<_swarm_v1_UpdateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
@@ -1386,6 +1399,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   StreamTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
   TakeDnsName: MethodDefinition<_swarm_v1_TakeDnsNameRequestInput, _swarm_v1_TakeDnsNameResponseInput, _swarm_v1_TakeDnsNameRequest, _swarm_v1_TakeDnsNameResponse>
   TestAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_TestAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_TestAlertChannelResponse>
+  TestPaths: MethodDefinition<_swarm_v1_TestPathsRequestInput, _swarm_v1_TestPathsResponseInput, _swarm_v1_TestPathsRequest, _swarm_v1_TestPathsResponse>
   Timeline: MethodDefinition<_swarm_v1_TimelineRequestInput, _swarm_v1_TimelineResponseInput, _swarm_v1_TimelineRequest, _swarm_v1_TimelineResponse>
   UpdateBackupTarget: MethodDefinition<_swarm_v1_UpdateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_UpdateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   UpdateCluster: MethodDefinition<_swarm_v1_UpdateClusterRequestInput, _swarm_v1_ClusterInput, _swarm_v1_UpdateClusterRequest, _swarm_v1_Cluster>

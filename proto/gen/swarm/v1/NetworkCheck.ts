@@ -4,9 +4,11 @@
 export interface NetworkCheckInput {
   'check_id'?: (string);
   'ports'?: (string)[];
+  'peer_ids'?: (string)[];
 }
 
 export interface NetworkCheck {
   'check_id': (string);
   'ports': (string)[];
+  'peer_ids': (string)[];
 }

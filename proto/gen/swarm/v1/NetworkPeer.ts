@@ -11,6 +11,7 @@ export interface NetworkPeerInput {
   'ingress_address6'?: (string);
   'encryption'?: (_swarm_v1_EncryptionStatus_StateInput);
   'other_addrs'?: (string)[];
+  'mtu'?: (number);
 }
 
 export interface NetworkPeer {
@@ -22,4 +23,5 @@ export interface NetworkPeer {
   'ingress_address6': (string);
   'encryption': (_swarm_v1_EncryptionStatus_State);
   'other_addrs': (string)[];
+  'mtu': (number);
 }

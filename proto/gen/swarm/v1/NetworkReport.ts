@@ -1,6 +1,7 @@
 // Original file: proto/dispatcher.proto
 
 import type { PortListenerInput as _swarm_v1_PortListenerInput, PortListener as _swarm_v1_PortListener } from '../../swarm/v1/PortListener.js';
+import type { NetworkPathInput as _swarm_v1_NetworkPathInput, NetworkPath as _swarm_v1_NetworkPath } from '../../swarm/v1/NetworkPath.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NetworkReportInput {
@@ -10,6 +11,7 @@ export interface NetworkReportInput {
   'err'?: (string);
   'listeners'?: (_swarm_v1_PortListenerInput)[];
   'notes'?: (string)[];
+  'paths'?: (_swarm_v1_NetworkPathInput)[];
 }
 
 export interface NetworkReport {
@@ -19,4 +21,5 @@ export interface NetworkReport {
   'err': (string);
   'listeners': (_swarm_v1_PortListener)[];
   'notes': (string)[];
+  'paths': (_swarm_v1_NetworkPath)[];
 }

@@ -1,0 +1,99 @@
+/** Connects the monitor of paths with this node's records, kernel and proxy. */
+import type { Clock } from '../../../lib/clock.js';
+import type { Log } from '../../../lib/log.js';
+import type { Random } from '../../../lib/random.js';
+import type { PathStatus } from '../../../proto/gen/swarm/v1/PathStatus.js';
+import type { Applier } from '../apply.js';
+import type { Commands } from '../commands.js';
+import type { Outcome } from '../record-reconciler.js';
+import type { Records } from '../records.js';
+import { PathMonitor } from './monitor.js';
+import { assumedMtu, isNeeded, planPaths, type Path } from './plan.js';
+import type { SendProbe } from './probe.js';
+import { reportOn, type PathReport } from './verify.js';
+
+export interface PathHost {
+  /** Undefined: the node probes nothing. */
+  sendProbe?: SendProbe | undefined;
+  /** Called when `status` or `mtu` has changed. */
+  onPaths?: () => void;
+  /** Called when `avoidedTasks` have changed without a change of the records. */
+  onAvoided?: () => void;
+}
+
+interface PathsOptions extends PathHost {
+  records: Records;
+  applier: Pick<Applier, 'devices' | 'dirty'>;
+  networks: { applied(): Promise<Outcome>; settled(): Promise<Outcome> };
+  commands: Commands;
+  selfAddr: () => string;
+  clock: Clock;
+  random: Random;
+  log: Log;
+}
+
+export class Paths {
+  readonly #options: PathsOptions;
+  readonly #monitor: PathMonitor | undefined;
+  #mtu = 0;
+
+  constructor(options: PathsOptions) {
+    const { sendProbe: send, records, applier } = options;
+    this.#options = options;
+    this.#monitor =
+      send &&
+      new PathMonitor({
+        ...options,
+        send,
+        plan: () => planPaths(records, applier.devices, options.selfAddr()),
+        peers: () => records.peers.size,
+        onAvoid: (paths) => this.#avoid(paths),
+        onStatus: () => options.onPaths?.(),
+      });
+  }
+
+  /** Undefined: nothing is broken. */
+  get status(): PathStatus | undefined {
+    return this.#monitor?.status;
+  }
+  /** See `assumedMtu`. Peers need it for the size of their probes. 0: it is not known yet. */
+  get mtu(): number {
+    return this.#mtu;
+  }
+  /** The ids of the tasks that this node's proxy cannot reach. */
+  get avoidedTasks(): ReadonlySet<string> {
+    const { avoided, networks } = this.#options.records;
+    return new Set(avoided.flatMap(({ network_id, task_id }) => (networks.get(network_id)?.ingress ? task_id : [])));
+  }
+
+  /** Call it when the records or the devices may have changed. */
+  changed(): void {
+    const { records, applier, selfAddr, onPaths } = this.#options;
+    if (!this.#monitor || applier.devices.length === 0) return;
+    this.#monitor.changed();
+    const mtu = assumedMtu(records, applier.devices, selfAddr());
+    if (mtu === this.#mtu) return;
+    this.#mtu = mtu;
+    onPaths?.();
+  }
+  /** Tests the paths to these nodes now. None: those that tasks need. */
+  async test(peerIds: readonly string[]): Promise<PathReport> {
+    const { networks, commands, selfAddr } = this.#options;
+    await networks.settled();
+    const isWanted = peerIds.length === 0 ? isNeeded : ({ peer }: Path) => peerIds.includes(peer.node_id);
+    return reportOn((await this.#monitor?.test(isWanted)) ?? [], commands, selfAddr());
+  }
+  stop(): void {
+    this.#monitor?.stop();
+  }
+
+  #avoid(paths: readonly Path[]): void {
+    const { records, applier, networks, onAvoided } = this.#options;
+    const places = paths.flatMap(({ peer: { node_id }, networkIds }) =>
+      networkIds.map((network_id) => ({ node_id, network_id })),
+    );
+    records.avoid(places, applier.dirty);
+    void networks.applied();
+    onAvoided?.();
+  }
+}

@@ -1,0 +1,134 @@
+/** Derives from the records which paths this node has to other nodes, and how to probe each. Pure. */
+import { addressPart, canonicalAddress } from '../../../lib/ip.js';
+import { isEncrypted, tunnelAddressOf, usesTunnel, wireguardPortOf } from '../../../model/network/encryption.js';
+import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
+import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { NAME_SERVER_PORT } from '../dns/rules.js';
+import { bridgeOf, vxlanOf, WIREGUARD } from '../names-of-devices.js';
+import {
+  MTU_LEAST_OF_IPV6,
+  underlayOf,
+  unfragmentedInTunnel,
+  VXLAN_BYTES,
+  WIREGUARD_BYTES,
+  type Underlay,
+} from '../mtu.js';
+import type { Device } from '../readback.js';
+import type { Records } from '../records.js';
+import type { Probe } from './probe.js';
+
+/** To one peer, over one transport. */
+export interface Path {
+  /** Changes when earlier results no longer apply. */
+  key: string;
+  peer: NetworkPeer;
+  encrypted: boolean;
+  /** It is plain because the pair has got no tunnel. */
+  isFallback: boolean;
+  /** The UDP port between the hosts. */
+  port: number;
+  /** The largest packet of a container that it must carry. */
+  mtu: number;
+  /** The networks in which the peer has serving endpoints. None: no task needs the path, and the peer may be down. */
+  networkIds: readonly string[];
+  /** Where probes go: see `probeOf`. */
+  via: 'overlay' | 'tunnel' | 'underlay';
+  /** Their source address, outside the tunnel. The gateway would not do, because every node has it. */
+  from: string;
+}
+
+export const isNeeded = ({ networkIds }: Path): boolean => networkIds.length > 0;
+
+/** Leaves out networks that this node has not set up. `local`: the address of its end of the overlay. */
+export function planPaths(records: Records, devices: readonly Device[], local: string): Path[] {
+  const mtus = new Map(devices.map(({ name, mtu, isUp }) => [name, isUp ? mtu : 0]));
+  const mtuOf = ({ vni }: NodeNetwork): number => Math.min(mtus.get(bridgeOf(vni)) ?? 0, mtus.get(vxlanOf(vni)) ?? 0);
+  const ownInMesh = addressPart(records.mesh[0]?.node_address ?? '');
+  const hasMesh = ownInMesh !== '' && records.mesh.every((network) => mtuOf(network) > 0);
+  const underlay = underlayOf(devices, local);
+  const servedBy = servedNetworks(records);
+  return [...records.peers.values()].flatMap((peer) => {
+    const served = [...(servedBy.get(peer.node_id) ?? [])].filter((network) => mtuOf(network) > 0);
+    const mesh = hasMesh && peer.ingress_address !== '' ? records.mesh : [];
+    const hasTunnel = records.transportTo(peer.node_id) === 'tunnel';
+    const byTransport = groupBy([...served, ...mesh], (network) => hasTunnel || isEncrypted(network));
+    return [...byTransport].map(([encrypted, shared]): Path => {
+      const needed = served.filter((network) => shared.includes(network));
+      const port = shared[0]?.data_path_port ?? 0;
+      // A tunnel has its own addresses, so its probes rely on the peer's ingress network only if tasks do.
+      const isInMesh = (encrypted && needed.length > 0 ? needed : shared).some((network) => mesh.includes(network));
+      const sizes = (needed.length > 0 ? needed : shared).map((network) =>
+        Math.min(mtuOf(network), largestOfTcp(network, underlay, peer)),
+      );
+      return {
+        // Results outlast the pair's change of transport, so that a fallback does not hide a broken path for a while.
+        key: [peer.node_id, peer.addr, peer.wireguard_key, encrypted === hasTunnel, needed.length > 0].join(' '),
+        peer,
+        encrypted,
+        isFallback: !encrypted && records.encryption === 'on' && peer.encryption === 'ready',
+        port: encrypted ? wireguardPortOf(port) : port,
+        mtu: Math.max(...sizes),
+        networkIds: needed.map(({ id }) => id),
+        via: isInMesh ? 'overlay' : encrypted ? 'tunnel' : 'underlay',
+        from: isInMesh ? ownInMesh : local,
+      };
+    });
+  });
+}
+
+/** TCP adapts to the narrower of the two hosts. A peer that reports no MTU may have the smallest that we support. */
+function largestOfTcp(network: NodeNetwork, own: Underlay, peer: NetworkPeer): number {
+  const mtu = Math.min(own.mtu, Math.max(peer.mtu, MTU_LEAST_OF_IPV6));
+  if (usesTunnel(network)) return unfragmentedInTunnel(mtu) - VXLAN_BYTES.ipv6;
+  return mtu - VXLAN_BYTES[own.isIpv6 ? 'ipv6' : 'ipv4'];
+}
+
+/**
+ * Returns the MTU that TCP connections to this node assume for its host. Without a tunnel, nothing clamps them, and
+ * containers keep their MTU when that of the host shrinks.
+ */
+export function assumedMtu({ networks }: Records, devices: readonly Device[], local: string): number {
+  const { mtu, isIpv6 } = underlayOf(devices, local);
+  const plain = new Set([...networks.values()].flatMap((network) => (usesTunnel(network) ? [] : vxlanOf(network.vni))));
+  const added = VXLAN_BYTES[isIpv6 ? 'ipv6' : 'ipv4'];
+  return Math.max(mtu, ...devices.flatMap((device) => (plain.has(device.name) ? device.mtu + added : [])));
+}
+
+/** By node id. The endpoints of a node that is down do not serve. */
+function servedNetworks({ endpoints, networks }: Records): Map<string, Set<NodeNetwork>> {
+  const served = new Map<string, Set<NodeNetwork>>();
+  for (const { serving, node_id, network_id } of endpoints.values()) {
+    const network = networks.get(network_id);
+    if (serving && network) served.set(node_id, (served.get(node_id) ?? new Set<NodeNetwork>()).add(network));
+  }
+  return served;
+}
+
+/** RFC 863. Chain `decrypted` of table.ts refuses it. */
+const DISCARD_PORT = 9;
+
+/** Returns the probe that is as large between the hosts as a container's packet of `size` bytes. */
+export function probeOf(path: Path, size: number): Probe {
+  const { via, from, peer, port } = path;
+  switch (via) {
+    // Every node opens this port in its host's firewall, and listens on it only at the gateways.
+    case 'overlay':
+      return { from, to: peer.ingress_address, port: NAME_SERVER_PORT, size };
+    case 'tunnel':
+      return {
+        to: `${tunnelAddressOf(peer.wireguard_key)}%${WIREGUARD}`,
+        port: DISCARD_PORT,
+        size: size + VXLAN_BYTES.ipv6,
+      };
+    // The last resort, because the answer does not return by VXLAN. See chain `probed`.
+    case 'underlay':
+      return { from, to: canonicalAddress(peer.addr), port, size: size + bytesAdded(path) };
+  }
+}
+
+/** By how much a container's packet has grown between the hosts. */
+export function bytesAdded({ peer, encrypted }: Path): number {
+  const family = peer.addr.includes(':') ? 'ipv6' : 'ipv4';
+  return encrypted ? VXLAN_BYTES.ipv6 + WIREGUARD_BYTES[family] : VXLAN_BYTES[family];
+}

@@ -1,0 +1,85 @@
+/**
+ * What the probes of one path have shown, and which ones come next. It counts rounds instead of time, so a process that
+ * was stalled has missed one round at most. Pure.
+ */
+
+/** Rounds in a row without an answer to the full size, until a path is broken. */
+export const ROUNDS_TO_FAIL = 10;
+/** The same for a path that has never worked: the peer may still be applying its records. */
+const ROUNDS_TO_FAIL_NEW = 18;
+/** Answers in a row until a broken path is healthy. */
+const ANSWERS_TO_HEAL = 3;
+/** After so many rounds without any answer, earlier answers to smaller probes no longer count. */
+const ROUNDS_OF_SILENCE = 4;
+export const SMALL_BYTES = 60;
+const PRECISION_BYTES = 10;
+
+export interface PathState {
+  verdict: 'unknown' | 'healthy' | 'broken';
+  /** Of a broken path: the largest size that arrives. 0: none. */
+  carried: number;
+  /** Of a broken path: answers in a row to the full size. */
+  answers: number;
+  search?: Search;
+}
+
+/** A binary search for the largest size that arrives. Any answer to the full size ends it. */
+interface Search {
+  rounds: number;
+  silentRounds: number;
+  arrives: number;
+  lost: number;
+}
+
+export const UNKNOWN: PathState = { verdict: 'unknown', carried: 0, answers: 0 };
+const HEALTHY: PathState = { ...UNKNOWN, verdict: 'healthy' };
+
+/** Whether the verdict may be about to change. Such a path is probed in every round. */
+export const isSuspect = ({ search, answers }: PathState): boolean => search !== undefined || answers > 0;
+
+export const suspected = (state: PathState, mtu: number): Required<PathState> => ({
+  ...state,
+  search: state.search ?? { rounds: 0, silentRounds: 0, arrives: 0, lost: mtu },
+});
+
+/** The largest comes first, because a kernel answers about one datagram a second (net.ipv4.icmp_ratelimit). */
+export function sizesToProbe({ verdict, search }: PathState, mtu: number): number[] {
+  if (search && search.arrives > 0) return [mtu, middleOf(search), SMALL_BYTES];
+  return verdict === 'broken' || search?.rounds ? [mtu, SMALL_BYTES] : [mtu];
+}
+
+const middleOf = ({ arrives, lost }: Search): number =>
+  Math.floor((arrives + lost) / 2 / PRECISION_BYTES) * PRECISION_BYTES;
+
+/** A probe of the full size was answered. */
+export function answered({ verdict, carried, answers }: PathState): PathState {
+  return verdict === 'broken' && answers + 1 < ANSWERS_TO_HEAL ? { verdict, carried, answers: answers + 1 } : HEALTHY;
+}
+
+/** A round has ended without that. `largest`: the largest size that was answered in it; 0 for none. */
+export function missed(state: PathState, largest: number, mtu: number): PathState {
+  const isAsBefore = state.verdict === 'broken' && (largest === 0) === (state.carried === 0);
+  if (isAsBefore && !state.search) return { ...state, answers: 0 };
+  const search = narrowed(suspected(state, mtu).search, largest);
+  const patience = state.verdict === 'unknown' ? ROUNDS_TO_FAIL_NEW : ROUNDS_TO_FAIL;
+  if (search.rounds < patience) return { ...state, answers: 0, search };
+  return { verdict: 'broken', carried: search.arrives, answers: 0 };
+}
+
+function narrowed(search: Search, largest: number): Search {
+  const silentRounds = largest === 0 ? search.silentRounds + 1 : 0;
+  const isMiddleLost = search.arrives > 0 && largest > 0 && largest < middleOf(search);
+  return {
+    rounds: search.rounds + 1,
+    silentRounds,
+    arrives: silentRounds < ROUNDS_OF_SILENCE ? Math.max(search.arrives, largest) : 0,
+    lost: isMiddleLost ? middleOf(search) : search.lost,
+  };
+}
+
+/** The largest size that arrives, for somebody who waits. Undefined: it is too early to say. */
+export function resultOf(state: PathState, mtu: number): number | undefined {
+  if (state.search) return state.search.rounds < ROUNDS_TO_FAIL ? undefined : state.search.arrives;
+  if (state.answers > 0 || state.verdict === 'unknown') return undefined;
+  return state.verdict === 'healthy' ? mtu : state.carried;
+}

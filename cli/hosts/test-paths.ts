@@ -1,0 +1,41 @@
+/** The last step of `swarm node add`. */
+import { messageOf, SwarmError } from '../../lib/errors.js';
+import { someOf } from '../../lib/some-of.js';
+import { brokenPathsOf, explainPaths } from '../../model/network/paths.js';
+import { nodeName } from '../../model/node/name.js';
+import type { Node } from '../../proto/types.js';
+import type { App } from '../app.js';
+import { unary } from '../call.js';
+import { viewOf } from './view.js';
+
+const TIMEOUT_MS = 90_000;
+
+/** Tests the paths from these nodes to the others. A failure is only a warning, because the nodes have joined. */
+export async function testPaths(app: App, nodes: readonly Node[]): Promise<void> {
+  app.io.err('Testing the network paths to the other nodes\n');
+  const lines = await Promise.all(nodes.map((node) => resultsOf(app, node)));
+  for (const line of lines.flat()) app.io.err(`${line}.\n`);
+}
+
+async function resultsOf({ control }: App, node: Node): Promise<string[]> {
+  const notTested = (why: string): string[] => [`Warning: the paths of ${nodeName(node)} were not tested: ${why}`];
+  try {
+    const { paths, untested } = await unary(control, 'TestPaths', { node_id: node.id }, { timeoutMs: TIMEOUT_MS });
+    if (untested !== '') return notTested(untested);
+    const nodes = new Map((await viewOf(control, unary)).nodes.map((each) => [each.id, each]));
+    const failed = new Set(paths.filter(({ carried, mtu }) => carried < mtu).map(({ node_id }) => node_id));
+    const reached = [...nodes.values()].filter(
+      ({ id }) => !failed.has(id) && paths.some(({ node_id }) => node_id === id),
+    );
+    const names = someOf(reached.map(nodeName).sort(), 8);
+    const broken = explainPaths(brokenPathsOf(nodes.get(node.id) ?? node, nodes, paths));
+    const lines = [
+      ...(reached.length > 0 ? [`${nodeName(node)} reaches ${names}, with small and large packets`] : []),
+      ...broken.map(({ text, advice }) => `Warning: ${text}. ${advice}`),
+    ];
+    return lines.length > 0 ? lines : notTested('nodes have stopped answering the managers');
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    return notTested(messageOf(error));
+  }
+}

@@ -1,0 +1,109 @@
+/** The verdict on the paths between nodes, from what the nodes report (agent/network/paths/). Pure. */
+import { someOf } from '../../lib/some-of.js';
+import type { NetworkPath } from '../../proto/gen/swarm/v1/NetworkPath.js';
+import type { Node } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
+import { nodeReason } from '../reasons.js';
+import { isBehindNat, wireguardPortOf } from './encryption.js';
+import { mtuOption } from './facts.js';
+
+interface Nodes {
+  get(id: string): Node | undefined;
+  values(): Iterable<Node>;
+}
+
+export interface BrokenPath {
+  from: Node;
+  to: Node;
+  path: NetworkPath;
+  /** The likely one. `nat`: one of the two is behind NAT, and they have no tunnel. */
+  cause: 'firewall' | 'nat' | 'two_nats' | 'mtu';
+}
+
+/** The silence of any other node says nothing about the network, and its own report may be outdated. */
+export function isResponsive({ status }: Node): boolean {
+  const reason = nodeReason(status);
+  return status.state === 'ready' && reason !== 'busy' && reason !== 'restarting';
+}
+
+/** `paths`: what `from` has found. Default: what it has last reported. */
+export function brokenPathsOf(
+  from: Node,
+  nodes: Pick<Nodes, 'get'>,
+  paths: readonly NetworkPath[] = from.description?.paths?.broken ?? [],
+): BrokenPath[] {
+  return paths.flatMap((path) => {
+    const to = nodes.get(path.node_id);
+    if (!to || path.carried >= path.mtu || !isResponsive(from) || !isResponsive(to)) return [];
+    return { from, to, path, cause: causeOf(path, [from, to]) };
+  });
+}
+
+function causeOf({ carried, encrypted }: NetworkPath, [from, to]: [Node, Node]): BrokenPath['cause'] {
+  if (carried > 0) return 'mtu';
+  const hidden = from.status.addr === to.status.addr ? 0 : [from, to].filter(isBehindNat).length;
+  if (hidden === 2) return 'two_nats';
+  return hidden === 1 && !encrypted ? 'nat' : 'firewall';
+}
+
+/** Returns the ids of the nodes that reach no other, although others are up. */
+export function isolatedNodes(nodes: Nodes): Set<string> {
+  const isolated = new Set<string>();
+  for (const node of nodes.values()) {
+    if (!node.description?.paths) continue;
+    for (const { from, to } of brokenPathsOf(node, nodes))
+      for (const end of [from, to]) if (end.description?.paths?.reaches_nobody) isolated.add(end.id);
+  }
+  return isolated;
+}
+
+export interface PathExplanation {
+  title: string;
+  /** The title with the port and the likely cause. */
+  text: string;
+  advice: string;
+}
+
+/** Explains the broken paths of one node. Those with the same port and cause share an explanation. */
+export function explainPaths(broken: readonly BrokenPath[]): PathExplanation[] {
+  const [first] = broken;
+  if (!first) return [];
+  const alike = broken.filter(({ cause, path }) => cause === first.cause && path.port === first.path.port);
+  const narrowest = alike.reduce((a, b) => (b.path.carried < a.path.carried ? b : a));
+  const peers = someOf(alike.map(({ to }) => nodeName(to)).sort(), 4);
+  return [explain(narrowest, peers), ...explainPaths(broken.filter((one) => !alike.includes(one)))];
+}
+
+function explain({ from, to, path, cause }: BrokenPath, peers: string): PathExplanation {
+  const { port, encrypted, mtu, carried, may_lack_icmp } = path;
+  const title = `node ${nodeName(from)} ${cause === 'mtu' ? 'loses large packets to' : 'cannot reach'} ${peers}`;
+  const where = `${title} on UDP port ${port} (${encrypted ? 'WireGuard' : 'VXLAN'})`;
+  const tunnelPort = encrypted ? port : wireguardPortOf(port);
+  const hasFallenBack = !encrypted && [from, to].every(({ description }) => description?.encryption?.state === 'ready');
+  switch (cause) {
+    case 'firewall':
+      return {
+        title,
+        text: `${where}. Likely cause: a firewall`,
+        advice: `Allow UDP ${hasFallenBack ? `ports ${port} and ${tunnelPort}` : `port ${port}`}${may_lack_icmp ? ' and ICMP' : ''} between these nodes in both directions, on the hosts and at their provider`,
+      };
+    case 'nat':
+      return {
+        title,
+        text: `${where}. Likely cause: one side is behind NAT, which only WireGuard can cross`,
+        advice: `Use "swarm update --encryption on", install wireguard-tools on both hosts, and allow UDP port ${tunnelPort} on the other side`,
+      };
+    case 'two_nats':
+      return {
+        title,
+        text: `${where}. Likely cause: they are behind different NATs, so neither can connect to the other`,
+        advice: `Forward UDP port ${tunnelPort} (WireGuard) to the node on one of the routers, or connect the hosts through a VPN`,
+      };
+    case 'mtu':
+      return {
+        title,
+        text: `${where}: packets of ${carried} bytes arrive, but not those of ${mtu}, so large requests hang. Likely cause: a link with a smaller MTU, and blocked ICMP`,
+        advice: `Lower the MTU of the interface on each of these hosts by ${mtu - carried} bytes, or create the networks with ${mtuOption(carried)}`,
+      };
+  }
+}

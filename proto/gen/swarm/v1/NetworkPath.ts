@@ -1,0 +1,20 @@
+// Original file: proto/objects.proto
+
+
+export interface NetworkPathInput {
+  'node_id'?: (string);
+  'port'?: (number);
+  'encrypted'?: (boolean);
+  'mtu'?: (number);
+  'carried'?: (number);
+  'may_lack_icmp'?: (boolean);
+}
+
+export interface NetworkPath {
+  'node_id': (string);
+  'port': (number);
+  'encrypted': (boolean);
+  'mtu': (number);
+  'carried': (number);
+  'may_lack_icmp': (boolean);
+}

@@ -1,0 +1,10 @@
+// Original file: proto/control.proto
+
+
+export interface TestPathsRequestInput {
+  'node_id'?: (string);
+}
+
+export interface TestPathsRequest {
+  'node_id': (string);
+}
