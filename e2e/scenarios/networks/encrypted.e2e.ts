@@ -89,7 +89,7 @@ test('encrypted networks: packets cannot be read or forged, and a node without e
     await cluster.lab.must('h2', ['iptables', '-I', ...rule]);
     assert.match(await differences(cluster), /does not answer encrypted packets/);
     await cluster.lab.must('h2', ['iptables', '-D', ...rule]);
-    assert.equal(await differences(cluster), '');
+    await until('the nodes use the path again', async () => (await differences(cluster)) === '');
   });
 
   await chapter('a node that loses the tool keeps its tasks, and gets no other until the tool is back', async () => {

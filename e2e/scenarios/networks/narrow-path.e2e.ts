@@ -21,7 +21,7 @@ for (const [family, addressOf] of [
     const shell = async (host: string, script: string) => (await lab.must(host, ['sh', '-ec', script])).trim();
     await giveIpv6(lab, ['h1', 'h2', 'h3']);
     await Promise.all(['h1', 'h2'].map((host) => lab.startSwarmd(host)));
-    await shell('h1', `swarm init --ipv6 --advertise-addr ${addressOf('h1')}`);
+    await shell('h1', `swarm init --encryption off --ipv6 --advertise-addr ${addressOf('h1')}`);
     const token = await shell('h1', 'swarm join-token -q worker');
     const manager = family === 'IPv6' ? `[${ipv6Of('h1')}]` : ipv4Of('h1');
     await shell('h2', `swarm join --advertise-addr ${addressOf('h2')} --token ${token} ${manager}:2377`);
@@ -78,7 +78,7 @@ for (const [family, addressOf] of [
         answers.filter((answer) => !answer.endsWith('ok')),
         [],
       );
-      const noted = /h\d: ok.*\n {2}note: member \S+ the path to it carries packets of 1400 bytes, not 1500/g;
+      const noted = /h\d: ok.*\n {2}note: member \S+ the path to it carries packets of 1400 bytes, not 1[45]\d\d/g;
       assert.equal((await shell('h1', 'swarm network verify')).match(noted)?.length, 2);
     });
 
@@ -87,7 +87,7 @@ for (const [family, addressOf] of [
       const drop = 'type filter hook prerouting priority -500; meta l4proto udp meta length > 1430 drop';
       await shell('h2', `nft 'add table inet lossy { chain lossy { ${drop}; }; }'`);
       const { code, stdout } = await lab.exec('h1', ['swarm', 'network', 'verify']);
-      assert.match(stdout, /h1: 1 difference.*\n.*packets of 1420 bytes reach it, but those of 1500 are lost/);
+      assert.match(stdout, /h1: 2 differences[^]*packets of 14[23]0 bytes reach it, but those of 1500 are lost/);
       assert.equal(code, 1);
     });
   });

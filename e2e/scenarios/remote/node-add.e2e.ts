@@ -7,7 +7,8 @@ import { trySystemCall } from '../../../lib/system-errors.js';
 import { allowSudo, BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
 import { packageWith } from '../../lab/packages.js';
-import type { Result } from '../../lab/run.js';
+import { dropUdp } from '../../lab/links.js';
+import { until, type Result } from '../../lab/run.js';
 import { GUEST, LabSsh } from '../../lab/ssh.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -88,6 +89,14 @@ test('node add: a laptop makes a cluster of hosts that have only Docker and Node
     assert.match(await succeeds(add('--role', 'worker', 'ssh://root@10.77.0.2')), /already the manager h2/);
     await cluster.caughtUp();
     assert.deepEqual(cluster.node('h2').spec, before);
+  });
+  await chapter('it ends with a test of the paths, although no service needs them yet', async () => {
+    const undo = await dropUdp(lab, 'h2', 'h3');
+    const { code, stderr } = await add('ssh://root@h3');
+    await undo();
+    assert.match(stderr, /h3 reaches h1, .*\nWarning: node h3 cannot reach h2 on UDP port 47\d\d .* a firewall/);
+    assert.equal(code, 0);
+    await until('the test has left no network', async () => !(await lab.must('h3', ['ip', 'link'])).includes('sw-'));
   });
   await chapter('a node of another swarm is refused, and joins from a file after it has left', async () => {
     await succeeds(at('h4', 'init'));

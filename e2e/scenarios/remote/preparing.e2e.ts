@@ -124,8 +124,9 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
     );
   });
 
-  await chapter('a second run has nothing to do', async () => {
+  await chapter('a second run only tests the paths through the firewalls', async () => {
     const { stdout, stderr } = await user.try(`${SWARM} node add ssh://root@h2 ssh://root@h3`);
-    assert.deepEqual([stdout.match(/is already the manager/g)?.length, stderr], [2, '']);
+    assert.equal(stdout.match(/is already the manager/g)?.length, 2);
+    assert.match(stderr, /^Testing the network paths.*\nh2 reaches h1\b.* h3, .*\nh3 reaches h1\b.* h2, .*\n$/);
   });
 });
