@@ -57,7 +57,7 @@ export class Nat {
 
   /** Forwards a port of the outer address to the same port of a host. */
   forward(protocol: 'tcp' | 'udp', port: number, host: string): Promise<void> {
-    const rule = `iifname wan ${protocol} dport ${port} dnat to ${this.#lab.address(host)}`;
+    const rule = `iifname wan fib daddr type local ${protocol} dport ${port} dnat to ${this.#lab.address(host)}`;
     return this.#run(`nft add rule ip router forwarded_ports ${rule}`);
   }
 

@@ -16,8 +16,8 @@ const ANSWERED_WITHIN: Millis = 15_000;
 const KEEPALIVE_BYTES = 400;
 
 export interface Search {
-  /** The address that the peer announces. */
-  addr: string;
+  /** The peer's addresses, beginning with the one that it announces. */
+  candidates: readonly string[];
   /** How many candidates were tried before the present one, and when that got its turn. */
   turn: number;
   turnAt: Millis;
@@ -39,19 +39,31 @@ export interface SearchFacts {
 /** Returns the next state, and the endpoint that the peer must have. */
 export function nextEndpoint(last: Search | undefined, facts: SearchFacts): { search: Search; endpoint: string } {
   const { peer, port, found, now } = facts;
-  const candidates = [peer.addr, ...peer.other_addrs];
+  const candidates = [peer.addr, ...peer.other_addrs].map(canonicalAddress);
   const candidate = (turn: number): string =>
-    formatAddr({ host: canonicalAddress(candidates[turn % candidates.length] ?? peer.addr), port });
+    formatAddr({ host: candidates[turn % candidates.length] ?? peer.addr, port });
   const heard = { received: found?.received ?? 0, sent: found?.sent ?? 0 };
-  const first: Search = { addr: peer.addr, turn: 0, turnAt: now, heard, askedAt: undefined, isConnected: false };
-  if (!found || (last && last.addr !== peer.addr)) return { search: first, endpoint: candidate(0) };
+  const first: Search = { candidates, turn: 0, turnAt: now, heard, askedAt: undefined, isConnected: false };
+  const moved = last && found && movedTo(last.candidates, candidates, found.endpoint);
+  if (!found || moved !== undefined) return { search: { ...first, turn: moved ?? 0 }, endpoint: candidate(moved ?? 0) };
   const { endpoint, hasHandshake } = found;
   if (last?.heard.received !== heard.received) return { search: { ...first, isConnected: hasHandshake }, endpoint };
   const askedAt = last.askedAt ?? (heard.sent - last.heard.sent > KEEPALIVE_BYTES ? now : undefined);
   const isConnected = hasHandshake && now - (askedAt ?? now) < ANSWERED_WITHIN;
-  const search = { ...last, askedAt, isConnected };
+  const search = { ...last, candidates, askedAt, isConnected };
   if (isConnected || now - last.turnAt < TURN) return { search, endpoint };
   // An idle peer answers nowhere. When it returns, the address that its administrator chose must come first.
   const turn = peer.encryption === 'idle' ? 0 : last.turn + 1;
   return { search: { ...search, turn, turnAt: now }, endpoint: candidate(turn) };
+}
+
+/**
+ * Returns the candidate that replaces the endpoint, if the managers report a move. Behind NAT, this node cannot wait
+ * for a packet from the new address, because its router would drop that.
+ */
+function movedTo(before: readonly string[], now: readonly string[], endpoint: string): number | undefined {
+  if (before[0] !== now[0]) return 0;
+  const host = endpoint.replace(/^\[|\]?:\d+$/g, '');
+  const added = now.findIndex((address) => !before.includes(address));
+  return added >= 0 && before.includes(host) && !now.includes(host) ? added : undefined;
 }

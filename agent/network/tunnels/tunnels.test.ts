@@ -115,6 +115,8 @@ test('tunnels: the addresses of a silent peer take turns, and one that answers s
   await it.tell('required', { other_addrs: ['203.0.113.8'] });
   await it.clock.advance(60_000);
   assert.equal(peer.endpoint, '203.0.113.8:31000');
+  await it.tell('required', { other_addrs: ['203.0.113.9'] });
+  assert.equal(peer.endpoint, '203.0.113.9:4790', 'the managers have seen it move');
   await it.networks().close();
 });
 
