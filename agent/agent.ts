@@ -93,6 +93,8 @@ export interface AgentOptions {
   logHost?: LogHost | undefined;
   /** Default: one that answers containers at the gateways of their networks. */
   nameServer?: NetworksOptions['nameServer'];
+  /** Undefined: the node does not probe its paths to other nodes. */
+  sendProbe?: NetworksOptions['sendProbe'];
   /** Runs the system's programs that configure networks. */
   commands: Commands;
   /**
@@ -191,12 +193,16 @@ export class Agent {
           },
           besides: (source, name) => engineNames.addressesOf(source, name),
         }),
+      onEncryption: () => this.#describe(),
       onAttached: (containers) => talk.attached(containers),
       onLeft: (containerId) => worker.containerLeft(containerId),
       onAbility: () => {
         this.#describe();
         shortcomings?.lookAgain();
       },
+      sendProbe: this.#options.sendProbe,
+      onPaths: () => this.#describe(),
+      onAvoided: () => talk.avoid(),
       onRepaired: () => shortcomings?.lookAgain(),
       clock,
       random,
@@ -298,10 +304,18 @@ export class Agent {
       if (!isUp) return;
       const { tlsInfo, notice = '' } = owner?.describe() ?? {};
       const dataPathAddr = dataPath.known.announced;
-      const { wireguardKey, problems } = networks;
+      const { wireguardKey, problems, encryption } = networks;
       const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, listeners, notice };
       sessions.describe(
-        describeNode(info(), { ...own, bootId, shortcomings: shortcomings?.known ?? [], proxy: proxy?.status }),
+        describeNode(info(), {
+          ...own,
+          encryption,
+          bootId,
+          shortcomings: shortcomings?.known ?? [],
+          proxy: proxy?.status,
+          paths: networks.paths.status,
+          dataPathMtu: networks.paths.mtu,
+        }),
       );
     };
     const onInfo = (told: EngineInfo): void => {

@@ -1,4 +1,5 @@
 import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
+import type { PathStatus } from '../proto/gen/swarm/v1/PathStatus.js';
 import type { ProxyStatus } from '../proto/gen/swarm/v1/ProxyStatus.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
 import { cut } from '../lib/cut.js';
@@ -7,6 +8,7 @@ import { BUILD, FEATURE_LEVEL } from '../lib/version.js';
 import { makeNodeDescription } from '../proto/objects.js';
 import type { NodeDescription } from '../proto/types.js';
 import type { EngineInfo } from './engine/engine.js';
+import type { EncryptionStatus } from '../proto/gen/swarm/v1/EncryptionStatus.js';
 
 /** Maximum length of a shortcoming. Managers refuse longer ones. */
 const SHORTCOMING_BYTES = 1024;
@@ -22,6 +24,7 @@ export interface OwnFacts {
   notice: string;
   /** See NodeDescription. */
   wireguardKey: string;
+  encryption?: EncryptionStatus | undefined;
   /** Why no task in an overlay network, or in an encrypted one, can start here. "": tasks can start. */
   problems: { networks: string; encryption: string };
   tlsInfo?: TlsInfoInput | undefined;
@@ -33,6 +36,8 @@ export interface OwnFacts {
   bootId?: string | undefined;
   listeners?: readonly OwnListener[] | undefined;
   proxy?: ProxyStatus | undefined;
+  dataPathMtu?: number;
+  paths?: PathStatus | undefined;
 }
 
 export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
@@ -64,10 +69,15 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     feature_level: FEATURE_LEVEL,
     network_problem: cut(networks, limits.status_text_bytes_max),
     encryption_problem: cut(encryption, limits.status_text_bytes_max),
+    encryption: own.encryption
+      ? { ...own.encryption, problem: cut(own.encryption.problem, limits.status_text_bytes_max) }
+      : null,
     docker_api: own.apiAt,
     page: own.pageAt,
     boot_id: own.bootId ?? '',
     listeners: [...(own.listeners ?? [])],
     proxy: own.proxy ?? null,
+    data_path_mtu: own.dataPathMtu ?? 0,
+    paths: own.paths ?? null,
   });
 }

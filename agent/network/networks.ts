@@ -13,7 +13,7 @@ import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import { isEncrypted } from '../../model/network/encryption.js';
+import { usesTunnel } from '../../model/network/encryption.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { noNetworkChanges } from '../../proto/network-changes.js';
 import { facts } from '../../model/network/facts.js';
@@ -36,24 +36,23 @@ import { watchNetworks } from './engine-events.js';
 import { factsInForce, misaddressed } from './facts.js';
 import { Kernel } from './kernel.js';
 import { listenersOn } from './listeners.js';
-import { WIREGUARD } from './names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { Notices } from './notices.js';
 import { ownPortsPart } from './own-ports.js';
-import { checkPaths, type PathReport } from './paths.js';
-import type { Device } from './readback.js';
+import { Paths, type PathHost } from './paths/paths.js';
 import { RecordFilter } from './record-filter.js';
 import { RecordReconciler, together, type Conditions, type Outcome } from './record-reconciler.js';
 import { RecordStore } from './record-store.js';
 import { Records } from './records.js';
 import { Repairs } from './repairs.js';
 import { Retry } from './retry.js';
-import { probeByUdp, silentMembers, type SilentMembersOptions } from './silent-members.js';
 import { TABLE } from './table.js';
 import { attachmentsOf, networkingOf } from './task-networking.js';
 import { Wireguard } from './wireguard.js';
+import { Tunnels } from './tunnels/tunnels.js';
+import type { EncryptionStatus } from '../../proto/gen/swarm/v1/EncryptionStatus.js';
 
-export interface NetworksOptions {
+export interface NetworksOptions extends PathHost {
   nodeId: string;
   engine: Engine;
   commands: Commands;
@@ -78,10 +77,10 @@ export interface NetworksOptions {
   onLeft: (containerId: string | undefined) => void;
   /** Called when `wireguardKey` or `problems` have changed, or when programs of the host were installed or removed. */
   onAbility?: () => void;
+  /** Called when `encryption` has changed. */
+  onEncryption?: () => void;
   /** Called after a repair. Somebody had changed our settings, and may have changed more on this host. */
   onRepaired?: (() => void) | undefined;
-  /** Default: datagrams. See SilentMembersOptions. */
-  probe?: SilentMembersOptions['probe'];
   clock: Clock;
   random: Random;
   log: Log;
@@ -93,6 +92,7 @@ const LISTED: Millis = 250;
 const RETRY: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
 export class Networks {
+  readonly paths: Paths;
   readonly #options: NetworksOptions;
   readonly #records = new Records();
   readonly #filter: RecordFilter;
@@ -100,6 +100,7 @@ export class Networks {
   readonly #devices: Devices;
   readonly #kernel: Kernel;
   readonly #wireguard: Wireguard;
+  readonly #tunnels: Tunnels;
   readonly #applier: Applier;
   readonly #ability: Ability;
   readonly #attached: Attached;
@@ -125,6 +126,15 @@ export class Networks {
     this.#wireguard = new Wireguard(commands);
     this.#devices = new Devices({ nodeId, engine, commands, log, selfAddr, wireguard: this.#wireguard });
     this.#kernel = new Kernel({ commands, log });
+    this.#tunnels = new Tunnels({
+      ...{ records: this.#records, wireguard: this.#wireguard, clock, log },
+      onDue: () => void this.#enforcement.request(),
+      onStages: (stages) => {
+        this.#records.putStages(stages, this.#applier.dirty);
+        this.#store.write([...stages.keys()].map((id) => `pair/${id}` as const));
+      },
+      onStatus: () => options.onEncryption?.(),
+    });
     this.#applier = new Applier({
       nodeId,
       ownPorts: () => ownPortsPart(options.ownPort?.(), options.listeners ?? []),
@@ -134,6 +144,8 @@ export class Networks {
       records: this.#records,
       devices: this.#devices,
       kernel: this.#kernel,
+      tunnels: this.#tunnels,
+      selfAddr,
       nameServer: options.nameServer,
       onRepaired: options.onRepaired,
     });
@@ -143,12 +155,13 @@ export class Networks {
       applier: this.#applier,
       onChange: () => {
         options.onAbility?.();
-        const isEncrypting = [...this.#records.networks.values()].some(isEncrypted);
+        const isEncrypting = [...this.#records.networks.values()].some(usesTunnel);
         if (isEncrypting && this.#wireguard.problem === '') void this.check();
       },
     });
     const noteOutcome = (err: string): void => {
       this.#retry.note(err);
+      this.paths.changed();
       this.#ability.tell();
     };
     const backoff = new Backoff({ ...RETRY, random });
@@ -177,6 +190,7 @@ export class Networks {
         noteOutcome(err);
       },
     });
+    this.paths = new Paths({ ...options, records: this.#records, applier: this.#applier, networks: this });
     this.#notices = new Notices({ commands, clock, random, log, onLoss: () => this.#repairs.noticed() });
     this.#repairs = new Repairs({
       clock,
@@ -215,7 +229,9 @@ export class Networks {
     for (const one of begun) if (one.status === 'rejected') throw one.reason;
   }
   async #readStore(): Promise<void> {
-    this.#records.apply(this.#filter.admit(await this.#store.open(), 'full'), 'full', this.#applier.dirty);
+    const stored = await this.#store.open();
+    this.#records.putStages(this.#store.stages, this.#applier.dirty);
+    this.#records.apply(this.#filter.admit(stored, 'full'), 'full', this.#applier.dirty);
     this.#store.write(this.#filter.refused); // deletes them from the disk
     this.#applier.told();
     this.#reconciler.changed(this.#records.networks.keys());
@@ -225,9 +241,12 @@ export class Networks {
   get wireguardKey(): string {
     return this.#wireguard.publicKey;
   }
+  get encryption(): EncryptionStatus {
+    return this.#tunnels.status;
+  }
   /** Why no task in an overlay network, and why none in an encrypted one, can start here. "" if tasks can. */
   get problems(): { networks: string; encryption: string } {
-    return { networks: this.#ability.problem, encryption: this.#wireguard.problem };
+    return { networks: this.#ability.problem || this.#tunnels.problem, encryption: this.#wireguard.problem };
   }
 
   update(told: NetworkChanges, kind: 'full' | 'increment'): void {
@@ -236,6 +255,7 @@ export class Networks {
     this.#records.apply(this.#filter.admit(told, kind), kind, dirty);
     this.#applier.told();
     this.#store.write(dirty.units);
+    if (kind === 'full' || told.update_peers.length + told.remove_peers.length > 0) this.#tunnels.noteChange();
     void this.#enforcement.request();
     const { networks } = this.#records;
     const changed = [...new Set([...before.keys(), ...networks.keys()])].filter(
@@ -313,25 +333,12 @@ export class Networks {
     const { engine, nodeId } = this.#options;
     await this.settled();
     const devices = await this.#devices.look();
-    const reading = Promise.all([engine.listNetworks(), this.#kernel.read(devices)]);
-    const [networks, { entries, tunnel, isAltered }] = await reading.finally(() => void this.check());
+    const reading = Promise.all([engine.listNetworks(), this.#kernel.read(devices), this.#wireguard.read()]);
+    const [networks, { entries, isAltered }, tunnel] = await reading.finally(() => void this.check());
     const unreached = await misaddressed(engine, networks, this.#records, nodeId);
-    const inForce = factsInForce({ networks, devices, entries }, this.#records);
+    const inForce = factsInForce({ networks, devices, entries, tunnel }, this.#records);
     const altered = isAltered ? [facts.altered(TABLE)] : [];
-    const unanswering = (await this.#silentMembers(devices)).map((addr) => facts.silent(addr, tunnel.port));
-    return [...inForce, ...altered, ...unreached, ...unanswering, ...this.#filter.facts].sort();
-  }
-  async #silentMembers(devices: readonly Device[]): Promise<string[]> {
-    if (!devices.some(({ name }) => name === WIREGUARD) || this.#wireguard.problem !== '') return [];
-    const { commands, clock, probe = probeByUdp } = this.#options;
-    return silentMembers(this.#records, { commands, clock, probe, signal: this.#stop.signal });
-  }
-  /** Probes the paths to other nodes. Takes a few seconds if one of them loses packets. */
-  async paths(): Promise<PathReport> {
-    const { commands, clock, random, selfAddr } = this.#options;
-    await this.settled();
-    const devices = await this.#devices.look();
-    return checkPaths(this.#records, { commands, clock, random, local: selfAddr(), devices });
+    return [...inForce, ...altered, ...unreached, ...this.#filter.facts].sort();
   }
   /** Whether a service receives this node's connections to the port. `address`: "" for all addresses. */
   isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {
@@ -359,6 +366,7 @@ export class Networks {
   async close(): Promise<void> {
     this.#stop.abort();
     this.#repairs.stop();
+    this.paths.stop();
     this.#retry.stop();
     this.#cancelLook();
     await Promise.all(this.#watching);

@@ -1199,6 +1199,14 @@ export const schema: object = {
          "type": "ProxyStatus",
          "id": 20
         },
+        "data_path_mtu": {
+         "type": "uint32",
+         "id": 51
+        },
+        "paths": {
+         "type": "PathStatus",
+         "id": 50
+        },
         "listeners": {
          "rule": "repeated",
          "type": "OwnListener",
@@ -1207,6 +1215,10 @@ export const schema: object = {
         "boot_id": {
          "type": "string",
          "id": 22
+        },
+        "encryption": {
+         "type": "EncryptionStatus",
+         "id": 30
         }
        },
        "reserved": [
@@ -1229,6 +1241,47 @@ export const schema: object = {
         "port": {
          "type": "uint32",
          "id": 3
+        }
+       }
+      },
+      "PathStatus": {
+       "fields": {
+        "broken": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "reaches_nobody": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "NetworkPath": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "port": {
+         "type": "uint32",
+         "id": 2
+        },
+        "encrypted": {
+         "type": "bool",
+         "id": 3
+        },
+        "mtu": {
+         "type": "uint32",
+         "id": 4
+        },
+        "carried": {
+         "type": "uint32",
+         "id": 5
+        },
+        "may_lack_icmp": {
+         "type": "bool",
+         "id": 6
         }
        }
       },
@@ -1448,6 +1501,10 @@ export const schema: object = {
         "log_retention": {
          "type": "LogRetention",
          "id": 15
+        },
+        "network_encryption": {
+         "type": "Encryption.Mode",
+         "id": 30
         }
        }
       },
@@ -1554,6 +1611,10 @@ export const schema: object = {
          "type": "uint32",
          "id": 13
         },
+        "tests_paths": {
+         "type": "bool",
+         "id": 50
+        },
         "recovered_at": {
          "type": "string",
          "id": 14
@@ -1604,6 +1665,50 @@ export const schema: object = {
         "is_told": {
          "type": "bool",
          "id": 3
+        }
+       }
+      },
+      "Encryption": {
+       "fields": {},
+       "nested": {
+        "Mode": {
+         "values": {
+          "unset": 0,
+          "off": 1,
+          "on": 2,
+          "required": 3
+         }
+        }
+       }
+      },
+      "EncryptionStatus": {
+       "fields": {
+        "state": {
+         "type": "State",
+         "id": 1
+        },
+        "problem": {
+         "type": "string",
+         "id": 2
+        },
+        "addresses": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "plain_peers": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        }
+       },
+       "nested": {
+        "State": {
+         "values": {
+          "unable": 0,
+          "idle": 1,
+          "ready": 2
+         }
         }
        }
       },
@@ -6907,6 +7012,10 @@ export const schema: object = {
          "requestType": "VerifyNetworksRequest",
          "responseType": "VerifyNetworksResponse"
         },
+        "TestPaths": {
+         "requestType": "TestPathsRequest",
+         "responseType": "TestPathsResponse"
+        },
         "FindListeners": {
          "requestType": "FindListenersRequest",
          "responseType": "FindListenersResponse"
@@ -7987,6 +8096,27 @@ export const schema: object = {
         }
        }
       },
+      "TestPathsRequest": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "TestPathsResponse": {
+       "fields": {
+        "paths": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "untested": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
       "VerifyNetworksRequest": {
        "fields": {}
       },
@@ -8374,6 +8504,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 6
+        },
+        "paths": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 50
         }
        }
       },
@@ -8768,6 +8903,14 @@ export const schema: object = {
         "extension": {
          "type": "bool",
          "id": 14
+        },
+        "encryption": {
+         "type": "Encryption.Mode",
+         "id": 30
+        },
+        "behind_nat": {
+         "type": "bool",
+         "id": 31
         }
        }
       },
@@ -8905,6 +9048,10 @@ export const schema: object = {
          "type": "string",
          "id": 3
         },
+        "mtu": {
+         "type": "uint32",
+         "id": 50
+        },
         "ingress_mac": {
          "type": "string",
          "id": 4
@@ -8916,6 +9063,15 @@ export const schema: object = {
         "ingress_address6": {
          "type": "string",
          "id": 6
+        },
+        "encryption": {
+         "type": "EncryptionStatus.State",
+         "id": 30
+        },
+        "other_addrs": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 31
         }
        }
       },
@@ -8966,6 +9122,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 2
+        },
+        "peer_ids": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 50
         }
        }
       },
