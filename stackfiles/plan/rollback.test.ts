@@ -90,5 +90,5 @@ test('a rollback does not return to the folder of a host that has become a volum
       [db({ type: 'volume', source: 'st_project.db', read_only }, [{ path: './db', volume: 'st_project.db' }])],
     );
   assert.throws(() => back(false), /db: its data is in the volume st_project\.db now, and \/srv\/db lacks/);
-  assert.equal(back(true)[1], '~ service db');
+  assert.match(back(true).join(), /type: volume -> bind/);
 });
