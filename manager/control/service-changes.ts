@@ -5,6 +5,7 @@
 import { rfc3339 } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { sameMessage } from '../../proto/objects.js';
+import { staleFolders } from '../../model/project/mounts.js';
 import { withRouteLabelOf } from '../../model/route/service-routes.js';
 import { beyondLimits, possibleReplicas } from '../../model/service/replica-limits.js';
 import { awaitsPromotion } from '../../model/service/canary.js';
@@ -40,6 +41,7 @@ export function returnTo(
   earlier: ServiceSpec,
   isAutomatic = false,
 ): Change & Pick<Service, 'auto_update_status'> {
+  if (!isAutomatic) checkNoStaleFolder(stored.spec, earlier);
   const spec = withLastLogin(moment.view, stored, earlier);
   // A second rollback must not put aborted canaries into all slots.
   const previous_spec = standingOf(moment, stored) === 'failed' || awaitsPromotion(stored) ? null : stored.spec;
@@ -47,6 +49,12 @@ export function returnTo(
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
   const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', message);
   return { spec, previous_spec, update_status, auto_update_status: statusWithLeftImage(stored, spec) };
+}
+
+/** Only a deploy that fails goes back to such a folder, since the volume has then never served. */
+export function checkNoStaleFolder(current: ServiceSpec, earlier: ServiceSpec): void {
+  const [why] = staleFolders(current, earlier);
+  if (why !== undefined) throw problem(`service ${current.name} cannot be rolled back: ${why}`);
 }
 
 const unforced = ({ task_template: task }: ServiceSpec, before: ServiceSpec): ServiceSpec['task_template'] => ({

@@ -26,6 +26,19 @@ test('a rollback to the present version writes nothing, and one to an unknown re
   assert.equal(w.web, before);
 });
 
+test('no rollback returns to the folder of a host that has become a volume', async (t) => {
+  const w = await HistoryWorld.with(t, {});
+  const mounting = (mount: object, project_mounts: object[] = []) => ({
+    task_template: { container_spec: { image: 'v1', mounts: [{ target: '/db', ...mount }], project_mounts } },
+  });
+  await w.live(
+    mounting({ type: 'bind', source: '/srv/db' }),
+    mounting({ type: 'volume', source: 'db' }, [{ path: './db', volume: 'db' }]),
+  );
+  await assert.rejects(w.undo(), /its data is in the volume db now/);
+  await assert.rejects(w.undo(2), /its data is in the volume db now/);
+});
+
 test('a revision whose secret, network or port is gone is refused before anything changes', async (t) => {
   const w = await HistoryWorld.with(t, {});
   const secret = makeSecret({ id: 's1', spec: { name: 'key' } });

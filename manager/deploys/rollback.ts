@@ -6,6 +6,7 @@ import { modeOf } from '../../model/service/mode.js';
 import { dependentsFirst } from '../../model/stack/dependency-order.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../proto/types.js';
+import { checkNoStaleFolder } from '../control/service-changes.js';
 import { checkNetworksExist } from '../control/validate/attachments.js';
 import { ofService } from '../control/validate/problem.js';
 import { checkReferencesExist } from '../control/validate/references.js';
@@ -36,6 +37,8 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     name: target?.name ?? '',
   });
   try {
+    if (failed.state === 'succeeded')
+      for (const { current, spec } of changed) if (current) checkNoStaleFolder(current.spec, spec);
     const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');
     // Who has caused the failed deploy has caused the way back too.
     const confinements = { ...target?.confinements, ...failed.confinements };

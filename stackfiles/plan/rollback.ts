@@ -2,6 +2,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
+import { staleFolders } from '../../model/project/mounts.js';
 import { hasProvedItself, hasVersion } from '../../model/revision/stack-history.js';
 import { restoredSpec } from '../../model/revision/version.js';
 import { secretsOf } from '../../model/route/secrets.js';
@@ -78,17 +79,6 @@ function missingObjects(spec: ServiceSpec, { secrets, configs, networks }: Rollb
     ...task.container_spec.configs.flatMap((ref) => (lacks(configs, ref.config_id) ? `config ${ref.config_name}` : [])),
     ...storedNetworks(task).flatMap(({ target }) => (lacks(usable, target) ? `network ${target}` : [])),
   ].map((what) => `${what} has been removed`);
-}
-
-/** The folder that "x-folder" has turned into a volume is still on its host, so a database would start on old data. */
-function staleFolders(current: ServiceSpec, restored: ServiceSpec): string[] {
-  const { mounts, project_mounts } = current.task_template.container_spec;
-  return restored.task_template.container_spec.mounts.flatMap(({ type, source, target }) => {
-    const now = mounts.find((mount) => mount.target === target && !mount.read_only);
-    if (type !== 'bind' || !now || !project_mounts.some(({ volume }) => volume !== '' && volume === now.source))
-      return [];
-    return `its data is in the volume ${now.source} now, and ${source} lacks what was written since`;
-  });
 }
 
 const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, and a rollback does not run it';
