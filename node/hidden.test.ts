@@ -27,7 +27,9 @@ import { asText, controlAnswers, dockerAnswers, pageAnswers, type Answers } from
 
 const SEED = Number(process.env['SWARM_SEED'] ?? 1);
 const random = new SeededRandom(SEED);
-const [MARKER, WRONG_GUESS] = [newId(random), newId(random)];
+/** It is hexadecimal, so that a digest can begin with it. */
+const MARKER = Buffer.from(newId(random)).toString('hex').slice(0, 24);
+const WRONG_GUESS = newId(random);
 const STACK = 'bank';
 const LABELS = { [STACK_LABEL]: STACK, pin: MARKER };
 
@@ -55,6 +57,10 @@ const waysToFail = (port: number): Record<string, Way> => ({
   options: { says: /has driver local/, container_spec: volume('other') },
   path: { says: /GET .*on port/, ready: { path: TO_MARK, port, start_period: 1e9 } },
   command: { says: /its command cannot run/, ready: { command: ONCE } },
+  files: {
+    says: /files/,
+    container_spec: { project_mounts: [{ path: './conf', target: '/conf', digest: MARKER.padEnd(64, '0') }] },
+  },
   backup: {
     says: /restic/,
     container_spec: volume('data'),
@@ -140,7 +146,8 @@ test(`hidden: no answer to view has a marker (seed ${SEED})`, async (t) => {
   const ways = waysToFail(port);
   Object.assign(ways['config'] ?? {}, { container_spec: { configs: [await createOthers(t, host, port)] } });
   const specs = Object.entries(ways).map(([name, way]) => specFor(name, way, MARKER));
-  const unused = allMarkers(MARKER).filter((marker) => !asText(specs).includes(`${marker}?`));
+  const textOf = (marker: string): string => (marker.endsWith('.digest') ? `${MARKER}00` : `${marker}?`);
+  const unused = allMarkers(MARKER).filter((marker) => !asText(specs).includes(textOf(marker)));
   assert.deepEqual(unused, [], 'each hidden field needs a way to fail in which it is valid');
 
   const tls = await grant('vera', 'view');

@@ -47,7 +47,7 @@ test('encrypted networks: packets go only through the tunnel, and only to peers 
   );
   assert.equal(host.forwards.get('vx-1001 02:42:0a:00:01:0c'), tunnelAddressOf(KEY));
   assert.equal(host.forwards.get('vx-1000 02:42:0a:00:00:0c'), '192.168.0.1', 'others go as before');
-  assert.equal(host.input6Rules.length, 1);
+  assert.equal(host.input6Rules.length, 2, 'VXLAN and the answers to probes may leave the tunnel');
   assert.deepEqual(await networks.facts(), expected(SECRET_WEB));
   await networks.close();
 });

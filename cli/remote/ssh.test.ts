@@ -78,13 +78,13 @@ test('ssh: join starts the daemon on the other host, and its token is in no comm
   assert.doesNotMatch(calls, /secret/);
 });
 
-test('ssh: a deploy warns that the files of a relative bind mount stay on this machine', async () => {
+test('ssh: a deploy warns if the managers are too old to take the files of a relative bind mount', async () => {
   const readStdin = () => Promise.resolve('services: {web: {image: nginx, volumes: ["./conf:/a", "/srv:/b"]}}');
   const plan = async (host: string): Promise<string[]> => {
     const { err } = await fake.swarm(['-H', host, 'stack', 'plan', '-c', '-', 'shop'], { env: ssh.env, readStdin });
-    return err.match(/".*" is on this machine/g) ?? [];
+    return err.match(/\S+ cannot be sent/g) ?? [];
   };
-  assert.deepEqual([await plan(there), await plan(fake.host)], [['"./conf" is on this machine'], []]);
+  assert.deepEqual([await plan(there), await plan(fake.host)], [['./conf cannot be sent'], []]);
 });
 
 test('macOS: every command loads without native code and /proc, and one works through ssh', async () => {

@@ -33,6 +33,7 @@ const ONLY_MANAGERS: Record<Who, string> = {
 };
 const EXPECTED: Record<string, Record<Who, string>> = {
   Control: ONLY_MANAGERS,
+  Filesets: ONLY_MANAGERS,
   Membership: ONLY_MANAGERS,
   Outages: ONLY_MANAGERS,
   Relay: ONLY_MANAGERS,
@@ -63,6 +64,8 @@ const EXPECTED: Record<string, Record<Who, string>> = {
   },
 };
 
+/** Every node may call it. Its handler holds a worker to the files of its own tasks. */
+const FOR_NODES = /Filesets\/Read$/;
 /** The exceptions for a worker that may read. */
 const FOR_READERS =
   /Control\/(GetCluster|(Get|List|Stream)(Node|Service|Task|Secret|Config|Network)s?|Watch|(Service|Search)Logs|Timeline)$/;
@@ -132,7 +135,8 @@ test('every RPC is refused to every identity that may not call it', async (t) =>
         });
         assert.ok(failure, path);
         const { code } = asThrown(client, path, failure);
-        const expected = who === 'reader' && FOR_READERS.test(path) ? 'heard' : EXPECTED[name]?.[who];
+        const row = EXPECTED[FOR_NODES.test(path) ? 'Dispatcher' : name];
+        const expected = who === 'reader' && FOR_READERS.test(path) ? 'heard' : row?.[who];
         assert.equal(heard.pop() === path ? 'heard' : code, expected, `${path} by ${who}`);
       }
     client.close();

@@ -219,4 +219,11 @@ export const clusterMutations: readonly ClusterMutation[] = [
     rules: LEDGER,
     seed: 214,
   },
+  {
+    title: "forgets that a task has written to a project's files",
+    file: 'model/volume/binding.ts',
+    find: 'records.length === 0 && isReproducible',
+    replace: 'isReproducible',
+    seed: 1,
+  },
 ];

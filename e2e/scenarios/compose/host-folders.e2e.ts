@@ -77,6 +77,7 @@ test('the folders of a server stay folders of that host', async (t) => {
     assert.deepEqual(await containersOf(lab, ['h1', 'h3'], 'photos_app'), []);
     await lab.boot(SERVER);
     await lab.startSwarmd(SERVER);
+    await shell('h1', '/var/lib/checkout', deploy(3));
     assert.equal(await seen(), '3 large holiday wedding\n');
   });
 });
