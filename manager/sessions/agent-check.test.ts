@@ -179,7 +179,7 @@ test('dispatcher: an impossible value that is already stored reaches no node, an
     [[['open'], [], []]],
   );
   const verdict = dispatcher.checks.verifyAll();
-  await clock.advance(15_000);
+  await clock.advance(20_000);
   const { nodes } = await verdict;
   assert.equal(nodes.find(({ node_id }) => node_id === 'n1')?.err, 'no other node can reach it at fe80::1%eth0');
 });

@@ -276,6 +276,8 @@ test('an update of a task can change each field that may change, to any value an
     run: { service_id: 's0', renewed_at: '2026-01-01T00:00:04Z', exclusive: true, end_reason: 'r' },
     data_node_id: 'n3',
     follows: 't9',
+    extra_start_time: 7,
+    owner_task: { id: 't8', node_id: 'n3' },
     expected_volumes: ['db'],
     volume_marks: { db: 'a' },
     excused: true,
