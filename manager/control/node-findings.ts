@@ -14,6 +14,7 @@ import type { ListAnonymousVolumesResponse } from '../../proto/gen/swarm/v1/List
 import type { Node } from '../../proto/types.js';
 import type { Store } from '../store/types.js';
 import type { CallNode } from '../volumes/node-calls.js';
+import { canBeAsked } from '../volumes/survey.js';
 
 interface Options {
   store: Pick<Store, 'view'>;
@@ -69,7 +70,7 @@ export class NodeFindings {
   ): Promise<(ResultOf<Name> & { node: Node })[]> {
     const { store, callNode, clock } = this.#options;
     const nodes = [...store.view.nodes.values()]
-      .filter(({ id, status }) => status.state === 'ready' && (among?.has(id) ?? true))
+      .filter((node) => canBeAsked(node) && (among?.has(node.id) ?? true))
       .sort((a, b) => a.created_at.localeCompare(b.created_at))
       .slice(0, limits.findings_nodes_max);
     const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });

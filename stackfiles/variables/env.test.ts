@@ -190,7 +190,7 @@ test('profiles: a service cannot wait for one that is left out', () => {
 });
 
 test('profiles: an inactive service may name missing files and have unsupported keys', () => {
-  const debug = 'debug: {image: d, profiles: [debug], env_file: gone.env, network_mode: "service:web", build: .}';
+  const debug = 'debug: {image: d, profiles: [debug], env_file: gone.env, network_mode: "container:a", build: .}';
   const text = `services:\n  web: {image: b}\n  ${debug}`;
   const { project, warnings } = loadFiles({ 'a.yml': text });
   assert.deepEqual([Object.keys(project.services), warnings], [['web'], []]);
