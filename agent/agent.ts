@@ -196,6 +196,7 @@ export class Agent {
       onEncryption: () => this.#describe(),
       onAttached: (containers) => talk.attached(containers),
       onLeft: (containerId) => worker.containerLeft(containerId),
+      onHostSubnets: () => this.#describe(),
       onAbility: () => {
         this.#describe();
         shortcomings?.lookAgain();
@@ -311,6 +312,7 @@ export class Agent {
           ...own,
           encryption,
           bootId,
+          hostSubnets: networks.hostSubnets.known,
           shortcomings: shortcomings?.known ?? [],
           proxy: proxy?.status,
           paths: networks.paths.status,

@@ -1,3 +1,4 @@
+import type { HostSubnet } from '../proto/gen/swarm/v1/HostSubnet.js';
 import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
 import type { PathStatus } from '../proto/gen/swarm/v1/PathStatus.js';
 import type { ProxyStatus } from '../proto/gen/swarm/v1/ProxyStatus.js';
@@ -18,6 +19,7 @@ export interface OwnFacts {
   /** What the node's administrator allows tasks to do (model/service/opt-ins.ts). */
   allowed: readonly string[];
   dataPathAddr: string;
+  hostSubnets?: readonly HostSubnet[];
   /** What the host lacks, one line for each. */
   shortcomings: readonly string[];
   /** What administrators should know; "" for nothing. */
@@ -60,6 +62,7 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     engine: { engine_version: info.version, labels: info.labels, plugins: info.plugins },
     allowed: [...own.allowed],
     data_path_addr: own.dataPathAddr,
+    host_subnets: [...(own.hostSubnets ?? [])],
     shortcomings: [...own.shortcomings, ...lost].map((each) => cut(each, SHORTCOMING_BYTES)),
     tls_info: own.tlsInfo ?? null,
     notice: cut(own.notice, limits.status_text_bytes_max),

@@ -34,6 +34,7 @@ import { Devices } from './devices.js';
 import type { NameServer } from './dns/server.js';
 import { watchNetworks } from './engine-events.js';
 import { factsInForce, misaddressed } from './facts.js';
+import { HostSubnets } from './host-subnets.js';
 import { Kernel } from './kernel.js';
 import { listenersOn } from './listeners.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
@@ -79,6 +80,7 @@ export interface NetworksOptions extends PathHost {
   onAbility?: () => void;
   /** Called when `encryption` has changed. */
   onEncryption?: () => void;
+  onHostSubnets?: () => void;
   /** Called after a repair. Somebody had changed our settings, and may have changed more on this host. */
   onRepaired?: (() => void) | undefined;
   clock: Clock;
@@ -93,6 +95,7 @@ const RETRY: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 
 export class Networks {
   readonly paths: Paths;
+  readonly hostSubnets: HostSubnets;
   readonly #options: NetworksOptions;
   readonly #records = new Records();
   readonly #filter: RecordFilter;
@@ -191,7 +194,9 @@ export class Networks {
       },
     });
     this.paths = new Paths({ ...options, records: this.#records, applier: this.#applier, networks: this });
-    this.#notices = new Notices({ commands, clock, random, log, onLoss: () => this.#repairs.noticed() });
+    this.hostSubnets = new HostSubnets({ commands, clock, log, onChange: options.onHostSubnets });
+    const onRoute = (): void => this.hostSubnets.noticed();
+    this.#notices = new Notices({ commands, clock, random, log, onRoute, onLoss: () => this.#repairs.noticed() });
     this.#repairs = new Repairs({
       clock,
       random,
@@ -219,7 +224,9 @@ export class Networks {
     // The node describes itself next. Without its key there, the other nodes would close its tunnel and cut off its
     // tasks.
     const begun = await Promise.allSettled([prepareHost(commands, log), this.#readStore(), this.#ability.look()]);
+    await this.hostSubnets.look();
     this.#watching = [
+      this.hostSubnets.watch(this.#stop.signal),
       this.#watchEngine(new Backoff({ ...RETRY, random })),
       this.#ability.watch(this.#stop.signal),
       this.#notices.watch(this.#stop.signal),

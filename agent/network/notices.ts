@@ -47,6 +47,8 @@ export interface NoticesOptions {
   log: Log;
   /** Called when rules of ours may be gone, often many times for one change. */
   onLoss: () => void;
+  /** Called when an IPv4 route was added or deleted. */
+  onRoute?: () => void;
 }
 
 export class Notices {
@@ -81,13 +83,14 @@ export class Notices {
   }
 
   async #keep(monitor: Monitor, signal: AbortSignal): Promise<void> {
-    const { commands, clock, random, log, onLoss } = this.#options;
+    const { commands, clock, random, log, onLoss, onRoute } = this.#options;
     const backoff = new Backoff({ ...RESTART, random });
     const complaint = new Complaint(log, monitor.complaint);
     const onLine = (line: string): void => {
       const meaning = monitor.meaningOf(line);
       this.#hasChanged ||= meaning !== 'nothing';
       if (meaning === 'loss') onLoss();
+      if (/^\[ROUTE\](Deleted )?\d+\./.test(line)) onRoute?.();
     };
     while (commands.follow && !signal.aborted) {
       const run = new AbortController();

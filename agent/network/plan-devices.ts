@@ -8,7 +8,9 @@
 import { hasBothTransports, isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
 import { bridgeMacOf } from '../../model/network/facts.js';
+import { routeInWords, rulesOut } from '../../model/network/host-subnets.js';
 import { isOfHost } from '../../model/network/reach.js';
+import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { IpamConfig } from '../../proto/types.js';
 import { NODE_LABEL, NETWORK_LABEL } from '../../engine/labels.js';
@@ -19,7 +21,6 @@ import {
   canonicalSubnet,
   formatBlock,
   isWithin,
-  overlaps,
   subnetOf,
   type Block,
 } from '../../lib/ip.js';
@@ -135,7 +136,8 @@ export function planDevices(wanted: readonly NodeNetwork[], seen: Seen, here: He
   return plan;
 }
 
-function problemOf(network: NodeNetwork, { networks, routes }: Seen, { tunnel }: Here): string | undefined {
+function problemOf(network: NodeNetwork, seen: Seen, { tunnel }: Here): string | undefined {
+  const { networks } = seen;
   if ((isEncrypted(network) || network.encryption === 'required') && 'problem' in tunnel)
     return `it must be encrypted, and this node cannot encrypt: ${tunnel.problem}`;
   const name = engineNameOf(network);
@@ -143,13 +145,22 @@ function problemOf(network: NodeNetwork, { networks, routes }: Seen, { tunnel }:
   if (namesake && namesake.labels[NETWORK_LABEL] === undefined) {
     return `the engine already has a network of that name, with driver ${namesake.driver}${originOf(namesake)}`;
   }
-  for (const { subnet } of network.ipam) {
+  // Refusing a network that exists would stop its next task, and give the host nothing back.
+  return networks.some(({ labels }) => labels[NETWORK_LABEL] === network.id) ? undefined : overlapOf(network, seen);
+}
+
+function overlapOf({ ipam }: NodeNetwork, { routes, devices }: Seen): string | undefined {
+  const lans = devices.flatMap(({ name: device, addresses, isUp }) =>
+    addresses
+      .flatMap((address) => (isUp && device !== 'lo' && subnetOf(address)) || [])
+      .map((block): HostSubnet => ({ subnet: formatBlock(block), device, kind: 'connected' })),
+  );
+  const used = [...lans, ...routes.map((route): HostSubnet => ({ ...route, kind: 'routed' }))];
+  for (const { subnet } of ipam) {
     const own = subnetOf(subnet);
-    const clash = routes.find(({ subnet: other, device }) => {
-      const parsed = subnetOf(other);
-      return vniOf(device) === undefined && own && parsed && overlaps(own, parsed);
-    });
-    if (clash) return `its subnet ${subnet} overlaps with the route to ${clash.subnet} by ${clash.device}`;
+    const clash = own && used.find((each) => vniOf(each.device) === undefined && rulesOut(each, own));
+    if (clash)
+      return `its subnet ${subnet} overlaps with ${routeInWords(clash)}: create it again with another --subnet`;
   }
   return undefined;
 }
@@ -356,6 +367,7 @@ function endLines(
  * 128.0.0.0/1, and no network's subnet is that large.
  */
 const DEFAULT_MOST = 7;
+export const isDefaultRoute = (dst: string): boolean => (subnetOf(dst)?.prefix ?? 0) <= DEFAULT_MOST;
 
 /** A route as `ip -json` prints it. */
 export interface RouteAnswer {
@@ -369,10 +381,9 @@ export const mtuOfRoute = ({ metrics = [] }: RouteAnswer): number | undefined =>
 
 /** Reads the output of `ip -json route show`, without default routes. */
 export function readRoutes(json: string): Route[] {
-  const isDefault = (dst: string): boolean => dst === 'default' || (subnetOf(dst)?.prefix ?? 0) <= DEFAULT_MOST;
   return answerOf('ip route', json, [], (answer: RouteAnswer[]) =>
     answer
-      .filter(({ dst }) => !isDefault(dst))
+      .filter(({ dst }) => !isDefaultRoute(dst))
       .map((route) => ({ subnet: route.dst, device: route.dev ?? '', source: route.prefsrc, mtu: mtuOfRoute(route) })),
   );
 }

@@ -8,7 +8,7 @@ const TASK = assignedTask('t1', { networks: [{ network_id: 'a', addresses: ['10.
 
 test('networks: the error says why a node cannot have a network: a route, a name in the engine, encryption', async (t) => {
   const { host, engine, open } = node(t);
-  host.routes.push({ dst: '10.0.0.0/16', dev: 'tun0' });
+  host.routes.push({ dst: '10.0.1.0/24', dev: 'tun0' });
   const labels = { 'com.docker.compose.project': 'net' };
   await engine.createNetwork({ name: 'net-b', labels, options: {}, internal: false, subnets: [] });
   const networks = await open();
@@ -20,7 +20,7 @@ test('networks: the error says why a node cannot have a network: a route, a name
   networks.update(changesOf({ update_networks }), 'full');
   const { err } = await networks.settled();
   for (const reason of [
-    /this node cannot create network net-a: its subnet 10\.0\.1\.0\/24 overlaps with the route to 10\.0\.0\.0\/16 by tun0/,
+    /this node cannot create network net-a: its subnet 10\.0\.1\.0\/24 overlaps with the route to 10\.0\.1\.0\/24 by tun0/,
     /this node cannot create network net-b: the engine already has a network of that name, with driver bridge\. It belongs to the Compose project net: end that with "docker compose down"/,
     /this node cannot create network net-c: it must be encrypted, and this node cannot encrypt/,
   ]) {

@@ -238,7 +238,7 @@ export class FakeHost implements Commands {
     const line = argv.join(' ');
     if (line === 'ip -json -details address show')
       return said(JSON.stringify([...this.devices.values()].map(linkJson)));
-    if (line === 'ip -4 -json route show') return said(JSON.stringify(this.routes));
+    if (line.startsWith('ip -4 -json route show')) return said(JSON.stringify(this.routes));
     if (line.startsWith('ip -json neigh')) {
       const all = [...this.neighbours].map(([key, lladdr]) => ({
         dev: key.split(' ')[0],

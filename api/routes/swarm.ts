@@ -101,6 +101,7 @@ export const updateSwarm: Route = async (exchange) => {
     {
       version,
       spec,
+      address_pools: null,
       rotate_worker_token: flag(query, 'rotateWorkerToken'),
       rotate_manager_token: flag(query, 'rotateManagerToken'),
       rotate_unlock_key: flag(query, 'rotateManagerUnlockKey'),

@@ -182,7 +182,7 @@ test('the address pools for networks are given to init, and shown by info as doc
     assert.match((await fake.swarm(['init', flag, value])).err, new RegExp(`^Error: invalid ${flag} "${value}"`));
   }
   const forced = await fake.swarm(['init', '--force-new-cluster', '--default-addr-pool', '10.0.0.0/8']);
-  assert.match(forced.err, /address pools cannot change later/);
+  assert.match(forced.err, /use "swarm update" afterwards/);
 
   const shown = / Default Address Pool: 10\.0\.0\.0\/8\n SubnetSize: 24\n Data Path Port: 4789\n Node Address:/;
   assert.match((await fake.swarm(['info'])).out, shown);

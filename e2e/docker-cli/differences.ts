@@ -43,7 +43,7 @@ export const MEANT: readonly Meant[] = [
   {
     reason: 'each cluster cuts its subnets from what is free, and numbers them',
     where: /\.IPAM\.Config\[0\]\.(Gateway|Subnet)$|\.vxlanid_list$/,
-    when: (docker, swarm) => [docker, swarm].every((text) => /^"(10\.0\.\d+\.(0\/24|1)|4\d{3})"$/.test(text)),
+    when: (docker, swarm) => [docker, swarm].every((text) => /^"(10\.(0|237)\.\d+\.(0\/24|1)|4\d{3})"$/.test(text)),
   },
   {
     reason: 'the ingress network has a larger subnet, at the end of the pool',
@@ -182,7 +182,7 @@ export const MEANT: readonly Meant[] = [
   {
     reason: 'addresses in a network follow from its subnet',
     where: /\.(Addresses\[0\]|VirtualIPs\[\d\]\.Addr|IPAMOptions\.Configs\[0\]\.(Subnet|Gateway))$/,
-    when: (docker, swarm) => [docker, swarm].every((text) => /^"10\.0\.\d+\.\d+(\/24)?"$/.test(text)),
+    when: (docker, swarm) => [docker, swarm].every((text) => /^"10\.(0|237)\.\d+\.\d+(\/24)?"$/.test(text)),
   },
   {
     reason: 'a refusal says what is wrong with the join token',

@@ -70,6 +70,10 @@ export const sessions = {
   node_allowed_max: 64,
   /** Problems that a host can report. `swarm check` tests about ten things. */
   node_shortcomings_max: 64,
+  /** Subnets that a host reports as its own. Most have fewer than ten, and a VPN adds one for each site or peer. */
+  node_subnets_max: 256,
+  /** Those of them that it knows only from connections. Each new one is a write to the store. */
+  node_contacts_max: 32,
   /**
    * Text in a task's status. Longer text is cut, since engines put whole pages into their errors, and `service ps`
    * shows thousands of tasks.

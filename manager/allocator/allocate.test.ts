@@ -81,8 +81,8 @@ test('task: an address in each network, in the order of its specification, with 
   await scene.service('s', { task_template: { networks }, endpoint_spec: { ports: [{ target_port: 80 }] } });
   const { networks: given, status } = await scene.task('t', 's');
   assert.deepEqual(given, [
-    { network_id: 'b', addresses: ['10.0.2.3/24'], aliases: ['db'], driver_opts: { x: 'y' } },
-    { network_id: 'a', addresses: ['10.0.1.3/24', 'fd00:5357:10:100::2/64'], aliases: [], driver_opts: {} },
+    { network_id: 'b', addresses: ['10.237.2.3/24'], aliases: ['db'], driver_opts: { x: 'y' } },
+    { network_id: 'a', addresses: ['10.237.1.3/24', 'fd00:5357:10:100::2/64'], aliases: [], driver_opts: {} },
     { network_id: 'mesh', addresses: ['10.255.0.3/16'], aliases: [], driver_opts: {} },
   ]);
   assert.deepEqual([status.state, status.err], ['new', ''], 'it is the orchestrator’s to let it go on');
@@ -96,13 +96,13 @@ test('service: a virtual address in each network, which it keeps, one in the mes
   const ports = [{ target_port: 80, published_port: 8080 }];
   const made = await scene.service('s', { ...inNetworks('a'), endpoint_spec: { ports } });
   const inMesh = { network_id: 'mesh', addr: '10.255.0.2/16' };
-  assert.deepEqual(made.endpoint?.virtual_ips, [inMesh, { network_id: 'a', addr: '10.0.1.2/24' }]);
+  assert.deepEqual(made.endpoint?.virtual_ips, [inMesh, { network_id: 'a', addr: '10.237.1.2/24' }]);
   assert.deepEqual(made.endpoint?.ports, made.spec.endpoint_spec?.ports);
   const both = await scene.setService('s', { spec: { ...made.spec, ...inNetworks('b', 'a') } });
   assert.deepEqual(both.endpoint?.virtual_ips, [
     inMesh,
-    { network_id: 'b', addr: '10.0.2.2/24' },
-    { network_id: 'a', addr: '10.0.1.2/24' },
+    { network_id: 'b', addr: '10.237.2.2/24' },
+    { network_id: 'a', addr: '10.237.1.2/24' },
   ]);
   assert.equal(
     both.spec_version.index < both.version.index,
@@ -228,9 +228,9 @@ test('nodes: an address in the mesh, and a range in each attachable network, in 
 
 test('a subnet that contains a node’s address is not given to a network', async () => {
   const scene = new Scene();
-  const object = makeNode({ id: 'n1', status: { state: 'ready', addr: '10.0.1.77' } });
+  const object = makeNode({ id: 'n1', status: { state: 'ready', addr: '10.237.1.77' } });
   await scene.store.update(() => [{ action: 'create', kind: 'node', object }]);
-  assert.equal((await scene.network('a')).state?.ipam[0]?.subnet, '10.0.2.0/24');
+  assert.equal((await scene.network('a')).state?.ipam[0]?.subnet, '10.237.2.0/24');
 });
 
 test('a cluster that is older than the mesh gets its network once, and not again after a user has removed it', async () => {

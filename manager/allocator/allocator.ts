@@ -109,7 +109,10 @@ export class Allocator extends KeyedLoop {
   }
 
   protected readonly watches: Watches = {
-    cluster: () => this.mark(EVERYTHING), // it may lack the mesh's network
+    cluster: () => {
+      this.#agenda.wake(SUBNETS); // it may have other pools
+      this.mark(EVERYTHING); // it may lack the mesh's network
+    },
     network: (event) => this.#take(event, () => this.#noteNetwork(event)),
     node: (event) => this.#take(event, () => this.#noteNode(event)),
     service: (event) => this.#take(event, () => this.#noteService(event)),

@@ -1,6 +1,7 @@
 /** One decision of the allocator: what to write, given the store, the table, and the ids of the objects to check. */
 import { sameMessage } from '../../proto/objects.js';
 import type { Endpoint, Service } from '../../proto/types.js';
+import { hostSubnetsOf } from '../../model/network/host-subnets.js';
 import { isUsable } from '../../model/network/needs.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import { cutSubnet, type AddressTable } from './address-table.js';
@@ -59,12 +60,13 @@ class Decision implements Allocations {
     if (open.length === 0) return;
     const taken = [...table.taken.values()];
     const hosts = [...table.hosts.values()].flat();
+    const routed = hostSubnetsOf(view.nodes.values()).map(({ block }) => block);
     const mesh = [...table.mesh.values()];
     let cursor = { lastVni: table.lastVni, lastSubnet: table.lastSubnet };
     for (const network of open) {
       const requested = [...table.wished].flatMap(([id, wish]) => (id === network.id ? [] : [wish]));
       const wished = network.spec.extension ? [...requested, ...mesh.map(twinsOf)] : requested;
-      const object = { ...network, state: stateOf(network, view.cluster(), { taken, wished, hosts }, cursor) };
+      const object = { ...network, state: stateOf(network, view.cluster(), { taken, wished, hosts, routed }, cursor) };
       if (!sameMessage(object.state, network.state)) this.changes.push({ action: 'update', kind: 'network', object });
       if (!isUsable(object)) {
         this.short.push({ kind: 'networks', id: network.id, awaited: [SUBNETS] });

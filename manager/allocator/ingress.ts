@@ -1,21 +1,33 @@
 import { newId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
 import { makeNetwork } from '../../proto/objects.js';
-import type { Cluster } from '../../proto/types.js';
+import type { Cluster, Network } from '../../proto/types.js';
 import { ingressOf } from '../store/references.js';
 import type { StoreChange, StoreView } from '../store/types.js';
+import { stateOf, type Others } from './network-state.js';
 
 const INGRESS_NAME = 'ingress'; // as in Docker
 
-function created(id: string, ipv6_enabled: boolean): StoreChange {
+function ingressNetwork(id: string, ipv6_enabled: boolean): Network {
   const spec = { name: INGRESS_NAME, driver_config: { name: 'overlay' }, ingress: true, ipv6_enabled };
-  return { action: 'create', kind: 'network', object: makeNetwork({ id, spec }) };
+  return makeNetwork({ id, spec });
 }
+const created = (object: Network): StoreChange => ({ action: 'create', kind: 'network', object });
 
-/** Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. */
-export function clusterWithIngress(cluster: Cluster, random: Random, { ipv6 }: { ipv6: boolean }): StoreChange[] {
+/**
+ * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. With `founder`,
+ * the addresses that the first host uses, its subnet is chosen here: the allocator runs before that node has reported.
+ */
+export function clusterWithIngress(
+  cluster: Cluster,
+  random: Random,
+  { ipv6, founder }: { ipv6: boolean; founder?: Pick<Others, 'hosts' | 'routed'> },
+): StoreChange[] {
   const object: Cluster = { ...cluster, ingress_made: true };
-  return [{ action: 'create', kind: 'cluster', object }, created(newId(random), ipv6)];
+  const network = ingressNetwork(newId(random), ipv6);
+  const others = founder && { taken: [], wished: [], ...founder };
+  const state = others ? stateOf(network, cluster, others, { lastVni: 0, lastSubnet: '' }) : null;
+  return [{ action: 'create', kind: 'cluster', object }, created({ ...network, state })];
 }
 
 /**
@@ -27,5 +39,5 @@ export function ingressChanges(view: StoreView, newNetworkId: () => string): Sto
   if (!cluster || cluster.ingress_made) return [];
   const isThere = ingressOf(view.networks.values()) !== undefined || view.networks.byName(INGRESS_NAME) !== undefined;
   const noted: StoreChange = { action: 'update', kind: 'cluster', object: { ...cluster, ingress_made: true } };
-  return isThere ? [noted] : [noted, created(newNetworkId(), false)];
+  return isThere ? [noted] : [noted, created(ingressNetwork(newNetworkId(), false))];
 }

@@ -23,7 +23,7 @@ function given(
   return stateOf(
     makeNetwork({ id: 'n', spec: { name: 'n', ...spec } }),
     pools,
-    { taken: [], wished: [], hosts: [], ...over },
+    { taken: [], wished: [], hosts: [], routed: [], ...over },
     cursor,
   );
 }
@@ -35,8 +35,13 @@ test('without any request: the first identifier, the second subnet of the pools,
     ipam: [{ subnet: '10.0.0.8/29', ip_range: '', gateway: '10.0.0.9' }],
     err: '',
   });
-  const defaults = stateOf(makeNetwork({ id: 'n' }), undefined, { taken: [], wished: [], hosts: [] }, START);
-  assert.equal(subnetOf(defaults), '10.0.1.0/24');
+  const defaults = stateOf(
+    makeNetwork({ id: 'n' }),
+    undefined,
+    { taken: [], wished: [], hosts: [], routed: [] },
+    START,
+  );
+  assert.equal(subnetOf(defaults), '10.237.1.0/24');
 });
 
 test('an ingress network gets a large subnet from the end of the pools, or the largest that is free', () => {
@@ -54,7 +59,12 @@ test('an ingress network gets a large subnet from the end of the pools, or the l
       ['10.20.0.0/17', '10.20.128.0/18', '10.20.192.0/19', '10.20.224.0/20', '10.20.255.0/24'],
       '10.20.240.0/21',
     ],
-    [['10.20.0.0/24'], 24, ['10.20.0.9/32'], 'no subnet is free: 10.20.0.0/24 in pieces of /24 are in use'],
+    [
+      ['10.20.0.0/24'],
+      24,
+      ['10.20.0.9/32'],
+      'no subnet is free: 10.20.0.0/24 in pieces of /24 are in use. Add a pool with "swarm update --default-addr-pool"',
+    ],
   ];
   for (const [default_addr_pool, subnet_size, taken, subnet] of table) {
     const others = { taken: [has('other', 4096, ...taken)] };
@@ -81,14 +91,14 @@ test('what others have or request is skipped; when nothing is left, the error sa
   assert.deepEqual(given({}, { taken: [has('a', 5000, '10.0.0.0/8')] }), {
     vni: 0,
     ipam: [],
-    err: 'no subnet is free: 10.0.0.0/28, 10.1.0.0/29 in pieces of /29 are in use',
+    err: 'no subnet is free: 10.0.0.0/28, 10.1.0.0/29 in pieces of /29 are in use. Add a pool with "swarm update --default-addr-pool"',
   });
 });
 
 test('a search skips a large subnet of another network as a whole', () => {
   const pools = { default_addr_pool: ['10.0.0.0/8'], subnet_size: 24 };
   const taken = [has('a', 1, '10.0.0.0/9'), has('b', 2, '10.128.0.128/25'), has('c', 3, '10.128.1.0/24')];
-  assert.equal(subnetOf(given({}, { taken }, START, pools)), '10.128.2.0/24');
+  assert.equal(subnetOf(given({}, { taken }, { ...START, lastSubnet: '10.0.0.0/24' }, pools)), '10.128.2.0/24');
 });
 
 test('a user’s configuration is used unchanged, and completed', () => {
@@ -132,4 +142,24 @@ test('identifiers continue after the last one, and start again after the highest
   assert.equal(vni(5000), 5001);
   assert.equal(vni(2 ** 24 - 1), 4096);
   assert.equal(vni(2 ** 24 - 2, has('a', 2 ** 24 - 1), has('b', 4096)), 4097);
+});
+
+test('subnets avoid the routes of hosts, and ignore the widest ones only if nothing else is left', () => {
+  const PRIVATE = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'];
+  const table: [pools: string[], routes: string[], last: string, ordinary: string, ingress: string][] = [
+    [[], [], '10.0.3.0/24', '10.0.4.0/24', '10.255.0.0/16'],
+    [[], ['10.0.0.0/16'], '10.0.3.0/24', '10.1.0.0/24', '10.255.0.0/16'],
+    [[], [], '10.255.255.0/24', '10.237.0.0/24', '10.255.0.0/16'],
+    [[], ['10.237.1.7/32', '10.255.9.0/24'], '', '10.237.2.0/24', '10.254.0.0/16'],
+    [[], ['10.0.0.0/8'], '10.237.1.0/24', '172.16.1.0/24', '172.16.240.0/20'],
+    [['10.0.0.0/8'], PRIVATE, '', '198.18.1.0/24', '198.19.224.0/19'],
+    [['10.20.0.0/16'], [...PRIVATE, '10.20.0.0/22'], '', '10.20.4.0/24', '10.20.240.0/20'],
+  ];
+  for (const [default_addr_pool, routes, lastSubnet, ...expected] of table) {
+    const routed = routes.map((route) => parseBlock(route)!);
+    const chosen = [false, true].map((ingress) =>
+      subnetOf(given({ ingress }, { routed }, { lastVni: 0, lastSubnet }, { default_addr_pool, subnet_size: 0 })),
+    );
+    assert.deepEqual(chosen, expected, routes.join());
+  }
 });

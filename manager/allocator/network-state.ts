@@ -3,6 +3,7 @@
  * with no other's.
  */
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
+import { poolsOf, type Pools } from '../../model/network/pools.js';
 import type { IpamConfig, Network, NetworkSpec, NetworkState } from '../../proto/types.js';
 import {
   blockOf,
@@ -14,7 +15,7 @@ import {
   type Block,
   type Family,
 } from '../../lib/ip.js';
-import { ingressSubnet, nextSubnet, poolsOf, type Pools } from './subnets.js';
+import { ingressSubnet, nextSubnet } from './subnets.js';
 
 // The managers choose no lower ones, which are VLAN identifiers (swarmkit begins here as well). Users may.
 const VNI_FIRST = 4096;
@@ -71,6 +72,8 @@ export interface Others {
   wished: readonly Taken[];
   /** Likewise: nodes have these addresses outside the cluster. */
   hosts: readonly Block[];
+  /** Avoided if possible: hosts have routes to these subnets, or connections with them. */
+  routed: readonly Block[];
 }
 
 /**
@@ -117,10 +120,13 @@ function ipamOf({ spec }: Network, pools: Pools | undefined, vni: number, others
 
 function cut({ ingress }: NetworkSpec, cluster: Pools | undefined, others: Others, last: string): Block {
   const taken = [...others.taken, ...others.wished].flatMap(({ subnets }) => subnets).concat(others.hosts);
-  const found = ingress ? ingressSubnet(cluster, taken) : nextSubnet(cluster, taken, last);
+  const inUse = { taken, routed: others.routed };
+  const found = ingress ? ingressSubnet(cluster, inUse) : nextSubnet(cluster, inUse, last);
   if (found) return found;
   const { pools, prefix } = poolsOf(cluster);
-  throw new Shortage(`no subnet is free: ${pools.join(', ')} in pieces of /${prefix} are in use`);
+  throw new Shortage(
+    `no subnet is free: ${pools.join(', ')} in pieces of /${prefix} are in use. Add a pool with "swarm update --default-addr-pool"`,
+  );
 }
 
 /** Returns the configuration with its gateway. Throws if another network has a part of the subnet. */

@@ -3,9 +3,10 @@ import { swarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import { EXTENSIONS_LEVEL } from '../../model/features/table.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
+import { poolsOf } from '../../model/network/pools.js';
 import type { Network } from '../../proto/types.js';
 import { takenBy, wishOf } from '../allocator/network-state.js';
-import { ingressSubnet, poolsOf } from '../allocator/subnets.js';
+import { ingressSubnet } from '../allocator/subnets.js';
 import { nameOf, nodeLevel } from '../features/levels.js';
 import { hostAddressesOf } from '../node-addresses.js';
 import { ingressOf } from '../store/references.js';
@@ -35,6 +36,7 @@ export function asExtension(view: StoreView, wanted: Network): Network {
 export function checkSubnetLeft(view: StoreView, extension: Network): void {
   if (wishOf(extension).subnets.some(({ family }) => family === 4)) return;
   const taken = [...view.networks.values()].flatMap((network) => takenBy(network).subnets);
-  if (ingressSubnet(view.cluster(), taken.concat([...view.nodes.values()].flatMap(hostAddressesOf)))) return;
+  const hosts = [...view.nodes.values()].flatMap(hostAddressesOf);
+  if (ingressSubnet(view.cluster(), { taken: [...taken, ...hosts], routed: [] })) return;
   throw swarmError('NO_SUBNET_LEFT', { pools: poolsOf(view.cluster()).pools.join(', ') });
 }

@@ -8,7 +8,7 @@ import { featureLevel } from './filters/features.js';
 import type { Demand, Filter, Networks } from './filters/filter.js';
 import { hostPaths } from './filters/host-paths.js';
 import { images } from './filters/images.js';
-import { encryption, extensions, networking, requiredEncryption } from './filters/networks.js';
+import { encryption, extensions, freeSubnets, networking, requiredEncryption } from './filters/networks.js';
 import { maxReplicas, ports } from './filters/occupancy.js';
 import { optIns } from './filters/opt-ins.js';
 import { ownerNode } from './filters/owner-node.js';
@@ -32,6 +32,7 @@ const filters: readonly Filter[] = [
   networking,
   encryption,
   extensions,
+  freeSubnets,
   constraints,
   platforms,
   images,

@@ -21,6 +21,7 @@ import {
   plainText,
   rule,
   shown,
+  subnet,
   whole,
   wireguardKey,
   type Check,
@@ -38,6 +39,7 @@ import type { EngineDescription } from '../../proto/gen/swarm/v1/EngineDescripti
 import type { GenericResource } from '../../proto/gen/swarm/v1/GenericResource.js';
 import type { NamedGenericResource } from '../../proto/gen/swarm/v1/NamedGenericResource.js';
 import type { Farewell } from '../../proto/gen/swarm/v1/Farewell.js';
+import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
 import type { NetworkAck } from '../../proto/gen/swarm/v1/NetworkAck.js';
 import type { NetworkPosition } from '../../proto/gen/swarm/v1/NetworkPosition.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
@@ -123,6 +125,7 @@ const description = fields<NodeDescription>({
   emulation: optional(fields<Emulation>({ architectures: all(size, list(word, Infinity)) })),
   allowed: list(word, limits.node_allowed_max),
   data_path_addr: orEmpty(address),
+  host_subnets: list(fields<HostSubnet>({ subnet, device: word, kind: anything }), limits.node_subnets_max),
   shortcomings: list(bytes(SENTENCE_BYTES), limits.node_shortcomings_max),
   tls_info: optional(fields<TlsInfo>({ issuer: orEmpty(digest), roots: list(digest, limits.node_roots_max) })),
   notice: sentence,

@@ -25,6 +25,7 @@ test('timeline: it is the same on all managers after each has restarted and one 
     rotate_manager_token: false,
     rotate_unlock_key: false,
     rotate_root: null,
+    address_pools: null,
   };
   await a.manager.api.updateCluster({ ...rotations, version: cluster.version.index, spec }, localCall());
   await join(b);

@@ -60,6 +60,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   dns_denied: 'the provider of a zone does not accept its credential',
   dns_failing: 'the provider of a zone does not answer, or answers with errors',
   dns_name_failed: 'the records of a name cannot be written',
+  network_overlap: 'the subnet of a network overlaps with a route of a node',
   network_full: `more than ${percent(FULL)} of the addresses of a network are in use`,
 };
 

@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../lib/group-by.js';
 import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
-import type { BackupTarget, DnsZone, Node, Volume } from '../../proto/types.js';
+import type { BackupTarget, DnsZone, Network, Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
@@ -31,6 +31,7 @@ import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
 import { sharedPassword } from './shared-password.js';
 import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
+import { networkOverlap, subnetOverlaps, type Overlap } from './subnet-overlaps.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
 import { doubtRule, preciousSplit } from './volumes.js';
 
@@ -100,6 +101,10 @@ const NETWORK_RULES = [
   { code: 'network_full', topic: 'addresses', severity: 'warning', waits: 20, find: networkFull },
 ] as const satisfies readonly Rule<NetworkUse>[];
 
+const OVERLAP_RULES = [
+  { code: 'network_overlap', topic: 'subnet', severity: 'warning', waits: 20, find: networkOverlap },
+] as const satisfies readonly Rule<Overlap>[];
+
 const DNS_RULES = [
   { code: 'dns_stale', topic: 'provider', severity: 'critical', waits: 1, find: dnsStale },
   { code: 'dns_denied', topic: 'provider', severity: 'warning', waits: 4, find: dnsDenied },
@@ -113,7 +118,7 @@ export const RULES = {
   stacks: STACK_RULES,
   volumes: VOLUME_RULES,
   backups: [...BACKUP_RULES, ...TARGET_RULES],
-  networks: NETWORK_RULES,
+  networks: [...NETWORK_RULES, ...OVERLAP_RULES],
   dns: DNS_RULES,
 };
 
@@ -125,6 +130,7 @@ export interface Survey {
   stacks: ReadonlyMap<string, StackState>;
 }
 
+const subjectOfNetwork = ({ id, spec }: Network): Subject => ({ kind: 'network', id, name: spec.name });
 const subjectOfTarget = ({ id, spec }: BackupTarget): Subject => ({ kind: 'backup_target', id, name: spec.name });
 
 /** Finds what is wrong. Each subject is judged as it is at its step. */
@@ -181,7 +187,8 @@ export function* survey(facts: Facts): Steps<Survey> {
   yield* apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject);
   yield* apply(TARGET_RULES, [...view.backupTargets.values()], subjectOfTarget);
   const networks = yield* networkUses(view);
-  yield* apply(NETWORK_RULES, networks, ({ network: { id, spec } }) => ({ kind: 'network', id, name: spec.name }));
+  yield* apply(NETWORK_RULES, networks, ({ network }) => subjectOfNetwork(network));
+  yield* apply(OVERLAP_RULES, yield* subnetOverlaps(view), ({ network }) => subjectOfNetwork(network));
   yield* apply(DNS_RULES, [...view.dnsZones.values()], ({ id, spec }) => ({ kind: 'dns_zone', id, name: spec.name }));
   return {
     problems,

@@ -3,11 +3,10 @@ import { limits } from '../../lib/limits.js';
 import type { ClusterSpecInput } from '../../proto/gen/swarm/v1/ClusterSpec.js';
 import type { Cluster, ClusterSpec } from '../../proto/types.js';
 import { fromApiJson } from '../../proto/api-json-read.js';
+import { poolsOf } from '../network/pools.js';
 import { tlsInfoJson } from './node.js';
 import { ANY_OBJECT, readShaped, type Shape } from './shape.js';
 
-const DEFAULT_POOL = ['10.0.0.0/8'];
-const DEFAULT_SUBNET_SIZE = 24;
 const DEFAULT_DATA_PATH_PORT = 4789;
 const CFSSL = 'cfssl';
 
@@ -22,8 +21,8 @@ export function clusterInfoJson(cluster: Cluster): object {
     Spec: swarmSpecJson(spec),
     TLSInfo: tlsInfoJson(root_ca),
     RootRotationInProgress: root_ca.rotation !== null,
-    DefaultAddrPool: cluster.default_addr_pool.length > 0 ? cluster.default_addr_pool : DEFAULT_POOL,
-    SubnetSize: cluster.subnet_size || DEFAULT_SUBNET_SIZE,
+    DefaultAddrPool: poolsOf(cluster).pools,
+    SubnetSize: poolsOf(cluster).prefix,
     DataPathPort: cluster.data_path_port || DEFAULT_DATA_PATH_PORT,
   };
 }

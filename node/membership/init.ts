@@ -1,13 +1,16 @@
 /** `swarm init`: founds a cluster. node.json is written last. */
 import { X509Certificate } from 'node:crypto';
 import { isIPv6 } from 'node:net';
+import { HostSubnets } from '../../agent/network/host-subnets.js';
 import { rfc3339 } from '../../lib/clock.js';
 import { newId } from '../../lib/id.js';
+import { parseBlock, type Block } from '../../lib/ip.js';
 import { clusterWithIngress } from '../../manager/allocator/ingress.js';
 import { createCluster } from '../../manager/ca/cluster.js';
 import { issueForSelf } from '../../manager/ca/sign.js';
 import { validateClusterSpec } from '../../manager/control/settings.js';
 import { validateAddressing } from '../../manager/control/validate/addressing.js';
+import { hostAddressesOf } from '../../manager/node-addresses.js';
 import type { StoreChange } from '../../manager/store/types.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../../proto/gen/swarm/v1/InitResponse.js';
@@ -78,11 +81,18 @@ async function foundCluster(
     manager_status: { leader: true, reachability: 'reachable', addr: state.advertiseAddr },
     certificate: { role: 'manager', certificate, not_after: rfc3339(notAfter) },
   });
+  const founder = { hosts: hostAddressesOf(node), routed: await subnetsOfHost(dependencies) };
   const seed: StoreChange[] = [
-    ...clusterWithIngress(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host) }),
+    ...clusterWithIngress(cluster, random, { ipv6: request.ipv6 || isIPv6(advertised.host), founder }),
     { action: 'create', kind: 'node', object: node },
   ];
   const member = await Member.start(dependencies, state, identity, { seed, keys });
   await member.record();
   return { member, cluster };
+}
+
+async function subnetsOfHost(dependencies: MemberDependencies): Promise<Block[]> {
+  const subnets = new HostSubnets(dependencies);
+  await subnets.look();
+  return subnets.known.flatMap(({ subnet }) => parseBlock(subnet) ?? []);
 }

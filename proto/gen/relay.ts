@@ -70,6 +70,7 @@ import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as 
 import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from './swarm/v1/Heartbeat.js';
 import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { HostSampleInput as _swarm_v1_HostSampleInput, HostSample as _swarm_v1_HostSample } from './swarm/v1/HostSample.js';
+import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from './swarm/v1/HostSubnet.js';
 import type { ImageVolumesInput as _swarm_v1_ImageVolumesInput, ImageVolumes as _swarm_v1_ImageVolumes } from './swarm/v1/ImageVolumes.js';
 import type { InForceAnswerInput as _swarm_v1_InForceAnswerInput, InForceAnswer as _swarm_v1_InForceAnswer } from './swarm/v1/InForceAnswer.js';
 import type { InForceQuestionInput as _swarm_v1_InForceQuestionInput, InForceQuestion as _swarm_v1_InForceQuestion } from './swarm/v1/InForceQuestion.js';
@@ -305,6 +306,7 @@ export interface ProtoGrpcType {
       Heartbeat: MessageTypeDefinition<_swarm_v1_HeartbeatInput, _swarm_v1_Heartbeat>
       HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       HostSample: MessageTypeDefinition<_swarm_v1_HostSampleInput, _swarm_v1_HostSample>
+      HostSubnet: MessageTypeDefinition<_swarm_v1_HostSubnetInput, _swarm_v1_HostSubnet>
       ImageVolumes: MessageTypeDefinition<_swarm_v1_ImageVolumesInput, _swarm_v1_ImageVolumes>
       InForceAnswer: MessageTypeDefinition<_swarm_v1_InForceAnswerInput, _swarm_v1_InForceAnswer>
       InForceQuestion: MessageTypeDefinition<_swarm_v1_InForceQuestionInput, _swarm_v1_InForceQuestion>

@@ -1119,6 +1119,32 @@ export const schema: object = {
         }
        }
       },
+      "HostSubnet": {
+       "fields": {
+        "subnet": {
+         "type": "string",
+         "id": 1
+        },
+        "device": {
+         "type": "string",
+         "id": 2
+        },
+        "kind": {
+         "type": "Kind",
+         "id": 3
+        }
+       },
+       "nested": {
+        "Kind": {
+         "values": {
+          "routed": 0,
+          "connected": 1,
+          "contacted": 2,
+          "overlay": 3
+         }
+        }
+       }
+      },
       "NodeDescription": {
        "fields": {
         "hostname": {
@@ -1145,6 +1171,11 @@ export const schema: object = {
         "data_path_addr": {
          "type": "string",
          "id": 6
+        },
+        "host_subnets": {
+         "rule": "repeated",
+         "type": "HostSubnet",
+         "id": 40
         },
         "tls_info": {
          "type": "TlsInfo",
@@ -7316,6 +7347,23 @@ export const schema: object = {
         "rotate_root": {
          "type": "NewRoot",
          "id": 6
+        },
+        "address_pools": {
+         "type": "AddressPools",
+         "id": 40
+        }
+       }
+      },
+      "AddressPools": {
+       "fields": {
+        "default_addr_pool": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        },
+        "subnet_size": {
+         "type": "uint32",
+         "id": 2
         }
        }
       },

@@ -54,7 +54,7 @@ export const addCommand: AddCommand = (command, app) => {
   command.addHelpText(
     'after',
     `
-Without --subnet the network gets one from the cluster's pools (swarm init --default-addr-pool).
+Without --subnet the network gets one from the cluster's pools (swarm update --default-addr-pool).
 
 Examples:
   swarm network create front

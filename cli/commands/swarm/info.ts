@@ -5,6 +5,7 @@ import { toTemplateValue } from '../../../proto/api-json.js';
 import type { OnLoss } from '../../../proto/types.js';
 import { unary } from '../../call.js';
 import { parseTemplate } from '../../render/template.js';
+import { poolsOf } from '../../../model/network/pools.js';
 import type { App } from '../../app.js';
 import { asAsked, asLines } from '../../render/visible.js';
 import { formatSpan } from '../../../lib/format.js';
@@ -16,9 +17,7 @@ import type { AddCommand } from '../shared.js';
 import { warnOfUnchosen } from '../volume/notes.js';
 import { modeOf, type EncryptionMode } from '../../../model/network/encryption.js';
 
-/** Defaults of a cluster that stores no value (proto/cluster.proto). */
-const DEFAULT_POOL = ['10.0.0.0/8'];
-const DEFAULT_SUBNET_SIZE = 24;
+/** Default of a cluster that stores no value (proto/cluster.proto). */
 const DEFAULT_DATA_PATH_PORT = 4789;
 
 export const addCommand: AddCommand = (command, app) => {
@@ -49,10 +48,11 @@ async function factsOf({ control }: App, { manager }: LocalStatus): Promise<Clus
   if (!manager?.quorum) return undefined;
   try {
     const cluster = await unary(control, 'GetCluster', {});
-    const { default_addr_pool: pools, subnet_size, data_path_port, feature_level } = cluster;
+    const { pools, prefix } = poolsOf(cluster);
+    const { data_path_port, feature_level } = cluster;
     return {
-      default_addr_pool: pools.length > 0 ? pools : DEFAULT_POOL,
-      subnet_size: subnet_size || DEFAULT_SUBNET_SIZE,
+      default_addr_pool: pools,
+      subnet_size: prefix,
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
       encryption: modeOf(cluster.spec?.network_encryption),

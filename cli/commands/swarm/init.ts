@@ -27,13 +27,12 @@ import {
   warnOfSnapshots,
   type AddressFlags,
   type DaemonFlags,
+  type PoolOptions,
 } from './options.js';
 import { unlockInstructions } from './unlock-key.js';
 
-interface Options extends DaemonFlags, AddressFlags {
+interface Options extends DaemonFlags, AddressFlags, PoolOptions {
   dataPathPort?: string;
-  defaultAddrPool?: string[];
-  defaultAddrPoolMaskLength?: string;
   forceNewCluster?: boolean;
   ipv6?: boolean;
 }
@@ -121,14 +120,14 @@ async function deniesNode(addr: string, nodeId: string): Promise<boolean> {
  * this node as they are.
  */
 function refuseWithForce(command: Command): void {
-  const settled = 'address pools cannot change later';
+  const update = 'use "swarm update" afterwards';
   const places: Record<string, string> = {
     availability: 'use "swarm node update" afterwards',
-    defaultAddrPool: settled,
-    defaultAddrPoolMaskLength: settled,
+    defaultAddrPool: update,
+    defaultAddrPoolMaskLength: update,
     ipv6: 'use "swarm network rm ingress" and "swarm network create --ingress --ipv6 ingress" afterwards',
   };
-  for (const { option } of flags) places[option.attributeName()] = 'use "swarm update" afterwards';
+  for (const { option } of flags) places[option.attributeName()] = update;
   for (const option of command.options) {
     const instead = places[option.attributeName()];
     if (instead === undefined || command.getOptionValueSource(option.attributeName()) !== 'cli') continue;

@@ -124,6 +124,11 @@ export function parseDataPathPort(text = '0'): number {
   throw swarmError('INVALID_FIELD', { field: '--data-path-port', value: text, expected: '0, or 1024 to 49151' });
 }
 
+export interface PoolOptions {
+  defaultAddrPool?: string[];
+  defaultAddrPoolMaskLength?: string;
+}
+
 export function addPoolOptions(command: Command): Command {
   const collectPools = (value: string, before: string[] | undefined): string[] => [
     ...(before ?? []),

@@ -16,7 +16,7 @@ import { parseDuration } from '../../flags/units.js';
 import { asLines } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
 import { listVolumes } from '../volume/records.js';
-import { clusterFlags, warnOfSnapshots } from './options.js';
+import { addPoolOptions, clusterFlags, parseMaskLength, warnOfSnapshots, type PoolOptions } from './options.js';
 import { unlockInstructions } from './unlock-key.js';
 
 const flags = [
@@ -52,13 +52,20 @@ function isOff(flag: string, value: string): boolean {
 
 export const addCommand: AddCommand = (command, app) => {
   withoutDefaults(addFlags(command, flags).option(...EXTERNAL_CA, collect));
+  addPoolOptions(command);
   addFlags(command, routeSettingFlags);
-  command.addHelpText('after', '\nSettings that you do not name stay as they are.');
+  command.addHelpText(
+    'after',
+    '\nSettings that you do not name stay as they are.\n--default-addr-pool replaces all pools. Existing networks keep their subnets.',
+  );
   command.action(
-    app.action<{ externalCa?: string[]; acmeEabKey?: string }>(async (_, { externalCa, acmeEabKey }) => {
+    app.action<PoolOptions & { externalCa?: string[]; acmeEabKey?: string }>(async (_, options) => {
+      const { externalCa, acmeEabKey, defaultAddrPool: pools, defaultAddrPoolMaskLength: size } = options;
+      const isOfPools = pools !== undefined || size !== undefined;
       const isOfRoutes = isAnyGiven(command, routeSettingFlags);
       // no setting was given: prints the help, as Docker does
-      if (!externalCa && !isOfRoutes && !isAnyGiven(command, flags)) return app.io.out(command.helpInformation());
+      if (!externalCa && !isOfRoutes && !isOfPools && !isAnyGiven(command, flags))
+        return app.io.out(command.helpInformation());
       const typed = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
       const readFile = (path: string): string => (path === '-' && typed !== undefined ? typed : app.io.readFile(path));
       const cluster = makeCluster(await unary(app.control, 'GetCluster', {}));
@@ -72,7 +79,15 @@ export const addCommand: AddCommand = (command, app) => {
         const root = cluster.root_ca.certificate;
         cluster.spec.external_cas = externalCa.map((line) => parseExternalCa(line, { root, readFile }));
       }
-      await unary(app.control, 'UpdateCluster', { version: cluster.version.index, spec: cluster.spec });
+      const address_pools = {
+        default_addr_pool: pools ?? cluster.default_addr_pool,
+        subnet_size: size === undefined ? cluster.subnet_size : parseMaskLength(size),
+      };
+      await unary(app.control, 'UpdateCluster', {
+        version: cluster.version.index,
+        spec: cluster.spec,
+        ...(isOfPools && { address_pools }),
+      });
       app.io.out('Swarm updated.\n');
       if (isOfRoutes) warnOfMissingContact(app, cluster.spec);
       if (command.getOptionValueSource('encryption') === 'cli') await warnOfUnableNodes(app, cluster);

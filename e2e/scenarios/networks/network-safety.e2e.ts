@@ -52,7 +52,7 @@ test('safety: networks are separate, other hosts cannot send VXLAN packets, and 
     )[1];
     const setUp = [
       `ip link add vx0 type vxlan id ${vni} dstport 4789 remote ${cluster.address('h1')} dev eth0`,
-      'ip addr add 10.0.1.250/24 dev vx0',
+      `ip addr add ${inner.replace(/\d+$/, '250')}/24 dev vx0`,
       'ip link set vx0 up',
     ];
     await cluster.lab.must('h4', ['bash', '-c', setUp.join(' && ')]);
@@ -61,7 +61,7 @@ test('safety: networks are separate, other hosts cannot send VXLAN packets, and 
   });
 
   await chapter('a subnet that a host has a route to is refused there', async () => {
-    await cluster.lab.must('h3', ['ip', 'route', 'add', '10.99.0.0/16', 'via', '10.77.0.254']);
+    await cluster.lab.must('h3', ['ip', 'route', 'add', '10.99.1.0/24', 'via', '10.77.0.254']);
     await cluster.swarm('network', 'create', '--subnet', '10.99.1.0/24', 'clash');
     await cluster.swarm(
       'service',
@@ -78,7 +78,7 @@ test('safety: networks are separate, other hosts cannot send VXLAN packets, and 
       '1000',
     );
     await cluster.until('it says why', () =>
-      cluster.tasks('lost').some(({ status }) => /10\.99\.0\.0\/16/.test(status.err)),
+      cluster.tasks('lost').some(({ status }) => /overlaps with (a|the) route/.test(status.err)),
     );
   });
 

@@ -375,7 +375,7 @@ test('networks: damage is repaired, and a killed agent or a restarted engine cha
 
 test('networks: conflicts with the host are refused with the reason', async () => {
   const { cluster } = stage;
-  await stage.shell('h2', 'ip route add 10.9.0.0/16 via 10.77.0.254; docker network create --subnet 10.8.0.0/24 taken');
+  await stage.shell('h2', 'ip route add 10.9.1.0/24 via 10.77.0.254; docker network create --subnet 10.8.0.0/24 taken');
   const full = cluster.full('h2');
   const network = (id: string, name: string, vni: number, prefix: string) => ({
     id,
@@ -390,7 +390,7 @@ test('networks: conflicts with the host are refused with the reason', async () =
     .ask<{ err: string }>({ do: 'update', kind: 'increment', changes: { update_networks: bad } });
   assert.match(
     err,
-    /this node cannot create network routed: its subnet 10\.9\.1\.0\/24 overlaps with the route to 10\.9\.0\.0\/16 by eth0/,
+    /this node cannot create network routed: its subnet 10\.9\.1\.0\/24 overlaps with the route to 10\.9\.1\.0\/24 by eth0/,
   );
   assert.match(
     err,
@@ -405,7 +405,7 @@ test('networks: conflicts with the host are refused with the reason', async () =
     stage.node('h2').ask({ do: 'run', task }),
     /rejected: this node cannot create network routed: its subnet/,
   );
-  await stage.shell('h2', 'ip route del 10.9.0.0/16; docker network rm taken');
+  await stage.shell('h2', 'ip route del 10.9.1.0/24; docker network rm taken');
   await stage.node('h2').update(full, 'full');
 });
 

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../proto/types.js';
 import { overlaps, parseBlock, type Block } from '../../../lib/ip.js';
-import { poolsOf } from '../../allocator/subnets.js';
+import { poolsOf } from '../../../model/network/pools.js';
 import { problem } from './problem.js';
 
 const SUBNET_MOST = 29; // eight addresses, five of them for tasks and services, as with Docker
@@ -8,7 +8,7 @@ const PORT = { least: 1024, most: 49_151 }; // registered ports (RFC 6335, secti
 const POOLS_MOST = 100; // each new network may search all of them
 
 /**
- * Checks the settings of overlay networks that are fixed when a cluster is created. Throws INVALID_SPEC, in Docker's
+ * Checks the cluster's address pools, and the port of its overlay networks. Throws INVALID_SPEC, in Docker's
  * wording, for pools that are too small for a subnet, and for an unsuitable port.
  */
 export function validateAddressing(

@@ -1,4 +1,6 @@
+import { formatBlock, parseBlock } from '../../../lib/ip.js';
 import { canEncrypt, encryptionOf, encryptionStateOf } from '../../../model/network/encryption.js';
+import { obstacleOn, routeInWords } from '../../../model/network/host-subnets.js';
 import { isEncrypted, isInMesh, needsAddresses, storedNetworks } from '../../../model/network/needs.js';
 import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
 import type { Cluster, Task } from '../../../proto/types.js';
@@ -59,3 +61,21 @@ export const requiredEncryption = (task: Task, cluster: Cluster | undefined): De
 /** If the task has its address in an extension of the ingress network, the node's version can use that. */
 export const extensions: Filter = (task, networks) =>
   task.networks.some(({ network_id }) => networks.get(network_id)?.spec.extension) ? knowsExtensions : undefined;
+
+/** No route of the node's host keeps it from creating a network of the task. */
+export const freeSubnets: Filter = (task, networks) => {
+  const subnets = task.networks.flatMap(({ network_id }) => networks.get(network_id)?.state?.ipam[0]?.subnet ?? []);
+  if (subnets.length === 0) return undefined;
+  const blocks = subnets.flatMap((subnet) => parseBlock(subnet) ?? []);
+  return {
+    key: subnets.join(),
+    isOfNode: true,
+    fits: ({ node }) => blocks.every((block) => !obstacleOn(node, block)),
+    refusals: ({ node }) =>
+      blocks.flatMap((block) => {
+        const route = obstacleOn(node, block);
+        return route ? `the task's subnet ${formatBlock(block)} overlaps with ${routeInWords(route)}` : [];
+      }),
+    explain: (count) => `a network's subnet overlaps with a route on ${nodes(count)}`,
+  };
+};

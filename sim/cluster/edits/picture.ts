@@ -9,7 +9,7 @@ export type Picture = ReadonlyMap<string, string>;
 
 const ID = /\b[a-z0-9]{25}\b/g;
 const VERSION = /\.v\d+\b/g;
-const POOL_ADDRESS = /\b10\.0\.\d+\.\d+/g;
+const POOL_ADDRESS = /\b10\.237\.\d+\.\d+/g;
 /** From here on, the cluster chooses published ports. */
 const CHOSEN_PORTS = 30_000;
 /** These parts of a container's configuration tell where it happens to run. */

@@ -57,6 +57,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   restore_test_failed: 'Test failed',
   restore_test_overdue: 'Test overdue',
   backup_password_shared: 'Password shared',
+  network_overlap: 'Subnet overlaps',
   network_full: 'Nearly full',
   dns_stale: 'Dead address',
   dns_denied: 'Credential refused',

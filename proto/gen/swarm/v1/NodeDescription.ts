@@ -8,6 +8,7 @@ import type { EmulationInput as _swarm_v1_EmulationInput, Emulation as _swarm_v1
 import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _swarm_v1_ProxyStatus } from '../../swarm/v1/ProxyStatus.js';
 import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _swarm_v1_OwnListener } from '../../swarm/v1/OwnListener.js';
 import type { EncryptionStatusInput as _swarm_v1_EncryptionStatusInput, EncryptionStatus as _swarm_v1_EncryptionStatus } from '../../swarm/v1/EncryptionStatus.js';
+import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from '../../swarm/v1/HostSubnet.js';
 import type { PathStatusInput as _swarm_v1_PathStatusInput, PathStatus as _swarm_v1_PathStatus } from '../../swarm/v1/PathStatus.js';
 
 export interface NodeDescriptionInput {
@@ -33,6 +34,7 @@ export interface NodeDescriptionInput {
   'listeners'?: (_swarm_v1_OwnListenerInput)[];
   'boot_id'?: (string);
   'encryption'?: (_swarm_v1_EncryptionStatusInput | null);
+  'host_subnets'?: (_swarm_v1_HostSubnetInput)[];
   'paths'?: (_swarm_v1_PathStatusInput | null);
   'data_path_mtu'?: (number);
 }
@@ -60,6 +62,7 @@ export interface NodeDescription {
   'listeners': (_swarm_v1_OwnListener)[];
   'boot_id': (string);
   'encryption': (_swarm_v1_EncryptionStatus | null);
+  'host_subnets': (_swarm_v1_HostSubnet)[];
   'paths': (_swarm_v1_PathStatus | null);
   'data_path_mtu': (number);
 }

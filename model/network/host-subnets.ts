@@ -1,0 +1,55 @@
+/**
+ * Conflicts between overlay networks and the subnets that hosts use themselves. An overlay's bridge has a route in its
+ * host's table, and the longer prefix wins. So an overlay works inside a wider route, and takes its addresses from that.
+ */
+import { isWithin, overlaps, subnetOf, type Block } from '../../lib/ip.js';
+import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
+import type { Node } from '../../proto/types.js';
+
+/** The scheduler asks about the same entries for each kind of task. */
+const parsed = new WeakMap<HostSubnet, Block | undefined>();
+function blockOf(entry: HostSubnet): Block | undefined {
+  if (!parsed.has(entry)) parsed.set(entry, subnetOf(entry.subnet));
+  return parsed.get(entry);
+}
+
+/**
+ * Whether a host must not create an overlay with this subnet. It could lose its gateway or its neighbours, or its own
+ * route would win, and take the packets of containers.
+ */
+export function rulesOut(entry: HostSubnet, overlay: Block): boolean {
+  const { kind } = entry;
+  const own = blockOf(entry);
+  if (!own) return false;
+  return kind === 'connected' ? overlaps(own, overlay) : kind === 'routed' && isWithin(own, overlay);
+}
+
+/** Returns what keeps a node from creating an overlay. One that it has already stays usable. */
+export function obstacleOn({ description }: Node, overlay: Block): HostSubnet | undefined {
+  const all = description?.host_subnets ?? [];
+  const isThere = all.some(({ kind, subnet }) => kind === 'overlay' && subnetOf(subnet)?.base === overlay.base);
+  return isThere ? undefined : all.find((each) => rulesOut(each, overlay));
+}
+
+export const routeInWords = ({ subnet, device }: HostSubnet): string =>
+  `the route to ${subnet}${device && ` by ${device}`}`;
+
+export interface SharedSubnet extends HostSubnet {
+  block: Block;
+  nodes: Node[];
+}
+
+/** Returns what the hosts use outside the swarm. Most of them report the same, which is listed once. */
+export function hostSubnetsOf(nodes: Iterable<Node>): SharedSubnet[] {
+  const found = new Map<string, SharedSubnet>();
+  for (const node of nodes)
+    for (const each of node.description?.host_subnets ?? []) {
+      if (each.kind === 'overlay') continue;
+      const key = `${each.kind} ${each.subnet} ${each.device}`;
+      const known = found.get(key);
+      known?.nodes.push(node);
+      const block = known ? undefined : subnetOf(each.subnet);
+      if (block) found.set(key, { ...each, block, nodes: [node] });
+    }
+  return [...found.values()];
+}
