@@ -38,6 +38,7 @@ const TASK_REASONS = [
 
 const NODE_REASONS = [
   'busy', // its host answers, but its daemon is late
+  'unreachable', // it would be down, but its `down_after` is not over
   'restarting', // its daemon has announced that it returns
   'copied', // another machine also runs as this node
   'refused', // it has reported something impossible

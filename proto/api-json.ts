@@ -61,6 +61,7 @@ const OMITTED_AT_ZERO = new Set([
   'canary',
   'networks_beside',
   'former_manager',
+  'down_after',
   'undated',
   'has_left',
   'on_loss',

@@ -8,7 +8,8 @@ export function troubleSeen({ spec, status, manager_status }: Node): string | un
   if (status.state !== 'ready')
     return `the managers see it as ${status.state}${status.message && ` (${status.message})`}`;
   const reason = nodeReason(status);
-  if (reason === 'busy' || reason === 'restarting') return 'its agent does not answer the managers';
+  if (reason === 'busy' || reason === 'restarting' || reason === 'unreachable')
+    return 'its agent does not answer the managers';
   if (spec.role !== 'manager' || manager_status?.leader || manager_status?.reachability === 'reachable')
     return undefined;
   return 'the other managers do not reach its manager';

@@ -3,6 +3,7 @@ import { nodeReason } from '../../model/reasons.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { GenericResource, Node, NodeStatus } from '../../proto/types.js';
 import { bytesSize, capital } from '../../lib/human.js';
+import { formatDuration } from '../../lib/units.js';
 import type { Column } from './list.js';
 import { asLines } from './visible.js';
 
@@ -16,7 +17,7 @@ export function nodeColumns(self: string): readonly Column<Node>[] {
       key: 'Status',
       header: 'STATUS',
       value: (node) => capital(node.status.state),
-      cell: ({ status }) => capital(status.state) + (isBusy(status) ? ' (busy)' : ''),
+      cell: ({ status }) => capital(status.state) + remarkOn(status),
     },
     { key: 'Availability', header: 'AVAILABILITY', value: (node) => capital(node.spec.availability) },
     { key: 'ManagerStatus', header: 'MANAGER STATUS', value: managerStatus },
@@ -31,11 +32,14 @@ export function nodeColumns(self: string): readonly Column<Node>[] {
 }
 
 /**
- * The message of a ready node says that it does not keep up, or that it has been copied. `node inspect` shows the whole
+ * The message of a ready node says that it does not keep up, is unreachable, or was copied. `node inspect` shows the whole
  * message.
  */
-const isBusy = (status: NodeStatus): boolean =>
-  status.state === 'ready' && status.message !== '' && nodeReason(status) !== 'copied';
+function remarkOn(status: NodeStatus): string {
+  const reason = nodeReason(status);
+  if (status.state !== 'ready' || status.message === '' || reason === 'copied') return '';
+  return reason === 'unreachable' ? ' (unreachable)' : ' (busy)';
+}
 
 function managerStatus({ manager_status: status }: Node): string {
   if (!status) return '';
@@ -56,6 +60,7 @@ export function renderNodePretty(node: Node): string {
     ...(node.status.message ? [` Message:              	${capital(node.status.message)}`] : []),
     ` Availability:         	${capital(node.spec.availability)}`,
     ...(node.spec.drain_deadline ? [` Drain deadline:		${node.spec.drain_deadline}`] : []),
+    ...(node.spec.down_after ? [` Down after:		${formatDuration(node.spec.down_after)}`] : []),
     ...(node.reboot ? [` Reboot:		It ${rebootText(node.reboot, node.status.state === 'ready')}`] : []),
     ...(node.status.addr ? [` Address:		${node.status.addr}`] : []),
   ];

@@ -74,6 +74,8 @@ export const sessions = {
   node_subnets_max: 256,
   /** Those of them that it knows only from connections. Each new one is a write to the store. */
   node_contacts_max: 32,
+  /** The longest `--down-after` of a node. Its tasks count as running meanwhile, and updates wait for them to stop. */
+  node_down_after_max_ms: 3_600_000,
   /**
    * Text in a task's status. Longer text is cut, since engines put whole pages into their errors, and `service ps`
    * shows thousands of tasks.

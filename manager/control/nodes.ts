@@ -49,11 +49,14 @@ export class NodeApi {
     const until = time === undefined ? asked.drain_deadline : rfc3339(this.#clock.now() + nanosToMillis(time));
     const dated = { ...asked, drain_deadline: until };
     validateNodeSpec(dated);
-    const spec = asked.role === 'manager' ? { ...dated, former_manager: false } : dated;
+    const wanted = asked.role === 'manager' ? { ...dated, former_manager: false } : dated;
     const { id } = this.get(request.ref);
     await this.#store.update((view) => {
       const stored = resolveNode(view, id);
       assertVersion(stored, request.version, 'node');
+      // Docker's clients and older commands do not know this setting, and must not reset it.
+      const down_after = wanted.down_after ?? stored.spec.down_after;
+      const spec = down_after === undefined ? wanted : { ...wanted, down_after };
       if (sameMessage(spec, stored.spec)) return [];
       const update = { action: 'update', kind: 'node', object: makeNode({ ...stored, spec }) } as const;
       if (spec.role === stored.spec.role) return [update];

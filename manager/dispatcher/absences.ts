@@ -1,5 +1,5 @@
 /** The nodes that are not down but have no session, and how long each may stay away. */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import { Liveness } from '../sessions/liveness.js';
 import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
@@ -16,6 +16,8 @@ const SEARCH_MIN: Millis = 4_000;
 const MANAGERS_GONE = 3;
 /** Time that a daemon may take to restart on a small or busy host. Its containers keep running meanwhile. */
 const RESTART: Millis = 15_000;
+/** A user may shorten a node's `down_after` while it is away. */
+const LOOK_AGAIN: Millis = 1_000;
 
 export interface AbsencesOptions {
   view: StoreView;
@@ -27,6 +29,8 @@ export interface AbsencesOptions {
   sessions: () => { open: number; late: number };
   /** Called when a node no longer searches for a manager: it has a session, or is down or removed. */
   onSearchOver: (nodeId: string) => void;
+  /** Called when a node would be down, but for its `down_after`. */
+  onUnreachable: (nodeId: string) => void;
   onDown: (nodeId: string) => void;
 }
 
@@ -38,6 +42,10 @@ export class Absences {
   readonly #liveness: Liveness;
   readonly #brake: Brake;
   readonly #unexplained = new Set<string>();
+  /** When each absent node was last heard, unless it has said that it stays away. */
+  readonly #heardAt = new Map<string, Millis>();
+  /** Watches the nodes that only their `down_after` keeps from being down. */
+  readonly #tolerated = new Map<string, Cancel>();
   /** Since when nodes search for a manager. */
   readonly #searching = new Map<string, Millis>();
   /** When the last of these has found one. */
@@ -57,7 +65,7 @@ export class Absences {
 
   /** The node's session has ended. `silentFor`: how long it was silent before that. */
   left(nodeId: string, excuse: Excuse, silentFor: Millis): void {
-    this.#expect(nodeId, excuse, this.grace - silentFor);
+    this.#expect(nodeId, excuse, this.grace - silentFor, silentFor);
   }
   /**
    * The node has lost its manager, or this leader is new. If the node is a manager that is silent in raft too, it gets
@@ -67,7 +75,7 @@ export class Absences {
     const { view, clock } = this.#options;
     if (excuse === 'none') this.#searching.set(nodeId, clock.monotonic());
     const isWorker = excuse === 'none' && !view.nodes.get(nodeId)?.manager_status;
-    this.#expect(nodeId, excuse, isWorker ? this.#searchTime : this.grace - silentFor);
+    this.#expect(nodeId, excuse, isWorker ? this.#searchTime : this.grace - silentFor, silentFor);
   }
   /** Declares the node down again after a while, because that could not be stored. */
   retry(nodeId: string): void {
@@ -81,11 +89,15 @@ export class Absences {
     this.#liveness.forget(nodeId);
     this.#brake.forget(nodeId);
     this.#unexplained.delete(nodeId);
+    this.#heardAt.delete(nodeId);
+    this.#tolerated.get(nodeId)?.();
+    this.#tolerated.delete(nodeId);
     if (this.#searching.delete(nodeId)) this.#options.onSearchOver(nodeId);
   }
   clear(): void {
     this.#liveness.clear();
     this.#brake.clear();
+    for (const cancel of this.#tolerated.values()) cancel();
   }
 
   /** How long a node may be silent. */
@@ -99,7 +111,8 @@ export class Absences {
     return noticing + MANAGERS_GONE * connectPatience(view) + 4 * delay();
   }
 
-  #expect(nodeId: string, excuse: Excuse, within: Millis): void {
+  #expect(nodeId: string, excuse: Excuse, within: Millis, silentFor: Millis = 0): void {
+    if (excuse !== 'stays away') this.#heardAt.set(nodeId, this.#options.clock.monotonic() - silentFor);
     if (excuse === 'none') this.#unexplained.add(nodeId);
     const wait = excuse === 'returns' ? RESTART + within : within;
     if (wait > 0) this.#liveness.watch(nodeId, wait);
@@ -121,8 +134,18 @@ export class Absences {
     const missing = late + absent - (since === undefined ? this.#searching.size : 0);
     this.#brake.overdue(nodeId, { nodes: open + absent, missing });
   }
-  #down(nodeId: string): void {
+  /** The time that all nodes get is over. Nothing waits for this one any more, even if it may keep its tasks. */
+  #down(nodeId: string, heardAt = this.#heardAt.get(nodeId) ?? -Infinity): void {
+    const { view, clock, onDown, onUnreachable } = this.#options;
+    const node = view.nodes.get(nodeId);
+    const wasTolerated = this.#tolerated.has(nodeId);
     this.forget(nodeId);
-    this.#options.onDown(nodeId);
+    const rest = heardAt + nanosToMillis(node?.spec.down_after ?? 0) - clock.monotonic();
+    if (rest <= 0 || node?.status.state !== 'ready') return onDown(nodeId);
+    this.#tolerated.set(
+      nodeId,
+      clock.after(LOOK_AGAIN, () => this.#down(nodeId, heardAt)),
+    );
+    if (!wasTolerated) onUnreachable(nodeId);
   }
 }

@@ -12,6 +12,7 @@ import type { StatusWriter } from './status-writer.js';
 /** Stored, so that the next leader waits for the node too, if the leader itself restarts. */
 const RESTARTING: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
 const BUSY: NodeMessage = { message: 'busy: its host answers, but its daemon is late', reason_code: 'busy' };
+const UNREACHABLE: NodeMessage = { message: 'unreachable: it keeps its tasks for now', reason_code: 'unreachable' };
 const NO_HEARTBEAT: NodeMessage = { message: 'heartbeat failure', reason_code: 'no_heartbeat' };
 const farewell = (why: string): NodeMessage => ({ message: why, reason_code: 'farewell' });
 const refusal = ({ message }: Error): NodeMessage => ({ message: `refused: ${message}`, reason_code: 'refused' });
@@ -47,7 +48,12 @@ export class Presence {
     this.#options = options;
     this.#refusals = new Refusals(clock);
     this.#clones = new Clones({ clock, onCopy: (nodeId, addr) => this.#noteCopy(nodeId, addr) });
-    this.#absences = new Absences({ ...options, view: store.view, onDown: (nodeId) => this.#giveUp(nodeId) });
+    this.#absences = new Absences({
+      ...options,
+      view: store.view,
+      onUnreachable: (nodeId) => this.#noteOf(nodeId, UNREACHABLE),
+      onDown: (nodeId) => this.#giveUp(nodeId),
+    });
   }
 
   /** This manager begins to lead, and has heard from no node yet. The last leader may have been silent for a while. */

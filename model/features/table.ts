@@ -90,6 +90,7 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'network_mode: service', level: 12, marks: ['TaskSpec.network_owner'] },
   { name: 'a change of the address pools', level: 12, marks: ['UpdateClusterRequest.address_pools'] },
+  { name: '--down-after', level: 12, marks: ['NodeSpec.down_after'] },
   { name: 'x-shared', level: 12, marks: ['VolumePolicy.shared_by_tasks'] },
   { name: 'the records of host paths', level: 12, marks: ['Node.host_paths'] },
   { name: 'the setting --encryption', level: 12, marks: ['ClusterSpec.network_encryption'] },

@@ -15,6 +15,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   node_down: 'a node does not answer, unless it is a worker that is drained or has left',
   manager_unreachable: 'the other managers cannot reach a manager',
   path_broken: 'a node cannot reach the tasks of another node that is up, or loses large packets to them',
+  node_unreachable: 'a node does not answer, and its --down-after is not over',
   proxy_failed: 'the proxy of a node has failed',
   proxy_outdated: 'the proxy of a node serves an outdated configuration',
   disk_exhausted: 'a disk of a node is full',

@@ -39,7 +39,7 @@ export function isSilenced(problem: Traced, silences: readonly Silence[], facts:
 
 /** Whether a planned reboot explains the problem: the node is away, or it is back and its services start. */
 function comesWithReboot({ subject: { kind, id }, rule: { topic } }: Problem, { view }: Facts): boolean {
-  if (kind === 'node') return ['lost', 'proxy'].includes(topic) && Boolean(view.nodes.get(id)?.reboot);
+  if (kind === 'node') return ['lost', 'link', 'proxy'].includes(topic) && Boolean(view.nodes.get(id)?.reboot);
   if (kind !== 'service' || !['tasks', 'requests'].includes(topic)) return false;
   return rebootingNode(view)?.reboot?.services[id] !== undefined;
 }

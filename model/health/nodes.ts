@@ -1,6 +1,6 @@
 /** The rules about nodes. */
 import { X509Certificate } from 'node:crypto';
-import { parseTime, type Millis } from '../../lib/clock.js';
+import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Task } from '../../proto/types.js';
@@ -37,6 +37,18 @@ export function nodeDown(node: Node, facts: Facts): Finding | undefined {
     text: `${title}${message && ` (${message})`}${services.length > 0 ? `. It had tasks of ${someOf(services, 8)}` : ''}`,
     since: parseTime(down_since || node.updated_at),
     advice: `${recordAdvice(node, facts.view)}Check its host, its swarmd and its network. If it is gone for good, use ${removal}`,
+  };
+}
+
+export function nodeUnreachable(node: Node): Finding | undefined {
+  if (nodeReason(node.status) !== 'unreachable' || isExcused(node)) return undefined;
+  const name = nodeName(node);
+  const title = `node ${name} is unreachable`;
+  return {
+    title,
+    text: `${title}. It keeps its tasks for up to ${formatSpan(nanosToMillis(node.spec.down_after ?? 0))}`,
+    since: parseTime(node.updated_at),
+    advice: `Check its host and its network. To move its tasks now, use "swarm node update --down-after 0 ${name}"`,
   };
 }
 

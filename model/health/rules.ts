@@ -13,7 +13,7 @@ import { backupRule, type BackupState } from './backups.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
 import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
-import { certificateOverdue, managerUnreachable, memoryFull, nodeDown } from './nodes.js';
+import { certificateOverdue, managerUnreachable, memoryFull, nodeDown, nodeUnreachable } from './nodes.js';
 import { problemKeyOf } from './occasions.js';
 import { pathBroken } from './paths.js';
 import type { Facts, Problem, Rule, Subject } from './problem.js';
@@ -39,6 +39,7 @@ const NODE_RULES = [
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
   { code: 'path_broken', topic: 'paths', severity: 'critical', waits: 1, find: pathBroken },
+  { code: 'node_unreachable', topic: 'link', severity: 'warning', waits: 4, find: nodeUnreachable },
   { code: 'proxy_failed', topic: 'proxy', severity: 'critical', waits: 2, find: proxyRule('failed') },
   { code: 'proxy_outdated', topic: 'proxy', severity: 'warning', waits: 4, find: proxyRule('outdated') },
   { code: 'disk_exhausted', topic: 'disk', severity: 'critical', waits: 0, find: diskExhausted },

@@ -23,7 +23,7 @@ export interface BrokenPath {
 /** The silence of any other node says nothing about the network, and its own report may be outdated. */
 export function isResponsive({ status }: Node): boolean {
   const reason = nodeReason(status);
-  return status.state === 'ready' && reason !== 'busy' && reason !== 'restarting';
+  return status.state === 'ready' && reason !== 'busy' && reason !== 'restarting' && reason !== 'unreachable';
 }
 
 /** `paths`: what `from` has found. Default: what it has last reported. */

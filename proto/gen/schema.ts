@@ -928,6 +928,13 @@ export const schema: object = {
        }
       },
       "NodeSpec": {
+       "oneofs": {
+        "_down_after": {
+         "oneof": [
+          "down_after"
+         ]
+        }
+       },
        "fields": {
         "name": {
          "type": "string",
@@ -953,6 +960,13 @@ export const schema: object = {
         "former_manager": {
          "type": "bool",
          "id": 6
+        },
+        "down_after": {
+         "type": "int64",
+         "id": 40,
+         "options": {
+          "proto3_optional": true
+         }
         }
        },
        "nested": {

@@ -5,7 +5,7 @@ import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addFlags, applyFlags, list, text, type Flag } from '../../flags/define.js';
 import { parsePairs } from '../../flags/pairs.js';
-import { parseWord } from '../../flags/units.js';
+import { parseDuration, parseWord } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
 import { addDrainOptions, applyDrain, awaitDrain, type DrainOptions } from './drain.js';
 import { followMoves, warnOfMoves } from './move-volumes.js';
@@ -16,6 +16,13 @@ const flags: readonly Flag<NodeSpec>[] = [
   text('--availability <string>', 'Availability of the node ("active", "pause", "drain")', (spec, value, flag) => {
     spec.availability = parseWord(flag, value, ['active', 'pause', 'drain']);
   }),
+  text(
+    '--down-after <duration>',
+    'How long the node may be unreachable before its tasks move (0 = as other nodes)',
+    (spec, value, flag) => {
+      spec.down_after = parseDuration(flag, value);
+    },
+  ),
   list('--label-rm <key>', 'Remove a node label if it exists', (spec, keys) => {
     for (const key of keys) {
       if (!Object.hasOwn(spec.labels, key))
@@ -37,7 +44,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<node>', '"self", host name, id or the beginning of an id')
     .addHelpText(
       'after',
-      '\nExamples:\n  swarm node update --availability drain --wait --deadline 10m host-2\n  swarm node update --availability drain --move-volumes --wait host-2\n  swarm node update --label-add zone=a host-1',
+      '\nExamples:\n  swarm node update --availability drain --wait --deadline 10m host-2\n  swarm node update --availability drain --move-volumes --wait host-2\n  swarm node update --label-add zone=a host-1\n  swarm node update --down-after 1m home-1',
     );
   addDrainOptions(addRoleOptions(addForceOption(addFlags(command, flags)))).action(
     app.action<RoleOptions & DrainOptions & { availability?: string }>(async ([ref = ''], options) => {

@@ -1,5 +1,6 @@
-import { parseTime } from '../../../lib/clock.js';
+import { nanosToMillis, parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { formatDuration } from '../../../lib/units.js';
 import type { NodeSpec } from '../../../proto/types.js';
 import { ADDRESS_LABEL, parseAddresses } from '../../../model/dns/addresses.js';
 import { allowsReads, READER_LABEL, READER_VALUE } from '../../../model/node/readers.js';
@@ -8,7 +9,7 @@ import { invalid, problem } from './problem.js';
 
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/; // RFC 3339
 
-/** Throws for an invalid role, availability, label, name or deadline. */
+/** Throws for an invalid role, availability, label, name, time or deadline. */
 export function validateNodeSpec(spec: NodeSpec): void {
   checkWord('Role', spec.role);
   checkWord('Availability', spec.availability);
@@ -19,7 +20,9 @@ export function validateNodeSpec(spec: NodeSpec): void {
     throw invalid('node label', `${ADDRESS_LABEL}=${addresses}`, 'IP addresses with commas between them, or none');
   if (spec.name.length > limits.name_length_max)
     throw problem(`name must be ${limits.name_length_max} characters or fewer`);
-  const { drain_deadline: deadline } = spec;
+  const { drain_deadline: deadline, down_after: time = 0 } = spec;
+  if (time < 0 || nanosToMillis(time) > limits.node_down_after_max_ms)
+    throw invalid('down-after', formatDuration(time), `0 to ${formatDuration(limits.node_down_after_max_ms * 1e6)}`);
   if (deadline === '') return;
   if (spec.availability !== 'drain') throw invalid('drain deadline', deadline, 'none without the availability drain');
   if (!TIME.test(deadline) || Number.isNaN(parseTime(deadline))) {

@@ -1,15 +1,20 @@
 import { isLeaving } from '../../../model/node/reboot.js';
+import { nodeReason } from '../../../model/reasons.js';
+import type { Node } from '../../../proto/types.js';
 import type { NodeInfo } from '../node-info.js';
 import { nodes, type Demand, type Filter } from './filter.js';
+
+const isUnreachable = ({ status }: Node): boolean => status.message !== '' && nodeReason(status) === 'unreachable';
 
 const demand: Demand = {
   key: '',
   isOfNode: true,
-  fits: ({ node }) => node.status.state === 'ready' && node.spec.availability === 'active',
+  fits: ({ node }) => node.status.state === 'ready' && node.spec.availability === 'active' && !isUnreachable(node),
   refusals: ({ node }: NodeInfo) => {
     const reasons: string[] = [];
     const { state, message } = node.status;
     if (state !== 'ready') reasons.push(`the node is ${state}${message === '' ? '' : `: ${message}`}`);
+    else if (isUnreachable(node)) reasons.push('the node is unreachable');
     if (node.spec.availability !== 'active') reasons.push(`its availability is ${node.spec.availability}`);
     return reasons;
   },

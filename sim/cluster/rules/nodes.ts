@@ -3,12 +3,13 @@
  * and know nothing of how managers get it there.
  */
 import { TASK_LABEL } from '../../../engine/labels.js';
-import type { Millis } from '../../../lib/clock.js';
+import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Commit, StoreView } from '../../../manager/store/types.js';
+import { nodeReason } from '../../../model/reasons.js';
 import { isAtLeast, isTerminal } from '../../../model/task/state.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
-import type { Task } from '../../../proto/types.js';
+import type { Node, Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
@@ -19,6 +20,9 @@ import { addressesOf } from './addresses.js';
 const LAG: Millis = limits.endpoint_withdrawal_ms;
 /** A node that has been well for so long has found a manager, whatever has happened to the others. */
 const WELL: Millis = 15_000;
+
+/** A node may be this far from its last heartbeat, and still seem connected. */
+const UNNOTICED: Millis = 3_000;
 
 const secretsOf = (task: Task): string[] => task.spec.container_spec.secrets.map(({ secret_id }) => secret_id);
 /** Returns the addresses to which the host's kernel and its proxy send new connections. */
@@ -37,6 +41,8 @@ export class NodeRules {
   readonly #troubled = new Map<Host, Millis>();
   /** When each host last could not reach the manager of its session. */
   readonly #cutOff = new Map<Host, Millis>();
+  /** By the node's id: when it was last seen well and connected, with its present `down_after`. */
+  readonly #attended = new Map<string, Millis>();
   /** Since when connected hosts have had what they should not have, by its description. */
   #overdue = new Map<string, Millis>();
   /** "node secret" for each secret that a task on the node has ever used. */
@@ -82,9 +88,11 @@ export class NodeRules {
         const stops = event.action === 'update' && isUnwanted(task) && !isUnwanted(event.old);
         if (stops && task.status.state === 'running') this.#stopping.set(task.id, this.#now);
       } else if (event.kind === 'node' && event.action === 'update') {
-        const { id, status, spec } = event.object;
+        const { status, spec } = event.object;
         if (spec.role !== event.old.spec.role) this.counts.roles++;
-        if (status.state === 'down' && event.old.status.state !== 'down') this.#checkDown(id, status.message);
+        if (status.state === 'down' && event.old.status.state !== 'down') this.#checkDown(event.object);
+        if (status.state !== event.old.status.state || spec.down_after !== event.old.spec.down_after)
+          this.#attended.delete(event.object.id);
       } else if (event.kind === 'node' && event.action === 'remove') this.counts.removals++;
     }
   }
@@ -115,6 +123,7 @@ export class NodeRules {
     for (const host of members) {
       const connected = this.#connectedSince(host);
       if (connected === Infinity) continue;
+      if (this.#now - (this.#troubled.get(host) ?? 0) >= WELL) this.#attended.set(host.id, this.#now);
       const limit = (name: string, what: string): void => {
         const since = Math.max(before.get(what) ?? this.#now, connected);
         this.#overdue.set(what, since);
@@ -139,13 +148,18 @@ export class NodeRules {
     return Math.max(session.since, this.#cutOff.get(host) ?? 0);
   }
 
-  #checkDown(id: string, why: string): void {
+  #checkDown({ id, spec, status }: Node): void {
+    const why = status.message;
     const host = this.#cluster.members.find((each) => each.id === id);
     // The node of a host that has left is not alive.
     const well = host ? this.#now - (this.#troubled.get(host) ?? 0) : 0;
     this.counts.downs++;
     this.#around.trace(`${id} is down: ${why}`);
     rule(well < WELL, 'no live node is down', () => `${id} has been well for ${Math.round(well)} ms: ${why}`);
+    if (nodeReason(status) !== 'no_heartbeat') return;
+    const away = this.#now - (this.#attended.get(id) ?? -Infinity);
+    const isEarly = away + UNNOTICED < nanosToMillis(spec.down_after ?? 0);
+    rule(!isEarly, 'a node gets its down-after', () => `${id} is down after ${Math.round(away)} ms`);
   }
 
   #checkStop(taskId: string): void {
@@ -158,8 +172,10 @@ export class NodeRules {
     this.counts.withdrawals++;
     if (this.#now - since >= LAG) return;
     for (const host of members) {
-      // The leader does not wait for a node that is down. It may still have a manager that is cut off itself.
-      if (this.#connectedSince(host) > since || view.nodes.get(host.id)?.status.state === 'down') continue;
+      // The leader does not wait for a node that is down or unreachable. Its manager may be cut off itself.
+      const { status } = view.nodes.get(host.id) ?? {};
+      const isGivenUp = status && (status.state === 'down' || nodeReason(status) === 'unreachable');
+      if (this.#connectedSince(host) > since || isGivenUp) continue;
       const networks = task.networks.filter(({ network_id }) => hasClients(host, network_id, view));
       const addresses = addressesOf({ ...task, networks });
       const address = destinationsOf(host).find((each) => addresses.includes(each));

@@ -14,6 +14,13 @@ import { ask } from './ask.js';
 const networks = codec<CreateNetworkRequestInput, CreateNetworkRequest>('CreateNetworkRequest');
 const secrets = codec<CreateSecretRequestInput, CreateSecretRequest>('CreateSecretRequest');
 
+const SETTINGS: readonly Partial<Node['spec']>[] = [
+  { availability: 'active', down_after: 0 },
+  { availability: 'active', down_after: 15e9 },
+  { availability: 'pause' },
+  { availability: 'drain' },
+];
+
 export class Admin {
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
@@ -63,9 +70,7 @@ export class Admin {
       case 7:
         return this.#change(manager, node, { role: node.spec.role === 'manager' ? 'worker' : 'manager' });
       default:
-        return this.#change(manager, node, {
-          availability: dice.pick(['active', 'active', 'pause', 'drain'] as const),
-        });
+        return this.#change(manager, node, dice.pick(SETTINGS));
     }
   }
 
@@ -83,7 +88,9 @@ export class Admin {
 
   #change({ api }: Manager, { id, version, spec }: Node, change: Partial<Node['spec']>): void {
     const request = { ref: id, version: version.index, spec: { ...spec, ...change }, force: false };
-    ask(this.#around, `${id} is to be ${change.role ?? change.availability}`, (call) => api.updateNode(request, call));
+    ask(this.#around, `${id} is to have ${Object.entries(change).flat().join(' ')}`, (call) =>
+      api.updateNode(request, call),
+    );
   }
   /** In a small subnet, addresses are soon used again. */
   #createNetwork({ api }: Manager): void {

@@ -14,6 +14,7 @@ export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'cri
 
 export const WORDS_OF_RULES: Record<string, string> = {
   node_down: 'Down',
+  node_unreachable: 'Unreachable',
   manager_unreachable: 'Unreachable',
   path_broken: 'Path broken',
   disk_exhausted: 'Disk full',

@@ -1,5 +1,6 @@
 // Original file: proto/objects.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
 
@@ -41,6 +42,8 @@ export interface NodeSpecInput {
   'availability'?: (_swarm_v1_NodeSpec_AvailabilityInput);
   'drain_deadline'?: (string);
   'former_manager'?: (boolean);
+  'down_after'?: (number | string | Long);
+  '_down_after'?: "down_after";
 }
 
 export interface NodeSpec {
@@ -50,4 +53,5 @@ export interface NodeSpec {
   'availability': (_swarm_v1_NodeSpec_Availability);
   'drain_deadline': (string);
   'former_manager': (boolean);
+  'down_after'?: (number);
 }
