@@ -6,6 +6,7 @@ import { until } from '../e2e/lab/run.js';
 import { loadProbeImage, PROBE_IMAGE } from '../e2e/load/probe-image.js';
 import { percentile } from '../e2e/load/report.js';
 import type { Plan, Target } from './network-client.js';
+import { addressIn, containerOf, formPair, insideOf, program } from './network-stage.js';
 import { cell, median, row } from './network-tables.js';
 
 /** Measures throughput and latency on each path through the network: see network.ts. */
@@ -66,20 +67,13 @@ interface Stage {
   inClient: string[];
 }
 
-const program = (name: string): string[] => [process.execPath, `${CHECKOUT}/dist/bench/${name}.js`];
-
 /**
  * Sets up two nodes, and the client host, which is not a node. The service's only task is on the first node, and a
  * container for a client on the second.
  */
 async function build(lab: Lab): Promise<Stage> {
   const [node, far] = [lab.address('h1'), lab.address('h2')];
-  const loaded = loadProbeImage(lab, ['h1']);
-  await Promise.all(['h1', 'h2'].map((host) => lab.startSwarmd(host)));
-  await lab.swarm('h1', ['init', '--advertise-addr', node]);
-  const token = (await lab.swarm('h1', ['join-token', '-q', 'worker'])).trim();
-  await Promise.all([loaded, lab.swarm('h2', ['join', '--token', token, `${node}:2377`])]);
-  await lab.swarm('h1', ['network', 'create', '--driver', 'overlay', 'front']);
+  await Promise.all([loadProbeImage(lab, ['h1']), formPair(lab, 'off')]);
   const create = ['service', 'create', '--quiet', '--network', 'front', '--name'];
   const ports = [`${PUBLISHED.http}:${HTTP}`, `${PUBLISHED.stream}:${STREAM}`].flatMap((port) => ['--publish', port]);
   const at = (host: string) => ['--constraint', `node.hostname==${host}`];
@@ -100,8 +94,7 @@ async function build(lab: Lab): Promise<Stage> {
     const inside = await insideOf(lab, 'h1', container);
     await lab.startProgram('h1', name, [...inside, ...program('network-stream'), String(STREAM)]);
   }
-  const find = '{{(index .NetworkSettings.Networks "front").IPAddress}}';
-  const direct = (await lab.must('h1', ['docker', 'inspect', '--format', find, web])).trim();
+  const direct = await addressIn(lab, 'h1', web);
   const service = await lab.swarm('h1', ['service', 'inspect', 'web']);
   const virtual = virtualAddressBeside(direct, service);
   const place = (way: Way, host: string, { http, stream }: { http: number; stream: number }) => {
@@ -125,14 +118,6 @@ function virtualAddressBeside(address: string, inspected: string): string {
   const prefix = address.slice(0, address.lastIndexOf('.') + 1);
   const found = service?.Endpoint.VirtualIPs.find(({ Addr }) => Addr.startsWith(prefix));
   return must(found, 'a virtual address').Addr.replace(/\/.*/, '');
-}
-async function containerOf(lab: Lab, host: string, service: string): Promise<string> {
-  const filter = `label=com.docker.swarm.service.name=${service}`;
-  return (await lab.must(host, ['docker', 'ps', '--quiet', '--filter', filter])).trim();
-}
-async function insideOf(lab: Lab, host: string, container: string): Promise<string[]> {
-  const pid = (await lab.must(host, ['docker', 'inspect', '--format', '{{.State.Pid}}', container])).trim();
-  return ['nsenter', '--target', pid, '--net', '--'];
 }
 
 const isInside = (way: Way): boolean => way === 'direct' || way === 'virtual';

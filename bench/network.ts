@@ -4,6 +4,7 @@ import { stopSignal } from '../e2e/lab/signals.js';
 import { messageOf } from '../lib/errors.js';
 import { benchFlatness, benchProgramming, FLAT_HOSTS } from './network-programming.js';
 import { benchTraffic } from './network-traffic.js';
+import { benchWireguard } from './network-wireguard.js';
 
 /*
  * Measures the cost of overlay networks: `npm run bench:network -- --rounds 6 --only throughput,programming,flat`.
@@ -11,7 +12,9 @@ import { benchTraffic } from './network-traffic.js';
  *   throughput    One stream of a fixed size, and requests at a moderate rate, on each path from a client to a server:
  *                 by the container's address, by the virtual address, and by a published port of a node with or without
  *                 the task. For comparison, Docker's own published port, and a server without a container. Uses three
- *                 hosts, two of them nodes. Ratios compare values of the same round.
+ *                 hosts, two of them nodes. Ratios compare values of the same round. Encryption is off.
+ *   wireguard     One stream between two tasks of a swarm that encrypts, in turns with one between their hosts through
+ *                 a WireGuard tunnel that is set up by hand.
  *   programming   One host with the records that a node in a cluster of a hundred has, and then single changes. A time
  *                 runs from `update`, when the agent gets a change, to `applied`, when it confirms the change to its
  *                 manager: the kernel and the name server have it. Also during a check of all records, which nodes run
@@ -21,7 +24,7 @@ import { benchTraffic } from './network-traffic.js';
  * code 1 if a limit is missed.
  */
 
-const HOSTS = { throughput: 3, programming: 1, flat: FLAT_HOSTS };
+const HOSTS = { throughput: 3, wireguard: 2, programming: 1, flat: FLAT_HOSTS };
 type Part = keyof typeof HOSTS;
 
 const isPart = (name: string): name is Part => Object.hasOwn(HOSTS, name);
@@ -30,6 +33,7 @@ async function run(part: Part, rounds: number, stopped: Promise<NodeJS.Signals>)
   const lab = await Lab.up({ name: `network-${process.pid}`, hosts: HOSTS[part], owned: true });
   const benches = {
     throughput: () => benchTraffic(lab, rounds),
+    wireguard: () => benchWireguard(lab, rounds),
     programming: () => benchProgramming(lab),
     flat: () => benchFlatness(lab),
   };
