@@ -33,7 +33,8 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
     touch "$root/dev/$device"
     mount --bind "/dev/$device" "$root/dev/$device"
   done
-  mkdir "$root"/dev/{pts,shm}
+  mkdir "$root"/dev/{pts,shm,net}
+  mknod "$root/dev/net/tun" c 10 200 # for wireguard-go
   mount -t devpts -o newinstance,ptmxmode=0666 devpts "$root/dev/pts"
   ln -s pts/ptmx "$root/dev/ptmx"
   # Enables only SERVICE. What configures the kernel must not start, even if a new package asks for it.

@@ -35,7 +35,7 @@ export function unableNodes(cluster: Cluster, nodes: readonly Node[]): string[] 
   const mode = encryptionOf(cluster);
   if (mode === 'off') return [];
   const unable = nodes.filter((node) => node.status.state !== 'down' && encryptionStateOf(node) === 'unable');
-  const effect = mode === 'required' ? 'No overlay network works on' : 'Traffic cannot be encrypted on';
+  const effect = mode === 'required' ? 'Overlay networks cannot be used on' : 'Traffic cannot be encrypted on';
   return [...groupBy(unable, causeOf)]
     .slice(0, CAUSES_MAX)
     .map(([cause, all]) => `${effect} ${namesOf(all)}: ${cause}`);

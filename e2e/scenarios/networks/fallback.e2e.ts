@@ -35,7 +35,7 @@ test('fallback: only a pair that has never had a tunnel uses plain VXLAN, and st
 
   await chapter('"required" cuts them off, and keeps tasks from the node without wg', async () => {
     const { stderr } = await cluster.trySwarm('update', '--encryption', 'required');
-    assert.match(stderr, /No overlay network works on h3/);
+    assert.match(stderr, /Overlay networks cannot be used on h3/);
     for (const host of ['h2', 'h3']) await until(`${host} is cut off`, async () => !(await pages.reaches('h1', host)));
     await cluster.swarm(
       ...'service create -d --name late --network pages --constraint node.hostname==h3 busybox sleep 1d'.split(' '),

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { ANYWHERE, FIREWALLS } from '../../../cli/hosts/prepare/firewalls.js';
 import { Customer } from '../../lab/customer.js';
 import { LOCAL_IMAGE } from '../../lab/image.js';
 import { Lab } from '../../lab/lab.js';
@@ -122,6 +123,16 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
       await on(h2, 'firewall-cmd --permanent --list-rich-rules'),
       /address="10.77.0.3" port port="4789-4790"/,
     );
+  });
+
+  await chapter('both firewalls take the rule for a node behind NAT, and then let any address in', async () => {
+    for (const [at, firewall] of FIREWALLS.entries()) {
+      const server = at === 0 ? h1 : h2;
+      const rule = firewall.spelled({ protocol: 'tcp', first: 2377, last: 2377, from: ANYWHERE });
+      await on(server, `set -- '${rule}'; ${firewall.add}`);
+      assert.ok((await on(server, firewall.list)).includes(rule), firewall.name);
+      await user.type(`timeout 20 bash -c ': </dev/tcp/h${at + 1}/2377'`);
+    }
   });
 
   await chapter('a second run only tests the paths through the firewalls', async () => {
