@@ -64,6 +64,8 @@ const OMITTED_AT_ZERO = new Set([
   'down_after',
   'undated',
   'has_left',
+  'tests_paths',
+  'data_path_mtu',
   'on_loss',
   'shared_by_tasks',
   'former_id',

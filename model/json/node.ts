@@ -47,7 +47,8 @@ export function nodeJson(node: Node, cluster: Cluster): object {
   const { certificate: _, attachments: _a, attached: _b, spec_version: _c, images: _d, description, ...more } = node;
   const { reboot: _r, host_paths: _h, ...rest } = more;
   if (!description) return toApiJson(rest) as object;
-  const { tls_info: tls, listeners: _e, boot_id: _f, host_subnets: _s, ...facts } = description;
+  const { tls_info: tls, listeners: _e, boot_id: _f, host_subnets: _s, ...reported } = description;
+  const { paths: _p, data_path_mtu: _m, ...facts } = reported;
   const next = cluster.root_ca.rotation?.certificate.toString();
   const hasFollowed = next !== undefined && tls?.issuer === rootDigest(next);
   const TLSInfo = tlsInfoJson(cluster.root_ca, hasFollowed);
