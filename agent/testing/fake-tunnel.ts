@@ -13,14 +13,6 @@ export class FakeTunnel {
   readonly peers = new Map<string, { endpoint: string; allowed: string; keepalive: string }>();
   /** Keys of peers that got packets but have never answered. */
   readonly silent = new Set<string>();
-  /** Keys of peers that have stopped answering. */
-  readonly blocked = new Set<string>();
-  #received = 0;
-
-  /** Makes all other peers answer. */
-  probe(): void {
-    this.#received++;
-  }
 
   /** Makes it a new device. Silent peers stay silent. */
   reset(): void {
@@ -74,7 +66,7 @@ export class FakeTunnel {
       endpoint,
       allowed,
       this.silent.has(key) ? '0' : HANDSHAKE_AT,
-      this.silent.has(key) || this.blocked.has(key) ? '0' : String(this.#received),
+      '0',
       this.silent.has(key) ? '148' : '0',
       keepalive,
     ]);
