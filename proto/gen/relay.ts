@@ -61,6 +61,8 @@ import type { FindHostPathsRequestInput as _swarm_v1_FindHostPathsRequestInput, 
 import type { FindHostPathsResponseInput as _swarm_v1_FindHostPathsResponseInput, FindHostPathsResponse as _swarm_v1_FindHostPathsResponse } from './swarm/v1/FindHostPathsResponse.js';
 import type { FindImageVolumesRequestInput as _swarm_v1_FindImageVolumesRequestInput, FindImageVolumesRequest as _swarm_v1_FindImageVolumesRequest } from './swarm/v1/FindImageVolumesRequest.js';
 import type { FindImageVolumesResponseInput as _swarm_v1_FindImageVolumesResponseInput, FindImageVolumesResponse as _swarm_v1_FindImageVolumesResponse } from './swarm/v1/FindImageVolumesResponse.js';
+import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, FindListenersRequest as _swarm_v1_FindListenersRequest } from './swarm/v1/FindListenersRequest.js';
+import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from './swarm/v1/FindListenersResponse.js';
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
 import type { FromLeaderInput as _swarm_v1_FromLeaderInput, FromLeader as _swarm_v1_FromLeader } from './swarm/v1/FromLeader.js';
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from './swarm/v1/GenericResource.js';
@@ -121,7 +123,9 @@ import type { NodeAddressInput as _swarm_v1_NodeAddressInput, NodeAddress as _sw
 import type { NodeCertificateInput as _swarm_v1_NodeCertificateInput, NodeCertificate as _swarm_v1_NodeCertificate } from './swarm/v1/NodeCertificate.js';
 import type { NodeDescriptionInput as _swarm_v1_NodeDescriptionInput, NodeDescription as _swarm_v1_NodeDescription } from './swarm/v1/NodeDescription.js';
 import type { NodeImageInput as _swarm_v1_NodeImageInput, NodeImage as _swarm_v1_NodeImage } from './swarm/v1/NodeImage.js';
+import type { NodeListenerInput as _swarm_v1_NodeListenerInput, NodeListener as _swarm_v1_NodeListener } from './swarm/v1/NodeListener.js';
 import type { NodeNetworkInput as _swarm_v1_NodeNetworkInput, NodeNetwork as _swarm_v1_NodeNetwork } from './swarm/v1/NodeNetwork.js';
+import type { NodeNetworksInput as _swarm_v1_NodeNetworksInput, NodeNetworks as _swarm_v1_NodeNetworks } from './swarm/v1/NodeNetworks.js';
 import type { NodeSpecInput as _swarm_v1_NodeSpecInput, NodeSpec as _swarm_v1_NodeSpec } from './swarm/v1/NodeSpec.js';
 import type { NodeStatusInput as _swarm_v1_NodeStatusInput, NodeStatus as _swarm_v1_NodeStatus } from './swarm/v1/NodeStatus.js';
 import type { NoteVisitResponseInput as _swarm_v1_NoteVisitResponseInput, NoteVisitResponse as _swarm_v1_NoteVisitResponse } from './swarm/v1/NoteVisitResponse.js';
@@ -203,6 +207,8 @@ import type { TaskSampleInput as _swarm_v1_TaskSampleInput, TaskSample as _swarm
 import type { TaskSpecInput as _swarm_v1_TaskSpecInput, TaskSpec as _swarm_v1_TaskSpec } from './swarm/v1/TaskSpec.js';
 import type { TaskStatusInput as _swarm_v1_TaskStatusInput, TaskStatus as _swarm_v1_TaskStatus } from './swarm/v1/TaskStatus.js';
 import type { TaskStatusUpdateInput as _swarm_v1_TaskStatusUpdateInput, TaskStatusUpdate as _swarm_v1_TaskStatusUpdate } from './swarm/v1/TaskStatusUpdate.js';
+import type { TestPathsRequestInput as _swarm_v1_TestPathsRequestInput, TestPathsRequest as _swarm_v1_TestPathsRequest } from './swarm/v1/TestPathsRequest.js';
+import type { TestPathsResponseInput as _swarm_v1_TestPathsResponseInput, TestPathsResponse as _swarm_v1_TestPathsResponse } from './swarm/v1/TestPathsResponse.js';
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from './swarm/v1/TlsInfo.js';
 import type { TmpfsOptionsInput as _swarm_v1_TmpfsOptionsInput, TmpfsOptions as _swarm_v1_TmpfsOptions } from './swarm/v1/TmpfsOptions.js';
 import type { ToLeaderInput as _swarm_v1_ToLeaderInput, ToLeader as _swarm_v1_ToLeader } from './swarm/v1/ToLeader.js';
@@ -215,6 +221,8 @@ import type { UseInput as _swarm_v1_UseInput, Use as _swarm_v1_Use } from './swa
 import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from './swarm/v1/UseVolumeRequest.js';
 import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from './swarm/v1/UserList.js';
 import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from './swarm/v1/UsersSecret.js';
+import type { VerifyNetworksRequestInput as _swarm_v1_VerifyNetworksRequestInput, VerifyNetworksRequest as _swarm_v1_VerifyNetworksRequest } from './swarm/v1/VerifyNetworksRequest.js';
+import type { VerifyNetworksResponseInput as _swarm_v1_VerifyNetworksResponseInput, VerifyNetworksResponse as _swarm_v1_VerifyNetworksResponse } from './swarm/v1/VerifyNetworksResponse.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
 import type { VisitInput as _swarm_v1_VisitInput, Visit as _swarm_v1_Visit } from './swarm/v1/Visit.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from './swarm/v1/Volume.js';
@@ -297,6 +305,8 @@ export interface ProtoGrpcType {
       FindHostPathsResponse: MessageTypeDefinition<_swarm_v1_FindHostPathsResponseInput, _swarm_v1_FindHostPathsResponse>
       FindImageVolumesRequest: MessageTypeDefinition<_swarm_v1_FindImageVolumesRequestInput, _swarm_v1_FindImageVolumesRequest>
       FindImageVolumesResponse: MessageTypeDefinition<_swarm_v1_FindImageVolumesResponseInput, _swarm_v1_FindImageVolumesResponse>
+      FindListenersRequest: MessageTypeDefinition<_swarm_v1_FindListenersRequestInput, _swarm_v1_FindListenersRequest>
+      FindListenersResponse: MessageTypeDefinition<_swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersResponse>
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
       FromLeader: MessageTypeDefinition<_swarm_v1_FromLeaderInput, _swarm_v1_FromLeader>
       GenericResource: MessageTypeDefinition<_swarm_v1_GenericResourceInput, _swarm_v1_GenericResource>
@@ -357,7 +367,9 @@ export interface ProtoGrpcType {
       NodeCertificate: MessageTypeDefinition<_swarm_v1_NodeCertificateInput, _swarm_v1_NodeCertificate>
       NodeDescription: MessageTypeDefinition<_swarm_v1_NodeDescriptionInput, _swarm_v1_NodeDescription>
       NodeImage: MessageTypeDefinition<_swarm_v1_NodeImageInput, _swarm_v1_NodeImage>
+      NodeListener: MessageTypeDefinition<_swarm_v1_NodeListenerInput, _swarm_v1_NodeListener>
       NodeNetwork: MessageTypeDefinition<_swarm_v1_NodeNetworkInput, _swarm_v1_NodeNetwork>
+      NodeNetworks: MessageTypeDefinition<_swarm_v1_NodeNetworksInput, _swarm_v1_NodeNetworks>
       NodeSpec: MessageTypeDefinition<_swarm_v1_NodeSpecInput, _swarm_v1_NodeSpec>
       NodeStatus: MessageTypeDefinition<_swarm_v1_NodeStatusInput, _swarm_v1_NodeStatus>
       NoteVisitResponse: MessageTypeDefinition<_swarm_v1_NoteVisitResponseInput, _swarm_v1_NoteVisitResponse>
@@ -440,6 +452,8 @@ export interface ProtoGrpcType {
       TaskSpec: MessageTypeDefinition<_swarm_v1_TaskSpecInput, _swarm_v1_TaskSpec>
       TaskStatus: MessageTypeDefinition<_swarm_v1_TaskStatusInput, _swarm_v1_TaskStatus>
       TaskStatusUpdate: MessageTypeDefinition<_swarm_v1_TaskStatusUpdateInput, _swarm_v1_TaskStatusUpdate>
+      TestPathsRequest: MessageTypeDefinition<_swarm_v1_TestPathsRequestInput, _swarm_v1_TestPathsRequest>
+      TestPathsResponse: MessageTypeDefinition<_swarm_v1_TestPathsResponseInput, _swarm_v1_TestPathsResponse>
       TlsInfo: MessageTypeDefinition<_swarm_v1_TlsInfoInput, _swarm_v1_TlsInfo>
       TmpfsOptions: MessageTypeDefinition<_swarm_v1_TmpfsOptionsInput, _swarm_v1_TmpfsOptions>
       ToLeader: MessageTypeDefinition<_swarm_v1_ToLeaderInput, _swarm_v1_ToLeader>
@@ -452,6 +466,8 @@ export interface ProtoGrpcType {
       UseVolumeRequest: MessageTypeDefinition<_swarm_v1_UseVolumeRequestInput, _swarm_v1_UseVolumeRequest>
       UserList: MessageTypeDefinition<_swarm_v1_UserListInput, _swarm_v1_UserList>
       UsersSecret: MessageTypeDefinition<_swarm_v1_UsersSecretInput, _swarm_v1_UsersSecret>
+      VerifyNetworksRequest: MessageTypeDefinition<_swarm_v1_VerifyNetworksRequestInput, _swarm_v1_VerifyNetworksRequest>
+      VerifyNetworksResponse: MessageTypeDefinition<_swarm_v1_VerifyNetworksResponseInput, _swarm_v1_VerifyNetworksResponse>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>
       Visit: MessageTypeDefinition<_swarm_v1_VisitInput, _swarm_v1_Visit>
       Volume: MessageTypeDefinition<_swarm_v1_VolumeInput, _swarm_v1_Volume>

@@ -1289,47 +1289,6 @@ export const schema: object = {
         }
        }
       },
-      "PathStatus": {
-       "fields": {
-        "broken": {
-         "rule": "repeated",
-         "type": "NetworkPath",
-         "id": 1
-        },
-        "reaches_nobody": {
-         "type": "bool",
-         "id": 2
-        }
-       }
-      },
-      "NetworkPath": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        },
-        "port": {
-         "type": "uint32",
-         "id": 2
-        },
-        "encrypted": {
-         "type": "bool",
-         "id": 3
-        },
-        "mtu": {
-         "type": "uint32",
-         "id": 4
-        },
-        "carried": {
-         "type": "uint32",
-         "id": 5
-        },
-        "may_lack_icmp": {
-         "type": "bool",
-         "id": 6
-        }
-       }
-      },
       "Emulation": {
        "fields": {
         "architectures": {
@@ -4267,6 +4226,149 @@ export const schema: object = {
         "err": {
          "type": "string",
          "id": 3
+        }
+       }
+      },
+      "PathStatus": {
+       "fields": {
+        "broken": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "reaches_nobody": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "NetworkPath": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "port": {
+         "type": "uint32",
+         "id": 2
+        },
+        "encrypted": {
+         "type": "bool",
+         "id": 3
+        },
+        "mtu": {
+         "type": "uint32",
+         "id": 4
+        },
+        "carried": {
+         "type": "uint32",
+         "id": 5
+        },
+        "may_lack_icmp": {
+         "type": "bool",
+         "id": 6
+        }
+       }
+      },
+      "FindListenersRequest": {
+       "fields": {
+        "ports": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "FindListenersResponse": {
+       "fields": {
+        "listeners": {
+         "rule": "repeated",
+         "type": "NodeListener",
+         "id": 1
+        }
+       }
+      },
+      "NodeListener": {
+       "fields": {
+        "port": {
+         "type": "string",
+         "id": 1
+        },
+        "program": {
+         "type": "string",
+         "id": 2
+        },
+        "hostname": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "TestPathsRequest": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "TestPathsResponse": {
+       "fields": {
+        "paths": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "untested": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "VerifyNetworksRequest": {
+       "fields": {}
+      },
+      "VerifyNetworksResponse": {
+       "fields": {
+        "nodes": {
+         "rule": "repeated",
+         "type": "NodeNetworks",
+         "id": 1
+        }
+       }
+      },
+      "NodeNetworks": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "hostname": {
+         "type": "string",
+         "id": 2
+        },
+        "facts": {
+         "type": "uint64",
+         "id": 3
+        },
+        "missing": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "surplus": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 5
+        },
+        "err": {
+         "type": "string",
+         "id": 6
+        },
+        "notes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
         }
        }
       },
@@ -8123,108 +8225,6 @@ export const schema: object = {
       },
       "RemoveNetworkResponse": {
        "fields": {}
-      },
-      "FindListenersRequest": {
-       "fields": {
-        "ports": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 1
-        }
-       }
-      },
-      "FindListenersResponse": {
-       "fields": {
-        "listeners": {
-         "rule": "repeated",
-         "type": "NodeListener",
-         "id": 1
-        }
-       }
-      },
-      "NodeListener": {
-       "fields": {
-        "port": {
-         "type": "string",
-         "id": 1
-        },
-        "program": {
-         "type": "string",
-         "id": 2
-        },
-        "hostname": {
-         "type": "string",
-         "id": 3
-        }
-       }
-      },
-      "TestPathsRequest": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        }
-       }
-      },
-      "TestPathsResponse": {
-       "fields": {
-        "paths": {
-         "rule": "repeated",
-         "type": "NetworkPath",
-         "id": 1
-        },
-        "untested": {
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "VerifyNetworksRequest": {
-       "fields": {}
-      },
-      "VerifyNetworksResponse": {
-       "fields": {
-        "nodes": {
-         "rule": "repeated",
-         "type": "NodeNetworks",
-         "id": 1
-        }
-       }
-      },
-      "NodeNetworks": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        },
-        "hostname": {
-         "type": "string",
-         "id": 2
-        },
-        "facts": {
-         "type": "uint64",
-         "id": 3
-        },
-        "missing": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 4
-        },
-        "surplus": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 5
-        },
-        "err": {
-         "type": "string",
-         "id": 6
-        },
-        "notes": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 7
-        }
-       }
       },
       "WatchRequest": {
        "oneofs": {

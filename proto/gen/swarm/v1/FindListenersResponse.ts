@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/network-check.proto
 
 import type { NodeListenerInput as _swarm_v1_NodeListenerInput, NodeListener as _swarm_v1_NodeListener } from '../../swarm/v1/NodeListener.js';
 

@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/network-check.proto
 
 
 export interface NetworkPathInput {

@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/network-check.proto
 
 
 export interface TestPathsRequestInput {

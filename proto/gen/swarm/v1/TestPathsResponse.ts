@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/network-check.proto
 
 import type { NetworkPathInput as _swarm_v1_NetworkPathInput, NetworkPath as _swarm_v1_NetworkPath } from '../../swarm/v1/NetworkPath.js';
 

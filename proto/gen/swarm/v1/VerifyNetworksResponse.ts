@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/network-check.proto
 
 import type { NodeNetworksInput as _swarm_v1_NodeNetworksInput, NodeNetworks as _swarm_v1_NodeNetworks } from '../../swarm/v1/NodeNetworks.js';
 
