@@ -15,6 +15,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   node_down: 'a node does not answer, unless it is a worker that is drained or has left',
   manager_unreachable: 'the other managers cannot reach a manager',
   path_broken: 'a node cannot reach the tasks of another node that is up, or loses large packets to them',
+  node_unreachable: 'a node does not answer, and its --down-after is not over',
   proxy_failed: 'the proxy of a node has failed',
   proxy_outdated: 'the proxy of a node serves an outdated configuration',
   disk_exhausted: 'a disk of a node is full',
@@ -60,6 +61,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   dns_denied: 'the provider of a zone does not accept its credential',
   dns_failing: 'the provider of a zone does not answer, or answers with errors',
   dns_name_failed: 'the records of a name cannot be written',
+  network_overlap: 'the subnet of a network overlaps with a route of a node',
   network_full: `more than ${percent(FULL)} of the addresses of a network are in use`,
 };
 

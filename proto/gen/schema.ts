@@ -928,6 +928,13 @@ export const schema: object = {
        }
       },
       "NodeSpec": {
+       "oneofs": {
+        "_down_after": {
+         "oneof": [
+          "down_after"
+         ]
+        }
+       },
        "fields": {
         "name": {
          "type": "string",
@@ -953,6 +960,13 @@ export const schema: object = {
         "former_manager": {
          "type": "bool",
          "id": 6
+        },
+        "down_after": {
+         "type": "int64",
+         "id": 40,
+         "options": {
+          "proto3_optional": true
+         }
         }
        },
        "nested": {
@@ -1119,6 +1133,32 @@ export const schema: object = {
         }
        }
       },
+      "HostSubnet": {
+       "fields": {
+        "subnet": {
+         "type": "string",
+         "id": 1
+        },
+        "device": {
+         "type": "string",
+         "id": 2
+        },
+        "kind": {
+         "type": "Kind",
+         "id": 3
+        }
+       },
+       "nested": {
+        "Kind": {
+         "values": {
+          "routed": 0,
+          "connected": 1,
+          "contacted": 2,
+          "overlay": 3
+         }
+        }
+       }
+      },
       "NodeDescription": {
        "fields": {
         "hostname": {
@@ -1145,6 +1185,11 @@ export const schema: object = {
         "data_path_addr": {
          "type": "string",
          "id": 6
+        },
+        "host_subnets": {
+         "rule": "repeated",
+         "type": "HostSubnet",
+         "id": 40
         },
         "tls_info": {
          "type": "TlsInfo",
@@ -1241,47 +1286,6 @@ export const schema: object = {
         "port": {
          "type": "uint32",
          "id": 3
-        }
-       }
-      },
-      "PathStatus": {
-       "fields": {
-        "broken": {
-         "rule": "repeated",
-         "type": "NetworkPath",
-         "id": 1
-        },
-        "reaches_nobody": {
-         "type": "bool",
-         "id": 2
-        }
-       }
-      },
-      "NetworkPath": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        },
-        "port": {
-         "type": "uint32",
-         "id": 2
-        },
-        "encrypted": {
-         "type": "bool",
-         "id": 3
-        },
-        "mtu": {
-         "type": "uint32",
-         "id": 4
-        },
-        "carried": {
-         "type": "uint32",
-         "id": 5
-        },
-        "may_lack_icmp": {
-         "type": "bool",
-         "id": 6
         }
        }
       },
@@ -4222,6 +4226,149 @@ export const schema: object = {
         "err": {
          "type": "string",
          "id": 3
+        }
+       }
+      },
+      "PathStatus": {
+       "fields": {
+        "broken": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "reaches_nobody": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "NetworkPath": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "port": {
+         "type": "uint32",
+         "id": 2
+        },
+        "encrypted": {
+         "type": "bool",
+         "id": 3
+        },
+        "mtu": {
+         "type": "uint32",
+         "id": 4
+        },
+        "carried": {
+         "type": "uint32",
+         "id": 5
+        },
+        "may_lack_icmp": {
+         "type": "bool",
+         "id": 6
+        }
+       }
+      },
+      "FindListenersRequest": {
+       "fields": {
+        "ports": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "FindListenersResponse": {
+       "fields": {
+        "listeners": {
+         "rule": "repeated",
+         "type": "NodeListener",
+         "id": 1
+        }
+       }
+      },
+      "NodeListener": {
+       "fields": {
+        "port": {
+         "type": "string",
+         "id": 1
+        },
+        "program": {
+         "type": "string",
+         "id": 2
+        },
+        "hostname": {
+         "type": "string",
+         "id": 3
+        }
+       }
+      },
+      "TestPathsRequest": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        }
+       }
+      },
+      "TestPathsResponse": {
+       "fields": {
+        "paths": {
+         "rule": "repeated",
+         "type": "NetworkPath",
+         "id": 1
+        },
+        "untested": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "VerifyNetworksRequest": {
+       "fields": {}
+      },
+      "VerifyNetworksResponse": {
+       "fields": {
+        "nodes": {
+         "rule": "repeated",
+         "type": "NodeNetworks",
+         "id": 1
+        }
+       }
+      },
+      "NodeNetworks": {
+       "fields": {
+        "node_id": {
+         "type": "string",
+         "id": 1
+        },
+        "hostname": {
+         "type": "string",
+         "id": 2
+        },
+        "facts": {
+         "type": "uint64",
+         "id": 3
+        },
+        "missing": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "surplus": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 5
+        },
+        "err": {
+         "type": "string",
+         "id": 6
+        },
+        "notes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
         }
        }
       },
@@ -7316,6 +7463,23 @@ export const schema: object = {
         "rotate_root": {
          "type": "NewRoot",
          "id": 6
+        },
+        "address_pools": {
+         "type": "AddressPools",
+         "id": 40
+        }
+       }
+      },
+      "AddressPools": {
+       "fields": {
+        "default_addr_pool": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 1
+        },
+        "subnet_size": {
+         "type": "uint32",
+         "id": 2
         }
        }
       },
@@ -8061,108 +8225,6 @@ export const schema: object = {
       },
       "RemoveNetworkResponse": {
        "fields": {}
-      },
-      "FindListenersRequest": {
-       "fields": {
-        "ports": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 1
-        }
-       }
-      },
-      "FindListenersResponse": {
-       "fields": {
-        "listeners": {
-         "rule": "repeated",
-         "type": "NodeListener",
-         "id": 1
-        }
-       }
-      },
-      "NodeListener": {
-       "fields": {
-        "port": {
-         "type": "string",
-         "id": 1
-        },
-        "program": {
-         "type": "string",
-         "id": 2
-        },
-        "hostname": {
-         "type": "string",
-         "id": 3
-        }
-       }
-      },
-      "TestPathsRequest": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        }
-       }
-      },
-      "TestPathsResponse": {
-       "fields": {
-        "paths": {
-         "rule": "repeated",
-         "type": "NetworkPath",
-         "id": 1
-        },
-        "untested": {
-         "type": "string",
-         "id": 2
-        }
-       }
-      },
-      "VerifyNetworksRequest": {
-       "fields": {}
-      },
-      "VerifyNetworksResponse": {
-       "fields": {
-        "nodes": {
-         "rule": "repeated",
-         "type": "NodeNetworks",
-         "id": 1
-        }
-       }
-      },
-      "NodeNetworks": {
-       "fields": {
-        "node_id": {
-         "type": "string",
-         "id": 1
-        },
-        "hostname": {
-         "type": "string",
-         "id": 2
-        },
-        "facts": {
-         "type": "uint64",
-         "id": 3
-        },
-        "missing": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 4
-        },
-        "surplus": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 5
-        },
-        "err": {
-         "type": "string",
-         "id": 6
-        },
-        "notes": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 7
-        }
-       }
       },
       "WatchRequest": {
        "oneofs": {

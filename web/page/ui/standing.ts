@@ -14,6 +14,7 @@ export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'cri
 
 export const WORDS_OF_RULES: Record<string, string> = {
   node_down: 'Down',
+  node_unreachable: 'Unreachable',
   manager_unreachable: 'Unreachable',
   path_broken: 'Path broken',
   disk_exhausted: 'Disk full',
@@ -57,6 +58,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   restore_test_failed: 'Test failed',
   restore_test_overdue: 'Test overdue',
   backup_password_shared: 'Password shared',
+  network_overlap: 'Subnet overlaps',
   network_full: 'Nearly full',
   dns_stale: 'Dead address',
   dns_denied: 'Credential refused',
