@@ -61,6 +61,12 @@ export class Nat {
     return this.#run(`nft add rule ip router forwarded_ports ${rule}`);
   }
 
+  /** Gives each new flow a random source port, as a carrier's NAT does. Peers cannot guess it to connect from both sides. */
+  randomizePorts(): Promise<void> {
+    const chain = 'type nat hook postrouting priority 90; oifname wan masquerade fully-random;';
+    return this.#run(`nft 'add table ip symmetric { chain ports { ${chain} }; }'`);
+  }
+
   async #takeAddress(address: string): Promise<void> {
     await this.#run(`ip -4 address flush dev wan
       ip address add ${address}/24 dev wan

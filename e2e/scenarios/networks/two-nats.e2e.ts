@@ -16,7 +16,7 @@ const WORKERS = ['h2', 'h3'];
 test('two NATs: the pair is named and avoided, and the advice helps', async (t) => {
   const cluster = await Cluster.up(t, 3, 0);
   const nat = await Nat.before(cluster.lab, ['h2']);
-  await Nat.before(cluster.lab, ['h3']);
+  for (const router of [nat, await Nat.before(cluster.lab, ['h3'])]) await router.randomizePorts();
   await cluster.form(3, 1);
   await cluster.waitLongForNodes();
   await createWeb(cluster);
