@@ -88,9 +88,7 @@ export class Admin {
 
   #change({ api }: Manager, { id, version, spec }: Node, change: Partial<Node['spec']>): void {
     const request = { ref: id, version: version.index, spec: { ...spec, ...change }, force: false };
-    ask(this.#around, `${id} is to have ${Object.entries(change).flat().join(' ')}`, (call) =>
-      api.updateNode(request, call),
-    );
+    ask(this.#around, `${id} is to have ${JSON.stringify(change)}`, (call) => api.updateNode(request, call));
   }
   /** In a small subnet, addresses are soon used again. */
   #createNetwork({ api }: Manager): void {
