@@ -11,7 +11,7 @@ const RARELY_USED = '10.237.0.0/16';
  * For hosts with routes to all of the default pool. Engines take their own networks from 172.17 on. The second range is
  * set aside for benchmarks (RFC 2544), and not routed on the internet.
  */
-const SPARE_POOLS = ['172.16.0.0/16', '198.18.0.0/15'];
+const FALLBACK_POOLS = ['172.16.0.0/16', '198.18.0.0/15'];
 /** An ingress network has an address for every node, and for every task with a published port. */
 const INGRESS_PREFIX = 16;
 /** It takes at most a sixteenth of a pool. */
@@ -73,7 +73,7 @@ function search(
   const { pools } = poolsOf(cluster);
   let free = find(pools, [...taken, ...routed]);
   if (free || !find(pools, taken)) return free;
-  for (const spare of isDefault(pools) ? SPARE_POOLS : []) free ??= find([spare], [...taken, ...routed]);
+  for (const pool of isDefault(pools) ? FALLBACK_POOLS : []) free ??= find([pool], [...taken, ...routed]);
   for (const ignored of new Set(routed.map(({ prefix }) => prefix).sort((a, b) => a - b)))
     free ??= find(pools, [...taken, ...routed.filter(({ prefix }) => prefix > ignored)]);
   return free;

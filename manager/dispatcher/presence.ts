@@ -12,7 +12,7 @@ import type { StatusWriter } from './status-writer.js';
 /** Stored, so that the next leader waits for the node too, if the leader itself restarts. */
 const RESTARTING: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
 const BUSY: NodeMessage = { message: 'busy: its host answers, but its daemon is late', reason_code: 'busy' };
-const UNREACHABLE: NodeMessage = { message: 'unreachable: it keeps its tasks for now', reason_code: 'unreachable' };
+const UNREACHABLE: NodeMessage = { message: 'unreachable, but it keeps its tasks', reason_code: 'unreachable' };
 const NO_HEARTBEAT: NodeMessage = { message: 'heartbeat failure', reason_code: 'no_heartbeat' };
 const farewell = (why: string): NodeMessage => ({ message: why, reason_code: 'farewell' });
 const refusal = ({ message }: Error): NodeMessage => ({ message: `refused: ${message}`, reason_code: 'refused' });
