@@ -15,6 +15,7 @@ x-web: &web
     interval: 2s
     timeout: 10s # a busy host may be slow; a stopped server is noticed at once
     retries: 3
+    start_period: 30s # a busy host may need longer to start a server than three checks take
   # The maximum time to finish open requests after the stop signal.
   stop_grace_period: 10s
 
