@@ -30,12 +30,12 @@ import { Gate } from './task/gate.js';
 import { Images } from './task/images.js';
 import { Pods } from './task/pod.js';
 import type { Preparer } from './task/prepare.js';
-import { removeEnded, type Keepers } from './task/removal.js';
+import { removeEnded, type RemovalHooks } from './task/removal.js';
 import { hasToWaitFor } from './task/succession.js';
 import { TaskRunner } from './task/task.js';
 import type { RunningTask } from './usage/sampler.js';
 
-export interface WorkerOptions extends Keepers {
+export interface WorkerOptions extends RemovalHooks {
   engine: Engine;
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
@@ -295,11 +295,11 @@ export class Worker {
 }
 
 /** Stops a container with its grace period, then removes it. It is no error if the container does not exist. */
-export async function removeContainer(engine: Engine, id: string, keepers: Keepers = {}): Promise<void> {
+export async function removeContainer(engine: Engine, id: string, hooks: RemovalHooks = {}): Promise<void> {
   try {
     await engine.stopContainer(id);
   } catch (error) {
     if (!hasCode(error, 'CONTAINER_NOT_FOUND')) throw error;
   }
-  await removeEnded({ ...keepers, engine }, id);
+  await removeEnded({ ...hooks, engine }, id);
 }

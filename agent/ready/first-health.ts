@@ -27,7 +27,7 @@ export class FirstHealth {
   #probing: Promise<void> | undefined;
   #cancelTimer = (): void => undefined;
 
-  /** `status`: the task's last one. After a restart of the daemon, a starting task gets its times anew. */
+  /** `status`: the task's last one. After a restart of the daemon, a starting task gets its full time again. */
   constructor(deps: CheckerDeps, status: TaskStatus, onChange: () => void) {
     this.#deps = deps;
     this.#onChange = onChange;

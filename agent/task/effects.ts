@@ -16,13 +16,13 @@ import { makeContainer, type Made } from './create.js';
 import type { Gate } from './gate.js';
 import type { Images } from './images.js';
 import type { Preparer } from './prepare.js';
-import { removeEnded, type Keepers } from './removal.js';
+import { removeEnded, type RemovalHooks } from './removal.js';
 import type { Step } from './step.js';
 import type { Wakeup } from './wakeup.js';
 
 export type Effect = Exclude<Step['do'], 'wait' | 'report' | 'withdraw'> | 'remove';
 
-export interface EffectDeps extends Keepers {
+export interface EffectDeps extends RemovalHooks {
   engine: Engine;
   preparer: Preparer;
   images: Images;

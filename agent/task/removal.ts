@@ -3,13 +3,13 @@ import type { Engine } from '../engine/engine.js';
 import type { TaskLogs } from '../kept-logs/kept-logs.js';
 import type { KeptVolumes } from '../volumes/kept-volumes.js';
 
-export interface Keepers {
+export interface RemovalHooks {
   logs?: Pick<TaskLogs, 'beforeRemoval'> | undefined;
   keptVolumes?: Pick<KeptVolumes, 'around'> | undefined;
 }
 
 export async function removeEnded(
-  { engine, logs, keptVolumes }: Keepers & { engine: Engine },
+  { engine, logs, keptVolumes }: RemovalHooks & { engine: Engine },
   id: string,
   serviceLabels: Record<string, string> = {},
 ): Promise<void> {

@@ -141,10 +141,12 @@ class Scan implements Listing {
       });
     const unchanged = async (inner: string, { hash }: FileEntry): Promise<Buffer> => {
       const entry = this.#entries.get(inner);
+      const changed = (cause?: unknown): never => {
+        throw swarmError('PROJECT_FILE_CHANGED', { path: this.#shown(inner) }, { cause });
+      };
       const content =
-        entry?.kind === 'file' && entry.from ? await readFile(entry.from).catch(() => undefined) : Buffer.alloc(0);
-      if (!content || hashOf(content) !== hash) throw swarmError('PROJECT_FILE_CHANGED', { path: this.#shown(inner) });
-      return content;
+        entry?.kind === 'file' && entry.from ? await readFile(entry.from).catch(changed) : Buffer.alloc(0);
+      return hashOf(content) === hash ? content : changed();
     };
     return { digest: digestOf(manifest), manifest, pack: () => packFileset(manifest, unchanged) };
   }

@@ -172,7 +172,7 @@ export class PathTerms {
     const isMissing = found.content === 'missing' && !creates;
     if (needs === 'any') return isMissing ? 'missing' : undefined;
     if (homes.some(({ id }) => id === node.id)) {
-      if (isBare(found) && !found.shared && this.#isMountedElsewhere(path)) return 'unmounted';
+      if (isBare(found) && !found.shared && this.#isMountedOnOtherNode(path)) return 'unmounted';
       return isMissing ? 'missing' : undefined;
     }
     // A constraint names the copy that a user has made. A reader has no such help to tell it from one that was left.
@@ -183,7 +183,7 @@ export class PathTerms {
   }
 
   /** After a reboot, a node may have only the empty mount point of a network file system. */
-  #isMountedElsewhere(path: string): boolean {
+  #isMountedOnOtherNode(path: string): boolean {
     return [...this.#view.nodes.values()].some((node) => {
       const found = findingOn(node, path);
       return found.shared && hasContent(found) && this.#service && fitsPlacement(node, this.#service);

@@ -179,6 +179,6 @@ export function newTask(
   // This must be the service's own object, not a copy, so that the log and the managers' memory hold it only once
   // (manager/store).
   const made: Task = { ...task, spec: service.spec.task_template };
-  const isHeld = needsAddresses(made) || made.spec.network_owner !== '';
-  return isHeld ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
+  const isBlocked = needsAddresses(made) || made.spec.network_owner !== '';
+  return isBlocked ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
 }

@@ -88,7 +88,7 @@ export function* preview(
   };
 }
 
-/** Ties a member's task to an owner that stays. An owner that is placed anew looks for a node that suits its members. */
+/** Ties a member's task to an owner that stays. An owner that is placed again looks for a node that suits its members. */
 function besideOwner(task: Task, { spec }: Service, view: StoreView, leaving: ReadonlySet<string>): Task {
   const owner = ownerTaskFor(task, spec, view);
   return owner && !leaving.has(owner.id) && !mustFollowMembers(owner, view) ? joined(task, owner) : task;
