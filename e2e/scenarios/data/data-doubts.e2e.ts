@@ -146,7 +146,10 @@ const renamed: Story = async (db, cluster) => {
 
   for (const { name } of cluster.lab.hosts) await cluster.lab.must(name, ['mkdir', '/var/lib/uploads']);
   await cluster.swarm(...db.deployment({ mounts: ['/var/lib/uploads:/uploads'] }));
-  assert.match((await cluster.trySwarm('volume', 'move', db.name, 'h2')).stderr, /Warning: .*\/var\/lib\/uploads/);
+  const { stderr } = await cluster.trySwarm('volume', 'move', db.name, 'h2');
+  assert.match(stderr, /cannot move .* the data in \/var\/lib\/uploads is on h3/);
+  await cluster.swarm('service', 'update', '--label-add', 'swarm.shared-paths=/var/lib/uploads', db.name);
+  await cluster.swarm('volume', 'move', db.name, 'h2');
   await db.hasAllOn('h2');
   assert.equal(await cluster.swarm('volume', 'rm', '--stale', db.name), 'h3:renamed_db\n');
 };
