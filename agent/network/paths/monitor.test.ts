@@ -65,6 +65,19 @@ function monitorOf(paths: Path[], peers = paths.length) {
   return { monitor, clock, world, broken };
 }
 
+test('paths: a change of encryption does not make a broken path look healthy', async () => {
+  const { monitor, clock, world, broken } = monitorOf([pathTo('a')]);
+  world.passes = () => false;
+  await clock.advance(MINUTE);
+  world.paths = [pathTo('a', { key: 'a with a key', encrypted: true })];
+  monitor.changed();
+  await clock.advance(5_000);
+  assert.deepEqual(broken(), ['a 0']);
+  world.passes = () => true;
+  await clock.advance(15_000);
+  assert.deepEqual(broken(), []);
+});
+
 test('paths: a blocked path is reported and avoided within 18 s, once, and until it heals', async () => {
   const { monitor, clock, world, broken } = monitorOf([pathTo('a'), pathTo('b')]);
   await clock.advance(1_300);

@@ -118,9 +118,18 @@ export class PathMonitor {
   #replan(): void {
     this.#isStale = false;
     const before = new Map(this.#paths.map((watched) => [watched.path.key, watched]));
-    this.#paths = this.#options.plan().map((path) => {
-      const watched = before.get(path.key) ?? new WatchedPath(path, this.#options.send, () => this.#endTests());
-      before.delete(path.key);
+    const planned = this.#options.plan();
+    const keys = new Set(planned.map(({ key }) => key));
+    const replaced = this.#paths.filter((watched) => isBroken(watched) && !keys.has(watched.path.key));
+    // A new key or address of the peer is no proof of a repair. Only answers are.
+    const predecessorOf = (path: Path): WatchedPath | undefined =>
+      replaced.find((old) => isNeeded(path) && old.path.peer.node_id === path.peer.node_id && before.has(old.path.key));
+    this.#paths = planned.map((path) => {
+      const watched =
+        before.get(path.key) ??
+        predecessorOf(path) ??
+        new WatchedPath(path, this.#options.send, () => this.#endTests());
+      before.delete(watched.path.key);
       watched.path = path;
       return watched;
     });
