@@ -63,7 +63,7 @@ test('an ingress network gets a large subnet from the end of the pools, or the l
       ['10.20.0.0/24'],
       24,
       ['10.20.0.9/32'],
-      'no subnet is free: 10.20.0.0/24 in pieces of /24 are in use. Add a pool with "swarm update --default-addr-pool"',
+      'no subnet is free: 10.20.0.0/24 in pieces of /24 are in use by networks or hosts. Set other pools with "swarm update --default-addr-pool"',
     ],
   ];
   for (const [default_addr_pool, subnet_size, taken, subnet] of table) {
@@ -91,7 +91,7 @@ test('what others have or request is skipped; when nothing is left, the error sa
   assert.deepEqual(given({}, { taken: [has('a', 5000, '10.0.0.0/8')] }), {
     vni: 0,
     ipam: [],
-    err: 'no subnet is free: 10.0.0.0/28, 10.1.0.0/29 in pieces of /29 are in use. Add a pool with "swarm update --default-addr-pool"',
+    err: 'no subnet is free: 10.0.0.0/28, 10.1.0.0/29 in pieces of /29 are in use by networks or hosts. Set other pools with "swarm update --default-addr-pool"',
   });
 });
 

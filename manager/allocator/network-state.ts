@@ -125,7 +125,7 @@ function cut({ ingress }: NetworkSpec, cluster: Pools | undefined, others: Other
   if (found) return found;
   const { pools, prefix } = poolsOf(cluster);
   throw new Shortage(
-    `no subnet is free: ${pools.join(', ')} in pieces of /${prefix} are in use. Add a pool with "swarm update --default-addr-pool"`,
+    `no subnet is free: ${pools.join(', ')} in pieces of /${prefix} are in use by networks or hosts. Set other pools with "swarm update --default-addr-pool"`,
   );
 }
 

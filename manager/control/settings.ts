@@ -14,7 +14,7 @@ import { beginRotation, checkManagersRotate } from '../ca/rotation.js';
 import { rotateJoinToken } from '../ca/tokens.js';
 import { nextUnlockKey } from '../ca/unlock-key.js';
 import type { Store, StoreView } from '../store/types.js';
-import { validateAddressing } from './validate/addressing.js';
+import { checkPoolsUsable, validateAddressing } from './validate/addressing.js';
 import { checkLabels } from './validate/labels.js';
 import { checkWireguardPort } from './validate/network-spec.js';
 import { knownWord } from './validate/problem.js';
@@ -91,7 +91,10 @@ export class SettingsApi {
       // Anyone who had the old root's key may also have the key of the Docker API's CA.
       const api_ca = rotation ? null : cluster.api_ca;
       const object = makeCluster({ ...cluster, ...request.address_pools, spec, root_ca: ca, unlock_key, api_ca });
-      if (request.address_pools) validateAddressing(object);
+      if (request.address_pools) {
+        validateAddressing(object);
+        checkPoolsUsable(object, view.nodes.values());
+      }
       if (canSign(cluster) && !canSign(object))
         throw swarmError('ROOT_INVALID', { detail: 'its key is missing, and no external CA signs with it' });
       return [{ action: 'update', kind: 'cluster', object }];

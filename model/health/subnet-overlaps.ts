@@ -42,7 +42,7 @@ export function networkOverlap({ network, subnet, route }: Overlap, { now }: Fac
     ? 'its tasks cannot start there'
     : 'these addresses lead to only one of the two there';
   const reserve =
-    '. If no machine has such an address, reserve a range for the swarm: "swarm update --default-addr-pool"';
+    '. If no machine has such an address, reserve a part of that route for the swarm: "swarm update --default-addr-pool"';
   return {
     title: `network ${name} overlaps with a route of ${nodes}`,
     text: `network ${name} (${formatBlock(subnet)}) overlaps with ${routeInWords(route)} on ${nodes}: ${effect}`,

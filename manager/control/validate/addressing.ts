@@ -1,6 +1,10 @@
-import type { Cluster } from '../../../proto/types.js';
-import { overlaps, parseBlock, type Block } from '../../../lib/ip.js';
-import { poolsOf } from '../../../model/network/pools.js';
+import type { Cluster, Node } from '../../../proto/types.js';
+import { isWithin, overlaps, parseBlock, type Block } from '../../../lib/ip.js';
+import { someOf } from '../../../lib/some-of.js';
+import { hostSubnetsOf, routeInWords, rulesOut } from '../../../model/network/host-subnets.js';
+import { DEFAULT_POOL, poolsOf, type Pools } from '../../../model/network/pools.js';
+import { nodeName } from '../../../model/node/name.js';
+import { isReserved } from './network-spec.js';
 import { problem } from './problem.js';
 
 const SUBNET_MOST = 29; // eight addresses, five of them for tasks and services, as with Docker
@@ -23,6 +27,7 @@ export function validateAddressing(
     const block = parseBlock(pool);
     if (block?.family !== 4)
       throw problem(`invalid default address pool "${pool}": a subnet of IPv4, such as 10.0.0.0/8`);
+    if (isReserved(block)) throw problem(`invalid default address pool "${pool}": its addresses are reserved`);
     if (prefix < block.prefix) throw problem(`invalid CIDR: "${pool}". Subnet size is too small for pool: ${prefix}`);
     const other = blocks.find((known) => overlaps(known, block));
     if (other) throw problem(`default address pools overlap: ${pools.join(', ')}`);
@@ -30,4 +35,16 @@ export function validateAddressing(
   }
   if (port !== 0 && (port < PORT.least || port > PORT.most))
     throw problem(`Datapath port number is not in valid range (1024-49151) : ${port}`);
+}
+
+/** Throws INVALID_SPEC for a pool that hosts use entirely. The default one has a fallback for that. */
+export function checkPoolsUsable(cluster: Pools, nodes: Iterable<Node>): void {
+  const used = hostSubnetsOf(nodes);
+  for (const pool of cluster.default_addr_pool.filter((each) => each !== DEFAULT_POOL)) {
+    const block = parseBlock(pool);
+    const route = block && used.find((each) => isWithin(block, each.block) && rulesOut(each, block));
+    if (!route) continue;
+    const where = `${routeInWords(route)} on ${someOf(route.nodes.map(nodeName))}`;
+    throw problem(`all of the address pool ${pool} belongs to ${where}. Choose addresses that no machine has`);
+  }
 }

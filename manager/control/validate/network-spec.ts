@@ -40,6 +40,7 @@ const PREFIX = { 4: { least: 8, most: 29 }, 6: { least: 8, most: 125 } };
 const SPECIAL = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/3', 'ff00::/8', 'fe80::/10', '::/8'].flatMap(
   (text) => parseBlock(text) ?? [],
 );
+export const isReserved = (block: Block): boolean => SPECIAL.some((special) => overlaps(special, block));
 
 /** Checks the specification alone. Throws INVALID_SPEC, LIMIT_REACHED. */
 export function validateNetworkSpec(spec: NetworkSpec): void {
@@ -102,8 +103,7 @@ function checkIpam({ subnet, ip_range: range, gateway }: IpamConfig, ipv6: boole
   const { least, most } = PREFIX[block.family];
   if (block.prefix < least || block.prefix > most)
     throw problem(`ipam configuration: invalid subnet ${subnet}: expected a prefix from /${least} to /${most}`);
-  if (SPECIAL.some((special) => overlaps(special, block)))
-    throw problem(`ipam configuration: invalid subnet ${subnet}: its addresses are reserved`);
+  if (isReserved(block)) throw problem(`ipam configuration: invalid subnet ${subnet}: its addresses are reserved`);
   if (block.family === 6 && !ipv6) throw problem(`ipam configuration: subnet ${subnet} needs IPv6 to be enabled`);
   if (range !== '') {
     const inner = parseCidr(range);
