@@ -18,7 +18,7 @@ const flags: readonly Flag<NodeSpec>[] = [
   }),
   text(
     '--down-after <duration>',
-    'How long the node may be unreachable before its tasks move (0 = as other nodes)',
+    'How long the node may be unreachable before its tasks move (at most 1h; 0 = as other nodes)',
     (spec, value, flag) => {
       spec.down_after = parseDuration(flag, value);
     },

@@ -224,7 +224,7 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
   ),
   text(
     '--encryption <on|required|off>',
-    'Encrypt all traffic between nodes with WireGuard. With "on", two nodes that have never had a tunnel may use plain VXLAN (default on)',
+    'Encrypt all traffic between nodes with WireGuard. With "on", two nodes that have never had a tunnel may use plain VXLAN, which "required" forbids (default on)',
     (spec, value, flag) => {
       const mode = ENCRYPTION_MODES.find((each) => each === value.toLowerCase());
       if (!mode) throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on, required or off' });
