@@ -61,7 +61,6 @@ const OMITTED_AT_ZERO = new Set([
   'canary',
   'networks_beside',
   'former_manager',
-  'down_after',
   'undated',
   'has_left',
   'tests_paths',
