@@ -81,8 +81,8 @@ test('ssh: join starts the daemon on the other host, and its token is in no comm
 test('ssh: a deploy warns if the managers are too old to take the files of a relative bind mount', async () => {
   const readStdin = () => Promise.resolve('services: {web: {image: nginx, volumes: ["./conf:/a", "/srv:/b"]}}');
   const plan = async (host: string): Promise<string[]> => {
-    const { err } = await fake.swarm(['-H', host, 'stack', 'plan', '-c', '-', 'shop'], { env: ssh.env, readStdin });
-    return err.match(/\S+ cannot be sent/g) ?? [];
+    const { out } = await fake.swarm(['-H', host, 'stack', 'plan', '-c', '-', 'shop'], { env: ssh.env, readStdin });
+    return out.match(/\S+ cannot be sent/g) ?? [];
   };
   assert.deepEqual([await plan(there), await plan(fake.host)], [['./conf cannot be sent'], []]);
 });
