@@ -194,7 +194,11 @@ export class Wireguard {
       if ((await outputIfAny(this.#commands, ['wireguard-go', WIREGUARD])) !== undefined) return;
     } catch (error) {
       // Its own messages say little about failures, and much about other things.
-      throw swarmError('COMMAND_FAILED', { command: 'wireguard-go', detail: `it needs /dev/net/tun, and ${why}` }, { cause: error });
+      throw swarmError(
+        'COMMAND_FAILED',
+        { command: 'wireguard-go', detail: `it needs /dev/net/tun, and ${why}` },
+        { cause: error },
+      );
     }
     throw failed(`${why}, and there is no program wireguard-go`);
   }

@@ -52,12 +52,12 @@ function rig(t: TestContext) {
     files: () => treeOf(top),
     isWritten: () => volumes.isWritten(volume),
     /** As a task does. */
-    write(path: string, text: string) {
+    write: (path: string, text: string) => {
       fs.mkdirSync(dirname(join(top, path)), { recursive: true });
       fs.writeFileSync(join(top, path), text);
     },
     /** Returns the conflicts that the plan has named. */
-    async deploy(tree: Tree): Promise<string[]> {
+    deploy: async (tree: Tree): Promise<string[]> => {
       const { conflicts } = await volumes.calls['project-merge-preview'](
         { name: 'v', manifest: filesetOf(tree).text },
         context,
@@ -136,7 +136,7 @@ test('seed: only content counts as a write, and the first one marks the volume',
   assert.equal(await other.isWritten(), true);
 });
 
-test('seed: data that has come by a move is taken as it is, and later edits arrive', async (t) => {
+test('seed: data that has come by a restore is taken as it is, and later edits arrive', async (t) => {
   const { deploy, files, write, top, outside } = rig(t);
   await deploy({ a: 'long ago' });
   fs.renameSync(top, join(outside, 'old'));
