@@ -29,7 +29,7 @@ test('compose: one-time services, health checks and braces mean what they mean t
         '    deploy: {replicas: 2, update_config: {order: start-first, failure_action: rollback, monitor: 1s}}',
         '  slow:',
         '    image: busybox',
-        `    command: ${serve('sleep 5 && touch /tmp/up')}`,
+        `    command: ${serve('sleep 15 && touch /tmp/up')}`,
         '    healthcheck: {test: test -f /tmp/up, interval: 500ms, retries: 2}',
         '  eager:',
         '    image: busybox',
