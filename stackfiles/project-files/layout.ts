@@ -148,13 +148,25 @@ function hostPathOf(
     if (!isInDoubt || candidates.length === 0) return undefined;
     return present[0] ?? (isHere(mounted.source) ? mounted.source : undefined);
   }
-  if (present.length > 0 || mounted.uses.some(({ isWritable }) => isWritable)) return found;
-  // A service that only reads gets a copy, if its tasks could not go to the nodes that have the path.
-  const isServed = ({ service }: MountedPath['uses'][number]): boolean => {
-    const { mode = '', placement } = project.services[service]?.deploy ?? {};
-    const open = nodes.filter((node) => matches((placement?.constraints ?? []).map(parseConstraint), node));
-    const hasPath = ({ id }: Node): boolean => holders.get(found)?.includes(id) ?? false;
-    return mode.startsWith('global') ? open.every(hasPath) : open.some(hasPath);
+  const openTo = ({ service }: MountedPath['uses'][number]): Node[] => {
+    const constraints = project.services[service]?.deploy?.placement?.constraints ?? [];
+    return nodes.filter((node) => matches(constraints.map(parseConstraint), node));
   };
+  const has =
+    (path: string) =>
+    ({ id }: Node): boolean =>
+      holders.get(path)?.includes(id) ?? false;
+  const [kept] = present;
+  if (kept !== undefined) {
+    // Another checkout takes over only on the same hosts. One on another host has none of the data.
+    const homes = mounted.uses.flatMap(openTo).filter(has(kept));
+    return (homes.length > 0 ? homes.every(has(found)) : !isInDoubt) ? found : kept;
+  }
+  if (mounted.uses.some(({ isWritable }) => isWritable)) return found;
+  // A service that only reads gets a copy, if its tasks could not go to the nodes that have the path.
+  const isServed = (use: MountedPath['uses'][number]): boolean =>
+    project.services[use.service]?.deploy?.mode?.startsWith('global')
+      ? openTo(use).every(has(found))
+      : openTo(use).some(has(found));
   return mounted.uses.every(isServed) ? found : undefined;
 }

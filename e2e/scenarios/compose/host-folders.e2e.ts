@@ -71,7 +71,7 @@ test('the folders of a server stay folders of that host', async (t) => {
   await chapter('while the server is down, the task waits, also after a deploy from another checkout', async () => {
     await lab.powerOff(SERVER);
     await cluster.until('it is down', () => cluster.node(SERVER).status.state === 'down');
-    const said = await shell('h1', '/var/lib/checkout', `echo small >app.conf; ${deploy(3, '--detach')}`);
+    const said = await shell('h1', '/var/lib/checkout', `mkdir data; echo small >app.conf; ${deploy(3, '--detach')}`);
     assert.match(said, /\.\/data is not sent/);
     await until('status names the service', async () => /photos_app/.test((await cluster.trySwarm('status')).stdout));
     assert.deepEqual(await containersOf(lab, ['h1', 'h3'], 'photos_app'), []);
