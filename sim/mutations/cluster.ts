@@ -224,6 +224,6 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'model/volume/binding.ts',
     find: 'records.length === 0 && isReproducible',
     replace: 'isReproducible',
-    seed: 1,
+    seed: 31,
   },
 ];
