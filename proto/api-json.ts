@@ -77,6 +77,7 @@ const OMITTED_AT_ZERO = new Set([
   'log_requests',
   'strip_path',
   'retry',
+  'oom_kills',
 ]);
 const ZEROS: readonly unknown[] = [0, false, 'rebalance_off', 'inherit'];
 
@@ -93,6 +94,11 @@ const NEVER_SHOWN = new Set([
   'written_volumes',
   'extra_start_time',
   'start_overrun',
+  'move_failure',
+  'expects_image',
+  'oom_killed_at',
+  'presence',
+  'lost_images',
   'unsurveyed_nodes',
   'last_outage',
   'log_purges',

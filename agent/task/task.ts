@@ -355,6 +355,7 @@ export class TaskRunner implements PodTask {
       warning: this.#status.warning,
       driver_volumes: this.#status.driver_volumes,
       written_volumes: this.#status.written_volumes,
+      oom_kills: this.#status.oom_kills,
       start_overrun: this.#health.overrun,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };

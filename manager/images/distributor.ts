@@ -166,7 +166,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
 function imagesOf(node: Node, verdicts: Verdicts): NodeImage[] {
   return [...verdicts.keys()].sort().flatMap((name) => {
     const last = verdicts.get(name)?.get(node.id) ?? node.images.find((image) => image.name === name);
-    return last ? [{ name, obstacle: last.obstacle }] : [];
+    return last ? [{ name, obstacle: last.obstacle, presence: 'undetermined' }] : [];
   });
 }
 

@@ -159,7 +159,10 @@ test('a new leader checks once', async () => {
 test('a new node gets its share of a service whose image is never pulled when it has the image, however late', async () => {
   const w = new World();
   const record = (id: string, obstacle: string) => {
-    const object = { ...must(w.store.view.nodes.get(id), id), images: [{ name: 'own', obstacle }] };
+    const object = {
+      ...must(w.store.view.nodes.get(id), id),
+      images: [{ name: 'own', obstacle, presence: 'undetermined' as const }],
+    };
     return w.write({ action: 'update', kind: 'node', object });
   };
   await w.addNode('n1');

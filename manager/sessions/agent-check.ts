@@ -181,6 +181,7 @@ const status = fields<TaskStatus>({
   driver_volumes: list(sentence, limits.task_driver_volumes_max),
   written_volumes: list(sentence, limits.project_mounts_max),
   start_overrun: amount,
+  oom_kills: amount,
   unheard: anything,
   final: anything,
 });

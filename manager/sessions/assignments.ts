@@ -36,6 +36,8 @@ function lasting(task: Task): object {
     updated_at: '',
     running_since: '',
     not_ready_since: '',
+    oom_killed_at: '',
+    move_failure: '',
     relocation: null,
   };
 }

@@ -757,6 +757,18 @@ export const schema: object = {
         "extra_start_time": {
          "type": "int64",
          "id": 45
+        },
+        "move_failure": {
+         "type": "string",
+         "id": 46
+        },
+        "expects_image": {
+         "type": "bool",
+         "id": 47
+        },
+        "oom_killed_at": {
+         "type": "string",
+         "id": 48
         }
        },
        "nested": {
@@ -908,6 +920,10 @@ export const schema: object = {
         "start_overrun": {
          "type": "int64",
          "id": 20
+        },
+        "oom_kills": {
+         "type": "uint32",
+         "id": 26
         }
        }
       },
@@ -1100,6 +1116,20 @@ export const schema: object = {
         "obstacle": {
          "type": "string",
          "id": 2
+        },
+        "presence": {
+         "type": "Presence",
+         "id": 3
+        }
+       },
+       "nested": {
+        "Presence": {
+         "values": {
+          "undetermined": 0,
+          "present": 1,
+          "arriving": 2,
+          "unobtainable": 3
+         }
         }
        }
       },
@@ -1641,6 +1671,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "Maintenance",
          "id": 45
+        },
+        "lost_images": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 51
         }
        }
       },

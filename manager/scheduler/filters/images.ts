@@ -30,6 +30,8 @@ export function isImageUnchecked({ spec }: Task, all: ReadonlyMap<string, NodeIn
 
 /** Returns the node as if it could run those of the images that were not checked yet. */
 export function assumingImages(node: Node, names: readonly string[]): Node {
-  const assumed = names.filter((name) => !recordOf(node, name)).map((name) => ({ name, obstacle: '' }));
+  const assumed = names
+    .filter((name) => !recordOf(node, name))
+    .map((name) => ({ name, obstacle: '', presence: 'undetermined' as const }));
   return assumed.length === 0 ? node : { ...node, images: [...node.images, ...assumed] };
 }

@@ -28,6 +28,7 @@ export interface ClusterInput {
   'log_purges'?: (_swarm_v1_LogPurgeInput)[];
   'maintenance'?: (_swarm_v1_MaintenanceInput)[];
   'tests_paths'?: (boolean);
+  'lost_images'?: (string)[];
 }
 
 export interface Cluster {
@@ -50,4 +51,5 @@ export interface Cluster {
   'log_purges': (_swarm_v1_LogPurge)[];
   'maintenance': (_swarm_v1_Maintenance)[];
   'tests_paths': (boolean);
+  'lost_images': (string)[];
 }

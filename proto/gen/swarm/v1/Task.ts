@@ -100,6 +100,9 @@ export interface TaskInput {
   'run'?: (_swarm_v1_RunInput | null);
   'owner_task'?: (_swarm_v1_OwnerTaskInput | null);
   'extra_start_time'?: (number | string | Long);
+  'move_failure'?: (string);
+  'expects_image'?: (boolean);
+  'oom_killed_at'?: (string);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -140,4 +143,7 @@ export interface Task {
   'run': (_swarm_v1_Run | null);
   'owner_task': (_swarm_v1_OwnerTask | null);
   'extra_start_time': (number);
+  'move_failure': (string);
+  'expects_image': (boolean);
+  'oom_killed_at': (string);
 }

@@ -22,6 +22,7 @@ export interface TaskStatusInput {
   'driver_volumes'?: (string)[];
   'start_overrun'?: (number | string | Long);
   'written_volumes'?: (string)[];
+  'oom_kills'?: (number);
 }
 
 export interface TaskStatus {
@@ -41,4 +42,5 @@ export interface TaskStatus {
   'driver_volumes': (string)[];
   'start_overrun': (number);
   'written_volumes': (string)[];
+  'oom_kills': (number);
 }
