@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeBackupTarget } from '../../proto/objects.js';
-import { accessTo, type Access } from './access.js';
+import { accessTo, layoutOf, type Access } from './access.js';
 
 const credentials = {
   password: 'secret1',
@@ -10,7 +10,10 @@ const credentials = {
   ssh_key: 'secret4\r\nb',
 };
 const to = (address: string, more: object = {}): Access =>
-  accessTo(makeBackupTarget({ spec: { address, credentials, known_hosts: 'h1 key', ...more } }).spec);
+  accessTo(
+    makeBackupTarget({ spec: { address, credentials, known_hosts: 'h1 key', ...more } }).spec,
+    layoutOf('random'),
+  );
 
 test('credentials are only in files, and only those that the target needs', () => {
   const secretsIn = (value: object) =>

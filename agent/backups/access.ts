@@ -4,16 +4,33 @@ import { checkedAddress, type TargetAddress } from '../../model/volume/repositor
 import { limits } from '../../lib/limits.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
 
-/** A tmpfs in the container, with the credentials. */
-export const SECRETS = '/run/restic';
-/** Where the container has a target that is a folder. */
-export const TARGET = '/target';
+/**
+ * Where restic's container has what is not for the owner of a volume. A task can replace a folder by a link while restic
+ * reads it, and restic then follows that. So all of it is below a name that no link can guess, and that backups exclude.
+ */
+export interface Layout {
+  root: string;
+  /** A tmpfs with the credentials. */
+  secrets: string;
+  /** A target that is a folder. */
+  target: string;
+  cache: string;
+  /** The options of `restic backup` that keep it out of `root`, by whatever way it gets there. */
+  exclusion: string[];
+}
+
+/** `name`: random, and used once. */
+export function layoutOf(name: string): Layout {
+  const root = `/${name}`;
+  const exclusion = ['--exclude', name];
+  return { root, secrets: `${root}/secrets`, target: `${root}/target`, cache: `${root}/cache`, exclusion };
+}
 
 export interface Access {
   address: TargetAddress;
   /** The address as the container sees it. */
   inside: string;
-  /** Content of SECRETS, by name. Nothing else contains credentials. */
+  /** Content of `Layout.secrets`, by name. Nothing else contains credentials. */
   files: Record<string, string>;
   /** Starts restic with the arguments that follow. */
   program: string[];
@@ -25,9 +42,9 @@ export interface Access {
 }
 
 /** Throws as `checkedAddress`. */
-export function accessTo(target: BackupTargetSpec): Access {
+export function accessTo(target: BackupTargetSpec, layout: Layout): Access {
   const address = checkedAddress(target);
-  const { files = {}, options = [], ...rest } = KINDS[address.kind](target, address.text);
+  const { files = {}, options = [], ...rest } = KINDS[address.kind](target, layout, address.text);
   return {
     address,
     inside: address.text,
@@ -37,19 +54,22 @@ export function accessTo(target: BackupTargetSpec): Access {
     needsNetwork: true,
     ...rest,
     files: { password: target.credentials?.password ?? '', ...files },
-    options: ['--password-file', `${SECRETS}/password`, ...options],
+    options: ['--password-file', `${layout.secrets}/password`, ...options],
   };
 }
 
-const KINDS: Record<TargetAddress['kind'], (target: BackupTargetSpec, address: string) => Partial<Access>> = {
-  folder: (_, path) => ({
-    inside: TARGET,
+const KINDS: Record<
+  TargetAddress['kind'],
+  (target: BackupTargetSpec, layout: Layout, address: string) => Partial<Access>
+> = {
+  folder: (_, { target }, path) => ({
+    inside: target,
     // Unlike the older form of a bind, this one never creates the folder.
-    mounts: [{ Type: 'bind', Source: path, Target: TARGET }],
+    mounts: [{ Type: 'bind', Source: path, Target: target }],
     needsNetwork: false,
   }),
 
-  s3: ({ credentials, ca_certificate: certificate, region }) => {
+  s3: ({ credentials, ca_certificate: certificate, region }, { secrets }) => {
     // Three quotes keep "#" and ";" from starting a comment.
     const setting = (name: string, value = ''): string => `${name} = """${value.trim()}"""\n`;
     const id = setting('aws_access_key_id', credentials?.access_key_id);
@@ -57,9 +77,9 @@ const KINDS: Record<TargetAddress['kind'], (target: BackupTargetSpec, address: s
     const hasCertificate = certificate.trim() !== '';
     return {
       files: { s3: `[default]\n${id}${secret}`, ...(hasCertificate && { certificate: asText(certificate) }) },
-      options: hasCertificate ? ['--cacert', `${SECRETS}/certificate`] : [],
+      options: hasCertificate ? ['--cacert', `${secrets}/certificate`] : [],
       env: [
-        `AWS_SHARED_CREDENTIALS_FILE=${SECRETS}/s3`,
+        `AWS_SHARED_CREDENTIALS_FILE=${secrets}/s3`,
         // If the file is of no use, restic asks the cloud's metadata service. With this, it fails instead.
         'AWS_CONTAINER_CREDENTIALS_FULL_URI=none',
         ...(region.trim() === '' ? [] : [`AWS_DEFAULT_REGION=${region.trim()}`]),
@@ -67,10 +87,14 @@ const KINDS: Record<TargetAddress['kind'], (target: BackupTargetSpec, address: s
     };
   },
 
-  sftp: ({ credentials, known_hosts: knownHosts }) => ({
-    files: { key: asText(credentials?.ssh_key ?? ''), known_hosts: asText(knownHosts), ssh: asText(SSH_CONFIG) },
-    program: ['sh', '-c', WITH_SSH_LOG, 'sh'],
-    options: ['--option', `sftp.args=-F ${SECRETS}/ssh -E ${SSH_LOG}`],
+  sftp: ({ credentials, known_hosts: knownHosts }, { secrets }) => ({
+    files: {
+      key: asText(credentials?.ssh_key ?? ''),
+      known_hosts: asText(knownHosts),
+      ssh: asText(sshConfig(secrets)),
+    },
+    program: ['sh', '-c', withSshLog(`${secrets}/ssh.log`), 'sh'],
+    options: ['--option', `sftp.args=-F ${secrets}/ssh -E ${secrets}/ssh.log`],
   }),
 };
 
@@ -78,15 +102,14 @@ const KINDS: Record<TargetAddress['kind'], (target: BackupTargetSpec, address: s
  * restic passes on what ssh prints, but mixed with the server's banner, and it may end before it has read the line with
  * the cause. So ssh writes its own messages to a file, which is printed after a failure.
  */
-const SSH_LOG = `${SECRETS}/ssh.log`;
-const WITH_SSH_LOG = `: >${SSH_LOG}; restic "$@" || { code=$?; cat ${SSH_LOG} >&2; exit $code; }`;
+const withSshLog = (log: string): string => `: >${log}; restic "$@" || { code=$?; cat ${log} >&2; exit $code; }`;
 
-const SSH_CONFIG = `
+const sshConfig = (secrets: string): string => `
 BatchMode yes
-IdentityFile ${SECRETS}/key
+IdentityFile ${secrets}/key
 IdentitiesOnly yes
 StrictHostKeyChecking yes
-UserKnownHostsFile ${SECRETS}/known_hosts
+UserKnownHostsFile ${secrets}/known_hosts
 GlobalKnownHostsFile /dev/null
 UpdateHostKeys no
 ServerAliveInterval ${limits.restic_stall_ms / 4000}

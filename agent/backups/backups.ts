@@ -30,6 +30,7 @@ export class Backups {
       'backup-check': async (...call) => (await loaded())['backup-check'](...call),
       'backup-restore': async (...call) => (await loaded())['backup-restore'](...call),
       'archive-command': async (...call) => (await loaded())['archive-command'](...call),
+      'archive-fingerprint': async (...call) => (await loaded())['archive-fingerprint'](...call),
       'archive-ship': async (...call) => (await loaded())['archive-ship'](...call),
       'archive-list': async (...call) => (await loaded())['archive-list'](...call),
       'archive-forget': async (...call) => (await loaded())['archive-forget'](...call),

@@ -131,7 +131,7 @@ class Command {
       name: 'restic',
       input: options.input && this.#excused(options.input),
       onError: (line) => {
-        const error = this.complaints.hear(line, clock.monotonic(), patience);
+        const error = this.complaints.hear(line.replaceAll(container.layout.root, ''), clock.monotonic(), patience);
         if (error) hopeless.abort(error);
       },
       interrupt: () => container.remove(),

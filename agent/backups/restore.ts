@@ -1,6 +1,5 @@
 /** Fills a staging volume with a backup. It takes no lock, so it waits for none, and can read from a full target. */
 import { existsSync } from 'node:fs';
-import type { MountSettings } from 'dockerode';
 import { flush } from '../../engine/archives/volume-folder.js';
 import { diskSpace } from '../../lib/disk.js';
 import { swarmError } from '../../lib/errors.js';
@@ -13,14 +12,14 @@ import type { BackupDeps } from './deps.js';
 import { loadDump } from './load-dump.js';
 import { recoverDatabase } from './postgres/recover.js';
 import { Restic } from './restic.js';
-import { RESTORE, RESTORED, STAGED, type Restorer } from './restorer.js';
+import { RESTORED, stagingMount, type Restorer } from './restorer.js';
 import { backupsIn } from './snapshots.js';
 import { withDiskReserve } from './disk-reserve.js';
 
 const restoreFiles: Restorer = async ({ restic, backup, context }) => {
   // SELinux labels are those of the other host.
-  const options = ['--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORED];
-  await restic.run([...RESTORE, ...options, backup.snapshot], { onProgress: context.progress });
+  const options = ['--verify', '--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORED];
+  await restic.run(['restore', '--json', '--no-lock', ...options, backup.snapshot], { onProgress: context.progress });
   return {};
 };
 
@@ -37,9 +36,10 @@ export function restoreBackup(
   context: CallContext,
 ): Promise<ResultOf<'backup-restore'>> {
   const { repository, volume, staging } = request;
-  const mount = { Type: 'volume', Source: staging, Target: STAGED, VolumeOptions: { NoCopy: true } } as MountSettings;
+  // The other kinds are what a user's image has printed, and that image runs on the staging volume.
+  const mounts = request.backup.kind === 'files' ? [stagingMount(staging)] : [];
   const fill = (signal: AbortSignal): Promise<ResultOf<'backup-restore'>> =>
-    ResticContainer.use(deps, { target: repository.target, signal, mounts: [mount] }, async (container) => {
+    ResticContainer.use(deps, { target: repository.target, signal, mounts }, async (container) => {
       const restic = new Restic(container, repositoryFolder(repository));
       const { backup, restore } = await confirmed(restic, request.backup);
       const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });

@@ -1,4 +1,5 @@
 /** What the restores of all kinds of backups share. */
+import type { MountSettings } from 'dockerode';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
@@ -6,11 +7,12 @@ import type { Source } from '../exec/exec.js';
 import type { CallContext } from '../server/calls.js';
 import type { BackupDeps } from './deps.js';
 import type { Restic } from './restic.js';
+import { Sandbox } from './sandbox.js';
 import { PATHS } from './snapshots.js';
 
 export interface Restoring {
   deps: BackupDeps;
-  /** Its container has the empty staging volume at STAGED. */
+  /** Only for a backup of files, its container has the staging volume. */
   restic: Restic;
   /** As the repository has it. */
   backup: StoredBackup;
@@ -25,8 +27,17 @@ export const RESTORED = '/restored';
 /** It is a folder below RESTORED. So restic also restores the owner and the mode of the volume's top. */
 export const STAGED = `${RESTORED}${PATHS.files}`;
 
-/** The beginning of restic's command that writes files. */
-export const RESTORE = ['restore', '--json', '--no-lock', '--verify'];
+export const stagingMount = (staging: string): MountSettings =>
+  ({ Type: 'volume', Source: staging, Target: STAGED, VolumeOptions: { NoCopy: true } }) as MountSettings;
+
+/** Runs `use` with a sandbox that has the staging volume at STAGED. */
+export function withStaged<Result>(
+  { deps, request, context: { signal } }: Restoring,
+  use: (sandbox: Sandbox) => Promise<Result>,
+): Promise<Result> {
+  const { image } = request.repository.target;
+  return Sandbox.use(deps, { image, signal, mounts: [stagingMount(request.staging)] }, use);
+}
 
 export const notLoaded = (why: string): SwarmError => swarmError('BACKUP_NOT_LOADED', { why });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupsIn, keepOptions, repositoriesIn, tagOptions, type Snapshot } from './snapshots.js';
+import { backupsIn, chainStarts, keepOptions, repositoriesIn, tagOptions, type Snapshot } from './snapshots.js';
 
 const snapshot = (id: string, hostname: string, time: string, tags: Record<string, string | number>): Snapshot => ({
   ...{ id, hostname, time },
@@ -51,4 +51,14 @@ test('"keep" counts confirmed snapshots in one group, and removes nothing withou
     keepOptions({ ...none, daily: 7, yearly: 1 }, 'confirmed').join(' '),
     '--host confirmed --group-by host --keep-daily 7 --keep-yearly 1',
   );
+});
+
+test('retention shortens the restorable time from its old end, and cuts no hole into it', () => {
+  const backups = backupsIn(
+    ['a1', 'b1', 'b2', 'b3', 'c1', 'd1', 'd2'].map((id, day) =>
+      snapshot(id, 'confirmed', `2026-01-0${day + 1}T00:00:00Z`, { kind: 'base', chain: id[0]! }),
+    ),
+  );
+  assert.deepEqual(chainStarts(backups, new Set(['a1', 'b1', 'b3', 'c1', 'd1'])), ['c1', 'd1']);
+  assert.deepEqual(chainStarts(backups, new Set(['a1', 'b1', 'b2', 'b3', 'c1', 'd1'])), []);
 });

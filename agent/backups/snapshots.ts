@@ -87,6 +87,19 @@ export function repositoriesIn(snapshots: readonly Snapshot[]): RepositoryName[]
   return [...new Map(names.map((name) => [JSON.stringify(name), name])).values()];
 }
 
+/**
+ * Returns the expired base backups that must stay all the same: the first of each chain, once an older backup stays. No
+ * other chain's WAL leads to its moments, so `keep` would cut a hole into the time that can be restored.
+ */
+export function chainStarts(backups: readonly StoredBackup[], expired: ReadonlySet<string>): string[] {
+  const oldestKept = backups.findIndex(({ snapshot }) => !expired.has(snapshot));
+  const since = oldestKept < 0 ? [] : backups.slice(oldestKept);
+  return since
+    .filter(({ base }, at) => base && since.findIndex((other) => other.base?.chain === base.chain) === at)
+    .map(({ snapshot }) => snapshot)
+    .filter((snapshot) => expired.has(snapshot));
+}
+
 const PERIODS = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 
 /** Returns the options of `restic forget` that apply `keep` to all backups of a host name. Empty: all stay. */

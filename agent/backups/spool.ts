@@ -1,72 +1,145 @@
-/** The volume of a receiver, as a container of restic has it. The receiver may write to it at any time. */
+/** The volume of a receiver, as a sandbox has it. The receiver runs a user's image, and may write anything at any time. */
 import { text } from 'node:stream/consumers';
+import { parseTime } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { formatMillis } from '../../lib/units.js';
+import { inTime } from '../../lib/within.js';
 import { OPEN_SUFFIX, PART_PATH, SPOOL } from '../../model/volume/archive.js';
+import type { ArchivePart } from '../../model/volume/calls/archive.js';
+import { fingerprintText, isPosition, rangeOf, type Fingerprint } from '../../model/volume/wal.js';
 import { execute } from '../exec/exec.js';
-import type { ResticContainer } from './container.js';
+import type { Sandbox } from './sandbox.js';
 
 const CHAIN = /^[\da-z]{8,}$/;
-const SEGMENT = /^[\dA-F]+$/;
+const SEGMENT = /^[\dA-F]{24}$/;
+/** The names of 100,000 segments. */
+const OUTPUT_BYTES_MAX = 4 * 2 ** 20;
+/** PostgreSQL allows no larger ones. */
+const SEGMENT_BYTES_MAX = 2 ** 30;
 
 /**
  * Links the files of the chain $1 into one folder, since the open segment may get another name before restic reads it.
- * Prints the chain's `until`, which $2 replaces, and then each name. That of an empty file begins with "-".
+ * Prints the chain's `Received`, which $2 replaces, and then each name. That of an empty file begins with "-".
  */
 const GATHER = `
 cd "${SPOOL}/$1"
 rm -rf ${PART_PATH} && mkdir ${PART_PATH}
-[ -z "$2" ] || echo "$2" >.until || :
-echo "$(cat .until 2>/dev/null)"
+[ -z "$2" ] || { rm -rf .until; echo "$2" >.until; } || :
+echo "$(head -n 1 .until 2>/dev/null)"
 for file in *; do
   [ -e "$file" ] || file=\${file%${OPEN_SUFFIX}}
-  [ -e "$file" ] || continue
+  [ -f "$file" ] && [ ! -L "$file" ] || continue
   [ -s "$file" ] || { echo "-$file"; continue; }
-  ln "$file" ${PART_PATH}/ 2>/dev/null || ln "\${file%${OPEN_SUFFIX}}" ${PART_PATH}/
+  ln "./$file" ${PART_PATH}/ 2>/dev/null || ln "./\${file%${OPEN_SUFFIX}}" ${PART_PATH}/
   echo "$file"
 done
 # Its time may not show a write that came just after restic last looked.
 touch -c ${PART_PATH}/*${OPEN_SUFFIX}`;
 
-export interface Gathered {
+/** Finds the gathered segment $1. */
+const FIND = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_SUFFIX}`;
+const DIGEST = `${FIND}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
+
+/** How far the database has confirmed the receiver to be. */
+export type Received = Pick<Required<ArchivePart>, 'until' | 'position'>;
+
+export interface Gathered extends Received {
   /** In their order, and without the suffix of the open one. */
   segments: string[];
   /** A segment of which the receiver has nothing yet, or "". */
   awaited: string;
-  until: string;
 }
 
 export class Spool {
-  readonly #container: ResticContainer;
+  readonly #sandbox: Sandbox;
 
-  constructor(container: ResticContainer) {
-    this.#container = container;
+  constructor(sandbox: Sandbox) {
+    this.#sandbox = sandbox;
   }
 
   async chains(): Promise<string[]> {
-    return (await this.#run(`ls ${SPOOL}`)).filter((name) => CHAIN.test(name));
+    return (await this.#lines(`ls ${SPOOL}`)).filter((name) => CHAIN.test(name));
   }
 
-  /** Fills PART_PATH with what the chain has now. `until`: "" keeps that of the last time. */
-  async gather(chain: string, until: string): Promise<Gathered> {
-    const [known = '', ...files] = await this.#run(GATHER, chain, until);
+  /** Fills PART_PATH with what the chain has now. Without a time in `received`, that of the last call stays. */
+  async gather(chain: string, received?: Received): Promise<Gathered> {
+    const note = received?.until ? `${received.until} ${received.position}` : '';
+    const [known = '', ...files] = await this.#lines(GATHER, chain, note);
+    const [until = '', position = ''] = known.split(' ');
     const names = files.map((file) => file.replace(OPEN_SUFFIX, ''));
-    const segments = [...new Set(names.filter((name) => SEGMENT.test(name)))].sort();
-    return { segments, awaited: names.find((name) => name.startsWith('-'))?.slice(1) ?? '', until: known };
+    return {
+      segments: [...new Set(names.filter((name) => SEGMENT.test(name)))].sort(),
+      awaited: names.find((name) => name.startsWith('-') && SEGMENT.test(name.slice(1)))?.slice(1) ?? '',
+      until: Number.isNaN(parseTime(until)) ? '' : until,
+      position: isPosition(position) ? position : '',
+    };
+  }
+
+  /** Whether the gathered segments have this history, up to that place. */
+  async contains({ segments }: Gathered, fingerprint: Fingerprint): Promise<boolean> {
+    return segments.includes(fingerprint.segment) && (await this.#digest(fingerprint)) === fingerprint.digest;
+  }
+
+  /** Returns the fingerprint of the last gathered byte that is not zero, or "". No receiver may write meanwhile. */
+  async fingerprint({ segments }: Gathered): Promise<string> {
+    // The last one may have been created, and not yet written to.
+    for (const segment of segments.slice(-2).reverse()) {
+      const end = await this.#run([`${FIND}; cat "$file"`, segment], SEGMENT_BYTES_MAX, lengthWithoutPadding);
+      if (end > 0) return fingerprintText({ segment, end, digest: await this.#digest({ segment, end }) });
+    }
+    return '';
   }
 
   async removeChain(chain: string): Promise<void> {
-    await this.#run(`rm -rf "${SPOOL}/$1" ${PART_PATH}`, chain);
+    await this.#lines(`rm -rf "${SPOOL}/$1" ${PART_PATH}`, chain);
   }
   async removeSegments(chain: string, segments: readonly string[]): Promise<void> {
-    await this.#run(`cd "${SPOOL}/$1"; shift; rm -rf "$@" ${PART_PATH}`, chain, ...segments);
+    await this.#lines(`cd "${SPOOL}/$1"; shift; rm -rf "$@" ${PART_PATH}`, chain, ...segments);
   }
 
-  /** Returns the lines that a script prints. */
-  async #run(script: string, ...args: string[]): Promise<string[]> {
-    const { deps, id: containerId, signal } = this.#container;
-    const failure = (code: number, said: string): Error =>
-      swarmError('ARCHIVE_FAILED', { why: `cannot work in the receiver's volume: ${said || `exit code ${code}`}` });
-    const command = ['sh', '-ec', script, 'sh', ...args];
-    return (await text(execute(deps, { containerId, command, name: 'sh', failure }, signal))).split('\n');
+  async #digest(place: Omit<Fingerprint, 'digest'>): Promise<string> {
+    const { start, length } = rangeOf(place);
+    const [line = ''] = await this.#lines(DIGEST, place.segment, String(start), String(length));
+    return line.slice(0, 64);
   }
+
+  async #lines(script: string, ...args: string[]): Promise<string[]> {
+    return (await this.#run([script, ...args], OUTPUT_BYTES_MAX, text)).split('\n');
+  }
+
+  /** Time and output are bounded, since a file may be a named pipe, or a link to /dev/zero. */
+  #run<Result>(
+    [script, ...args]: [string, ...string[]],
+    bytesMax: number,
+    read: (output: AsyncIterable<Buffer>) => Promise<Result>,
+  ): Promise<Result> {
+    const { deps, id: containerId, signal } = this.#sandbox;
+    const failure = (code: number, said: string): Error => failed(said || `exit code ${code}`);
+    const exec = { containerId, command: ['sh', '-ec', script, 'sh', ...args], name: 'sh', failure };
+    const ms = limits.archive_spool_ms;
+    const late = (): Error => failed(`a command has not ended within ${formatMillis(ms)}`);
+    return inTime(deps.clock, { ms, late, signal }, (signal) => read(atMost(bytesMax, execute(deps, exec, signal))));
+  }
+}
+
+const failed = (why: string): Error =>
+  swarmError('ARCHIVE_FAILED', { why: `cannot work in the receiver's volume: ${why}` });
+
+async function* atMost(bytesMax: number, source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+  let bytes = 0;
+  for await (const data of source) {
+    bytes += data.length;
+    if (bytes > bytesMax) throw failed('it has other files than segments');
+    yield data;
+  }
+}
+
+async function lengthWithoutPadding(source: AsyncIterable<Buffer>): Promise<number> {
+  let [offset, length] = [0, 0];
+  for await (const data of source) {
+    if (!data.equals(Buffer.alloc(data.length))) length = offset + data.findLastIndex((byte) => byte !== 0) + 1;
+    offset += data.length;
+  }
+  return length;
 }

@@ -95,7 +95,8 @@ async function backUp(
   const accepts: RunOptions['accepts'] = (failure, { isAboutVanished }) =>
     !source.atRest && hasCode(failure, 'BACKUP_UNREADABLE') && isAboutVanished;
   // restic skips the files that are as in the last snapshot of this path, whether that is confirmed or not.
-  const run = () => restic.run([...args, '--group-by', 'paths', PATHS.files], { onProgress, accepts });
+  const walk = ['--group-by', 'paths', ...restic.container.layout.exclusion, PATHS.files];
+  const run = () => restic.run([...args, ...walk], { onProgress, accepts });
   return (await pastLocks(restic, SHARED, run)).summary;
 }
 

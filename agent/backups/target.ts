@@ -2,8 +2,7 @@
 import { Readable } from 'node:stream';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import { INDEX_FOLDER, repositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
-import { TARGET } from './access.js';
-import { CACHE, type ResticContainer } from './container.js';
+import type { ResticContainer } from './container.js';
 import { Restic } from './restic.js';
 import { repositoriesIn, tagOptions } from './snapshots.js';
 import { pastLocks } from './unlock.js';
@@ -45,7 +44,8 @@ export async function createRepository(restic: Restic, { clusterId, volumeId }: 
 export async function diskWarnings(container: ResticContainer): Promise<string[]> {
   const { kind, text } = container.access.address;
   if (kind !== 'folder') return [];
-  const [target, volumes] = (await container.shell(`stat -c %d ${TARGET} ${CACHE}`)).split(' ');
+  const { layout } = container;
+  const [target, volumes] = (await container.shell(`stat -c %d ${layout.target} ${layout.cache}`)).split(' ');
   return target === volumes
     ? [`${text} is on the same disk as the node's volumes, so its backups are lost with them`]
     : [];

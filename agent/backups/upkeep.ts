@@ -3,7 +3,7 @@ import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import type { Restic } from './restic.js';
-import { backupsIn, CONFIRMED, keepOptions, SUSPECT, UNCONFIRMED, type Snapshot } from './snapshots.js';
+import { backupsIn, chainStarts, CONFIRMED, keepOptions, SUSPECT, UNCONFIRMED, type Snapshot } from './snapshots.js';
 import { pastLocks } from './unlock.js';
 
 const ALONE = { exclusive: true };
@@ -36,7 +36,9 @@ async function removeOld(restic: Restic, snapshots: Snapshot[], policy: string[]
     policy.length === 0
       ? []
       : await restic.json<{ remove: Snapshot[] | null }[]>(['forget', '--dry-run', '--no-lock', ...policy]);
-  const old = (groups ?? []).flatMap(({ remove }) => remove ?? []);
+  const expired = (groups ?? []).flatMap(({ remove }) => remove ?? []);
+  const spared = chainStarts(backupsIn(snapshots), new Set(expired.map(({ id }) => id)));
+  const old = expired.filter(({ id }) => !spared.includes(id));
   const unconfirmed = snapshots.filter(({ hostname }) => hostname === UNCONFIRMED);
   // If another node's clock is ahead, the newest backup looks old to restic.
   const ids = [...unconfirmed, ...old].map(({ id }) => id).filter((id) => id !== newest);

@@ -58,6 +58,8 @@ export const backupRuns = {
   archive_patience_ms: 60_000,
   /** For a command in the database's task, which waits some seconds for the receiver. */
   archive_command_ms: 30_000,
+  /** For a command in the receiver's volume, which reads one segment at most. */
+  archive_spool_ms: 2 * 60_000,
   /** A part is complete at this size. A restore runs restic once for each, and until then the receiver keeps it. */
   archive_part_bytes: 256 * 2 ** 20,
   /** Parts that are repeated or expired are removed this often. */

@@ -21,6 +21,7 @@ test('recovery: times and versions are read as PostgreSQL prints them', () => {
   assert.deepEqual(stopIn('0/030000C0 2026-12-27 13:04:59.994282\n'), {
     settings: ['-c', 'recovery_target_lsn=0/030000C0'],
     lastCommit: '2026-12-27T13:04:59.994Z',
+    position: '0/030000C0',
   });
   assert.deepEqual([stopIn('immediate\n').settings, stopIn('').settings], [['-c', 'recovery_target=immediate'], []]);
   assert.equal(majorVersionIn('postgres (PostgreSQL) 15.4 (Debian 15.4-1)'), '15');

@@ -25,15 +25,24 @@ export interface Stop {
   settings: string[];
   /** RFC 3339, or "". */
   lastCommit: string;
+  /** Of that commit, or "". */
+  position: string;
 }
 
 /** `output`: that of FIND_STOP. */
 export function stopIn(output: string): Stop {
   const [position = '', day, time] = output.trim().split(' ');
-  if (position === '') return { settings: [], lastCommit: '' };
-  if (!day) return { settings: ['-c', `recovery_target=${position}`], lastCommit: '' };
-  return { settings: ['-c', `recovery_target_lsn=${position}`], lastCommit: rfc3339(parseTime(`${day}T${time}Z`)) };
+  if (position === '') return { settings: [], lastCommit: '', position };
+  if (!day) return { settings: ['-c', `recovery_target=${position}`], lastCommit: '', position: '' };
+  return {
+    settings: ['-c', `recovery_target_lsn=${position}`],
+    lastCommit: rfc3339(parseTime(`${day}T${time}Z`)),
+    position,
+  };
 }
+
+/** Returns the position of a record as pg_waldump prints it, or "". */
+export const positionIn = (record: string): string => /lsn: ([\dA-F]+\/[\dA-F]+)/.exec(record)?.[1] ?? '';
 
 /** Returns the time in RFC 3339, if this line of the server's log says how far it has replayed. */
 export function lastCommitIn(line: string): string | undefined {

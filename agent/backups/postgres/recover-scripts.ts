@@ -7,15 +7,37 @@ owner=$(stat -c %u:%g PG_VERSION)
 chown "$owner" . backup_manifest && chmod 700 .
 echo "$owner"`;
 
-/** Gives the open segment its final name, unless it is empty or exists whole. Prints their size, and all names. */
-export const CLOSE_LOG = `
+const SEGMENTS = `grep -E '^[0-9A-F]{24}$'`;
+
+/** Takes a part of the archive as its input. */
+export const UNPACK_PART = `
+mkdir -p pg_wal/archived
+tar -x -C pg_wal/archived && cat >/dev/null`;
+
+/**
+ * Adds the archived segments that follow the base backup's own. Those are complete, and surely of its history. The open
+ * segment counts unless it is empty or exists whole. Prints their size, and all names.
+ */
+export const JOIN_WAL = `
 cd pg_wal
-for open in *.partial; do
-  if [ -s "$open" ] && [ ! -e "\${open%.partial}" ]; then mv "$open" "\${open%.partial}"; else rm -f "$open"; fi
+mkdir -p archived
+own=$(ls | ${SEGMENTS} | tail -n 1)
+for file in $(ls archived | grep -E '^[0-9A-F]{24}([.]partial)?$' | awk -v own="x$own" '("x" substr($0, 1, 24)) > own'); do
+  [ ! -s "archived/$file" ] || [ -e "\${file%.partial}" ] || mv "archived/$file" "\${file%.partial}"
 done
-chown -R "$(stat -c %u:%g ../PG_VERSION)" .
-stat -c %s "$(ls | grep -E '^[0-9A-F]{24}$' | head -n 1)"
+rm -rf archived
+chown -Rh "$(stat -c %u:%g ../PG_VERSION)" .
+stat -c %s "$own"
 ls`;
+
+/**
+ * Prints the last record of the last segment that has any. It reads that segment by itself, and so also finds what lies
+ * behind a break, which the server takes for the end of the WAL.
+ */
+export const LAST_RECORD = `
+for segment in $(ls -r pg_wal | ${SEGMENTS}); do
+  pg_waldump --path pg_wal "$segment" 2>/dev/null | grep '^rmgr' | tail -n 1 | cut -c 1-200 | grep . && break
+done || :`;
 
 /**
  * Prints the position and the time of the last commit up to the moment $1, or "immediate" if the base backup has that
@@ -48,7 +70,7 @@ start() {
     -c max_prepared_transactions="$(recorded max_prepared_xacts)" \\
     -c track_commit_timestamp="$(recorded track_commit_timestamp)" \\
     -c logging_collector=off -c log_destination=stderr -c log_min_messages=warning -c log_line_prefix= \\
-    -c lc_messages=C -c timezone=UTC "$@" &
+    -c log_error_verbosity=default -c lc_messages=C -c timezone=UTC "$@" &
   server=$!
   until grep -qs '^ready' postmaster.pid; do
     kill -0 $server 2>/dev/null || exit 1
@@ -57,10 +79,22 @@ start() {
 }
 stop() { kill -INT $server && wait $server; }`;
 
-/** Replays pg_wal, with its arguments as further settings, and leaves a database that was promoted and shut down. */
+/** A running database ignores these, so an earlier recovery by another tool may have left any of them set. */
+const LEFT_OVER = [
+  ...['recovery_target', 'recovery_target_name', 'recovery_target_time', 'recovery_target_xid', 'recovery_target_lsn'],
+  ...['recovery_end_command', 'archive_cleanup_command'],
+];
+
+/**
+ * Replays pg_wal, with its arguments as further settings, and leaves a database that was promoted and shut down. Prints
+ * the position at which the replay has ended, which is where the new timeline begins.
+ */
 export const RECOVER = `${SERVER}
-rm -f backup_manifest
+rm -f backup_manifest standby.signal
 : >recovery.signal
 start -c hot_standby=off -c restore_command=false -c recovery_target_timeline=current \\
-  -c recovery_target_action=promote "$@"
-stop`;
+  -c recovery_target_action=promote -c recovery_target_inclusive=on -c recovery_min_apply_delay=0 \\
+  ${LEFT_OVER.map((name) => `-c ${name}=`).join(' ')} "$@" >&2
+stop >&2
+timeline=$(pg_controldata . | sed -n "s/^Latest checkpoint's TimeLineID: *//p")
+awk 'NF { end = $2 } END { print end }' "pg_wal/$(printf %08X "$timeline").history"`;

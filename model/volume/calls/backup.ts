@@ -84,6 +84,17 @@ export interface Replayed {
   lastCommit: string;
   /** The first segment that the log lacks before its end. The replay has stopped there. "": it lacks none. */
   missing: string;
+  /** A node below VERIFIED_LEVEL does not tell. */
+  end?: ReplayEnd;
+}
+
+export interface ReplayEnd {
+  /** The WAL position after the last record that was replayed. */
+  reached: string;
+  /** Where the last record begins that the replay had to pass, by the fetched segments. "": they have none. */
+  lastRecord: string;
+  /** The WAL has a commit after the moment that was asked for, so the rest of it does not matter. */
+  isPastMoment: boolean;
 }
 
 export interface BackupCalls {

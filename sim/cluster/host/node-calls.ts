@@ -172,6 +172,7 @@ const backupCalls = (vault: Vault) =>
     'archive-command': () => ({ code: 127, output: 'there is no database' }),
     'archive-ship': () => ({ next: '' }),
     'archive-list': () => ({ parts: [] }),
+    'archive-fingerprint': () => ({ fingerprint: '' }),
     'archive-forget': () => ({}),
     'backup-restore': ({ backup, staging }, { daemon }) => {
       const { writes, modified } = vault.get(backup.snapshot);

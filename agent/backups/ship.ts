@@ -1,0 +1,130 @@
+/** Takes the WAL from a receiver's volume to the target, as parts. */
+import { parseTime, rfc3339 } from '../../lib/clock.js';
+import { hasCode } from '../../lib/errors.js';
+import { PART_PATH, SPOOL } from '../../model/volume/archive.js';
+import type { ArchivePart } from '../../model/volume/calls/archive.js';
+import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
+import { repositoryFolder } from '../../model/volume/repository.js';
+import { parseFingerprint } from '../../model/volume/wal.js';
+import { ResticContainer } from './container.js';
+import type { BackupDeps } from './deps.js';
+import { Restic } from './restic.js';
+import { Sandbox } from './sandbox.js';
+import { tagOf, tagOptions } from './snapshots.js';
+import { Spool, type Gathered } from './spool.js';
+import { listRepositories } from './target.js';
+import { pastLocks } from './unlock.js';
+
+/** The host name of parts. They need no confirmation, since each must continue the ones before. */
+const HOST = 'archive';
+
+type Shipment = RequestOf<'archive-ship'>;
+type Shipped = ResultOf<'archive-ship'>;
+
+const mountOf = (spool: string) => ({ Type: 'volume', Source: spool, Target: SPOOL }) as const;
+
+export async function fingerprintSpool(
+  deps: BackupDeps,
+  { spool: name, image, chain }: RequestOf<'archive-fingerprint'>,
+  signal: AbortSignal,
+): Promise<ResultOf<'archive-fingerprint'>> {
+  if (!(await deps.work.engine.named(name))) return { fingerprint: '' };
+  return Sandbox.use(deps, { image, signal, mounts: [mountOf(name)] }, async (sandbox) => {
+    const spool = new Spool(sandbox);
+    const hasChain = (await spool.chains()).includes(chain);
+    return { fingerprint: hasChain ? await spool.fingerprint(await spool.gather(chain)) : '' };
+  });
+}
+
+export async function ship(deps: BackupDeps, request: Shipment, signal: AbortSignal): Promise<Shipped> {
+  const { repository, create, spool: name } = request;
+  const { target } = repository;
+  const { engine } = deps.work;
+  if (!(await engine.named(name))) return { next: '' };
+  const mounts = [{ ...mountOf(name), ReadOnly: true }];
+  const shipped = await ResticContainer.use(deps, { target, signal, mounts }, async (container) => {
+    const restic = new Restic(container, repositoryFolder(repository));
+    if (create) {
+      await listRepositories(container); // as in createRepository. But the index lists only volumes
+      await restic.createIfMissing();
+    }
+    return Sandbox.use(deps, { image: target.image, signal, mounts: [mountOf(name)] }, (sandbox) =>
+      storeChains(restic, new Spool(sandbox), request),
+    );
+  });
+  if (request.chain === '') await engine.removeUnused(name);
+  return shipped;
+}
+
+async function storeChains(restic: Restic, spool: Spool, request: Shipment): Promise<Shipped> {
+  const { chain: present, until, position = '', fingerprint = '', segmentsMax = Infinity } = request;
+  const parts = await archiveParts(restic);
+  let shipped: Shipped = { next: '' };
+  for (const chain of await spool.chains()) {
+    const gathered = await spool.gather(chain, chain === present ? { until, position } : undefined);
+    const { segments, awaited } = gathered;
+    const stored = parts.filter((part) => part.chain === chain);
+    const fits = await continues(spool, gathered, stored);
+    if (fits) await storePart(restic, spool, { ...gathered, chain, fingerprint });
+    if (chain !== present) await spool.removeChain(chain);
+    else if (!fits) shipped = { next: '', lacksArchived: true };
+    else {
+      shipped = { next: segments.at(-1) ?? awaited };
+      if (segments.length > segmentsMax) await spool.removeSegments(chain, segments.slice(0, -1));
+    }
+  }
+  return shipped;
+}
+
+/**
+ * Whether the segments have the end of what the target has, or begin after it. After a snapshot of a whole host is put
+ * back, the database, the receiver and the leader all agree with each other, and only the target knows better.
+ */
+async function continues(spool: Spool, gathered: Gathered, parts: readonly ArchivePart[]): Promise<boolean> {
+  const end = parseFingerprint(
+    parts.reduce((last, { fingerprint = '' }) => (fingerprint > last ? fingerprint : last), ''),
+  );
+  const [first] = gathered.segments;
+  return !end || first === undefined || end.segment < first || spool.contains(gathered, end);
+}
+
+async function storePart(
+  restic: Restic,
+  spool: Spool,
+  part: Gathered & { chain: string; fingerprint: string },
+): Promise<void> {
+  const { segments, chain, until, position, fingerprint } = part;
+  const [first, last] = [segments[0], segments.at(-1)];
+  if (first === undefined || last === undefined) return;
+  const claimed = parseFingerprint(fingerprint);
+  const isReached = claimed && (await spool.contains(part, claimed));
+  const tags = tagOptions({ chain, first, last, until, position, ...(isReached && { fingerprint }) });
+  // Each new link changes the ctime of a file.
+  const options = ['--json', '--host', HOST, '--ignore-ctime', ...tags, ...restic.container.layout.exclusion];
+  await pastLocks(restic, { exclusive: false }, () => restic.run(['backup', ...options, PART_PATH]));
+}
+
+/** Returns the oldest first. `restic`: for the repository of the log. */
+export async function archiveParts(restic: Restic): Promise<ArchivePart[]> {
+  const snapshots = await restic.snapshots().catch((error: unknown) => {
+    if (!hasCode(error, 'REPOSITORY_MISSING')) throw error;
+    return [];
+  });
+  return snapshots
+    .filter(({ hostname }) => hostname === HOST)
+    .map((snapshot) => {
+      const tag = (name: keyof ArchivePart): string => tagOf(snapshot, name);
+      const time = rfc3339(parseTime(snapshot.time));
+      return {
+        snapshot: snapshot.id,
+        time,
+        chain: tag('chain'),
+        first: tag('first'),
+        last: tag('last'),
+        until: tag('until'),
+        position: tag('position'),
+        fingerprint: tag('fingerprint'),
+      };
+    })
+    .sort((a, b) => parseTime(a.time) - parseTime(b.time));
+}

@@ -1,0 +1,152 @@
+/**
+ * A container of restic's image, for the time of one call. Its first process only waits for the end of its input, which
+ * is a connection of swarmd. So when the call ends or swarmd dies, it interrupts restic, and the engine removes it.
+ */
+import type { Duplex } from 'node:stream';
+import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { randomBase36 } from '../../lib/id.js';
+import { limits } from '../../lib/limits.js';
+import { resolvesWithin, unlessAborted } from '../../lib/within.js';
+import { DEFAULT_RESTIC_IMAGE } from '../../model/volume/repository.js';
+import { engineError } from '../engine/docker-errors.js';
+import type { ContainerConfig } from '../engine/engine.js';
+import { executeToEnd, type Source } from '../exec/exec.js';
+import { BACKUP_LABEL, type BackupDeps } from './deps.js';
+import { runName } from './locks.js';
+
+const WAIT_FOR_SWARMD = `
+stop() {
+  kill -INT $(pidof restic) 2>/dev/null
+  left=${limits.restic_stop_ms / 1000}
+  while [ $left -gt 0 ] && pidof restic >/dev/null; do sleep 1; left=$((left - 1)); done
+  exit 0
+}
+trap stop TERM
+read -r _
+stop`;
+
+export type ToolSettings = Pick<ContainerConfig, 'Hostname' | 'Env' | 'HostConfig'>;
+
+export abstract class ToolContainer {
+  readonly deps: BackupDeps;
+  /** That of the call. */
+  readonly signal: AbortSignal;
+  readonly name: string;
+  readonly #image: string;
+  #id = '';
+  #input: Duplex | undefined;
+  #removed: Promise<void> | undefined;
+
+  /** `image`: "" for the default. */
+  protected constructor(deps: BackupDeps, image: string, signal: AbortSignal) {
+    this.deps = deps;
+    this.signal = signal;
+    this.name = runName(deps.nodeId, randomBase36(deps.random, 10));
+    this.#image = image || DEFAULT_RESTIC_IMAGE;
+  }
+
+  get id(): string {
+    return this.#id;
+  }
+
+  /** Returns the end of the output of a short script. Throws RESTIC_UNUSABLE. */
+  shell(script: string, input?: Source): Promise<string> {
+    const failure = (code: number, said: string): Error => this.unusable(said || `exit code ${code}`);
+    return executeToEnd(
+      this.deps,
+      { containerId: this.#id, command: ['sh', '-c', script], name: 'sh', input, failure },
+      this.signal,
+    );
+  }
+
+  /** Interrupts restic if it runs, and waits until the container is gone. Never fails, and can be called again. */
+  remove(): Promise<void> {
+    this.#removed ??= this.#remove()
+      .catch((error: unknown) =>
+        this.deps.log.warn({ name: this.name, reason: messageOf(error) }, 'cannot remove a container of restic'),
+      )
+      .finally(() => this.deps.used.delete(this.name));
+    return this.#removed;
+  }
+
+  /** Throws RESTIC_IMAGE. */
+  protected async create(settings: ToolSettings): Promise<void> {
+    const { engine, used } = this.deps;
+    const config = this.#config(settings);
+    used.add(this.name);
+    try {
+      const created = await engine.createContainer(config).catch(async (error: unknown) => {
+        if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
+        await unlessAborted(engine.pullImage(this.#image, ''), this.signal);
+        return engine.createContainer(config);
+      });
+      this.#id = created.id;
+    } catch (cause) {
+      if (!hasCode(cause, 'IMAGE_NOT_FOUND')) throw cause;
+      throw swarmError('RESTIC_IMAGE', { detail: messageOf(cause) }, { cause });
+    }
+  }
+
+  protected async start(): Promise<void> {
+    const { client, engine } = this.deps;
+    this.signal.throwIfAborted();
+    const query = { stream: true, stdin: true, stdout: true };
+    const input = await client.upgrade(`/containers/${this.#id}/attach`, { query }).catch((error: unknown) => {
+      throw engineError(error, { addr: client.addr, action: 'attaching to the container of restic failed' });
+    });
+    input.on('error', () => undefined).resume(); // then its commands fail too
+    await engine.startContainer(this.#id).catch((error: unknown) => {
+      input.destroy();
+      throw error;
+    });
+    this.#input = input;
+  }
+
+  protected unusable(detail: string): Error {
+    return swarmError('RESTIC_UNUSABLE', { image: this.#image, detail });
+  }
+
+  #config({ HostConfig, ...settings }: ToolSettings): ContainerConfig {
+    return {
+      name: this.name,
+      Image: this.#image,
+      Labels: { [BACKUP_LABEL]: this.deps.nodeId },
+      User: '0:0',
+      Entrypoint: ['sh', '-c', WAIT_FOR_SWARMD],
+      OpenStdin: true,
+      StdinOnce: true,
+      AttachStdin: true,
+      StopSignal: 'SIGTERM',
+      Healthcheck: { Test: ['NONE'] },
+      ...settings,
+      HostConfig: {
+        AutoRemove: true,
+        Init: false,
+        LogConfig: { Type: 'none', Config: {} },
+        Memory: limits.restic_memory_bytes,
+        // The tasks of the node come first.
+        CpuShares: 256,
+        OomScoreAdj: 500,
+        // With SELinux, a volume may have the label of one container.
+        SecurityOpt: ['no-new-privileges=true', 'label=disable'],
+        ...HostConfig,
+      },
+    };
+  }
+
+  async #remove(): Promise<void> {
+    const { client, engine, clock } = this.deps;
+    if (this.#id === '') return;
+    if (!this.#input) return engine.removeContainer(this.#id);
+    const over = new AbortController();
+    const wait = { query: { condition: 'removed' }, signal: over.signal };
+    const gone = client.ask('POST', `/containers/${this.#id}/wait`, wait);
+    this.#input.end();
+    try {
+      if (!(await resolvesWithin(clock, 2 * limits.restic_stop_ms, gone))) await engine.removeContainer(this.#id);
+    } finally {
+      over.abort();
+      this.#input.destroy();
+    }
+  }
+}
