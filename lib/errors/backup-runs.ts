@@ -5,6 +5,10 @@ export const backupRuns = {
   BACKUP_IMPOSSIBLE: row('cannot back up the volume {name}: {why}', 'FAILED_PRECONDITION'),
   RESTORE_IMPOSSIBLE: row('cannot restore the volume {name}: {why}', 'FAILED_PRECONDITION'),
   RESTORE_NO_MOMENT: row('cannot restore the volume {name} to {at}: its backups cover the time {spans}', 'NOT_FOUND'),
+  RESTORE_INCOMPLETE: row(
+    'the backups of {name} lack all that was committed after {moment}: {shortfall}. {advice}',
+    'FAILED_PRECONDITION',
+  ),
   RESTORE_REPLACES: row(
     'the volume {name} has data on {node}. A restore stops its tasks, and sets that data aside',
     'FAILED_PRECONDITION',

@@ -5,12 +5,13 @@ import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { CallProgress, ResultOf } from '../../model/volume/calls/calls.js';
 import { methodOf } from '../../model/volume/methods/table.js';
 import { isEmpty, isSuspect, shortSnapshot, suspectSizes } from '../../model/volume/suspect.js';
+import { makeBackupRetention } from '../../proto/blank.js';
 import type { BackupStatus, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
 import { shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
-import { withBase } from './archive/status.js';
+import { withBase, withDatabaseAccepted } from './archive/status.js';
 import { checkStoppable, maxPauseOf, planBackup, timeoutOf, type BackupPlan } from './backup-plan.js';
 import { driverOf } from './methods.js';
 import {
@@ -53,7 +54,10 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
       ? withSuspectBackup(status, backup, began)
       : { ...withGoodBackup(status, backup, began), empty_accepted: isEmpty(backup) };
   // The result stands from here on, whatever becomes of the check.
-  await run.update((stored) => withBase(withStatus(stored, statusAfter(stored)), backup.base));
+  await run.update((stored) => {
+    const next = withBase(withStatus(stored, statusAfter(stored)), backup.base);
+    return run.operation.accept ? withDatabaseAccepted(next) : next;
+  });
   let found: Partial<BackupStatus> = {};
   if (isCheckDue(withRepository(volume.backup_status, repository), clock.now())) {
     run.report({ step: 'checking the repository' });
@@ -116,7 +120,21 @@ async function storeAndConfirm(
     const warning = `${shownNode(run.view, nodeId)} runs an older version of swarm-ts, so only restic itself can list and restore it`;
     return { backup: { ...size, snapshot, suspect }, warnings: [...stored.warnings, warning] };
   }
-  const request = { repository, snapshot, keep: keepOf(policy.keep), suspect };
+  const request = {
+    repository,
+    snapshot,
+    keep: mayExpireOthers(run) ? keepOf(policy.keep) : makeBackupRetention(),
+    suspect,
+  };
   const { backup, warnings } = await callNode(nodeId, 'backup-confirm', request, { signal });
   return { backup, warnings: [...stored.warnings, ...warnings] };
+}
+
+/**
+ * Nobody has asked for the first base backup of a chain, and after a restore the user may want to try another moment.
+ * The backups of a database that has replaced another by accident must not push out those of the real one.
+ */
+function mayExpireOthers({ volume, operation }: Run): boolean {
+  const { archive } = volume.backup_status;
+  return !archive || (archive.has_base && (archive.replaced_at === '' || operation.accept));
 }

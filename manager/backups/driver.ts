@@ -36,6 +36,8 @@ export interface Database {
   volume: Volume;
   /** Tells the present receiver from earlier ones. */
   receiver: string;
+  /** Of the WAL that the chain is known to have, or "". */
+  fingerprint: string;
   run(command: string[], input: string): Promise<ResultOf<'archive-command'>>;
 }
 
@@ -50,10 +52,16 @@ export interface Wish {
 export interface Report {
   /** A database with another one cannot continue the chain. */
   identity: string;
-  /** For the tags of base backups. */
+  /** For the tags of base backups. `system` stays the same until the database is created anew. */
   facts: Record<string, string>;
   /** Where the log ends. It changes with each write. */
   position: string;
+  /** The same, or "" if it may be within a record, so that no replay could reach it. */
+  recordEnd: string;
+  /** Of the WAL up to `position`, or "". */
+  fingerprint: string;
+  /** Whether it has the WAL of `Database.fingerprint`. `unknown`: it has removed that segment. */
+  history: 'same' | 'other' | 'unknown';
   /** The segment with that end, and the oldest one that the database still has. */
   segment: string;
   oldest: string;

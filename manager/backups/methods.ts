@@ -1,7 +1,8 @@
 /** What each method of backups does on the leader. model/volume/methods/ has what it is to users. */
+import { must } from '../../lib/assert.js';
 import type { MethodName } from '../../model/volume/methods/method.js';
 import type { BackupPolicy } from '../../proto/types.js';
-import type { MethodDriver } from './driver.js';
+import type { Archiver, MethodDriver } from './driver.js';
 import { postgres } from './postgres/source.js';
 
 const files: MethodDriver = {
@@ -18,3 +19,6 @@ const DRIVERS: Record<MethodName, MethodDriver> = { stop: files, live: files, du
 
 export const driverOf = ({ method }: Pick<BackupPolicy, 'method'>): MethodDriver =>
   method === 'unset' ? files : DRIVERS[method];
+
+export const archiverOf = (policy: Pick<BackupPolicy, 'method'>): Archiver =>
+  must(driverOf(policy).archiver, 'the archiver of a method that keeps a WAL');

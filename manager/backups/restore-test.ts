@@ -1,6 +1,5 @@
 /** The steps of the test of a restore. test-schedule.ts decides when one is due. */
 import { rfc3339 } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { Volume } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
@@ -18,13 +17,9 @@ export const testProcedure = (options: StageOptions & { store: { view: StoreView
 });
 
 async function test(run: Run, options: StageOptions): Promise<Outcome> {
-  const { volume, operation, view, clock } = run;
+  const { operation, view, clock } = run;
   const staged = await stage(run, options);
-  const { backup, replayed, checked } = staged;
-  if (replayed?.missing) {
-    const why = `its log lacks the segment ${replayed.missing}, so all after it would be missing. Make a new backup with "swarm volume backup"`;
-    throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
-  }
+  const { backup, shortfall, checked } = staged;
   const now = clock.now();
   const node = shownNode(view, operation.node_id);
   const done = `${described(staged, now)} can be restored: it was tried on ${node}, and the volume is unchanged`;
@@ -34,8 +29,8 @@ async function test(run: Run, options: StageOptions): Promise<Outcome> {
       ...(isOfLatest(view, stored) && { test_failure: '', untested_since: '' }),
     });
   return {
-    message: checked ? `${done}. ${checked}` : done,
-    change: (stored) => (backup.suspect ? stored : passed(stored)),
+    message: [done, shortfall && `It is partial: ${shortfall}`, checked].filter(Boolean).join('. '),
+    change: (stored) => (backup.suspect || shortfall !== '' ? stored : passed(stored)),
   };
 }
 

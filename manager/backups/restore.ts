@@ -6,6 +6,7 @@ import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { copyOn, split, stale, withCopy, withFilledCopy } from '../../model/volume/copies.js';
 import { lastingName } from '../../model/volume/names.js';
+import { sameMessage } from '../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
 import { resolveNode } from '../resolve.js';
 import type { StoreView } from '../store/types.js';
@@ -14,6 +15,7 @@ import { markOf } from '../volumes/operation.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import type { Adopted } from '../volumes/transfer.js';
 import { flushArchive } from './archive/flush.js';
+import { withChainEnded } from './archive/status.js';
 import { withStatus } from './backup.js';
 import { needsRestore } from './loss.js';
 import { companionsOf, futureNodeOf, isGone, isUp, whyUnfit } from './nodes.js';
@@ -44,7 +46,10 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   const { setAside, mark } = await adopt(run, staged.staging, options);
   const done = `restored on ${shownNode(view, nodeId)} from ${described(staged, clock.now())}`;
   const earlier = volume.hold && setAside !== '' ? [`An earlier attempt was cut off: ${mayHaveReplaced(run)}`] : [];
+  const { restored } = volume.backup_status;
+  const isRepeated = restored !== null && sameMessage(restored, staged.choice);
   const notes = [
+    ...(isRepeated ? ['That repeats the last restore, since no backup has followed it'] : []),
     ...reservations(staged, operation.backup?.at ?? ''),
     ...oldData(view, volume, nodeId, setAside),
     ...earlier,
@@ -65,7 +70,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
         leaves,
         now,
       });
-      return withStatus(filled, { restored: staged.choice, restore_failure: '' });
+      return withStatus(withChainEnded(filled, 'it was restored'), { restored: staged.choice, restore_failure: '' });
     },
   };
 }

@@ -78,14 +78,15 @@ test('search: a moment gets the last base backup that has ended before it, and t
 
 test('search: a moment before, between or after the spans is refused with them', async () => {
   const { search } = await archive();
-  const spans = /cover the time from \S+T02:00:00Z to \S+T08:00:00Z, and from \S+T10:00:00Z to \S+T14:00:00Z$/;
+  const spans =
+    /cover the time from \S+T02:00:00Z to \S+T08:00:00Z, and from \S+T10:00:00Z to \S+T14:00:00Z($|\. .*--allow-partial$)/;
   for (const hour of [1, 9, 15]) await assert.rejects(search({ at: at(hour) }), { message: spans });
 });
 
 test('search: without a moment, it takes all that the receiver has, or says why not', async () => {
   const { cluster, target, search } = await archive();
   target.isFull = true;
-  const refusal = /h2 may have later commits, but cannot store them: .*full.*--at \S+T13:00:00Z/;
+  const refusal = /h2 may have later commits, but cannot store them: .*full.*--allow-partial/;
   await assert.rejects(search({}), refusal);
   await assert.rejects(search({}, { automatic: true }), refusal);
   assert.match(await search({}, { automatic: true, restore_failure: 'full' }), /^new-10 new:4-5 The rec/);

@@ -1,10 +1,19 @@
 /** Asks the target for the backup that a restore means, and for the log that follows it. */
 import { parseTime } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
-import { archiveOf, partsFor } from '../../model/volume/archive.js';
+import { archiveOf, partsFor, partsSince } from '../../model/volume/archive.js';
 import type { ArchivePart } from '../../model/volume/calls/archive.js';
 import type { Base, Replay, Repository, StoredBackup } from '../../model/volume/calls/backup.js';
-import { covers, spanOf, spansOf, spansText, toSecond, withStoredUntil } from '../../model/volume/spans.js';
+import {
+  archivedUntil,
+  covers,
+  spanOf,
+  spansOf,
+  spansText,
+  toSecond,
+  withStoredUntil,
+} from '../../model/volume/spans.js';
+import { furtherOf } from '../../model/volume/wal.js';
 import type { Volume } from '../../proto/types.js';
 import { resolveNode } from '../resolve.js';
 import { shownNode } from '../volumes/find.js';
@@ -20,8 +29,14 @@ export interface Found extends Chosen {
 
 export interface FoundLog {
   replay: Replay;
-  /** RFC 3339: the parts have at least all that was committed up to then. */
+  /** RFC 3339: the parts have at least all that was committed up to then. "": unknown. */
   until: string;
+  /** The WAL position that the archive has recorded for them. "": an older version has written it. */
+  position: string;
+  /** The chain has later parts, but lacks what follows this segment. "": it has no such hole. */
+  holeAfter: string;
+  /** RFC 3339: the database has then begun another chain, which has no base backup. "": it has not. */
+  leftAt: string;
   /** Why the target may lack some of what the receiver has. "": it does not. */
   unflushed: string;
 }
@@ -62,21 +77,23 @@ class LogSearch {
 
   async run(): Promise<FoundLog> {
     const { volume, wish, backups, base } = this.#sought;
-    const { at } = wish.backup;
+    const { at, allow_partial } = wish.backup;
     const stored = at === '' ? [] : await this.#parts();
-    if (at !== '' && covers(spanOf(base, stored), at)) return logOf(base, stored, at, '');
+    if (at !== '' && covers(spanOf(base, stored), at)) return this.#logOf(stored, '');
     const unflushed = await this.#flush();
     const parts = await this.#parts();
-    const log = logOf(base, parts, at, unflushed);
-    if (at !== '' && !covers(spanOf(base, parts), at)) {
+    const span = spanOf(base, parts);
+    const isAfterSpan = parseTime(at) > parseTime(span.until);
+    if (at !== '' && !covers(span, at) && !(isAfterSpan && allow_partial)) {
       const values = { name: volume.name, at: toSecond(at), spans: spansText(spansOf(backups, parts)) };
-      throw swarmError('RESTORE_NO_MOMENT', values, { suggestion: unflushed && `. ${unflushed}` });
+      const advice = isAfterSpan ? '. For all that they have from before that moment, add --allow-partial' : '';
+      throw swarmError('RESTORE_NO_MOMENT', values, { suggestion: (unflushed && `. ${unflushed}`) + advice });
     }
-    if (at === '' && unflushed !== '' && this.#isWorthWaiting()) {
-      const why = `${unflushed}. Try again, or give that up with --at ${toSecond(log.until)}`;
+    if (at === '' && unflushed !== '' && !allow_partial && this.#isWorthWaiting()) {
+      const why = `${unflushed}. Try again, or give that up with --allow-partial`;
       throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
     }
-    return log;
+    return this.#logOf(parts, unflushed);
   }
 
   async #parts(): Promise<ArchivePart[]> {
@@ -109,11 +126,27 @@ class LogSearch {
     const nodeId = this.#origin?.backup_status.archive?.node_id ?? '';
     return wish.kind === 'restore' && !isRepeated && isUp(this.#caller.view, nodeId);
   }
-}
 
-function logOf(base: Base, all: readonly ArchivePart[], at: string, unflushed: string): FoundLog {
-  const parts = partsFor(base, all);
-  const enough = parts.findIndex(({ until }) => parseTime(until) > parseTime(at));
-  const needed = enough < 0 ? parts : parts.slice(0, enough + 1);
-  return { replay: { parts: needed.map(({ snapshot }) => snapshot), at }, until: spanOf(base, all).until, unflushed };
+  #logOf(all: readonly ArchivePart[], unflushed: string): FoundLog {
+    const { wish, base } = this.#sought;
+    const { at } = wish.backup;
+    const { archive } = this.#origin?.backup_status ?? {};
+    const parts = partsFor(base, all);
+    const enough = parts.findIndex(({ until }) => parseTime(until) >= parseTime(at));
+    const needed = enough < 0 ? parts : parts.slice(0, enough + 1);
+    const isPresent = archive?.chain === base.chain;
+    const recorded = [
+      ...all.filter(({ chain }) => chain === base.chain),
+      { position: isPresent ? archive.stored_position : '' },
+    ];
+    const hasHole = enough < 0 && partsSince(base, all).length > parts.length;
+    return {
+      replay: { parts: needed.map(({ snapshot }) => snapshot), at },
+      until: archivedUntil(base, all),
+      position: (enough < 0 ? recorded : needed).map(({ position = '' }) => position).reduce(furtherOf, ''),
+      holeAfter: hasHole ? (parts.at(-1)?.last ?? base.first) : '',
+      unflushed,
+      leftAt: archive && !isPresent && !archive.has_base ? archive.began_at : '',
+    };
+  }
 }

@@ -1,20 +1,24 @@
 /** Fills a staging volume with a backup. The volume and its tasks notice nothing. */
 import { MINUTE, parseTime, type Millis } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
 import { formatSpan } from '../../lib/format.js';
 import { bytesSize } from '../../lib/human.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import { inTime } from '../../lib/within.js';
 import type { Replayed, StoredBackup } from '../../model/volume/calls/backup.js';
 import { stagingName } from '../../model/volume/calls/staging.js';
-import { later, toSecond } from '../../model/volume/spans.js';
+import { toSecond } from '../../model/volume/spans.js';
 import { shortSnapshot } from '../../model/volume/suspect.js';
 import { makeBackupChoice } from '../../proto/blank.js';
-import type { BackupChoice } from '../../proto/types.js';
+import type { BackupChoice, Volume } from '../../proto/types.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import type { Run } from '../volumes/run.js';
 import { progressOf } from './backup.js';
+import type { Wish } from './choice.js';
+import { completenessOf, type Completeness } from './completeness.js';
 import { loaderOfBase, loaderOfDump, type LoaderOf } from './loader.js';
 import { timeLimit } from './repository.js';
 import { searchBackup, type Found } from './search.js';
@@ -24,12 +28,10 @@ export interface StageOptions {
   random: Random;
 }
 
-export interface Staged extends Found {
+export interface Staged extends Found, Completeness {
   staging: string;
   /** Brings back the same data, also after later backups have failed. */
   choice: BackupChoice;
-  /** RFC 3339: the data has all that was written up to then. */
-  moment: string;
   replayed: Replayed | undefined;
   checked: string | undefined;
 }
@@ -66,7 +68,8 @@ export function stage(run: Run, { callNode, random }: StageOptions): Promise<Sta
       signal,
       onProgress: progressOf(run),
     });
-    return { ...found, staging, replayed, checked, choice: choiceOf(found), moment: momentOf(found, replayed) };
+    const completeness = judged(volume, wish, found, replayed);
+    return { ...found, ...completeness, staging, replayed, checked, choice: choiceOf(found, wish.backup) };
   });
 }
 
@@ -78,17 +81,26 @@ export async function discard(
   await callNode(operation.node_id, 'staging-discard', { volume: volume.name }, { signal });
 }
 
-const choiceOf = ({ repository, backup, log }: Found): BackupChoice => ({
+const choiceOf = ({ repository, backup, log }: Found, { allow_partial }: BackupChoice): BackupChoice => ({
   target: repository.target.name,
   cluster_id: repository.clusterId,
   volume_id: repository.volumeId,
   snapshot: log ? '' : backup.snapshot,
   at: log?.replay.at ?? '',
+  allow_partial,
 });
 
-function momentOf({ backup, log }: Found, replayed: Replayed | undefined): string {
-  if (!log || !replayed) return backup.time;
-  return log.replay.at || later(replayed.missing === '' ? log.until : backup.time, replayed.lastCommit);
+/** Throws RESTORE_INCOMPLETE, unless the user has accepted that. */
+function judged({ name }: Volume, { kind, backup: choice }: Wish, found: Found, replayed?: Replayed): Completeness {
+  const { backup, log } = found;
+  if (!log || !replayed) return { moment: backup.time, shortfall: '' };
+  const { moment, shortfall } = completenessOf(backup, log, replayed);
+  if (shortfall === '' || choice.allow_partial) return { moment, shortfall };
+  const advice =
+    kind === 'test'
+      ? `Make a new base backup with "swarm volume backup ${shellQuote(name)}"`
+      : 'Nothing was changed. To accept that loss, restore with --allow-partial';
+  throw swarmError('RESTORE_INCOMPLETE', { name, moment: toSecond(moment), shortfall, advice });
 }
 
 /** Says what was staged, after the word "from". */
@@ -100,13 +112,19 @@ export function described({ backup, log, moment }: Staged, now: Millis): string 
 }
 
 /** Returns sentences about what the data may lack. `at`: the moment that was asked for, or "". */
-export function reservations({ passedOver, log, replayed }: Staged, at: string): string[] {
+export function reservations({ passedOver, log, replayed, shortfall }: Staged, at: string): string[] {
   return [
     at !== '' && !log && `That is the last one before ${toSecond(at)}`,
     passedOver &&
       `That is the last good one: the later backup ${shortSnapshot(passedOver.snapshot)} is suspect, with only ${bytesSize(passedOver.bytes)}`,
     replayed?.lastCommit && `Its last commit is from ${replayed.lastCommit}`,
-    replayed?.missing && `The log lacks the segment ${replayed.missing}, so all after it is missing`,
+    shortfall && `It is partial: ${shortfall}`,
+    log &&
+      !replayed?.end &&
+      'That node runs an older version of swarm-ts, which does not check that the replay is complete',
+    at === '' &&
+      log?.leftAt &&
+      `What was committed since ${toSecond(log.leftAt)} is missing: it had no base backup yet`,
     log?.unflushed,
   ].flatMap((sentence) => sentence || []);
 }

@@ -199,6 +199,18 @@ function withUsualOrigin(view: StoreView, volume: Volume, wish: BackupChoice): B
   return former && wish.volume_id + wish.cluster_id === '' && !mayMeanOwn ? { ...wish, volume_id: former.id } : wish;
 }
 
+/**
+ * Until a backup follows a restore, the last one has the data that the user has abandoned. So a plain restore after a
+ * loss repeats that choice, as an automatic one does. While the data is there, it means the last backup.
+ */
+function withLastChoice(view: StoreView, volume: Volume, wish: BackupChoice): BackupChoice {
+  const { restored, suspect } = volume.backup_status;
+  const { target, cluster_id, volume_id, snapshot, at, allow_partial } = wish;
+  const isLost = volume.missing !== 'present' || isGone(view, volume.node_id);
+  if (!restored || suspect || !isLost || target + cluster_id + volume_id + snapshot + at !== '') return wish;
+  return { ...restored, allow_partial: allow_partial || restored.allow_partial };
+}
+
 /** Returns the user's choice, with a revision as its moment. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE. */
 function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: RestoreVolumeRequest): BackupChoice {
   const wish = withUsualOrigin(view, volume, backup ?? makeBackupChoice());
@@ -206,7 +218,7 @@ function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: Re
     throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });
   if (before_revision > 0)
     return { ...wish, at: beforeRevision(view, originOf(view, volume, wish) ?? volume, before_revision) };
-  if (wish.at === '') return wish;
+  if (wish.at === '') return withLastChoice(view, volume, wish);
   const at = parseTime(wish.at);
   if (Number.isNaN(at))
     throw swarmError('INVALID_FIELD', {

@@ -19,6 +19,7 @@ import type { UseVolumeRequest } from '../../proto/gen/swarm/v1/UseVolumeRequest
 import type { VolumeOnNode } from '../../proto/gen/swarm/v1/VolumeOnNode.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
+import { withChainEnded } from '../backups/archive/status.js';
 import { resolveNode } from '../resolve.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { whyVolumeClosed } from '../tunnels/containers.js';
@@ -122,7 +123,10 @@ export class VolumeApi {
     const mark = await this.#mark(known, nodeId, signal);
     await this.#store.update((view) => {
       const volume = this.#stored(known.id);
-      if (volume.node_id === nodeId) return [updated({ ...volume, has_data: true, missing: 'present', mark })];
+      if (volume.node_id === nodeId)
+        return [
+          updated({ ...withChainEnded(volume, 'files were copied into it'), has_data: true, missing: 'present', mark }),
+        ];
       const now = rfc3339(this.#clock.now());
       const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark });
       const isFirst = !volume.has_data && !volume.operation && tasksOn(view, volume).length === 0;

@@ -95,6 +95,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the records of host paths', level: 12, marks: ['Node.host_paths'] },
   { name: 'the setting --encryption', level: 12, marks: ['ClusterSpec.network_encryption'] },
   { name: 'project files', level: 12, marks: ['ContainerSpec.project_mounts'] },
+  { name: '--allow-partial', level: 13, marks: ['BackupChoice.allow_partial'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -141,3 +142,5 @@ export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ n
 export const PROJECT_FILES_LEVEL = 12;
 /** From this level on, a swarm can encrypt all its networks. */
 export const ENCRYPTION_LEVEL = 12;
+/** From this level on, a node records and checks how far the WAL of a database reaches. */
+export const VERIFIED_LEVEL = 13;

@@ -18,6 +18,8 @@ const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
   damaged: (of) => `the backups of ${of} are damaged`,
   'log not stored': (of) => `the log of ${of} does not get to its backups`,
   gap: (of) => `the backups of ${of} have a gap`,
+  'no base': (of) => `new commits in ${of} cannot be restored yet`,
+  replaced: (of) => `${of} has a new database in place of its former one`,
   'test failed': (of) => `the test of a restore of ${of} has failed`,
   'test overdue': (of) => `the test of a restore of ${of} is overdue`,
   'not restored': (of) => `${of} was not restored after the loss of its node`,

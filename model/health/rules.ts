@@ -85,7 +85,9 @@ const VOLUME_RULES = [
 const BACKUP_RULES = [
   { code: 'restore_failed', topic: 'restore', severity: 'critical', waits: 1, find: backupRule('not restored') },
   { code: 'backup_damaged', topic: 'damage', severity: 'critical', waits: 1, find: backupRule('damaged') },
+  { code: 'database_replaced', topic: 'database', severity: 'critical', waits: 0, find: backupRule('replaced') },
   { code: 'backup_gap', topic: 'gap', severity: 'warning', waits: 0, find: backupRule('gap') },
+  { code: 'backup_base_missing', topic: 'gap', severity: 'warning', waits: 20, find: backupRule('no base') },
   { code: 'backup_log_behind', topic: 'log', severity: 'warning', waits: 1, find: backupRule('log not stored') },
   { code: 'backup_suspect', topic: 'size', severity: 'warning', waits: 1, find: backupRule('suspect') },
   { code: 'backup_failed', topic: 'backup', severity: 'warning', waits: 1, find: backupRule('failed') },

@@ -30,7 +30,7 @@ export const OPEN_SUFFIX = '.partial';
  */
 export function partsSince(base: Pick<Base, 'chain' | 'first'>, parts: readonly ArchivePart[]): ArchivePart[] {
   // A receiver that was replaced may deliver late, so the time of a part decides last.
-  const rank = ({ last, until }: ArchivePart): string => `${last} ${until}`;
+  const rank = ({ last, until, fingerprint = '' }: ArchivePart): string => `${last} ${until} ${fingerprint}`;
   const own = parts
     .filter(({ chain, last }) => chain === base.chain && last >= base.first)
     .sort((a, b) => Number(rank(a) > rank(b)) - Number(rank(a) < rank(b)));

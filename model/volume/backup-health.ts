@@ -5,10 +5,21 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { nextTime } from '../service/schedule.js';
 import { testProblem, type TestProblem } from './restore-tests.js';
+import { toSecond } from './spans.js';
 import { suspectAdvice, suspectSizes } from './suspect.js';
 
 export interface BackupProblem {
-  kind: 'failed' | 'overdue' | 'suspect' | 'damaged' | 'not restored' | 'log not stored' | 'gap' | TestProblem['kind'];
+  kind:
+    | 'failed'
+    | 'overdue'
+    | 'suspect'
+    | 'damaged'
+    | 'not restored'
+    | 'log not stored'
+    | 'gap'
+    | 'no base'
+    | 'replaced'
+    | TestProblem['kind'];
   /** For users. */
   text: string;
   /** Sentences with the commands that end it, if the text does not tell. */
@@ -25,7 +36,7 @@ export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.i
     const text = `the last backup is suspect: ${suspectSizes(status)}`;
     problems.push({ kind: 'suspect', text, advice: suspectAdvice(status, ref) });
   }
-  if (status.archive) problems.push(...archiveProblems(status.archive));
+  if (status.archive) problems.push(...archiveProblems(status.archive), ...chainProblems(status.archive, ref));
   const untested = testProblem(volume, now);
   if (untested)
     problems.push({ ...untested, advice: `Use "swarm volume restore --test ${shellQuote(ref)}" to test it again` });
@@ -45,6 +56,25 @@ function archiveProblems({ failure, stored_until: until, gap_since: gap }: Archi
     problems.push({
       kind: 'gap',
       text: `its log has a gap: what was written after ${gap.replace(/\.\d+/, '')} cannot be restored until a new base backup has ended`,
+    });
+  return problems;
+}
+
+function chainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
+  const { has_base, began_because: because, gap_since, replaced_at: at } = archive;
+  const name = shellQuote(ref);
+  const problems: BackupProblem[] = [];
+  if (at !== '')
+    problems.push({
+      kind: 'replaced',
+      text: `since ${toSecond(at)}, it has another database than before. PostgreSQL's image creates an empty one when it does not find its data`,
+      advice: `Undo the change of its image, mount or PGDATA, or get the former one back with "swarm volume restore --at ${at} --allow-partial ${name}". If the new one is right, use "swarm volume backup --accept ${name}"`,
+    });
+  if (!has_base && because !== '' && gap_since === '')
+    problems.push({
+      kind: 'no base',
+      text: `${because}, so new commits cannot be restored until the next base backup has ended`,
+      advice: 'That begins by itself once the database runs. "swarm volume backups" shows it',
     });
   return problems;
 }

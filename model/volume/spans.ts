@@ -4,6 +4,7 @@ import type { ArchiveStatus } from '../../proto/types.js';
 import { partsFor } from './archive.js';
 import type { ArchivePart } from './calls/archive.js';
 import type { Base, StoredBackup } from './calls/backup.js';
+import { furtherOf } from './wal.js';
 
 /** Both are in RFC 3339, and belong to it. */
 export interface Span {
@@ -17,15 +18,21 @@ export const toSecond = (time: string): string => time.replace(/\.\d+/, '');
 /** Rounds a time in RFC 3339 up. */
 export const nextSecond = (time: string): string => toSecond(rfc3339(Math.ceil(parseTime(time) / SECOND) * SECOND));
 
-/** `b` may be "". */
-export const later = (a: string, b: string): string => (parseTime(b) > parseTime(a) ? b : a);
+/** Either may be "". */
+export const later = (a: string, b: string): string => (a === '' || parseTime(b) > parseTime(a) ? b : a);
 
 /** `parts`: all of the archive, oldest first. Without a log, the span is one moment. */
-export function spanOf(base: Base, parts: readonly ArchivePart[]): Span {
+export const spanOf = (base: Base, parts: readonly ArchivePart[]): Span => ({
+  from: base.ended,
+  until: later(base.ended, archivedUntil(base, parts)),
+});
+
+/** Returns up to when the parts that follow a base backup have all commits, or "". */
+export function archivedUntil(base: Base, parts: readonly ArchivePart[]): string {
   const end = partsFor(base, parts).at(-1)?.last ?? '';
   // A part that a later one repeats may know a later time.
   const reached = parts.filter(({ chain, last }) => chain === base.chain && last <= end);
-  return { from: base.ended, until: reached.map(({ until }) => until).reduce(later, base.ended) };
+  return reached.map(({ until }) => until).reduce(later, '');
 }
 
 /** Returns the spans of the good base backups, oldest first. Those that overlap are joined. */
@@ -46,8 +53,14 @@ export const covers = ({ from, until }: Span, at: string): boolean =>
 /** An idle database gets no new parts. Only the volume's record knows that its last one is still complete. */
 export function withStoredUntil(parts: readonly ArchivePart[], archive?: ArchiveStatus | null): ArchivePart[] {
   const last = parts.findLast(({ chain }) => chain === archive?.chain);
-  const until = archive?.stored_until ?? '';
-  return parts.map((part) => (part === last && until !== '' ? { ...part, until: later(until, part.until) } : part));
+  const { stored_until: until = '', stored_position: position = '' } = archive ?? {};
+  // With the time comes its position, since the part that had both may have been removed.
+  const extended = (part: ArchivePart): ArchivePart => ({
+    ...part,
+    until: later(until, part.until),
+    position: furtherOf(position, part.position ?? ''),
+  });
+  return parts.map((part) => (part === last && until !== '' ? extended(part) : part));
 }
 
 /** Returns "from A to B, and from C to D". Each time is within its span, so that `--at` takes it as it is printed. */

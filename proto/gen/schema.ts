@@ -3054,6 +3054,10 @@ export const schema: object = {
         "at": {
          "type": "string",
          "id": 5
+        },
+        "allow_partial": {
+         "type": "bool",
+         "id": 6
         }
        }
       },
@@ -3228,6 +3232,30 @@ export const schema: object = {
          "keyType": "string",
          "type": "string",
          "id": 19
+        },
+        "fingerprint": {
+         "type": "string",
+         "id": 20
+        },
+        "received_position": {
+         "type": "string",
+         "id": 21
+        },
+        "stored_position": {
+         "type": "string",
+         "id": 22
+        },
+        "began_because": {
+         "type": "string",
+         "id": 23
+        },
+        "replaced_at": {
+         "type": "string",
+         "id": 24
+        },
+        "replaced_system": {
+         "type": "string",
+         "id": 25
         }
        }
       },

@@ -6,7 +6,10 @@ import { addFollowOptions, follow, type FollowFlags } from './follow.js';
 export const addCommand: AddCommand = (command, app) => {
   addFollowOptions(command)
     .argument('<volume>', 'its name, or NODE:NAME if several nodes have separate data')
-    .option('--accept', 'Let this backup count, even if it is empty or much smaller than the last good one')
+    .option(
+      '--accept',
+      'Let this backup count, even if it is empty, much smaller than the last good one, or of a new database',
+    )
     .addHelpText(
       'after',
       `

@@ -3,7 +3,7 @@ import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { offsetText } from '../../../lib/time-zone.js';
-import { MOMENTS_LEVEL } from '../../../model/features/table.js';
+import { MOMENTS_LEVEL, VERIFIED_LEVEL } from '../../../model/features/table.js';
 import { checkLevel } from '../../../model/route/available.js';
 import type { Volume } from '../../../proto/gen/swarm/v1/Volume.js';
 import type { App } from '../../app.js';
@@ -25,6 +25,7 @@ interface Options extends FollowFlags {
   from?: string;
   test?: boolean;
   replace?: boolean;
+  allowPartial?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -44,12 +45,18 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
     .option('--replace', 'Do not ask before replacing the data of a volume whose node is up')
+    .addOption(
+      new Option('--allow-partial', 'If the WAL cannot be replayed up to the moment, accept what there is').conflicts(
+        'snapshot',
+      ),
+    )
     .addHelpText(
       'after',
       `
 The volume changes only when the restored data is complete. Its old data is set aside, and never deleted.
 If the last backup is suspect, you must choose one with --snapshot.
-A method that keeps the database's log restores any moment. With the others, you get the last backup before it.
+The method postgres restores any point in time, and fails if the replay of the WAL ends early.
+With other methods, you get the last backup before it.
 
 ${TIMES_HELP}
 
@@ -64,7 +71,10 @@ Examples:
       app.action<Options>(async ([ref = ''], options) => {
         const { node = '', snapshot = '', target = '', cluster = '', from = '', test = false } = options;
         const { at, before_revision } = await momentFor(app, options);
-        const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at };
+        const { allowPartial: allow_partial = false } = options;
+        if (allow_partial)
+          checkLevel(await unary(app.control, 'GetCluster', {}), { name: '--allow-partial', level: VERIFIED_LEVEL });
+        const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at, allow_partial };
         const call = { ...THROUGH_NODE, shownBy: `swarm volume inspect ${shellQuote(ref)}` };
         const request = (replace: boolean): Promise<Volume> =>
           unary(app.control, 'RestoreVolume', { ref, node, backup, test, replace, before_revision }, call);

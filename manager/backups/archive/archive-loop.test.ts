@@ -3,6 +3,7 @@ import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { volumeBackupProblems } from '../../../model/volume/backup-health.js';
+import { fingerprintText } from '../../../model/volume/wal.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import { makeNetwork, makeService } from '../../../proto/objects.js';
 import { NOT_YET } from '../postgres/scripts.js';
@@ -11,6 +12,7 @@ import { receiverName, sessionName } from './receiver.js';
 import { statusOf } from './status.js';
 
 const segment = (number: number): string => `00000001${number.toString(16).toUpperCase().padStart(16, '0')}`;
+const digest = (number: number, forkedAt: number): string => String(number).padStart(64, number < forkedAt ? 'a' : 'b');
 const RUNNING = {
   running_since: 'the start',
   status: { state: 'running', container_status: { container_id: 'c' } },
@@ -20,6 +22,11 @@ const RUNNING = {
 class Shop {
   readonly world: BackupWorld;
   version = 15;
+  system = '7';
+  /** Stands for the bytes of the WAL. From the segment `forkedAt` on, they are other ones. */
+  forkedAt = Infinity;
+  /** As the receiver has them. */
+  receivedFork = Infinity;
   written = 1;
   oldest = 1;
   received = 1;
@@ -29,7 +36,14 @@ class Shop {
   constructor(world: BackupWorld) {
     this.world = world;
     world.nodes.more = {
-      'archive-command': () => this.refusal ?? { code: 0, output: JSON.stringify(this.#examined()) },
+      'archive-command': ({ input }) => this.refusal ?? { code: 0, output: JSON.stringify(this.#examined(input)) },
+      'archive-fingerprint': () => ({
+        fingerprint: fingerprintText({
+          segment: segment(this.received),
+          end: 8,
+          digest: digest(this.received, this.receivedFork),
+        }),
+      }),
       'archive-ship': () => ({ next: segment(this.received) }),
       'archive-list': () => ({ parts: [] }),
     };
@@ -84,13 +98,38 @@ class Shop {
     return this.world.nodes.requests('archive-command').at(-1)?.input ?? '';
   }
 
-  #examined(): object {
+  /** Returns the number of base backups a minute after the next task has started. */
+  async restart(meanwhile: () => unknown = () => undefined): Promise<number> {
+    const { cluster } = this.world;
+    await cluster.endTask(this.status.task_id);
+    await this.world.pass(10_000);
+    assert.equal(this.receiver?.id, undefined);
+    await meanwhile();
+    const id = await cluster.addTask('db', 'h1', RUNNING);
+    await this.world.pass(MINUTE);
+    assert.ok(this.receiver?.spec.task_template.container_spec.command.includes(`db.1.${id}`));
+    return this.bases;
+  }
+
+  #examined(statements: string): object {
+    const [, name = '', known] = /'matches', .*'00000001(\w{16})'.* = '(\w{64})'/.exec(statements) ?? [];
+    const asked = parseInt(name, 16);
+    const hasAsked = asked >= this.oldest && asked <= this.written;
     const command = this.receiver?.spec.task_template.container_spec.command;
     const isConnected = !this.isCutOff && command?.includes(sessionName(this.status));
-    if (isConnected) this.received = this.written;
+    if (isConnected) [this.received, this.receivedFork] = [this.written, this.forkedAt];
     return {
-      ...{ version: this.version, system: '7', folder: '/data/pg', port: 5432, limit_mb: 64, segment_bytes: 2 ** 24 },
-      ...{ position: String(this.written), segment: segment(this.written), oldest: segment(this.oldest).slice(8) },
+      ...{
+        version: this.version,
+        system: this.system,
+        folder: '/data/pg',
+        port: 5432,
+        limit_mb: 64,
+        segment_bytes: 2 ** 24,
+      },
+      ...{ position: `0/${this.written}000008`, segment: segment(this.written), oldest: segment(this.oldest).slice(8) },
+      ...{ end: 8, digest: digest(this.written, this.forkedAt) },
+      matches: hasAsked ? known === digest(asked, this.forkedAt) : null,
       current: isConnected || null,
     };
   }
@@ -171,23 +210,76 @@ test('archive: a gap is a problem until a base backup ends it, however often tha
 test('archive: the next task continues the chain, unless its version or its copy of the data is another one', async () => {
   const shop = await Shop.open();
   const { cluster } = shop.world;
-  const restart = async (meanwhile: () => unknown): Promise<number> => {
-    await cluster.endTask(shop.status.task_id);
-    await shop.world.pass(5000);
-    assert.equal(shop.receiver, undefined);
-    await meanwhile();
-    const id = await cluster.addTask('db', 'h1', RUNNING);
+  assert.equal(await shop.restart(), 1);
+  assert.equal(await shop.restart(() => (shop.version = 18)), 2);
+  assert.equal(await shop.restart(() => cluster.putVolume({ generation: cluster.volume().generation + 1 })), 3);
+});
+
+for (const [how, after] of [
+  ['and is still behind', { written: 2, forkedAt: 2 }],
+  ['and has written past the old position', { written: 7, forkedAt: 2 }],
+  ['by less than the last turn has seen', { written: 7, forkedAt: 5 }],
+] as const)
+  test(`archive: a database that has gone back in time ${how} begins a new chain`, async () => {
+    const shop = await Shop.open();
+    shop.written = 4;
     await shop.world.pass(MINUTE);
-    assert.ok(
-      shop.world.cluster.view.services
-        .byName('swarm-archive-data')
-        ?.spec.task_template.container_spec.command.includes(`db.1.${id}`),
-    );
-    return shop.bases;
-  };
-  assert.equal(await restart(() => undefined), 1);
-  assert.equal(await restart(() => (shop.version = 18)), 2);
-  assert.equal(await restart(() => cluster.putVolume({ generation: cluster.volume().generation + 1 })), 3);
+    const { chain } = shop.status;
+    Object.assign(shop, { written: 5, received: 5 });
+    assert.equal(await shop.restart(() => Object.assign(shop, after)), 2);
+    assert.notEqual(shop.status.chain, chain);
+  });
+
+test('archive: so does one whose task has gone back with it, and until its base backup that is a problem', async () => {
+  const shop = await Shop.open();
+  shop.world.nodes.fail('backup-store');
+  shop.forkedAt = 1;
+  await shop.world.pass(MINUTE);
+  assert.match(shop.problems, /the database has gone back in time, so new commits cannot be restored/);
+  shop.world.nodes.heal();
+  await shop.world.pass(10 * MINUTE);
+  assert.deepEqual([shop.bases, shop.problems], [2, '']);
+});
+
+test('archive: if the leader has gone back too, the target ends the chain', async () => {
+  const shop = await Shop.open();
+  const { chain: old } = shop.status;
+  shop.world.nodes.more['archive-ship'] = ({ chain }) =>
+    chain === old ? { next: '', lacksArchived: true } : { next: segment(shop.received) };
+  await shop.world.changeLeader();
+  await shop.world.pass(2 * MINUTE);
+  assert.deepEqual([shop.status.began_because, shop.bases], ['the database has gone back in time', 2]);
+});
+
+test('archive: a later base backup of a chain that the leader has forgotten is followed by one of its own', async () => {
+  const shop = await Shop.open();
+  const stored = shop.world.nodes.repositories.get('c/data')!;
+  const time = new Date(shop.world.cluster.clock.now()).toISOString();
+  stored.push({ ...stored[0]!, snapshot: 'f', time, base: { ...stored[0]!.base!, chain: 'forgotten' } });
+  await shop.world.changeLeader();
+  await shop.world.pass(10 * MINUTE);
+  assert.deepEqual([shop.bases, stored.at(-1)?.base?.chain, shop.problems], [3, shop.status.chain, '']);
+});
+
+test('archive: without the segment that would prove it, only the same task continues the chain', async () => {
+  const shop = await Shop.open();
+  Object.assign(shop, { written: 5, oldest: 4 });
+  await shop.world.pass(MINUTE);
+  assert.equal(shop.bases, 1);
+  assert.equal(await shop.restart(() => Object.assign(shop, { written: 9, oldest: 8 })), 2);
+});
+
+test('archive: a new database is a problem, and expires no backup, until it is accepted or the former is back', async () => {
+  const shop = await Shop.open();
+  await shop.deploy({ method: 'postgres', keep: { last: 1 } });
+  await shop.restart(() => (shop.system = '8'));
+  await shop.restart(() => (shop.system = '9'));
+  await shop.world.backUp();
+  assert.match(shop.problems, /it has another database than before/);
+  assert.deepEqual([await shop.restart(() => (shop.system = '7')), shop.problems], [5, '']);
+  await shop.restart(() => (shop.system = '8'));
+  await shop.world.backUp('data', { accept: true });
+  assert.deepEqual([shop.bases, shop.problems], [1, '']);
 });
 
 test('archive: a database may take a minute to start, but a wrong image is a problem at once', async () => {

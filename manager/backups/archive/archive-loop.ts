@@ -15,8 +15,10 @@ import { sameMessage } from '../../../proto/objects.js';
 import type { Node, Secret, Service, Task, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { ownerOf } from './receiver.js';
-import { removeReceiver, Turn, wantsArchive, type Memory, type TurnOptions } from './turn.js';
+import { ownerOf, receiverRemoval } from './receiver.js';
+import { runTurn, type TurnOptions } from './run-turn.js';
+import type { Memory } from './state.js';
+import { wantsArchive } from './turn.js';
 
 const isConcerned = (volume: Volume): boolean => volume.backup_status.archive !== null || wantsArchive(volume);
 
@@ -50,16 +52,18 @@ export class ArchiveLoop extends KeyedLoop<TurnOptions> {
   }
 
   protected async reconcile(id: string): Promise<void> {
-    const volume = this.options.store.view.volumes.get(id);
+    const { store } = this.options;
+    const volume = store.view.volumes.get(id);
     if (!volume || !isConcerned(volume)) {
       this.#memories.delete(id);
-      return removeReceiver(this.options, id);
+      while (receiverRemoval(store.view, id).length > 0) await store.update((view) => receiverRemoval(view, id));
+      return;
     }
     const memory = this.#memories.get(id) ?? {};
     this.#memories.set(id, memory);
     try {
-      const wait = await this.jobs.run((signal) => new Turn(this.options, volume, memory, signal).run());
-      if (wait !== undefined) this.markAfter(id, wait);
+      const wait = await this.jobs.run((signal) => runTurn(this.options, volume, memory, signal));
+      if (wait !== 'on change') this.markAfter(id, wait);
     } catch (error) {
       if (error instanceof SwarmError) this.markAfter(id, limits.archive_turn_ms);
       if (!hasCode(error, 'VOLUME_CHANGED')) throw error;

@@ -4,14 +4,14 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { inTime } from '../../../lib/within.js';
 import { archiveOf } from '../../../model/volume/archive.js';
-import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import type { RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import type { BackupTarget, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { whyVolumeClosed } from '../../tunnels/containers.js';
 import type { CallNode } from '../../volumes/node-calls.js';
 import { containerOf, servingTask } from '../backup-plan.js';
-import type { Database } from '../driver.js';
-import { driverOf } from '../methods.js';
+import type { Database, Report } from '../driver.js';
+import { archiverOf } from '../methods.js';
 import { ownRepository, timeLimit } from '../repository.js';
 import { sessionName, spoolName } from './receiver.js';
 import { statusOf } from './status.js';
@@ -38,13 +38,18 @@ export function databaseIn({ view, callNode, clock, signal }: Flusher, volume: V
       callNode(task.node_id, 'archive-command', { containerId: containerOf(task), command, input }, { signal }),
     );
   };
-  return { task, volume, receiver: sessionName(statusOf(volume)), run };
+  const status = statusOf(volume);
+  return { task, volume, receiver: sessionName(status), fingerprint: status.fingerprint, run };
 }
 
-type Shipment = Partial<Pick<RequestOf<'archive-ship'>, 'chain' | 'until' | 'segmentsMax'>> & { nodeId?: string };
+type Shipment = Partial<Omit<RequestOf<'archive-ship'>, 'repository' | 'create' | 'spool'>> & { nodeId?: string };
 
-/** Stores what a node has of the log. Returns the segment at which its receiver continues, or "". */
-export async function ship({ view, callNode, signal }: Flusher, volume: Volume, wish: Shipment = {}): Promise<string> {
+/** Stores what a node has of the WAL. */
+export async function ship(
+  { view, callNode, signal }: Flusher,
+  volume: Volume,
+  wish: Shipment = {},
+): Promise<ResultOf<'archive-ship'>> {
   const status = statusOf(volume);
   const { nodeId = status.node_id, ...rest } = wish;
   const request = {
@@ -54,9 +59,11 @@ export async function ship({ view, callNode, signal }: Flusher, volume: Volume, 
     spool: spoolName(volume.id, nodeId),
     chain: status.chain,
     until: status.received_until,
+    position: status.received_position,
+    fingerprint: status.fingerprint,
     ...rest,
   };
-  return (await callNode(nodeId, 'archive-ship', request, { signal })).next;
+  return callNode(nodeId, 'archive-ship', request, { signal });
 }
 
 /**
@@ -64,19 +71,24 @@ export async function ship({ view, callNode, signal }: Flusher, volume: Volume, 
  * has no receiver. Throws if the receiver's node or the target is away.
  */
 export async function flushArchive(flusher: Flusher, volume: Volume): Promise<boolean> {
-  const { node_id: nodeId, received_until: known } = statusOf(volume);
+  const { node_id: nodeId, received_position: known } = statusOf(volume);
   if (nodeId === '') return false;
-  const now = flusher.clock.now();
-  await ship(flusher, volume, { until: (await isCurrent(flusher, volume)) ? rfc3339(now) : known });
+  const until = rfc3339(flusher.clock.now());
+  const report = await reportIfCurrent(flusher, volume);
+  await ship(
+    flusher,
+    volume,
+    report && { until, position: report.recordEnd || known, fingerprint: report.fingerprint },
+  );
   return true;
 }
 
-/** Whether the database says that the receiver has all of its log. One that does not answer says nothing. */
-async function isCurrent(flusher: Flusher, volume: Volume): Promise<boolean> {
+/** Returns what the database says, if the receiver has all of its WAL. One that does not answer says nothing. */
+async function reportIfCurrent(flusher: Flusher, volume: Volume): Promise<Report | undefined> {
   const status = statusOf(volume);
   const task = servingTask(flusher.view, volume, status.service);
-  if (task?.id !== status.task_id) return false;
-  const [asked] = await Promise.allSettled([driverOf(status).archiver?.examine(databaseIn(flusher, volume, task))]);
-  const report = asked.status === 'fulfilled' ? asked.value : undefined;
-  return report !== undefined && 'receiver' in report && report.receiver === 'current';
+  if (task?.id !== status.task_id) return undefined;
+  const [asked] = await Promise.allSettled([archiverOf(status).examine(databaseIn(flusher, volume, task))]);
+  if (asked.status === 'rejected' || 'awaits' in asked.value) return undefined;
+  return asked.value.receiver === 'current' && asked.value.history !== 'other' ? asked.value : undefined;
 }

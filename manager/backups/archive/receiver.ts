@@ -24,8 +24,8 @@ import type {
 import { readSpec } from '../../control/service-writes.js';
 import { nodeLevel } from '../../features/levels.js';
 import { serves } from '../../orchestrator/task.js';
-import type { StoreView } from '../../store/types.js';
-import type { Archiver, Report } from '../driver.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import type { Archiver, ReceiverPlan, Report } from '../driver.js';
 import { first } from '../nodes.js';
 import { statusOf } from './status.js';
 
@@ -61,6 +61,13 @@ export function receiverOf(view: StoreView, volumeId: string): { service?: Servi
     ...(service && ownerOf(service) === volumeId && { service }),
     ...(secret && ownerOf(secret) === volumeId && { secret }),
   };
+}
+
+/** Returns the next step of its removal: the service goes first, and then its password. */
+export function receiverRemoval(view: StoreView, volumeId: string): StoreChange[] {
+  const { service, secret } = receiverOf(view, volumeId);
+  if (service) return [{ action: 'remove', kind: 'service', object: service }];
+  return secret ? [{ action: 'remove', kind: 'secret', object: secret }] : [];
 }
 
 export const passwordSecret = (id: string, volumeId: string, password: string): Secret =>
@@ -118,12 +125,9 @@ export interface ReceiverFacts {
  * The receiver connects to one task by that task's own name. So no other copy of the data ever writes into its chain,
  * whatever answers to the name of the service.
  */
-export function receiverSpec(archiver: Archiver, facts: ReceiverFacts): ServiceSpec {
-  const { volumeId, status, database, secret } = facts;
-  const { port, logBytes, segmentBytes } = facts.report;
-  const { image, pull_options, never_pull } = database.spec.container_spec;
-  const name = receiverName(volumeId);
-  const plan = {
+function planOf({ status, database, report }: ReceiverFacts): Omit<ReceiverPlan, 'from'> {
+  const { port, logBytes, segmentBytes } = report;
+  return {
     name: sessionName(status),
     host: containerName(database),
     passwordFile: `/run/secrets/${PASSWORD_FILE}`,
@@ -132,9 +136,17 @@ export function receiverSpec(archiver: Archiver, facts: ReceiverFacts): ServiceS
     logBytes,
     segmentBytes,
   };
+}
+
+const planDigest = (facts: ReceiverFacts): string => digest(JSON.stringify([planOf(facts), facts.secret.id]));
+
+export function receiverSpec(archiver: Archiver, facts: ReceiverFacts): ServiceSpec {
+  const { volumeId, status, database, secret } = facts;
+  const { image, pull_options, never_pull } = database.spec.container_spec;
+  const name = receiverName(volumeId);
   return readSpec({
     name,
-    labels: { [ARCHIVE_LABEL]: volumeId, [PLAN_LABEL]: digest(JSON.stringify([plan, secret.id])) },
+    labels: { [ARCHIVE_LABEL]: volumeId, [PLAN_LABEL]: planDigest(facts) },
     mode: { replicated: { replicas: 1 } },
     endpoint_spec: { mode: 'dnsrr' },
     task_template: {
@@ -142,7 +154,7 @@ export function receiverSpec(archiver: Archiver, facts: ReceiverFacts): ServiceS
         image,
         pull_options,
         never_pull,
-        command: archiver.receiver({ ...plan, from: status.next_segment }),
+        command: archiver.receiver({ ...planOf(facts), from: status.next_segment }),
         // Its volume belongs to root.
         user: '0:0',
         capability_drop: ['ALL'],
@@ -160,7 +172,8 @@ export function receiverSpec(archiver: Archiver, facts: ReceiverFacts): ServiceS
   });
 }
 
-export const hasSamePlan = (a: ServiceSpec, b: ServiceSpec): boolean => a.labels[PLAN_LABEL] === b.labels[PLAN_LABEL];
+export const isMadeFor = ({ spec }: Service, facts: ReceiverFacts): boolean =>
+  spec.labels[PLAN_LABEL] === planDigest(facts);
 
 /** Returns why the database has no connection from the receiver. */
 export function whyAbsent(view: StoreView, volumeId: string): string {

@@ -1,5 +1,5 @@
 /** How the archive of a volume's log changes in its record. Pure. */
-import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isScheduledTest } from '../../../model/volume/restore-tests.js';
 import type { Base } from '../../../model/volume/calls/backup.js';
@@ -16,16 +16,21 @@ export const withArchive = (volume: Volume, change: Partial<ArchiveStatus> | nul
   backup_status: { ...volume.backup_status, archive: change && { ...statusOf(volume), ...change } },
 });
 
-/** Returns the fields that a new chain begins with. */
-export const chainBegun = (chain: string, segment: string, now: Millis): Partial<ArchiveStatus> => ({
-  chain,
-  began_at: rfc3339(now),
-  next_segment: segment,
-  has_base: false,
-  restorable_from: '',
-  received_until: '',
-  stored_until: '',
+/** Returns the fields after the target has got all that the receiver is known to have. */
+export const allStored = (status: ArchiveStatus): Partial<ArchiveStatus> => ({
+  stored_until: status.received_until || status.stored_until,
+  stored_position: status.received_position || status.stored_position,
 });
+
+/** Ends the alert about another database in the volume. */
+export const withDatabaseAccepted = (volume: Volume): Volume =>
+  volume.backup_status.archive ? withArchive(volume, { replaced_at: '', replaced_system: '' }) : volume;
+
+/** Returns the volume after a user has put other data into it. Whatever database that is, it begins a new chain. */
+export const withChainEnded = (volume: Volume, because: string): Volume =>
+  volume.backup_status.archive
+    ? withArchive(withDatabaseAccepted(volume), { identity: '', facts: {}, has_base: false, began_because: because })
+    : volume;
 
 /** Returns the volume after a backup. */
 export function withBase(volume: Volume, base: Base | undefined): Volume {
@@ -44,7 +49,12 @@ export const withSameChain = (before: Volume, moved: Volume): Volume =>
 export const receiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
   node_id: '',
   received_until: '',
+  received_position: '',
   left_nodes: node_id === '' ? left_nodes : [...left_nodes, node_id],
+});
+
+export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): Partial<ArchiveStatus> => ({
+  left_nodes: left_nodes.filter((id) => id !== nodeId),
 });
 
 /** Returns when the chain's first base backup is tried next. Unlike a turn of the schedule, it is never given up. */

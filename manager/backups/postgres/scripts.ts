@@ -59,7 +59,7 @@ export const PREPARE = `${SESSION}
 edited=false
 if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${RECEIVER}[[:space:]]' "$hba"; then
   rules=$(cat "$hba") && rewrite '${ADMIT}' '${REJECT}' "$rules" ||
-    fail "cannot change $hba. Begin it with the lines \\"${ADMIT}\\" and \\"${REJECT}\\""
+    fail "cannot change $hba. Begin it with the lines \\"${ADMIT}\\" and \\"${REJECT}\\". Base backups also need a line such as \\"local replication all scram-sha-256\\""
   edited=true
 fi
 set -- $(df -Pk "\${PGDATA:-/}" | tail -n 1)

@@ -2,6 +2,7 @@
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { lastingName } from '../../../model/volume/names.js';
+import { fingerprintText, isPosition, offsetOf, parseFingerprint } from '../../../model/volume/wal.js';
 import type { Archiver, Database, MethodDriver, Report } from '../driver.js';
 import { BASE_BACKUP, NOT_YET, PREPARE, QUERY, RECEIVE, RELEASE } from './scripts.js';
 import { examination, preparation, REMOVAL, type Examined } from './statements.js';
@@ -26,7 +27,8 @@ function failure({ code, output }: { code: number; output: string }): SwarmError
 
 const archiver: Archiver = {
   async examine(database, wish) {
-    const statements = (wish ? preparation(wish) : '') + examination(database.receiver);
+    const statements =
+      (wish ? preparation(wish) : '') + examination(database.receiver, parseFingerprint(database.fingerprint));
     const answer = await database.run(shell(wish ? PREPARE : QUERY), statements);
     if (answer.code === NOT_YET) return { awaits: answer.output };
     if (answer.code !== 0) throw failure(answer);
@@ -46,17 +48,18 @@ const archiver: Archiver = {
 function parsed(output: string): Examined {
   try {
     const found = JSON.parse(output) as Examined;
-    const numbers = [found.version, found.port, found.limit_mb, found.segment_bytes];
+    const numbers = [found.version, found.port, found.limit_mb, found.segment_bytes, found.end];
     const texts = [found.system, found.folder, found.position, found.segment, found.oldest];
     const isComplete = numbers.every(Number.isSafeInteger) && texts.every((text) => typeof text === 'string');
-    if (!isComplete || !/^[\dA-F]{24}$/.test(found.segment)) throw new Error('a value is missing');
+    if (!isComplete || !isPosition(found.position) || !/^[\dA-F]{24}$/.test(found.segment))
+      throw new Error('a value is missing');
     return found;
   } catch (cause) {
     throw swarmError('ARCHIVE_FAILED', { why: `psql has printed something else than was asked: ${output}` }, { cause });
   }
 }
 
-function reportOf({ task, volume }: Database, found: Examined): Report {
+function reportOf({ task, volume, fingerprint: known }: Database, found: Examined): Report {
   const { system, folder, position, segment, port, current, segment_bytes: segmentBytes } = found;
   const isInVolume = task.spec.container_spec.mounts.some(
     ({ source, target }) =>
@@ -64,10 +67,14 @@ function reportOf({ task, volume }: Database, found: Examined): Report {
   );
   if (!isInVolume) throw failed(`PostgreSQL has its data in ${folder}, which is not in this volume`);
   const [version, timeline] = [String(found.version), segment.slice(0, 8)];
+  const fingerprint = fingerprintText({ segment, end: found.end, digest: found.digest ?? '' });
   return {
     identity: `${version} ${system} ${timeline}`,
     facts: { version, system, folder },
     position,
+    recordEnd: offsetOf(position) % PAGE_BYTES_MIN === 0n ? '' : position,
+    fingerprint: parseFingerprint(fingerprint) ? fingerprint : '',
+    history: historyOf(found, known),
     segment,
     oldest: timeline + found.oldest,
     receiver: current === null ? 'absent' : current ? 'current' : 'behind',
@@ -75,6 +82,15 @@ function reportOf({ task, volume }: Database, found: Examined): Report {
     logBytes: Math.max(found.limit_mb * 2 ** 20, limits.archive_log_bytes_min, 4 * segmentBytes),
     segmentBytes,
   };
+}
+
+/** PostgreSQL flushes its WAL up to the end of a record, or of a page. */
+const PAGE_BYTES_MIN = 1024n;
+
+function historyOf({ segment, matches }: Examined, fingerprint: string): Report['history'] {
+  const known = parseFingerprint(fingerprint);
+  if (!known || matches) return 'same';
+  return matches === null && known.segment <= segment ? 'unknown' : 'other';
 }
 
 export const postgres: MethodDriver = {

@@ -2,6 +2,7 @@
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { limits } from '../../../lib/limits.js';
 import { RECEIVER } from '../../../model/volume/methods/postgres.js';
+import { FINGERPRINT_BYTES_MAX, rangeOf, type Fingerprint } from '../../../model/volume/wal.js';
 import type { Wish } from '../driver.js';
 
 const MIB = 2 ** 20;
@@ -61,6 +62,11 @@ export interface Examined {
   port: number;
   position: string;
   segment: string;
+  /** The offset of `position` in that segment. */
+  end: number;
+  /** Of the WAL up to there, and whether it has the known fingerprint. Null: there is no such file. */
+  digest: string | null;
+  matches: boolean | null;
   /** Without its timeline. */
   oldest: string;
   /** Null: the receiver is not connected. */
@@ -72,12 +78,21 @@ export interface Examined {
 /** Newer versions take the end of a segment for a part of the next one, which no receiver has yet. 13 cannot subtract. */
 const LAST_BYTE = `(SELECT to_hex(at >> 32) || '/' || to_hex(at & 4294967295) FROM (SELECT (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint AS at) AS last)::pg_lsn`;
 
+/** Its arguments are SQL. */
+const digestOf = (segment: string, start: string | number, length: string | number): string =>
+  `encode(sha256(pg_read_binary_file('pg_wal/' || ${segment}, ${start}, ${length}, true)), 'hex')`;
+
 /** Gives the receiver some seconds to get all that is written now. */
-export function examination(receiver: string): string {
+export function examination(receiver: string, known: Fingerprint | undefined): string {
   const session = `pg_stat_replication WHERE usename = '${RECEIVER}' AND application_name = ${literal(receiver)}`;
   const isCurrent = `(SELECT bool_or(coalesce(flush_lsn >= :'position', false)) FROM ${session})`;
+  const length = `least(:end, ${FINGERPRINT_BYTES_MAX})`;
+  const matches = known
+    ? `${digestOf(literal(known.segment), rangeOf(known).start, rangeOf(known).length)} = ${literal(known.digest)}`
+    : 'true';
   return `
 SELECT pg_current_wal_flush_lsn() AS position \\gset
+SELECT pg_walfile_name(${LAST_BYTE}) AS segment, (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint % ${SEGMENT_BYTES} + 1 AS end \\gset
 \\if :{?limit_mb}
 \\else
   SELECT setting AS limit_mb FROM ${LIMIT} \\gset
@@ -91,7 +106,10 @@ SELECT json_build_object(
   'folder', current_setting('data_directory'),
   'port', current_setting('port')::int,
   'position', :'position',
-  'segment', pg_walfile_name(${LAST_BYTE}),
+  'segment', :'segment',
+  'end', :end,
+  'digest', ${digestOf(":'segment'", `:end - ${length}`, length)},
+  'matches', ${matches},
   'oldest', (SELECT min(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'),
   'current', ${isCurrent},
   'limit_mb', :limit_mb,

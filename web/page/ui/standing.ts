@@ -51,6 +51,8 @@ export const WORDS_OF_RULES: Record<string, string> = {
   restore_failed: 'Restore failed',
   backup_damaged: 'Backup damaged',
   backup_gap: 'Gap in backups',
+  backup_base_missing: 'No base backup',
+  database_replaced: 'Database replaced',
   backup_log_behind: 'Log not stored',
   backup_suspect: 'Backup suspect',
   backup_failed: 'Backup failed',

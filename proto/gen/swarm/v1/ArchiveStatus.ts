@@ -23,6 +23,12 @@ export interface ArchiveStatusInput {
   'failure'?: (string);
   'gap_since'?: (string);
   'facts'?: ({[key: string]: string});
+  'fingerprint'?: (string);
+  'received_position'?: (string);
+  'stored_position'?: (string);
+  'began_because'?: (string);
+  'replaced_at'?: (string);
+  'replaced_system'?: (string);
 }
 
 export interface ArchiveStatus {
@@ -45,4 +51,10 @@ export interface ArchiveStatus {
   'failure': (string);
   'gap_since': (string);
   'facts': ({[key: string]: string});
+  'fingerprint': (string);
+  'received_position': (string);
+  'stored_position': (string);
+  'began_because': (string);
+  'replaced_at': (string);
+  'replaced_system': (string);
 }

@@ -7,6 +7,7 @@ export interface BackupChoiceInput {
   'snapshot'?: (string);
   'volume_id'?: (string);
   'at'?: (string);
+  'allow_partial'?: (boolean);
 }
 
 export interface BackupChoice {
@@ -15,4 +16,5 @@ export interface BackupChoice {
   'snapshot': (string);
   'volume_id': (string);
   'at': (string);
+  'allow_partial': (boolean);
 }
