@@ -29,7 +29,7 @@ export const withDatabaseAccepted = (volume: Volume): Volume =>
 /** Returns the volume after a user has put other data into it. Whatever database that is, it begins a new chain. */
 export const withChainEnded = (volume: Volume, because: string): Volume =>
   volume.backup_status.archive
-    ? withArchive(withDatabaseAccepted(volume), { identity: '', facts: {}, has_base: false, began_because: because })
+    ? withArchive(volume, { identity: '', facts: {}, has_base: false, began_because: because })
     : volume;
 
 /** Returns the volume after a backup. */
