@@ -11,7 +11,7 @@ import { hostOf } from '../probe.js';
 import { clusterWith, PostgresStack, psql } from './postgres-stack.js';
 
 export const RECEIVER = 'swarm-archive-shop_db';
-const FOLDER = '/var/lib/vault';
+export const FOLDER = '/var/lib/vault';
 const USER = 'keeper';
 export const PASSWORD = 'open sesame';
 
@@ -101,9 +101,9 @@ export class ArchivedShop extends PostgresStack {
   }
 
   /** Restores the volume in its place, and waits for the new chain. */
-  async restore(): Promise<void> {
-    const { chain } = await this.reaches('there is an archive', () => true);
-    await this.cluster.swarm('volume', 'restore', '--replace', 'shop_db');
+  async restore(...flags: string[]): Promise<void> {
+    const { chain } = await this.reaches('no backup runs', (_, { operation }) => !operation);
+    await this.cluster.swarm('volume', 'restore', '--replace', ...flags, 'shop_db');
     await this.reaches('a new chain has its base backup', (status) => status.chain !== chain && status.has_base);
   }
 }

@@ -1,9 +1,10 @@
 /** A shop whose database has `method: postgres`, for the scenarios about its restores. The manager is h1. */
 import assert from 'node:assert/strict';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
+import { initWithCheapKey } from '../../backups/cheap-key.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
 import type { Cluster } from '../cluster.js';
@@ -20,15 +21,26 @@ export interface Order {
   seconds: number;
 }
 
+interface Release {
+  /** Keys of x-backup. */
+  backup?: object;
+  /** A statement that runs before a new version of a second service. */
+  migration?: string;
+  /** See `holdBaseBackups`. */
+  isGated?: boolean;
+}
+
 export class Shop extends PostgresStack {
   readonly version: PostgresVersion;
   /** The folder of the target, and the file with its password. */
   readonly vault: string;
   readonly password: string;
+  readonly #inGate: ReturnType<typeof folder>;
 
   private constructor(t: TestContext, cluster: Cluster, version: PostgresVersion) {
     super(t, cluster);
     this.version = version;
+    this.#inGate = folder(t);
     this.password = this.write('password', 'a long password');
     this.vault = dirname(folder(t)('empty'));
   }
@@ -46,14 +58,29 @@ export class Shop extends PostgresStack {
     return `postgres:${this.version}`;
   }
 
-  /** `backup`: keys of x-backup. `migration`: a statement that runs before a new version of a second service. */
-  async deploy({ backup = {}, migration = '' }: { backup?: object; migration?: string } = {}): Promise<void> {
+  /** Returns the folder of a repository, such as "shop_db" or "_archive.shop_db". */
+  async repository(name: string): Promise<string> {
+    return join(this.vault, (await this.cluster.swarm('info', '--format', '{{.ClusterID}}')).trim(), name);
+  }
+  /** Before the first deploy. */
+  async useCheapKeys(): Promise<void> {
+    for (const name of ['shop_db', '_archive.shop_db'])
+      await initWithCheapKey(await this.repository(name), this.password);
+  }
+  /** Base backups of a gated shop wait, as those of a large database would, until the returned file is removed. */
+  holdBaseBackups(): string {
+    return this.#inGate('closed');
+  }
+
+  async deploy({ backup = {}, migration = '', isGated = false }: Release = {}): Promise<void> {
+    const gate = isGated ? [`${dirname(this.#inGate('empty'))}:/gate:ro`] : [];
+    const waiting = isGated && { before: ['sh', '-c', 'while [ -e /gate/closed ]; do sleep 1; done'] };
     const db = {
       image: this.image,
       // No role "postgres" exists, and the server has a setting that only its command line knows.
       environment: { POSTGRES_USER: USER, POSTGRES_PASSWORD: 'open' },
       command: ['postgres', '-c', 'max_connections=150'],
-      volumes: [`db:${postgresFolders(this.version).volume}`],
+      volumes: [`db:${postgresFolders(this.version).volume}`, ...gate],
       deploy: { placement: { constraints: ['node.role == worker'] } },
     };
     const web = {
@@ -63,7 +90,7 @@ export class Shop extends PostgresStack {
       'x-pre-deploy': psql(USER, [migration]),
       deploy: { update_config: { monitor: '1s' } },
     };
-    const volumes = { db: { 'x-backup': { to: 'vault', method: 'postgres', ...backup } } };
+    const volumes = { db: { 'x-backup': { to: 'vault', method: 'postgres', ...waiting, ...backup } } };
     const file = this.write('shop.yml', JSON.stringify({ services: { db, ...(migration && { web }) }, volumes }));
     await this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', file, 'shop');
   }
@@ -77,6 +104,8 @@ export class Shop extends PostgresStack {
 
   /** Waits until the present data has a base backup, and a receiver. */
   async isProtected(): Promise<void> {
+    // A receiver follows a task only once its chain is decided.
+    await this.isReceived();
     await until('the database has a base backup', async () => {
       const { generation, operation, backup_status: status } = await this.volume();
       return status.archive?.generation === generation && status.archive.has_base && !operation;
@@ -87,7 +116,7 @@ export class Shop extends PostgresStack {
   async isReceived(): Promise<void> {
     const position = await this.sql('SELECT pg_current_wal_flush_lsn()');
     const query = `SELECT count(*) FROM pg_stat_replication WHERE flush_lsn >= '${position}'`;
-    await until('the receiver has the log', async () => (await this.sql(query)) !== '0');
+    await until('the receiver has the log', async () => (await this.sql(query)) !== '0', { everyMs: 500 });
   }
   /** Waits until the target has all that was committed before. */
   async isStored(): Promise<void> {
@@ -96,9 +125,21 @@ export class Shop extends PostgresStack {
     await until('the target has the log', async () => (await storedUntil()) > now);
   }
 
-  /** Runs statements in the task on the true copy, once that takes connections. */
+  /** Copies the files of the running database at one instant. Returns how to put them back, once it is stopped. */
+  async snapshotDisk(): Promise<() => Promise<unknown>> {
+    const { host, container } = await this.server();
+    const data = 'data=$(docker volume inspect --format {{.Mountpoint}} shop_db)';
+    const shell = (script: string) => this.cluster.lab.must(host, ['sh', '-ec', `${data}; ${script}`, container]);
+    await shell('docker pause $0; cp -a --sparse=always $data $data.snapshot; docker unpause $0');
+    return () => shell('rm -r $data; mv $data.snapshot $data');
+  }
+
   async sql(...statements: string[]): Promise<string> {
-    const { lab } = this.cluster;
+    const { host, container } = await this.server();
+    return (await this.cluster.lab.must(host, psqlIn(container, statements))).trim();
+  }
+  /** Returns the task on the true copy, once that takes connections. */
+  async server(): Promise<{ host: string; container: string }> {
     let [host, container] = ['', ''];
     await until('the database answers', async () => {
       host = await this.hostOf();
@@ -106,7 +147,7 @@ export class Shop extends PostgresStack {
       container = task?.status.container_status?.container_id ?? 'none';
       return this.#answers(host, container);
     });
-    return (await lab.must(host, psqlIn(container, statements))).trim();
+    return { host, container };
   }
   now(): Promise<string> {
     return this.sql(`SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`);
