@@ -90,6 +90,7 @@ const NEVER_SHOWN = new Set([
   'excused',
   'volume_marks',
   'confinement',
+  'unapproved_hosts',
   'driver_volumes',
   'written_volumes',
   'extra_start_time',

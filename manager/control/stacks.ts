@@ -50,9 +50,11 @@ export class StackApi {
 
   /** Logins and confinements are in no plan, so only the managers can tell whether they are new. */
   async #storeUnshown(asked: StackRevision): Promise<void> {
-    const isNew = ({ service }: Step): boolean =>
-      service in asked.logins ||
-      !sameMessage(this.#store.view.services.byName(service)?.confinement, asked.confinements[service]);
+    const isNew = ({ service }: Step): boolean => {
+      const live = this.#store.view.services.byName(service);
+      if (service in asked.logins || live?.unapproved_hosts.length) return true;
+      return !sameMessage(live?.confinement, asked.confinements[service]);
+    };
     for (const step of asked.steps.filter(isNew)) {
       await this.#store.update((view) => {
         const occasion = { view, now: this.#clock.now(), newId: () => newId(this.#random) };

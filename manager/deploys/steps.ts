@@ -17,6 +17,7 @@ import { changeOf } from '../control/service-changes.js';
 import { creation, restoration, update } from '../control/service-writes.js';
 import { ofService } from '../control/validate/problem.js';
 import type { Moment } from '../orchestrator/plan.js';
+import { withAuthority } from '../revisions/service-history.js';
 import { Draft } from '../store/draft.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { StoreChange } from '../store/types.js';
@@ -90,9 +91,11 @@ export function changesOf(occasion: Occasion, revision: StackRevision, step: Ste
   if (step.removes) return live ? [{ action: 'remove', kind: 'service', object: live }] : [];
   const confinement = revision.confinements[step.service] ?? null;
   const changes = writesOf(occasion, revision, step, confinement);
-  if (changes.length > 0 || !live || sameMessage(live.confinement, confinement)) return changes;
+  if (changes.length > 0 || !live) return changes;
   // Who deploys a service answers for it, also if it stays as it is.
-  return [{ action: 'update', kind: 'service', object: { ...live, confinement } }];
+  const cause = revision.cause === 'rolled_back' ? 'rolled_back' : 'updated';
+  const object = withAuthority(occasion.view, live, live, { cause, confinement });
+  return sameMessage(live, object) ? [] : [{ action: 'update', kind: 'service', object }];
 }
 
 function writesOf(

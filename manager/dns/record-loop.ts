@@ -9,6 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { delayAfter } from '../../lib/backoff.js';
 import { MINUTE, parseTime, rfc3339, SECOND, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { approvedHosts } from '../../model/access/unapproved-hosts.js';
 import { offersOf, publishedIn, standingsOf } from '../../model/dns/addresses.js';
 import type { DnsZone, Node, Service } from '../../proto/types.js';
 import { KeyedLoop, SIDE_BY_SIDE, type LoopOptions } from '../keyed-loop.js';
@@ -37,7 +38,7 @@ interface Contact {
 }
 
 const offerOf = (node: Node) => offersOf([node]).map(({ addresses, obstacle }) => [addresses, obstacle]);
-const claimOf = ({ spec, confinement }: Service) => [spec.routes.map(({ host }) => host), confinement === null];
+const claimOf = (service: Service) => [service.spec.routes.map(({ host }) => host), approvedHosts(service)];
 
 export class RecordLoop extends KeyedLoop<Options> {
   readonly name = 'dns';

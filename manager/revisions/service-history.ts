@@ -1,7 +1,8 @@
 /** Decides what the history of a service gains and loses. Pure. */
 import { limits } from '../../lib/limits.js';
 import { confinementAfter } from '../../model/access/confined-by.js';
-import { REVISIONS_LEVEL } from '../../model/features/table.js';
+import { unapprovedAfter } from '../../model/access/unapproved-hosts.js';
+import { REVISIONS_LEVEL, UNAPPROVED_HOSTS_LEVEL } from '../../model/features/table.js';
 import { lastGood } from '../../model/revision/service-history.js';
 import { isSameVersion, withLoginOf } from '../../model/revision/version.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
@@ -34,8 +35,7 @@ export function withRevision(
   origin: Origin,
 ): StoreChange[] {
   const history = moment.view.serviceRevisions.byService(wanted.id);
-  const { confinement = confinementAfter(stored, wanted.spec, origin.cause === 'rolled_back' ? history : []) } = origin;
-  const next = { ...wanted, confinement };
+  const next = withAuthority(moment.view, stored, wanted, origin);
   const write = (object: Service): StoreChange => ({ action: stored ? 'update' : 'create', kind: 'service', object });
   const isNew = !stored || !isSameVersion(stored.spec, next.spec);
   // The tasks that show the outcome would be gone before the recorder looks.
@@ -56,6 +56,17 @@ export function withRevision(
     ...(closed ? [closed] : []),
     { action: 'create', kind: 'service_revision', object: revision },
   ];
+}
+
+/** Returns `wanted` with the record of what in it the role `deploy` has caused. */
+export function withAuthority(view: StoreView, stored: Service | undefined, wanted: Service, origin: Origin): Service {
+  const isRollback = origin.cause === 'rolled_back';
+  const restorable = isRollback ? view.serviceRevisions.byService(wanted.id) : [];
+  const { confinement = confinementAfter(stored, wanted.spec, restorable) } = origin;
+  const next = { ...wanted, confinement };
+  if (!stored || clusterLevel(view) < UNAPPROVED_HOSTS_LEVEL) return next;
+  const change = isRollback ? 'rollback' : origin.confinement === undefined ? 'update' : 'deploy';
+  return { ...next, unapproved_hosts: unapprovedAfter(stored, next, change) };
 }
 
 type RevisionChange = StoreChange & { kind: 'service_revision' };

@@ -1,5 +1,6 @@
 /** Which names belong to a zone, and who may have them. */
 import type { DnsZone, Service } from '../../proto/types.js';
+import { approvedHosts } from '../access/unapproved-hosts.js';
 import { wildcardOf } from '../route/hosts.js';
 
 interface Services {
@@ -22,7 +23,5 @@ export const isKept = (name: string, zones: Iterable<DnsZone>): boolean =>
  */
 export const mayUseZone = (host: string, zone: DnsZone, services: Services): boolean =>
   [host, wildcardOf(host)].some((pattern) => zone.spec.deploy_names.includes(pattern)) ||
-  [...services.byRouteHost(host)].some(
-    ({ spec, confinement }) => !confinement && spec.routes.some((route) => route.host === host),
-  ) ||
+  [...services.byRouteHost(host)].some((service) => approvedHosts(service).includes(host)) ||
   isKept(host, [zone]);

@@ -96,6 +96,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the setting --encryption', level: 12, marks: ['ClusterSpec.network_encryption'] },
   { name: 'project files', level: 12, marks: ['ContainerSpec.project_mounts'] },
   { name: '--allow-partial', level: 13, marks: ['BackupChoice.allow_partial'] },
+  { name: 'the record of unapproved hosts', level: 13, marks: ['Service.unapproved_hosts'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -130,10 +131,14 @@ export const CLEANING_LEVEL = 9;
 export const REBOOT_LEVEL = 10;
 /** From this level on, a restore can go back to a moment. */
 export const MOMENTS_LEVEL = 11;
+/** From this level on, the store records that the test of a restore has failed. */
+export const RESTORE_TESTS_LEVEL = 11;
 /** From this level on, a node stores base backups, and the log of a database. */
 export const ARCHIVE_LEVEL = 11;
 /** From this level on, a node says which sources of bind mounts it has, and the store knows where tasks have written. */
 export const HOST_PATHS_LEVEL = 12;
+/** From this level on, a node reports the anonymous volumes of its tasks. */
+export const ANONYMOUS_VOLUMES_LEVEL = 12;
 /** Nodes probe their paths to each other. */
 export const PATHS_LEVEL = 12;
 /** No field marks it. An older node would reject such a task, and an older manager would not keep it from that node. */
@@ -144,3 +149,5 @@ export const PROJECT_FILES_LEVEL = 12;
 export const ENCRYPTION_LEVEL = 12;
 /** From this level on, a node records and checks how far the WAL of a database reaches. */
 export const VERIFIED_LEVEL = 13;
+/** From this level on, a service that loses its confinement records which hosts the role `deploy` has given it. */
+export const UNAPPROVED_HOSTS_LEVEL = 13;

@@ -555,6 +555,11 @@ export const schema: object = {
         "confinement": {
          "type": "Confinement",
          "id": 22
+        },
+        "unapproved_hosts": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 23
         }
        }
       },

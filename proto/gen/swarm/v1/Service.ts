@@ -34,6 +34,7 @@ export interface ServiceInput {
   'stopped'?: (boolean);
   'stack_revision'?: (number | string | Long);
   'confinement'?: (_swarm_v1_ConfinementInput | null);
+  'unapproved_hosts'?: (string)[];
 }
 
 export interface Service {
@@ -58,4 +59,5 @@ export interface Service {
   'stopped': (boolean);
   'stack_revision': (number);
   'confinement': (_swarm_v1_Confinement | null);
+  'unapproved_hosts': (string)[];
 }
