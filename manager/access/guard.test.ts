@@ -37,7 +37,9 @@ test('roles: every call, with every role', async () => {
     const call = { ...callAs(role), signal: AbortSignal.abort() };
     for (const method of METHODS) {
       // Most empty requests fail, but only after the check of the role.
-      const error = await ask(call, method).catch((thrown: unknown) => thrown);
+      const error = await ask(call, method, method === 'listBackups' ? { ref: 'data' } : {}).catch(
+        (thrown: unknown) => thrown,
+      );
       assert.equal(hasCode(error, 'ACCESS_REFUSED'), !allowed[role].includes(method), `${method} as ${role}`);
     }
   }

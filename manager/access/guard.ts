@@ -1,4 +1,5 @@
 /** Applies model/access/table.ts to the calls of holders below `admin`. */
+import { withoutAddresses } from '../../model/access/hidden-targets.js';
 import { splitFilters } from '../../model/access/label-filter.js';
 import { checkRole } from '../../model/access/roles.js';
 import { CLUSTER_CALLS } from '../../model/access/table.js';
@@ -45,12 +46,17 @@ export async function guarded(
     check(request, own(), store.view);
   }
   const limited = limitedTo(holder, store);
+  const hideAddresses = (error: unknown): never => {
+    if (name === 'listBackups' && error instanceof Error)
+      error.message = withoutAddresses(error.message, store.view.backupTargets.values());
+    throw error;
+  };
   const filter = filtered[name];
   if (filter) {
     const { open, fits } = splitFilters((request as ListRequest).filters);
     return filter(show(await serve(limited, { ...request, filters: open }, undefined)), fits);
   }
-  if (!sink) return show(await serve(limited, request, undefined));
+  if (!sink) return show(await serve(limited, request, undefined).catch(hideAddresses));
   return serve(limited, request, {
     write: (message) => sink.write(show(message)),
     onDrain: (next) => sink.onDrain(next),

@@ -2,13 +2,13 @@
  * Keeps the role `deploy` within its stacks. The check is on what a call writes, within its transaction, so it does not
  * depend on the form of the request, and nothing can change between the check and the write.
  */
-import { swarmError } from '../../lib/errors.js';
 import type { CallsOf } from '../../model/access/table.js';
 import type { ClusterApi } from '../../model/cluster-api.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { rollbackTarget } from '../../model/revision/stack-history.js';
 import { changedHosts } from '../../model/route/maintenance.js';
 import { withAllRoutes } from '../../model/route/service-routes.js';
+import { MANAGERS } from '../../model/volume/repository.js';
 import { makeNetwork, makeServiceSpec, sameMessage } from '../../proto/objects.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { Cluster, StackRevision } from '../../proto/types.js';
@@ -30,13 +30,13 @@ export function limitedTo(holder: Holder, store: Store): Store {
       store.update((view) => {
         const changes = decide(view);
         const own = new OwnStacks(view, holder);
-        for (const change of changes) checkChange(own, view, change, holder);
+        for (const change of changes) checkChange(own, view, change);
         return changes.map((change) => confined(view, change, holder));
       }, options),
   };
 }
 
-function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { name, role }: Holder): void {
+function checkChange(own: OwnStacks, view: StoreView, change: StoreChange): void {
   const { action, kind, object } = change;
   if (kind === 'service_revision') return; // it is only written together with its service
   if (kind === 'stack_revision') return checkRevision(own, view, object, action);
@@ -44,7 +44,7 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange, { nam
   if (kind === 'cluster' && changesOnlyMaintenance(view.cluster(), object))
     return changedHosts(view.cluster(), object).forEach((host) => own.checkSite(host));
   if (kind !== 'service' && kind !== 'secret' && kind !== 'config' && kind !== 'network')
-    throw swarmError('ACCESS_REFUSED', { what: `a change of a ${kind}`, needed: 'admin', name, role });
+    return own.refuse(`a change of a ${kind}`);
   const before: Named | undefined = view[`${kind}s`].get(object.id)?.spec;
   if (before) own.checkOwn(kind, before);
   // A secret or config loses its name while it waits for its removal.
@@ -89,7 +89,7 @@ const asStored = (view: StoreView, input: Parameters<typeof readSpec>[0]) => wit
  * The checks of requests. Even a call that writes nothing may tell something, such as whether a secret has the data
  * that the caller has guessed. So may a refusal: that of a route says what is wrong with its certificate.
  */
-export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name> } = {
+export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackups']: Check<Name> } = {
   createService: ({ spec }, own, view) => own.checkService(asStored(view, spec)),
   updateService: ({ ref, spec, rollback }, own, view) => {
     own.checkOwn('service', resolveService(view, ref).spec);
@@ -139,4 +139,7 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'>]: Check<Name>
   setMaintenance: byItsWrites,
   findImageVolumes: () => undefined, // it names no node, and a task of the image would show as much
   findListeners: () => undefined, // it only names the programs that a published port would displace
+  listBackups: ({ ref }, own) => {
+    if (ref === MANAGERS || ref === '') own.refuse('a list of other backups than those of one volume');
+  },
 };

@@ -74,6 +74,12 @@ export class OwnStacks {
     if (!this.#mayUse({ kind: 'volume', name })) throw this.#foreign(`the volume ${name}`);
   }
 
+  /** For what only `admin` may do. */
+  refuse(what: string): never {
+    const { name, role } = this.#holder;
+    throw swarmError('ACCESS_REFUSED', { what, needed: 'admin', name, role });
+  }
+
   /** All routes of the host must be the holder's. */
   checkSite(host: string): void {
     const users = [...this.#view.services.byRouteHost(host)].filter(({ spec }) =>

@@ -1,6 +1,7 @@
 /** What the roles below `admin` see of each answer. The compiler demands a row for each call that they may make. */
 import { mapListing } from '../../lib/listing.js';
 import { historyHider } from '../../model/access/hidden-history.js';
+import { withoutAddresses } from '../../model/access/hidden-targets.js';
 import { hiddenNetwork, hiddenPayload, hiddenService, hiddenTask, hiddenVolume } from '../../model/access/hiding.js';
 import { hiddenEntry } from '../../model/access/open-keys.js';
 import type { CallsOf } from '../../model/access/table.js';
@@ -20,6 +21,9 @@ const payload = <One extends Secret | Config>(one: One, own: OwnStacks): One =>
   own.owns(one.spec) ? one : hiddenPayload(one);
 const task: Shown<Task> = (one, own) =>
   own.owns({ name: one.service_name, labels: one.service_labels }) ? one : hiddenTask(one);
+
+const aboutBackups = <Value>(value: Value, _own: OwnStacks, view: StoreView): Value =>
+  withoutAddresses(value, view.backupTargets.values());
 
 const hiderOn = (view: StoreView) => historyHider((name) => view.services.byName(name)?.spec);
 const stackRevision = (one: StackRevision, own: OwnStacks, hide: ReturnType<typeof hiderOn>): StackRevision =>
@@ -95,12 +99,12 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
 
   listAlertChannels: asItIs,
   getAlertChannel: asItIs,
-  getHealth: asItIs,
+  getHealth: aboutBackups,
   listSilences: asItIs,
 
-  listBackups: asItIs,
-  listVolumes: ({ volumes }) => ({ volumes: volumes.map(hiddenVolume) }),
-  getVolume: hiddenVolume,
+  listBackups: aboutBackups,
+  listVolumes: ({ volumes }, own, view) => aboutBackups({ volumes: volumes.map(hiddenVolume) }, own, view),
+  getVolume: (volume, own, view) => aboutBackups(hiddenVolume(volume), own, view),
   measureVolumes: asItIs,
   listAnonymousVolumes: asItIs,
   findImageVolumes: asItIs,
@@ -118,9 +122,11 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   }),
   serviceLogs: asItIs,
   searchLogs: asItIs,
-  timeline: (message, own) => ({
+  timeline: (message, own, view) => ({
     ...message,
-    entries: message.entries.map((entry) => (own.has(entry.stack) ? entry : hiddenEntry(entry))),
+    entries: aboutBackups(message.entries, own, view).map((entry) =>
+      own.has(entry.stack) ? entry : hiddenEntry(entry),
+    ),
   }),
   getUsage: asItIs,
 };
