@@ -43,18 +43,25 @@ test('scheduled test: a failure is a problem, is tried twice more, and ends with
   assert.deepEqual(problems(world), []);
 });
 
-test('a test on request that fails is no problem without a schedule, or for a chosen backup', async () => {
-  for (const [test_schedule, snapshot] of [
-    ['', ''],
-    ['@yearly', 'ffff'],
-  ] as const) {
-    const world = await BackupWorld.withDatabase({ test_schedule });
+test('a failed test by hand is a problem until one passes, also without a schedule', async () => {
+  for (const wish of [{}, { node: 'h2' }, { backup: { snapshot: 'aaaaaaa2' } }]) {
+    const world = await BackupWorld.withDatabase();
     await world.backUp();
-    await world.pass(MINUTE);
     world.nodes.fail('backup-restore');
-    assert.match(await world.restore({ test: true, backup: { snapshot } }), /^failed/);
-    assert.equal(world.cluster.volume().backup_status.test_failure, '');
+    await world.restore({ test: true, ...wish });
+    world.nodes.heal();
+    await world.backUp();
+    assert.match(problems(world).join(), /^test failed: .*the target is down/);
+    await world.restore({ test: true });
+    assert.deepEqual(problems(world), []);
   }
+});
+
+test('a test of a snapshot that does not exist is no problem', async () => {
+  const world = await BackupWorld.withDatabase();
+  await world.backUp();
+  assert.match(await world.restore({ test: true, backup: { snapshot: 'ffff' } }), /^failed/);
+  assert.deepEqual(problems(world), []);
 });
 
 test("scheduled test: it gives way to a user's backup or restore at once, and is made later", async () => {

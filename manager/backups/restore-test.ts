@@ -1,13 +1,15 @@
 /** The steps of the test of a restore. test-schedule.ts decides when one is due. */
 import { rfc3339 } from '../../lib/clock.js';
+import { RESTORE_TESTS_LEVEL } from '../../model/features/table.js';
 import { makeBackupChoice } from '../../proto/blank.js';
 import type { Volume } from '../../proto/types.js';
+import { clusterLevel } from '../features/levels.js';
 import type { StoreView } from '../store/types.js';
 import { shownNode } from '../volumes/find.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import { withStatus } from './backup.js';
 import { clusterIdOf } from './repository.js';
-import { described, discard, stage, type StageOptions } from './stage.js';
+import { described, discard, SEARCHING, stage, type StageOptions } from './stage.js';
 
 export const testProcedure = (options: StageOptions & { store: { view: StoreView } }): Procedure => ({
   run: (run) => test(run, options),
@@ -36,19 +38,20 @@ async function test(run: Run, options: StageOptions): Promise<Outcome> {
 
 /** Whether a failure of the volume's test is a problem for others than the user who has asked for it. */
 function counts(view: StoreView, volume: Volume): boolean {
-  const { policy, operation, node_id } = volume;
-  // Another node may lack the room or the image.
-  return Boolean(policy.backup?.test_schedule) && operation?.node_id === node_id && isOfLatest(view, volume);
+  if (!volume.policy.backup || clusterLevel(view) < RESTORE_TESTS_LEVEL) return false;
+  // A snapshot or a time that is not found says nothing about the backups.
+  return isOfLatest(view, volume) || (isOfOwn(view, volume) && volume.operation?.progress?.step !== SEARCHING);
 }
 
 /** Whether the volume's test takes what a restore after the loss of its node would. */
-function isOfLatest(view: StoreView, { id, policy, operation }: Volume): boolean {
-  const { target, cluster_id, volume_id, snapshot, at } = operation?.backup ?? makeBackupChoice();
+function isOfLatest(view: StoreView, volume: Volume): boolean {
+  const { snapshot, at } = volume.operation?.backup ?? makeBackupChoice();
+  return snapshot + at === '' && isOfOwn(view, volume);
+}
+
+/** Whether the volume's test reads the repository that its backups go to. */
+function isOfOwn(view: StoreView, { id, policy, operation }: Volume): boolean {
+  const { target, cluster_id, volume_id } = operation?.backup ?? makeBackupChoice();
   const isOwn = (chosen: string, own: string | undefined): boolean => chosen === '' || chosen === own;
-  return (
-    snapshot + at === '' &&
-    isOwn(target, policy.backup?.target) &&
-    isOwn(cluster_id, clusterIdOf(view)) &&
-    isOwn(volume_id, id)
-  );
+  return isOwn(target, policy.backup?.target) && isOwn(cluster_id, clusterIdOf(view)) && isOwn(volume_id, id);
 }

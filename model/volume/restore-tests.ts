@@ -1,4 +1,4 @@
-/** What the scheduled tests of a volume's restore have shown. */
+/** What the tests of a volume's restore have shown. */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
@@ -14,9 +14,10 @@ export interface TestProblem {
 
 export function testProblem(volume: Volume, now: Millis): TestProblem | undefined {
   const { policy, operation, history, backup_status: status } = volume;
-  if (!policy.backup?.test_schedule) return undefined;
+  if (!policy.backup) return undefined;
   if (status.test_failure !== '')
     return { kind: 'test failed', text: `the last test of a restore has failed: ${status.test_failure}` };
+  if (!policy.backup.test_schedule) return undefined;
   const due = status.untested_since === '' ? nextTestAt(volume) : parseTime(status.untested_since);
   if (now <= due + limits.restore_test_overdue_ms) return undefined;
   // A test that has just begun must not end the problem, and one that takes long must not cause it.

@@ -56,8 +56,9 @@ export interface VolumeDetail extends VolumeSummary {
   suspectBackup: { at: string; bytes: number } | null;
   checkedAt: string;
   testedAt: string;
+  hasFailedTest: boolean;
   /** Null: it has no schedule for tests of its restore. */
-  tests: { schedule: string; nextAt: string; hasFailed: boolean } | null;
+  tests: { schedule: string; nextAt: string } | null;
   /** Null: its method keeps no log. `span` is null until the log has a base backup. */
   log: { span: Span | null; receivedUntil: string } | null;
   /** The operations that have ended, the newest first. */

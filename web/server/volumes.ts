@@ -135,9 +135,8 @@ async function detailOf(ref: string, { cluster, call, clock, mirror }: Context):
     suspectBackup: status.suspect && { at: status.suspect.began_at, bytes: status.suspect.bytes },
     checkedAt: status.checked_at,
     testedAt: status.tested_at,
-    tests: backup?.test_schedule
-      ? { schedule: backup.test_schedule, nextAt: timeOf(nextTestAt(volume)), hasFailed: status.test_failure !== '' }
-      : null,
+    hasFailedTest: status.test_failure !== '',
+    tests: backup?.test_schedule ? { schedule: backup.test_schedule, nextAt: timeOf(nextTestAt(volume)) } : null,
     log: status.archive && { span: span ? shownSpan(span) : null, receivedUntil: status.archive.received_until },
     history: volume.history.map(operationOf).reverse(),
   };

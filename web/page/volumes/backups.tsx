@@ -81,8 +81,8 @@ const Lag = ({ stored, received }: { stored: string; received: string }) => (
   </>
 );
 
-function Tested({ testedAt, tests }: VolumeDetail) {
-  if (!tests?.hasFailed) return testedAt ? <Ago time={testedAt} /> : <>Never</>;
+function Tested({ testedAt, hasFailedTest }: VolumeDetail) {
+  if (!hasFailedTest) return testedAt ? <Ago time={testedAt} /> : <>Never</>;
   return (
     <span class="row">
       <Status tone="warn" word="Failed" />
