@@ -27,6 +27,7 @@ import type { Store, StoreView } from '../store/types.js';
 import { formerRecordOf, resolveVolume, shownNode } from '../volumes/find.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import { checkFree, updated, withOperation } from '../volumes/operation.js';
+import { withIdleServices } from '../volumes/records.js';
 
 interface Options {
   store: Store;
@@ -179,7 +180,10 @@ function findVolume(view: StoreView, ref: string): Volume | undefined {
 
 /** Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. */
 const recordOf = (view: StoreView, ref: string): Volume =>
-  findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref });
+  withIdleServices(
+    view,
+    findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref }),
+  );
 
 const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
   !test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id);

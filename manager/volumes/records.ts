@@ -4,6 +4,7 @@ import { limits } from '../../lib/limits.js';
 import { isReproducible } from '../../model/project/mounts.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isJob } from '../../model/service/mode.js';
+import { wantsNoTasks } from '../../model/service/stopped.js';
 import { isAtLeast, isTerminal, isWanted } from '../../model/task/state.js';
 import { boundNamesOf, isSharedBy, mayMissWrites, onLossOf, sharesName } from '../../model/volume/binding.js';
 import {
@@ -56,6 +57,21 @@ export function trackVolume(view: StoreView, name: string, now: string): StoreCh
     stored,
     records.all.filter((one) => isWorthKeeping(view, one, records.all)),
   );
+}
+
+/**
+ * Records follow tasks, so a service that was deployed with 0 replicas is in none. Returns the record with such services
+ * and their policy, if it has no other. A restore needs their image, their `load` and their constraints.
+ */
+export function withIdleServices(view: StoreView, volume: Volume): Volume {
+  if (volume.in_use) return volume;
+  const records = [...view.volumes.byName(volume.name)];
+  const idle = [...view.services.values()]
+    .filter((service) => wantsNoTasks(service) && !records.some((each) => isUsedBy(each, service.spec.name)))
+    .filter((service) => boundNamesOf(mounterOf(service, 1), service.spec).includes(volume.name));
+  if (idle.length === 0) return volume;
+  const joined = { ...volume, services: [...volume.services, ...idle.map(({ spec }) => spec.name)] };
+  return refreshed(view, joined, usersOf(view, volume.name, [joined]));
 }
 
 class Records {
@@ -245,8 +261,7 @@ function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User
     const service = view.services.get(id);
     if (!service) return [];
     const all = tasks.get(id) ?? [];
-    const { task_template: spec, name: service_name, labels: service_labels } = service.spec;
-    const present: Mounter = { service_id: id, service_name, service_labels, spec, slot: all.at(-1)?.slot ?? 1 };
+    const present = mounterOf(service, all.at(-1)?.slot ?? 1);
     // During an update, only old tasks may still have the volume.
     const sample = volumeNamesOf(present).includes(name) ? present : all.findLast(isWanted);
     if (!sample) return [];
@@ -260,6 +275,14 @@ function usersOf(view: StoreView, name: string, stored: readonly Volume[]): User
     return [{ service, tasks: own, sample, isBound, shares: isBound && sharesName(service.spec, name, sample) }];
   });
 }
+
+const mounterOf = ({ id, spec }: Service, slot: number): Mounter => ({
+  service_id: id,
+  service_name: spec.name,
+  service_labels: spec.labels,
+  spec: spec.task_template,
+  slot,
+});
 
 const without = (names: readonly string[], name: string): string[] => names.filter((each) => each !== name);
 
