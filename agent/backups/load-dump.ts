@@ -11,6 +11,7 @@ import type { Task } from '../../proto/types.js';
 import { executeToEnd, KILLED } from '../exec/exec.js';
 import type { BackupDeps } from './deps.js';
 import { healthCommand } from './loader-config.js';
+import { checkLoaded } from './loader-volumes.js';
 import { withLoader } from './loader.js';
 import { contentOf, notLoaded, type Restorer } from './restorer.js';
 import { exitFailure } from './task-commands.js';
@@ -19,7 +20,7 @@ const LOG_LINES = 5;
 
 /** Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, the errors of the dump, and those with which a task is refused. */
 export const loadDump: Restorer = (restoring) =>
-  withLoader(restoring, { isIdle: false }, async ({ containerId, task, ready, load: command }) => {
+  withLoader(restoring, { isIdle: false }, async ({ containerId, task, volumes, ready, load: command }) => {
     const { deps } = restoring;
     const { signal } = restoring.context;
     await untilReady(deps, containerId, ready, signal);
@@ -27,6 +28,7 @@ export const loadDump: Restorer = (restoring) =>
     // Its input must not end while it runs: it would commit a part of the dump, for nothing.
     await executeToEnd(deps, { ...load, interrupt: () => deps.engine.removeContainer(containerId) }, signal);
     await stop(deps, containerId, task, signal);
+    await checkLoaded(volumes, signal);
     return {};
   });
 

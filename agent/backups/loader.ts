@@ -11,11 +11,13 @@ import { Images } from '../task/images.js';
 import { Preparer } from '../task/prepare.js';
 import type { BackupDeps } from './deps.js';
 import { idleConfig, isolatedTask, loaderConfig } from './loader-config.js';
+import { loaderVolumes, type LoaderVolumes } from './loader-volumes.js';
 import { notLoaded, type Restoring } from './restorer.js';
 
 export interface RunningLoader extends Loader {
   containerId: string;
   config: ContainerConfig;
+  volumes: LoaderVolumes;
 }
 
 /**
@@ -40,7 +42,8 @@ export async function withLoader<Result>(
     const containerId = await create(deps, task, isIdle ? idleConfig(config) : config, context.signal);
     await preparer.writeProjectFiles(task, containerId);
     await engine.startContainer(containerId);
-    return await use({ ...loader, containerId, config });
+    const volumes = await loaderVolumes(deps, containerId, { task: loader.task, volume, staging });
+    return await use({ ...loader, containerId, config, volumes });
   } finally {
     for (const result of await Promise.allSettled([engine.removeContainer(name), preparer.release(task)]))
       if (result.status === 'rejected')

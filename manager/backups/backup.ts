@@ -13,6 +13,7 @@ import type { CallNode } from '../volumes/node-calls.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import { withBase, withDatabaseAccepted } from './archive/status.js';
 import { checkStoppable, maxPauseOf, planBackup, timeoutOf, type BackupPlan } from './backup-plan.js';
+import { checkDataLocation } from './data-location.js';
 import { driverOf } from './methods.js';
 import {
   checkRepository,
@@ -92,6 +93,7 @@ async function storeAndConfirm(
     const request = { ...what, repository, create, generation, node: shownNode(run.view, nodeId) };
     return callNode(nodeId, 'backup-store', request, { signal, onProgress: progressOf(run) });
   };
+  await checkDataLocation(run, pass.source, callNode, signal);
   const create = isNew(status, repository);
   // With `stop`, this pass also proves the image, the password and the target before any task is stopped.
   let stored = await store(driverOf(policy).step, pass, create);

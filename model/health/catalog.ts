@@ -46,6 +46,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   volume_missing: 'the true copy of a volume was removed, or another volume has taken its place',
   volume_bypassed: 'a service was scaled up, and none of its tasks runs on the data that it had before',
   volume_split: 'another copy of a volume may have data that the one in use lacks',
+  volume_shadowed: 'a VOLUME of the image lies inside a named volume, and takes the data that is meant for it',
   volume_copy_left: 'the same, for a volume that no service uses, or whose tasks may start without their data',
   restore_failed: 'a volume could not be restored',
   backup_damaged: 'a check has found a backup damaged',

@@ -33,7 +33,7 @@ import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
 import { networkOverlap, subnetOverlaps, type Overlap } from './subnet-overlaps.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
-import { doubtRule, preciousSplit } from './volumes.js';
+import { doubtRule, preciousSplit, shadowedVolume } from './volumes.js';
 
 const NODE_RULES = [
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
@@ -79,6 +79,7 @@ const VOLUME_RULES = [
   { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('missing') },
   { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('bypassed') },
   { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: preciousSplit },
+  { code: 'volume_shadowed', topic: 'mount', severity: 'warning', waits: 1, find: shadowedVolume },
   { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: doubtRule('split') },
 ] as const satisfies readonly Rule<Volume>[];
 

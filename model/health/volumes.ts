@@ -1,8 +1,10 @@
 /** The rules about the data of volumes. */
 import { parseTime } from '../../lib/clock.js';
 import type { Volume } from '../../proto/types.js';
+import { nodeName } from '../node/name.js';
 import { onLossOf } from '../volume/binding.js';
 import { doubtsOf, type DoubtKind } from '../volume/doubts.js';
+import { strayAdvice, strayData, strayText } from '../volume/shadows.js';
 import type { Facts, Finding } from './problem.js';
 
 const TITLES: Record<DoubtKind, string> = {
@@ -26,3 +28,16 @@ export const doubtRule =
 /** A volume that may do without its data, or that no service uses, need not wake anybody. */
 export const preciousSplit = (volume: Volume, facts: Facts): Finding | undefined =>
   volume.in_use && onLossOf(volume, facts.view.cluster()) !== 'empty' ? doubtRule('split')(volume, facts) : undefined;
+
+export function shadowedVolume({ id, name, node_id }: Volume, { view, measured, now }: Facts): Finding | undefined {
+  const node = view.nodes.get(node_id);
+  const anonymous = measured.ofNode(node_id)?.anonymous?.volumes ?? [];
+  if (!node || node.status.state === 'down' || anonymous.length === 0) return undefined;
+  const tasks = [...view.tasks.byNode(node_id)].filter(
+    ({ status, run, job_iteration }) => status.state === 'running' && !run && job_iteration === null,
+  );
+  const stray = strayData(name, tasks, anonymous).find(({ isShadow }) => isShadow);
+  if (!stray) return undefined;
+  const title = `volume ${id} does not get its service's data`;
+  return { title, text: strayText(stray, name), advice: strayAdvice(stray, name, nodeName(node)), since: now };
+}

@@ -11,6 +11,7 @@ import type { Base, Replayed } from '../../../model/volume/calls/backup.js';
 import { repositoryFolder } from '../../../model/volume/repository.js';
 import { isPosition, offsetOf } from '../../../model/volume/wal.js';
 import { stagedPath } from '../loader-config.js';
+import { checkNotShadowed } from '../loader-volumes.js';
 import { withLoader, type RunningLoader } from '../loader.js';
 import { Restic } from '../restic.js';
 import { contentOf, notLoaded, STAGED, withStaged, type Restorer, type Restoring } from '../restorer.js';
@@ -34,7 +35,7 @@ export const recoverDatabase: Restorer = (restoring) =>
 /** Returns where the service looks for its data, and that path in the volume. Checks that its image can read them. */
 async function findFolder(
   restoring: Restoring,
-  { containerId, config, task }: RunningLoader,
+  { containerId, config, task, volumes }: RunningLoader,
   base: Base,
 ): Promise<{ folder: string; path: string }> {
   const { request } = restoring;
@@ -47,6 +48,7 @@ async function findFolder(
         `Restore it into a volume whose service has an image of PostgreSQL ${base.version}, with --from`,
     );
   const folder = wanted || base.folder;
+  checkNotShadowed({ volumes }, folder);
   const path = stagedPath(config, request.staging, folder);
   if (path === undefined) throw notLoaded(`${task.service_name} has its data in ${folder}, which is not in the volume`);
   return { folder, path };

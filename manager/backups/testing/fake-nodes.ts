@@ -33,7 +33,7 @@ export class FakeNodes {
   }
 
   readonly call: CallNode = async (node, name, request, { signal }) => {
-    if (name !== 'volume-survey') {
+    if (name !== 'volume-survey' && name !== 'anonymous-volumes') {
       this.calls.push({ name, node, request });
       await sleep(this.#clock, this.before(name, request) ?? 1000, signal);
     }
@@ -73,6 +73,7 @@ export class FakeNodes {
         .filter((name) => this.data.has(`${node}:${name}`))
         .map((name) => [name, { shared: false, empty: false, modified: 0 }]),
     }),
+    'anonymous-volumes': () => ({ volumes: [] }),
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({
       repositories: [...this.repositories.keys(), ...this.deleted].map((key) => {

@@ -45,6 +45,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   deploy_rolled_back: 'Rolled back',
   volume_unanswered: 'Waits for nodes',
   volume_missing: 'Data missing',
+  volume_shadowed: 'Wrong mount path',
   volume_bypassed: 'Data not in use',
   volume_split: 'Split',
   volume_copy_left: 'Split',

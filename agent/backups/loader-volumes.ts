@@ -1,0 +1,78 @@
+/** Checks that a loader's data goes into the staging volume. Its anonymous volumes are removed with it. */
+import { existsSync } from 'node:fs';
+import type { ContainerInspectInfo } from 'dockerode';
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { howToMarkCache } from '../../model/volume/anonymous.js';
+import { isWithin, shadows } from '../../model/volume/shadows.js';
+import type { Task } from '../../proto/types.js';
+import { entriesOf } from '../volumes/tree.js';
+import { writtenIn, type Life } from '../volumes/written.js';
+import type { BackupDeps } from './deps.js';
+import { notLoaded } from './restorer.js';
+
+/** The volumes of a loader, as the engine has mounted them. Folders are paths on this host. */
+export interface LoaderVolumes extends Life {
+  service: string;
+  /** The volume of the service that the staging volume stands for. */
+  name: string;
+  stagingFolder: string;
+  anonymous: { target: string; folder: string; isShadow: boolean }[];
+}
+
+export async function loaderVolumes(
+  { client }: BackupDeps,
+  containerId: string,
+  { task, volume: name, staging }: { task: Task; volume: string; staging: string },
+): Promise<LoaderVolumes> {
+  const { Created, State, Mounts } = await client.get<ContainerInspectInfo>(`/containers/${containerId}/json`);
+  return {
+    service: task.service_name,
+    name,
+    createdAt: parseTime(Created),
+    startedAt: parseTime(State.StartedAt),
+    stagingFolder: Mounts.find(({ Name }) => Name === staging)?.Source ?? '',
+    anonymous: Mounts.filter(({ Name }) => Name && Name !== staging).map(({ Destination: target, Source: folder }) => ({
+      target,
+      folder,
+      isShadow: shadows(task, target, name),
+    })),
+  };
+}
+
+/** Throws BACKUP_NOT_LOADED if an anonymous volume would hide what the staging volume has at this path of the loader. */
+export function checkNotShadowed({ volumes }: { volumes: LoaderVolumes }, path: string): void {
+  const shadow = volumes.anonymous.find(({ target, isShadow }) => isShadow && isWithin(path, target));
+  if (shadow) throw notLoaded(shadowed(volumes, shadow.target));
+}
+
+/** For a loader that has ended. Throws BACKUP_NOT_LOADED. Checks nothing if only the engine can reach its volumes. */
+export async function checkLoaded(volumes: LoaderVolumes, signal: AbortSignal): Promise<void> {
+  const { service, name, stagingFolder, startedAt } = volumes;
+  if (!existsSync(stagingFolder)) return;
+  const written: LoaderVolumes['anonymous'] = [];
+  for (const each of volumes.anonymous)
+    if ((await writtenIn(each.folder, volumes, () => signal.aborted)).bytes > 0) written.push(each);
+  signal.throwIfAborted();
+  const shadow = written.find(({ isShadow }) => isShadow);
+  if (shadow) throw notLoaded(`${shadowed(volumes, shadow.target)}. ${howToMarkCache([shadow.target])}`);
+  if (await hasNewData(stagingFolder, startedAt, signal)) return;
+  const [elsewhere] = written;
+  const advice = elsewhere
+    ? `${service} has written to ${elsewhere.target} instead. ${remount(volumes, elsewhere.target)}`
+    : `Check that it reads the dump from its standard input, and that ${service} mounts the volume where it keeps its data`;
+  throw notLoaded(`"load" has written no data to the volume ${name}. ${advice}`);
+}
+
+/** The image's own files do not count. Unlike `writtenIn`, it must never miss a file, so it goes by ctime. */
+async function hasNewData(folder: string, since: Millis, signal: AbortSignal): Promise<boolean> {
+  for await (const { stats } of entriesOf(folder, signal))
+    if (stats.isFile() && stats.size > 0 && stats.ctimeMs >= since) return true;
+  return false;
+}
+
+const shadowed = (volumes: LoaderVolumes, target: string): string =>
+  `${volumes.service} has its data in ${target}, which is not in the volume ${volumes.name}, since its image has a VOLUME there. ${remount(volumes, target)}`;
+
+const remount = ({ service, name }: LoaderVolumes, target: string): string =>
+  `Run "swarm service stop ${service}", mount ${name} at ${target}, deploy, restore again, and start the service. ` +
+  'Each of its tasks has begun without data, so use --at with a time before the restart that lost it';
