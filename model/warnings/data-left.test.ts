@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode } from '../../proto/objects.js';
 import { HOST_PATHS_LEVEL as level } from '../features/table.js';
+import { ARCHIVE_LABEL } from '../labels.js';
 import { boundTo, dataLeftBehind } from './data-left.js';
 import { forgottenFolderWarnings } from './host-folders.js';
 import { accessTo, bound, db, h1, h2, named, record, withFolder, type Setting } from './testing/cluster.js';
@@ -53,4 +54,8 @@ test('the tasks of a service that was scaled up neither wait for their first cop
   assert.match(await drain({ before, volumes: [record('data', spread)] }), /start with empty ones .*volume cp/);
   assert.equal(await drain({ before, volumes: [record('data', { ...spread, shared: true })] }), '');
   assert.deepEqual(boundTo(h1, [record('data', spread)]), []);
+});
+
+test('a drain says nothing about the volume of a WAL receiver', async () => {
+  assert.equal(await drain({ before: db([named('spool')], { labels: { [ARCHIVE_LABEL]: 'shop_db' } }) }), '');
 });

@@ -8,6 +8,7 @@ import { nodeName } from '../node/name.js';
 import { matches, parseConstraint } from '../service/constraint.js';
 import { volumesOn } from '../service/local-volumes.js';
 import { isTerminal } from '../task/state.js';
+import { isReceiver } from '../volume/archive.js';
 import { onLossOf, tracksVolumes } from '../volume/binding.js';
 import type { Cluster, Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
 import { awaitedFolderWarning, awaitedPaths, forgottenFolderWarnings, leftFolderWarnings } from './host-folders.js';
@@ -170,7 +171,8 @@ interface Fates {
 
 function fatesOf(node: Node, tasks: readonly Task[], records: Outlook): Fates {
   const found = { waiting: [] as string[], empty: [] as string[], isMovable: false };
-  for (const task of tasks.filter(hasSuccessor)) {
+  // The next receiver gets the WAL that it needs from its database.
+  for (const task of tasks.filter((each) => hasSuccessor(each) && !isReceiver(each.service_labels))) {
     const own = recordsOf(node, task, records);
     const isSafe = (name: string): boolean =>
       own.some((volume) => volume.name === name && (isMoving(volume, records) || reachesOtherNodes(volume))) ||

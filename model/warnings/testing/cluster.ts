@@ -28,10 +28,10 @@ export const record = (name: string, more: VolumeInput = {}): Volume =>
   makeVolume({ id: name, name, node_id: 'h1', services: ['db'], has_data: true, in_use: true, ...more });
 
 /** Returns its first task, which runs on h1. */
-export const taskOf = ({ name, task_template: spec, mode }: ServiceSpec): Task =>
+export const taskOf = ({ name, task_template: spec, mode, labels: service_labels }: ServiceSpec): Task =>
   makeTask({
     ...{ id: name, service_id: name, service_name: name, slot: mode.global ? 0 : 1, node_id: 'h1', spec },
-    ...{ desired_state: 'running', status: { state: 'running' } },
+    ...{ service_labels, desired_state: 'running', status: { state: 'running' } },
   });
 
 /** Returns the node with a record of /srv/db. By default, the service "db" has its data there. */
