@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { mayUseZone } from '../../model/dns/names.js';
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { parseRoutes } from '../../model/route/syntax.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
+import { makeDnsZone } from '../../proto/dns-objects.js';
 import { makeNetwork, makeService } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { callAs, labelsOf, serviceOf, twoStacks } from '../testing/roles.js';
@@ -120,4 +122,41 @@ test('role deploy: maintenance is only for hosts whose routes are all its own', 
     { hosts: ['*.pay.lan'], on: false },
   ])
     await assert.rejects(ask(CI, 'setMaintenance', request), { code: 'STACK_REFUSED' });
+});
+
+test('role deploy: the plan of the next stack on a host warns of the maintenance page that it has left', async () => {
+  const { api, ask } = await setUp();
+  const plan = async (stack: string): Promise<string> => {
+    const services = [{ spec: { ...site(stack, 'left.lan:80/next'), name: `${stack}_next` }, before: null }];
+    const cluster = { ...api, findListeners: () => Promise.resolve({ listeners: [] }) };
+    return (await warningsAbout({ services }, { cluster, call: callAs('admin') })).map(({ text }) => text).join();
+  };
+  await ask(CI, 'createService', { spec: site('shop', 'left.lan:80') });
+  await ask(CI, 'setMaintenance', { hosts: ['left.lan'], on: true, page: 'mine' });
+  assert.doesNotMatch(await plan('shop'), /maintenance/);
+  await ask(CI, 'removeService', { ref: 'shop_site' });
+  assert.match(await plan('bank'), /another stack may have set.* swarm route maintenance off left\.lan/);
+});
+
+test("role deploy: only an administrator's own route lets its hosts into a zone", async () => {
+  const { store, ask, asAdmin } = await setUp();
+  const stored = () => store.view.services.byName('shop_site') ?? assert.fail();
+  const update = (request: object) =>
+    asAdmin('updateService', { ref: 'shop_site', version: stored().version.index, ...request });
+  const allowed = () =>
+    ['mail.lan', 'own.lan'].filter((host) => mayUseZone(host, makeDnsZone({}), store.view.services));
+  await ask(CI, 'createService', { spec: site('shop', 'mail.lan:80') });
+  const powerful = site('shop', 'mail.lan:80');
+  powerful.task_template.container_spec.capability_add = ['CAP_NET_ADMIN'];
+  await update({ spec: powerful });
+  assert.deepEqual([stored().confinement, allowed()], [null, []]);
+  const both = site('shop', 'mail.lan:80 own.lan:80');
+  await update({ spec: both });
+  assert.deepEqual(allowed(), ['own.lan']);
+  await update({ spec: site('shop', 'own.lan:80') });
+  await update({ rollback: true });
+  assert.deepEqual(allowed(), ['own.lan']);
+  await update({ spec: site('shop', 'own.lan:80') });
+  await update({ spec: both });
+  assert.deepEqual(allowed(), ['mail.lan', 'own.lan']);
 });

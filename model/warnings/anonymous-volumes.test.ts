@@ -6,7 +6,7 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { NO_EFFECT } from '../service/forecast.js';
 import { anonymousVolumeWarnings } from './anonymous-volumes.js';
-import { accessTo, h1, named, taskOf } from './testing/cluster.js';
+import { accessTo, h1, named, taskOf, warnings } from './testing/cluster.js';
 
 const { call } = accessTo({});
 
@@ -49,4 +49,22 @@ test('a deploy that changes nothing asks no node', async () => {
   const spec = redis(7, [named('')]);
   const proposal = { services: [{ spec, before: spec }], forecast: NO_EFFECT };
   assert.deepEqual(await anonymousVolumeWarnings(proposal, { cluster, call }), []);
+});
+
+test('a volume above the VOLUME of PostgreSQL gets a warning, also before any node has the image', async () => {
+  const [home, data] = ['/var/lib/postgresql', '/var/lib/postgresql/data'];
+  const postgres = (version: number, mounts: MountInput[], labels = {}): ServiceSpec =>
+    makeServiceSpec({
+      name: 'db',
+      labels,
+      task_template: { container_spec: { image: `postgres:${version}`, mounts } },
+    });
+  const above = [named('db', home)];
+  const advice = new RegExp(`Mount db at ${data} instead of ${home},`);
+  assert.match(await warnings(postgres(15, above)), advice);
+  assert.match(await warnings(postgres(15, above), { before: postgres(15, [named('db', data)]) }), advice);
+  assert.doesNotMatch(await warnings(postgres(15, [...above, named('', data)])), advice);
+  assert.equal(await warnings(postgres(15, above, { 'swarm.cache-volumes': data })), '');
+  assert.equal(await warnings(postgres(15, [named('db', `${data}/`)])), '');
+  assert.equal(await warnings(postgres(18, above)), '');
 });

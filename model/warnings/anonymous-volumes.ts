@@ -3,13 +3,15 @@ import { SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
-import type { ServiceSpec } from '../../proto/types.js';
+import type { Mount, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { postgresMajorOf, postgresVolumeOf } from '../image/postgres.js';
 import { nodeName } from '../node/name.js';
 import type { Forecast } from '../service/forecast.js';
 import { isJob } from '../service/mode.js';
 import { sizeText } from '../usage/disks.js';
 import { anonymousTargets, howToMarkCache, isCache, KEPT_DAYS, plainTarget } from '../volume/anonymous.js';
+import { shadowedMount } from '../volume/shadows.js';
 import type { Proposal } from './proposal.js';
 
 type Change = Proposal['services'][number];
@@ -25,21 +27,23 @@ export async function anonymousVolumeWarnings(
   if (!forecast) return [];
   const replaced = [...new Set(forecast.restarted.map(({ service_name }) => service_name))];
   // A job that borrows the image of a database for its client has nothing to keep.
-  const withNewImage = services.filter(
-    ({ spec, before }) => !isJob(spec) && imageOf(spec) !== (before ? imageOf(before) : ''),
-  );
-  const asked = [...new Set(withNewImage.map(({ spec }) => imageOf(spec)))];
+  const changed = services.filter(({ spec, before }) => !isJob(spec) && (!before || mayGainVolumes(spec, before)));
+  const asked = [...new Set(changed.map(({ spec }) => imageOf(spec)))];
   const [listed, found] = await Promise.all([
     replaced.length > 0
       ? orNothing(cluster.listAnonymousVolumes({ services: replaced, node_ids: [] }, call))
       : undefined,
     asked.length > 0 ? orNothing(cluster.findImageVolumes({ images: asked }, call)) : undefined,
   ]);
-  const declaredFor = (change: Change): string[] | undefined =>
-    withNewImage.includes(change) ? found?.images.find(({ image }) => image === imageOf(change.spec))?.targets : [];
+  const declaredFor = (change: Change): string[] => {
+    if (!changed.includes(change)) return [];
+    const image = imageOf(change.spec);
+    return found?.images.find((each) => each.image === image)?.targets ?? knownVolumesOf(image);
+  };
   return services.flatMap((change) => {
     const present = (listed?.volumes ?? []).filter(({ service }) => service === change.spec.name);
     return [
+      ...shadowWarnings(change.spec, declaredFor(change), present),
       ...newVolumeWarnings(change, declaredFor(change), present),
       ...leftWarnings(change.spec, present, forecast),
     ];
@@ -48,6 +52,19 @@ export async function anonymousVolumeWarnings(
 
 const imageOf = ({ task_template }: ServiceSpec): string => task_template.container_spec.image;
 
+const mountsOf = ({ task_template }: ServiceSpec): Mount[] => task_template.container_spec.mounts;
+
+/** A mount that is gone may uncover a VOLUME of the image. */
+const mayGainVolumes = (spec: ServiceSpec, before: ServiceSpec): boolean =>
+  imageOf(spec) !== imageOf(before) ||
+  mountsOf(before).some(({ target }) => !mountsOf(spec).some((mount) => mount.target === target));
+
+/** At a first deploy, no node has the image yet. */
+function knownVolumesOf(image: string): string[] {
+  const major = postgresMajorOf(image);
+  return typeof major === 'number' ? [postgresVolumeOf(major)] : [];
+}
+
 /** An older manager does not have the call. */
 const orNothing = <Answer>(asked: Promise<Answer>): Promise<Answer | undefined> =>
   asked.catch((error: unknown) => {
@@ -55,14 +72,32 @@ const orNothing = <Answer>(asked: Promise<Answer>): Promise<Answer | undefined> 
     throw error;
   });
 
+/** Tasks that write nothing there have their data elsewhere, as with PGDATA. */
+function shadowWarnings(spec: ServiceSpec, declared: readonly string[], present: readonly AnonymousVolume[]): string[] {
+  const had = present.map(({ target }) => plainTarget(target));
+  const written = present.filter(({ is_written }) => is_written).map(({ target }) => plainTarget(target));
+  const paths = new Set([...declared.map(plainTarget).filter((path) => !had.includes(path)), ...written]);
+  return [...paths].flatMap((path) => {
+    const mount = shadowedMount(mountsOf(spec), path);
+    if (!mount || isCache(spec, path)) return [];
+    return (
+      `${spec.name}: what it writes to ${path} is not in the volume ${mount.source}, since its image has a VOLUME there. ` +
+      `Each task starts without that data, and backups fail. Mount ${mount.source} at ${path} instead of ${mount.target}, ` +
+      `or a second named volume there. ${howToMarkCache([path])}`
+    );
+  });
+}
+
 /** `declared`: by a new image. `present`: the volumes of the tasks that run. */
 function newVolumeWarnings(
   { spec, before }: Change,
-  declared: readonly string[] | undefined,
+  declared: readonly string[],
   present: readonly AnonymousVolume[],
 ): string[] {
   const had = [...(before ? anonymousTargets(before) : []), ...present.map(({ target }) => plainTarget(target))];
-  const targets = anonymousTargets(spec, declared).filter((target) => !had.includes(target) && !isCache(spec, target));
+  const targets = anonymousTargets(spec, declared).filter(
+    (target) => !had.includes(target) && !isCache(spec, target) && !shadowedMount(mountsOf(spec), target),
+  );
   if (targets.length === 0) return [];
   const own = anonymousTargets(spec);
   const places = targets.map((target) => (own.includes(target) ? target : `${target} (a VOLUME of its image)`));
@@ -82,7 +117,7 @@ function leftWarnings(spec: ServiceSpec, present: readonly AnonymousVolume[], { 
     const [largest] = volumes.toSorted((a, b) => b.written_bytes - a.written_bytes);
     if (!largest) return [];
     const node = nodeOf(largest);
-    const mount = spec.task_template.container_spec.mounts.find((each) => plainTarget(each.target) === target);
+    const mount = mountsOf(spec).find((each) => plainTarget(each.target) === target);
     const named = mount?.type === 'volume' ? mount.source : '';
     const copy = `"swarm volume cp ${node}:${largest.name} ${node}:${named || 'NAME'}"`;
     const bytes = volumes.reduce((sum, { written_bytes }) => sum + written_bytes, 0);

@@ -12,9 +12,11 @@ import { dependencyWarnings } from './dependencies.js';
 import { dockerSocketWarnings } from './docker-socket.js';
 import { encryptionWarnings } from './encryption.js';
 import { hostPortWarning } from './host-ports.js';
+import { inheritedMaintenanceWarnings } from './maintenance.js';
 import { monitorWarning } from './monitor.js';
 import { placementWarnings, stayingWarnings } from './placement.js';
 import { publishWarnings } from './port-listeners.js';
+import { postgresVersionWarnings } from './postgres-version.js';
 import type { Proposal, RuleAccess } from './proposal.js';
 import { bypassWarnings, droppedRuleWarnings, oldProxyWarnings } from './route-rules.js';
 import {
@@ -54,12 +56,14 @@ const RULES = {
   gaps: updateGapWarnings,
   hosts: sharedHostWarnings,
   taken: takenRouteWarnings,
+  maintenance: inheritedMaintenanceWarnings,
   ingress: ingressRoomWarnings,
   unshared: unsharedVolumeWarnings,
   shared: sharedVolumeWarnings,
   drivers: eachUpdate(droppedOptionWarnings),
   volumes: volumeWarnings,
   anonymous: anonymousVolumeWarnings,
+  postgres: eachUpdate(postgresVersionWarnings),
   folders: bindMountWarnings,
   socket: dockerSocketWarnings,
 } satisfies Record<string, Rule>;

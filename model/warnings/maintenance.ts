@@ -1,0 +1,27 @@
+/** A maintenance page outlasts the routes of its host, so the next stack there would show another's HTML. */
+import type { ClusterAccess } from '../cluster-access.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { STACK_LABEL } from '../labels.js';
+import type { Proposal } from './proposal.js';
+
+export async function inheritedMaintenanceWarnings(
+  { services }: Proposal,
+  { cluster, call }: ClusterAccess<'listRoutes'>,
+): Promise<string[]> {
+  const gained = services.flatMap(({ spec, before }) =>
+    [...new Set(spec.routes.map(({ host }) => host))]
+      .filter((host) => !before?.routes.some((route) => route.host === host))
+      .map((host) => ({ spec, host })),
+  );
+  if (gained.length === 0) return [];
+  const { routes, maintenance } = await cluster.listRoutes({}, call);
+  return gained.flatMap(({ spec, host }) => {
+    const page = maintenance.find((each) => each.host === host);
+    const isOwn = routes.some(({ route, stack }) => route.host === host && stack === spec.labels[STACK_LABEL]);
+    if (!page || isOwn) return [];
+    return (
+      `${spec.name}: ${host} has a maintenance page from before this route, which another stack may have set. ` +
+      `All visitors get that page, also without a password. To end it: swarm route maintenance off ${shellQuote(host)}`
+    );
+  });
+}

@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { makeServiceSpec } from '../../proto/objects.js';
+import { named, warnings } from './testing/cluster.js';
+
+const database = (image: string, mounts = [named('db', '/var/lib/postgresql/data')], env: string[] = []) =>
+  makeServiceSpec({ name: 'db', task_template: { container_spec: { image, mounts, env } } });
+const change = (from: string, to: string) => warnings(database(to), { before: database(from) });
+
+test('a plan warns of another major version of PostgreSQL on the same data', async () => {
+  for (const [from, to] of [
+    ['postgres:15@sha256:a', 'registry.example:5000/library/postgres:16.2-alpine'],
+    ['postgis/postgis:15-3.4', 'pgvector/pgvector:0.8.0-pg16'],
+    ['timescale/timescaledb:latest-pg15', 'timescale/timescaledb:2.17.2-pg16-oss'],
+  ] as const)
+    assert.match(await change(from, to), /^db: PostgreSQL 16 cannot read data that version 15 .* a new volume: /);
+  assert.match(await change('postgres:15', 'postgres:18'), /a new volume, mounted at \/var\/lib\/postgresql:/);
+  const moved = (image: string) => database(image, [named('db', '/pg')], ['PGDATA=/pg/data']);
+  assert.match(await warnings(moved('postgres:16'), { before: moved('postgres:15') }), /cannot read/);
+});
+
+test('so it does of a new image whose tag names no version', async () => {
+  assert.match(await change('postgres:latest@sha256:a', 'postgres:latest@sha256:b'), /names no major version/);
+  assert.equal(await change('postgres:latest@sha256:a', 'postgres:17@sha256:a'), '');
+});
+
+test('a minor version, another program and a client get no such warning', async () => {
+  assert.equal(await change('postgres:15.1', 'postgres:15.8-bookworm'), '');
+  assert.equal(await change('postgrest/postgrest:11', 'postgrest/postgrest:12'), '');
+  const client = (image: string) => database(image, [named('dumps', '/dumps')]);
+  assert.doesNotMatch(await warnings(client('postgres:16'), { before: client('postgres:15') }), /cannot read/);
+});

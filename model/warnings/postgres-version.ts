@@ -1,0 +1,38 @@
+/** Warns of a new major version of PostgreSQL, which cannot read the files of the old one. */
+import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
+import { POSTGRES_HOME, postgresMajorOf, postgresVolumeOf } from '../image/postgres.js';
+import { digestOf, withoutDigest } from '../image/reference.js';
+import { isWithin } from '../volume/shadows.js';
+
+const STEPS = 'docs/guides/postgres-upgrade.md has the steps';
+
+export function postgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec): string[] {
+  const [old, next] = [before.task_template.container_spec, spec.task_template.container_spec];
+  const [from, to] = [postgresMajorOf(old.image), postgresMajorOf(next.image)];
+  if (from === undefined || to === undefined || isSameImage(old.image, next.image)) return [];
+  const data = dataSourcesOf(old).find((source) => next.mounts.some((mount) => mount.source === source));
+  if (data === undefined) return [];
+  if (from === 'floating' || to === 'floating')
+    return [
+      `${spec.name}: ${withoutDigest((to === 'floating' ? next : old).image)} names no major version of PostgreSQL, so the new image may not read the data in ${data}. ` +
+        `Use a tag with the version that "swarm exec ${spec.name} postgres --version" prints`,
+    ];
+  if (from === to) return [];
+  const path = postgresVolumeOf(to);
+  const mount = path === postgresVolumeOf(from) ? '' : `, mounted at ${path}`;
+  return [
+    `${spec.name}: PostgreSQL ${to} cannot read data that version ${from} has written to ${data}, so it would fail to start, or start empty. ` +
+      `Dump the data first, and load it into a new volume${mount}: ${STEPS}`,
+  ];
+}
+
+const isSameImage = (a: string, b: string): boolean => a === b || (digestOf(a) !== '' && digestOf(a) === digestOf(b));
+
+/** A service that only uses the image's clients has none. */
+function dataSourcesOf({ env, mounts }: ContainerSpec): string[] {
+  const folder = env.findLast((variable) => variable.startsWith('PGDATA='))?.slice('PGDATA='.length);
+  return mounts
+    .filter(({ source, read_only }) => source !== '' && !read_only)
+    .filter(({ target }) => (folder ? isWithin(folder, target) : isWithin(target, POSTGRES_HOME)))
+    .map(({ source }) => source);
+}
