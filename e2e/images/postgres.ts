@@ -55,17 +55,23 @@ export async function postgresImage(version: PostgresVersion = 15): Promise<Imag
   };
 }
 
-/** Returns an image that is built on `postgres:15`, and creates the extension PostGIS in a new database. */
+const POSTGIS_EXTENSIONS = ['postgis', 'postgis_topology', 'postgis_tiger_geocoder'];
+
+/** Returns an image that is built on `postgres:15`. Its new database has the extensions and schemas of the real one. */
 export async function postgisImage(): Promise<Image> {
   const { config, layers } = await postgresImage(15);
   const root = await unpacked(['postgresql-15-postgis-3', 'postgresql-15-postgis-3-scripts', 'proj-data']);
-  const [module, scripts] = [`${prefixOf(15)}/lib/postgis-3.so`, 'usr/share/postgresql/15/extension'];
+  const modules = ['postgis', 'postgis_topology'].map((name) => `${prefixOf(15)}/lib/${name}-3.so`);
+  const scripts = 'usr/share/postgresql/15/extension';
+  const creation = POSTGIS_EXTENSIONS.map((name) => `CREATE EXTENSION ${name} CASCADE;\n`).join('');
   const layer = await layerOf([
-    ...(await programs({ [module]: join(root, module) }, root)),
-    ...(await tree(scripts, join(root, scripts), (name) => /^postgis--[\d.]+\.sql$/.test(name))),
-    file(`${scripts}/postgis.control`, join(root, scripts, 'postgis-3.control')),
+    ...(await programs(Object.fromEntries(modules.map((path) => [path, join(root, path)])), root)),
+    ...(await tree(scripts, join(root, scripts), (name) =>
+      POSTGIS_EXTENSIONS.includes(name.replace(/--[\d.]+\.sql$/, '')),
+    )),
+    ...POSTGIS_EXTENSIONS.map((name) => file(`${scripts}/${name}.control`, join(root, scripts, `${name}-3.control`))),
     file('usr/share/proj/proj.db', join(root, 'usr/share/proj/proj.db')),
-    text('docker-entrypoint-initdb.d/postgis.sql', 'CREATE EXTENSION postgis;\n'),
+    text('docker-entrypoint-initdb.d/postgis.sql', creation),
   ]);
   return { name: 'postgis/postgis:15', config, layers: [...layers, layer] };
 }

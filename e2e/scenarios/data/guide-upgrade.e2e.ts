@@ -1,0 +1,68 @@
+// Tier: rest
+/** The guide's upgrade from PostgreSQL 15 to 18, and its way back. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { parse } from 'yaml';
+import { postgresImage } from '../../images/postgres.js';
+import { chapters } from '../chapters.js';
+import { Cluster } from '../cluster.js';
+import { printedIn } from '../printed.js';
+import { BACKED_UP, database, GuideReader, type StackFile } from './guide-reader.js';
+import { clusterWith } from './postgres-stack.js';
+
+const app = { image: 'busybox', init: true, command: 'sleep 1d', depends_on: ['db'] };
+const shop = (db: object = {}, volumes: StackFile['volumes'] = { db: BACKED_UP.postgres }): StackFile => ({
+  services: {
+    web: app,
+    worker: app,
+    db: database({ environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: 'open' }, ...db }),
+  },
+  volumes,
+});
+
+test('the guide upgrades PostgreSQL from 15 to 18', async (t) => {
+  const cluster = await clusterWith(t, [postgresImage(15), postgresImage(18)], () => Cluster.up(t, 2));
+  if (!cluster) return;
+  const [user, chapter] = [new GuideReader(t, cluster), chapters(t)];
+  const sql = (statements: string) => user.sql('shop_db', statements, 'shop');
+  const orders = () =>
+    sql(
+      `SET ROLE app; SELECT current_setting('server_version_num')::int / 10000, array_agg(id ORDER BY id) FROM orders`,
+    );
+  await user.addTarget();
+  await user.deploy(shop());
+  await sql(`CREATE ROLE readers; CREATE ROLE app IN ROLE readers; CREATE TABLE orders (id serial);
+    GRANT SELECT ON orders TO readers; INSERT INTO orders DEFAULT VALUES`);
+  await user.untilBaseBackup('shop_db');
+
+  await chapter('the plan warns of a new tag alone', async () => {
+    user.write(shop({ image: 'postgres:18' }));
+    assert.match(await user.type('swarm stack plan shop || true'), /PostgreSQL 18 cannot read .*postgres-upgrade\.md/);
+  });
+
+  await chapter('the steps take rows and roles along', async () => {
+    await user.type(printedIn('postgres-upgrade.md', '## 1. Stop the writers, and dump'));
+    const next = parse(
+      printedIn('postgres-upgrade.md', '## 2. Start the new version on a new volume', 'yaml'),
+    ) as StackFile;
+    user.write(shop(next.services['db'], next.volumes));
+    const deployed = await user.type(printedIn('postgres-upgrade.md', '## 2. Start the new version on a new volume'));
+    assert.doesNotMatch(deployed, /cannot read|VOLUME/);
+    await user.type(printedIn('postgres-upgrade.md', '## 3. Load the dump'));
+    await user.untilBaseBackup('shop_db18');
+    await user.type(printedIn('postgres-upgrade.md', '## 4. Back up, and start the writers'));
+    assert.equal(await orders(), '18|{1}');
+  });
+
+  await chapter('backups continue: a row that only the WAL has is restored', async () => {
+    await sql('INSERT INTO orders DEFAULT VALUES');
+    await user.statusWith(/All is well/);
+    await user.type('swarm volume restore --replace shop_db18');
+    assert.equal(await orders(), '18|{1,2}');
+  });
+
+  await chapter('the old file brings the old database back', async () => {
+    await user.deploy(shop());
+    assert.equal(await orders(), '15|{1}');
+  });
+});
