@@ -11,10 +11,11 @@ import { dialLeader, relayHandlers } from './dispatcher/relay-service.js';
 import type { Foundation } from './foundation.js';
 import type { LoopOptions } from './keyed-loop.js';
 import { PublishedLines } from './logs/published-lines.js';
+import { publishLogsHandler } from './logs/service.js';
 import { EngineLines, type TaskLines } from './logs/task-lines.js';
 import { managerAddr, managerAddrs } from './members/addresses.js';
 import type { ManagerOptions } from './options.js';
-import { dispatcherHandlers } from './sessions/service.js';
+import { sessionHandler } from './sessions/service.js';
 import type { Store } from './store/types.js';
 import { AuditEvents } from './tunnels/audit-events.js';
 import { Tunnels } from './tunnels/tunnels.js';
@@ -62,7 +63,10 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
     const addr = nodeId === identity.current.nodeId ? advertiseAddr : managerAddr(store.view, nodeId);
     return addr === undefined ? undefined : parseAddr(addr).host;
   };
-  server.addService(DispatcherService.service, dispatcherHandlers({ sessions, lines: published, addrOf: hostOf }));
+  server.addService(DispatcherService.service, {
+    Session: sessionHandler(sessions, hostOf),
+    PublishLogs: publishLogsHandler(published),
+  });
   server.addService(Relay.service, relayHandlers(dispatcher));
   server.addService(TunnelsService.service, { ...tunnels.handlers, ...visits.handlers });
   server.onTunnel = (nodeId, id, stream) => tunnels.opened(nodeId, id, stream);

@@ -2,7 +2,7 @@ import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import type { ClusterTransport } from '../proto/rpc/transport.js';
-import type { Platform } from '../proto/types.js';
+import type { Registry } from './control/images.js';
 import type { ManagerDisk } from './disk.js';
 import type { ManagerKeys } from './keys.js';
 import type { StoreChange } from './store/types.js';
@@ -39,16 +39,6 @@ export interface ManagerOptions {
   callNode?: CallNode;
   /** Cancels an `open` that waits to be admitted. */
   signal?: AbortSignal;
-}
-
-/** Access to image registries, through the container engine of the manager's own host. */
-export interface Registry {
-  /**
-   * Returns what the registry reports about the image, without pulling it. `registryAuth`: base64url of the engine's
-   * AuthConfig, "" for none. Rejects with a SwarmError if the registry refuses, does not know the image or does not
-   * answer.
-   */
-  distribution(image: string, registryAuth: string): Promise<{ digest: string; platforms: Platform[] }>;
 }
 
 /** How a manager gets its copy of the cluster's state. `via`: addresses (host:port) of managers to ask, best first. */

@@ -11,9 +11,8 @@ import { isRateLimited, wantsLogin } from '../../lib/registry-refusal.js';
 import { inTime } from '../../lib/within.js';
 import { digestOf, registryOf, withDigest } from '../../model/image/reference.js';
 import type { Platform } from '../../proto/types.js';
-import type { Registry } from '../options.js';
 import { isTooLate } from '../orchestrator/turns.js';
-import { askRegistry } from '../control/images.js';
+import { askRegistry, type Registry } from '../control/images.js';
 
 export interface Tag {
   /** Without a digest. */

@@ -10,7 +10,7 @@ import { hasStore, reservedFor } from '../../model/volume/target-passwords.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { nodeLevel } from '../features/levels.js';
 import { fitsPlacement } from '../../model/service/placement.js';
-import { awaitsBlockedUpdate } from '../orchestrator/update.js';
+import { awaitsBlockedUpdate } from '../orchestrator/slot-version.js';
 import { peersOf } from '../pods/members.js';
 import { nodeName } from '../resolve.js';
 import { Demands } from '../scheduler/demands.js';

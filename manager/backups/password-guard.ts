@@ -7,7 +7,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { PASSWORDS_LEVEL } from '../../model/features/table.js';
 import type { CallName, RequestOf } from '../../model/volume/calls/calls.js';
-import { hasSamePassword, hasStore, reservedFor } from '../../model/volume/target-passwords.js';
+import { hasSamePassword, hasStore, reservedFor, whyReserved } from '../../model/volume/target-passwords.js';
 import { makeBackupTarget } from '../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
@@ -43,8 +43,3 @@ function beforeWorkerGets(view: StoreView, spec: BackupTargetSpec, nodeId: strin
 
 const asStored = (view: StoreView, spec: BackupTargetSpec): BackupTarget =>
   makeBackupTarget({ password_known_to: 'managers', ...view.backupTargets.byName(spec.name), spec });
-
-export const whyReserved = ({ name }: BackupTargetSpec, holder: BackupTargetSpec): string =>
-  name === holder.name
-    ? `the target ${name} has the managers' backups`
-    : `the target ${name} has the same password as ${holder.name}, which has the managers' backups`;

@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
-import type { Registry } from '../options.js';
 import { makeService } from '../../proto/objects.js';
 import { SimClock } from '../../lib/clock.js';
 import { localStore, storeWith } from '../testing/store.js';
-import { resolveImage } from './images.js';
+import { resolveImage, type Registry } from './images.js';
 
 const DIGEST = `sha256:${'a'.repeat(64)}`;
 const answering: Registry = {

@@ -5,7 +5,6 @@ import type { ResolveImageResponse } from '../../proto/gen/swarm/v1/ResolveImage
 import { withDigest } from '../../model/image/reference.js';
 import { loginFor } from '../../model/image/registry-login.js';
 import type { Platform } from '../../proto/types.js';
-import type { Registry } from '../options.js';
 import type { StoreView } from '../store/types.js';
 import { checkImage } from './validate/image.js';
 
@@ -64,4 +63,14 @@ versions of the image.
  */
 function askedFor({ architecture, os }: Platform): Platform {
   return { os, architecture: architecture.toLowerCase() === 'arm' ? '' : architecture };
+}
+
+/** Access to image registries, through the container engine of the manager's own host. */
+export interface Registry {
+  /**
+   * Returns what the registry reports about the image, without pulling it. `registryAuth`: base64url of the engine's
+   * AuthConfig, "" for none. Rejects with a SwarmError if the registry refuses, does not know the image or does not
+   * answer.
+   */
+  distribution(image: string, registryAuth: string): Promise<{ digest: string; platforms: Platform[] }>;
 }

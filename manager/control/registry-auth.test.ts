@@ -5,9 +5,8 @@ import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeServiceSpec } from '../../proto/objects.js';
-import type { Registry } from '../options.js';
 import { storeWith } from '../testing/store.js';
-import { resolveImage } from './images.js';
+import { resolveImage, type Registry } from './images.js';
 import { ServiceApi } from './services.js';
 
 const login = (more: object = {}): string =>

@@ -12,12 +12,13 @@ import { messageOf } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay } from '../../model/revision/stack-history.js';
+import type { RouteAnswers } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
 import type { Service } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
 import { decide, type Decision } from './decide.js';
-import { hasOtherCause, type RouteAnswers } from './faults.js';
+import { hasOtherCause } from './faults.js';
 import { Observer, type Finding } from './observer.js';
 import type { AskProxies, LatestAnswers } from './proxies.js';
 

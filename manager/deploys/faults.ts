@@ -17,7 +17,7 @@ import { lastGood } from '../../model/revision/stack-history.js';
 import { isJob } from '../../model/service/mode.js';
 import { wantsNoTasks } from '../../model/service/stopped.js';
 import { hasPresentContainer } from '../../model/task/up-to-date.js';
-import { NO_REQUESTS, type Tally, type TimedPeriod } from '../../model/usage/requests.js';
+import { NO_REQUESTS, type RouteAnswers, type Tally } from '../../model/usage/requests.js';
 import type { Service, StackRevision, Task } from '../../proto/types.js';
 import { clusterLevel } from '../features/levels.js';
 import type { Moment } from '../orchestrator/plan.js';
@@ -26,14 +26,6 @@ import type { StoreView } from '../store/types.js';
 import { QUIET_MS, runsWell } from './found.js';
 import type { LatestAnswers } from './proxies.js';
 import { serviceOf, servicesOf } from './stack.js';
-
-/** What the proxies have answered. It is only in the leader's memory. */
-export interface RouteAnswers {
-  /** Returns the periods of the last minutes, the oldest first. */
-  ofService(serviceId: string): readonly TimedPeriod[];
-  /** Returns the time up to which the samples of all connected nodes have arrived. */
-  knownUntil(): Millis;
-}
 
 export interface Evidence extends Moment {
   answers?: RouteAnswers | undefined;

@@ -4,12 +4,11 @@ import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { inTime, unlessAborted } from '../../lib/within.js';
-import { HOST_PATHS_LEVEL } from '../../model/features/table.js';
 import { UNKNOWN, type PathFinding } from '../../model/host-paths/calls.js';
 import { nodeName } from '../../model/node/name.js';
 import type { Node } from '../../proto/types.js';
-import { nodeLevel } from '../features/levels.js';
 import type { CallNode } from '../volumes/node-calls.js';
+import { canAnswer } from './terms.js';
 
 export interface AskOptions {
   callNode: CallNode;
@@ -24,8 +23,6 @@ export interface Question {
 
 /** By the id of a node, and then by path. */
 export type Findings = ReadonlyMap<string, ReadonlyMap<string, PathFinding>>;
-
-export const canAnswer = (node: Node): boolean => node.status.state === 'ready' && nodeLevel(node) >= HOST_PATHS_LEVEL;
 
 /** Returns a finding for each path of each question. Those of a node that does not answer are `unknown`. */
 export async function askNodes(

@@ -12,8 +12,9 @@ import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreChange } from '../store/types.js';
 import type { Watches } from '../store/watches.js';
 import type { CallNode } from '../volumes/node-calls.js';
-import { askNodes, canAnswer, type Findings, type Question } from './ask.js';
+import { askNodes, type Findings, type Question } from './ask.js';
 import { Usage } from './records.js';
+import { canAnswer } from './terms.js';
 
 /** The only key. The answers of all nodes are stored together, or the fastest node would get all tasks. */
 const ALL = '';

@@ -1,5 +1,6 @@
 /** What a task's bind mounts mean for its placement. Pure. README.md has the rules. */
 import { someOf } from '../../lib/some-of.js';
+import { HOST_PATHS_LEVEL } from '../../model/features/table.js';
 import { bindsOf, followsData, type Bind } from '../../model/host-paths/binds.js';
 import {
   entryOf,
@@ -16,8 +17,8 @@ import { fitsPlacement } from '../../model/service/placement.js';
 import { bindingsOf } from '../../model/volume/binding.js';
 import type { Mounter } from '../../model/volume/names.js';
 import type { Node, Service, Task } from '../../proto/types.js';
+import { nodeLevel } from '../features/levels.js';
 import type { StoreView } from '../store/types.js';
-import { canAnswer } from './ask.js';
 import { homesOf, presentNode, sharersOf, type Sharer } from './homes.js';
 
 export interface PathTerm extends Bind {
@@ -214,3 +215,5 @@ export function refusalText({ term: { path, needs, homes }, cause }: PathRefusal
   const where = `the data in ${path} is on ${someOf(homes.map(nodeName).sort())}`;
   return needs === 'copy' ? `${where}, and this node has no copy` : where;
 }
+
+export const canAnswer = (node: Node): boolean => node.status.state === 'ready' && nodeLevel(node) >= HOST_PATHS_LEVEL;

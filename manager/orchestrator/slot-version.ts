@@ -10,11 +10,11 @@ import { keepsStable } from '../../model/service/canary.js';
 import { routePortsOf } from '../../model/route/ports.js';
 import { makeRoute } from '../../proto/objects.js';
 import { isPutOff } from '../../model/service/update-state.js';
-import { isAfter } from '../../model/task/state.js';
+import { isAfter, isWanted } from '../../model/task/state.js';
 import type { EndpointSpec, Service, Task } from '../../proto/types.js';
 import { referencedIds } from '../store/references.js';
 import type { StoreView } from '../store/types.js';
-import { isDirty, serves } from './task.js';
+import { isDirty, isRefused, serves } from './task.js';
 
 /** What a task is made from. */
 type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
@@ -122,4 +122,12 @@ export function lastToServe(tasks: readonly Task[], view: StoreView): Task | und
   return tasks
     .filter((task) => task.running_since !== '' || task.ran_well)
     .reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
+}
+
+/** Whether the task's successor would have a new version that cannot start at present. */
+export function awaitsBlockedUpdate(task: Task, view: StoreView): boolean {
+  const service = view.services.get(task.service_id);
+  if (!service || !isDirty(task, versionFor([task], service, view), view)) return false;
+  if (isPutOff(service)) return true;
+  return [...view.tasks.byService(service.id)].some((other) => isWanted(other) && isRefused(other));
 }

@@ -8,7 +8,7 @@ import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { updateReason, type UpdateMessage } from '../../model/reasons.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../proto/types.js';
-import { isPutOff, isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
+import { isUpdatePaused, isUpdating } from '../../model/service/update-state.js';
 import { awaitsTrial, previousStanding } from '../revisions/good-version.js';
 import { withLastLogin, withRevision } from '../revisions/service-history.js';
 import { portConflict } from '../store/ports.js';
@@ -16,7 +16,6 @@ import type { StoreView } from '../store/types.js';
 import { isFoundByTasks } from '../../model/service/traefik.js';
 import { runsReady, runsUnready } from '../../model/task/readiness.js';
 import { dataAwaitedUntil } from './data-node.js';
-import { versionFor } from './slot-version.js';
 import type { Moment, Plan, Slot } from './plan.js';
 import { statusToRetry, statusWithLeftImage, trialOf } from './record.js';
 import { isLeaving, isMoving } from './relocate.js';
@@ -379,14 +378,6 @@ const hasNeverRun = ({ tasks }: Slot): boolean => tasks.every((task) => task.run
  */
 export function isOfUpdate(task: Task, service: Service, since: string, view: StoreView): boolean {
   return task.created_at >= since && !isDirty(task, service, view);
-}
-
-/** Whether the task's successor would have a new version that cannot start at present. */
-export function awaitsBlockedUpdate(task: Task, view: StoreView): boolean {
-  const service = view.services.get(task.service_id);
-  if (!service || !isDirty(task, versionFor([task], service, view), view)) return false;
-  if (isPutOff(service)) return true;
-  return [...view.tasks.byService(service.id)].some((other) => isWanted(other) && isRefused(other));
 }
 
 /** Returns when the task first ran, or ended by itself before it ran. */

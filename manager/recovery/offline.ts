@@ -18,9 +18,8 @@ import type { RaftStorage } from '../../raft/storage.js';
 import type { ManagerKeys } from '../keys.js';
 import { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
-import { keepsOrigins } from '../store/origin.js';
+import { keepsOrigins, newEpoch } from '../store/origin.js';
 import { encodeTransaction, fitTransaction } from '../store/transaction.js';
-import { newEpoch } from '../timeline/keys.js';
 import { managerName, otherManagers, soleManager, type Survivor } from './sole-manager.js';
 import { doubtVolumes, withUnsurveyedNodes } from './volumes.js';
 

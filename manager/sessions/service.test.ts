@@ -16,8 +16,9 @@ import { gate } from '../../proto/rpc/authorize.js';
 import { agentLinks } from '../agent-links.js';
 import { MergedLogs } from '../logs/merged-logs.js';
 import { PublishedLines } from '../logs/published-lines.js';
+import { publishLogsHandler } from '../logs/service.js';
 import { storeWith } from '../testing/store.js';
-import { dispatcherHandlers } from './service.js';
+import { sessionHandler } from './service.js';
 
 /** A dispatcher behind a real gRPC server that treats every caller as the node n1, and a client of it. */
 async function served(t: TestContext) {
@@ -61,7 +62,10 @@ async function served(t: TestContext) {
     refusals: silentLog,
   });
   const server = new Server();
-  server.addService(DispatcherClient.service, dispatcherHandlers({ sessions, lines }));
+  server.addService(DispatcherClient.service, {
+    Session: sessionHandler(sessions),
+    PublishLogs: publishLogsHandler(lines),
+  });
   const insecure = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
     interceptor,
   ]);

@@ -6,29 +6,17 @@ import { parseAddr, type HostPort } from '../../proto/rpc/address.js';
 import { contextOf, endWithError } from '../../proto/rpc/handlers.js';
 import { startFromMetadata } from '../../proto/rpc/daemon-start.js';
 import { factsOf } from '../../proto/rpc/authorize.js';
-import type { PublishedLines } from '../logs/published-lines.js';
-import { publishLogsHandler } from '../logs/service.js';
 import type { AgentSession, Arrival, Sessions } from './sessions.js';
-
-/**
- * Binds the sessions, and the log lines from agents of earlier versions, to the RPCs that agents call.
- * proto/rpc/policy.ts decides who may call.
- */
-export function dispatcherHandlers(options: {
-  sessions: Sessions;
-  lines: PublishedLines;
-  /** Returns a node's address if it is known from a better source than the connection. */
-  addrOf?: (nodeId: string) => string | undefined;
-}): DispatcherHandlers {
-  const { sessions, addrOf = () => undefined } = options;
-  return { Session: sessionHandler(sessions, addrOf), PublishLogs: publishLogsHandler(options.lines) };
-}
 
 type SessionCall = Parameters<DispatcherHandlers['Session']>[0];
 
-function sessionHandler(
+/**
+ * Binds the sessions to the RPC that agents call. `addrOf`: returns a node's address if it is known from a better source
+ * than the connection.
+ */
+export function sessionHandler(
   sessions: Sessions,
-  addrOf: (nodeId: string) => string | undefined,
+  addrOf: (nodeId: string) => string | undefined = () => undefined,
 ): DispatcherHandlers['Session'] {
   const open = (node: Arrival & { peer: HostPort }, call: SessionCall, signal: AbortSignal): void => {
     let session: AgentSession;

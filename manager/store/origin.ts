@@ -1,7 +1,9 @@
 /** Says who writes, and what the timeline should know besides the changes. */
+import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { MONITORING_LEVEL } from '../../model/features/table.js';
 import type { Note } from '../../model/timeline/types.js';
-import type { Store, StoreView, WriteOptions } from './types.js';
+import type { Cluster } from '../../proto/types.js';
+import type { Store, StoreChange, StoreView, WriteOptions } from './types.js';
 
 /** Whether all managers know origins and notes. */
 export const keepsOrigins = (view: StoreView): boolean => (view.cluster()?.feature_level ?? 0) >= MONITORING_LEVEL;
@@ -18,3 +20,15 @@ export function signed(store: Store, signature: () => Pick<WriteOptions, 'author
 /** Adds facts to the timeline of every manager. Does nothing below MONITORING_LEVEL. Rejects as `update` does. */
 export const writeNotes = (store: Pick<Store, 'update'>, ...notes: Note[]): Promise<void> =>
   store.update(() => [], { notes });
+
+/** A restored backup uses raft indexes again, so each recovery begins a new epoch of the timeline. */
+export const epochOf = (cluster: Cluster | undefined): Millis =>
+  cluster?.recovered_at ? parseTime(cluster.recovered_at) : 0;
+
+/** Returns the write of a recovery. The epoch rises even if the clock is wrong. */
+export function newEpoch(view: StoreView, now: Millis): (StoreChange & { kind: 'cluster' })[] {
+  const cluster = view.cluster();
+  if (!cluster || !keepsOrigins(view)) return [];
+  const recovered_at = rfc3339(Math.max(now, epochOf(cluster) + 1));
+  return [{ action: 'update', kind: 'cluster', object: { ...cluster, recovered_at } }];
+}

@@ -7,6 +7,7 @@ import type { Measured } from '../../model/health/problem.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { isUnderWay, lastRequested } from '../../model/revision/stack-history.js';
 import { isWanted } from '../../model/task/state.js';
+import type { RouteAnswers } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
 import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
@@ -16,7 +17,6 @@ import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/type
 import { ServiceApi } from '../control/services.js';
 import { StackApi } from '../control/stacks.js';
 import { Deployer } from '../deploys/deployer.js';
-import type { RouteAnswers } from '../deploys/faults.js';
 import type { AskProxies } from '../deploys/proxies.js';
 import { servicesOf } from '../deploys/stack.js';
 import { RevisionRecorder } from '../revisions/recorder.js';

@@ -19,10 +19,11 @@ import type { Cluster, Node } from '../../proto/types.js';
 import { testCipher } from '../../raft/testing/cipher.js';
 import { createCluster, rootOf } from '../ca/cluster.js';
 import { issueForSelf } from '../ca/sign.js';
+import type { Registry } from '../control/images.js';
 import { forge } from './ca.js';
 import { levelDisk } from '../disk.js';
 import { Manager } from '../manager.js';
-import type { ManagerStart, Registry } from '../options.js';
+import type { ManagerStart } from '../options.js';
 import type { StoreChange } from '../store/types.js';
 
 const clock = new SystemClock();

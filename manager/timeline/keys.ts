@@ -2,25 +2,13 @@
  * Keys of entries, and positions between them. Both sort as text. They consist of the epoch, the raft index, and the
  * place within the commit. A restored backup uses indexes again, so each recovery begins a new epoch.
  */
-import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import type { Cluster } from '../../proto/types.js';
-import { keepsOrigins } from '../store/origin.js';
-import type { StoreChange, StoreView } from '../store/types.js';
+import { epochOf } from '../store/origin.js';
 
 /** It follows all keys of one commit, and precedes those of the next. */
 export type Position = string;
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
-
-const epochOf = (cluster: Cluster | undefined): Millis => (cluster?.recovered_at ? parseTime(cluster.recovered_at) : 0);
-
-/** Returns the write of a recovery. The epoch rises even if the clock is wrong. */
-export function newEpoch(view: StoreView, now: Millis): (StoreChange & { kind: 'cluster' })[] {
-  const cluster = view.cluster();
-  if (!cluster || !keepsOrigins(view)) return [];
-  const recovered_at = rfc3339(Math.max(now, epochOf(cluster) + 1));
-  return [{ action: 'update', kind: 'cluster', object: { ...cluster, recovered_at } }];
-}
 
 export const positionAfter = (index: number, cluster: Cluster | undefined): Position =>
   `${hex(epochOf(cluster), 11)}-${hex(index, 12)}-z`;

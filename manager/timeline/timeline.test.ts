@@ -14,10 +14,9 @@ import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.j
 import type { TimelineResponse } from '../../proto/gen/swarm/v1/TimelineResponse.js';
 import { makeNode } from '../../proto/objects.js';
 import type { Caller } from '../../proto/rpc/caller.js';
-import { writeNotes } from '../store/origin.js';
+import { newEpoch, writeNotes } from '../store/origin.js';
 import { until } from '../testing/managers.js';
 import { localCall, TimelineWorld, type Copy } from '../testing/timeline.js';
-import { newEpoch } from './keys.js';
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;

@@ -4,10 +4,14 @@
  *
  * Owns: a connection to each of them, opened when needed. Never: waits for an answer, or retries.
  */
+import { cut } from '../../lib/cut.js';
+import { limits } from '../../lib/limits.js';
 import type { ImageLoad, TaskContainers } from '../../model/cluster-api.js';
 import type { Cancel, Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { builtStackOf } from '../../model/image/built.js';
+import { nodeName } from '../../model/node/name.js';
 import type { Note } from '../../model/timeline/types.js';
 import type { TunnelsHandlers } from '../../proto/gen/swarm/v1/Tunnels.js';
 import type { Visit } from '../../proto/gen/swarm/v1/Visit.js';
@@ -15,7 +19,6 @@ import { Tunnels } from '../../proto/load.js';
 import { unary } from '../../proto/rpc/client.js';
 import { unary as handler } from '../../proto/rpc/handlers.js';
 import type { Dialer } from '../../proto/rpc/transport.js';
-import { loadNote } from '../images/load-notes.js';
 import { managerAddrs } from '../members/addresses.js';
 import { writeNotes } from '../store/origin.js';
 import type { Store, StoreView } from '../store/types.js';
@@ -102,5 +105,19 @@ function noteOf(view: StoreView, { action, container_id: id, attributes, time }:
     author,
     facts: { action, ...(command && { command }) },
     event: { type: 'task', action, id, attributes },
+  };
+}
+
+/** Returns one entry, since an archive may have any number of names. */
+function loadNote(view: StoreView, { images, nodeId, author }: ImageLoad): Note {
+  const [name = '', ...others] = images;
+  const node = view.nodes.get(nodeId);
+  return {
+    type: 'image.sent',
+    subject: { kind: 'image', name: cut(name, limits.status_text_bytes_max) },
+    stack: builtStackOf(name) ?? '',
+    node: node ? nodeName(node) : nodeId,
+    author,
+    facts: others.length > 0 ? { others: cut(others.join(', '), limits.status_text_bytes_max) } : {},
   };
 }

@@ -16,6 +16,7 @@ import {
   sumOfSides,
   tallyOf,
   type Period,
+  type RouteAnswers,
   type Sides,
   type Span,
   type TimedPeriod,
@@ -23,7 +24,6 @@ import {
 import { SAMPLE_EVERY, SAMPLES_KEPT, SAMPLES_RETURN } from '../../model/usage/use.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Service } from '../../proto/types.js';
-import type { RouteAnswers } from '../deploys/faults.js';
 import type { CanaryAnswers } from '../orchestrator/plan.js';
 import type { StoreView } from '../store/types.js';
 import { Periods } from './periods.js';

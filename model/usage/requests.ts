@@ -69,3 +69,11 @@ export const errorShare = ({ requests, errors }: Tally): number => errors / requ
 
 /** The mean seconds until a task's answer. Undefined: none has answered. */
 export const latencyOf = ({ timed, waited }: Tally): number | undefined => (timed > 0 ? waited / timed : undefined);
+
+/** What the proxies have answered. It is only in the leader's memory. */
+export interface RouteAnswers {
+  /** Returns the periods of the last minutes, the oldest first. */
+  ofService(serviceId: string): readonly TimedPeriod[];
+  /** Returns the time up to which the samples of all connected nodes have arrived. */
+  knownUntil(): Millis;
+}

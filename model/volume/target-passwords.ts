@@ -86,3 +86,8 @@ export function sharingOf(view: PasswordView, target: BackupTarget): 'exposed' |
   if (who === 'unrecorded') return 'exposed';
   return groupOf(view, target).some((each) => hasServices(view, each)) ? 'blocking' : undefined;
 }
+
+export const whyReserved = ({ name }: BackupTargetSpec, holder: BackupTargetSpec): string =>
+  name === holder.name
+    ? `the target ${name} has the managers' backups`
+    : `the target ${name} has the same password as ${holder.name}, which has the managers' backups`;

@@ -9,9 +9,9 @@ import {
   passwordKnownTo,
   reservedFor,
   sharingOf,
+  whyReserved,
 } from '../../../model/volume/target-passwords.js';
 import type { BackupTarget } from '../../../proto/types.js';
-import { whyReserved } from '../../backups/password-guard.js';
 import { clusterLevel } from '../../features/levels.js';
 import type { StoreView } from '../../store/types.js';
 import { problem } from './problem.js';
