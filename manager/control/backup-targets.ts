@@ -4,12 +4,13 @@ import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
 import { someOf } from '../../lib/some-of.js';
+import { nextTime } from '../../model/service/schedule.js';
 import type { BackupTargetResponse } from '../../proto/gen/swarm/v1/BackupTargetResponse.js';
 import type { CheckBackupTargetRequest } from '../../proto/gen/swarm/v1/CheckBackupTargetRequest.js';
 import type { CreateBackupTargetRequest } from '../../proto/gen/swarm/v1/CreateBackupTargetRequest.js';
 import type { UpdateBackupTargetRequest } from '../../proto/gen/swarm/v1/UpdateBackupTargetRequest.js';
 import { knownFeatures } from '../../model/features/features.js';
-import { MANAGERS } from '../../model/volume/repository.js';
+import { checkedAddress, MANAGERS } from '../../model/volume/repository.js';
 import { hasStore, holdsManagers } from '../../model/volume/target-passwords.js';
 import { makeBackupTarget, sameMessage } from '../../proto/objects.js';
 import type { BackupTarget, BackupTargetSpec } from '../../proto/types.js';
@@ -22,8 +23,7 @@ import type { Store, StoreChange, StoreView } from '../store/types.js';
 import type { CallNode } from '../volumes/node-calls.js';
 import { updated } from '../volumes/operation.js';
 import { shownTarget } from './redact.js';
-import { checkBackupTarget } from './validate/backup-target.js';
-import { checkCount, invalid } from './validate/problem.js';
+import { checkCount, invalid, isServiceName } from './validate/problem.js';
 import { withPasswordChecked } from './validate/target-password.js';
 import { assertVersion } from './versions.js';
 
@@ -180,4 +180,19 @@ function usersOf(view: StoreView, target: string): string | undefined {
       restoring.map(({ id }) => id),
     )
   );
+}
+
+/** No refusal repeats a credential. */
+function checkBackupTarget(spec: BackupTargetSpec): void {
+  if (!isServiceName(spec.name))
+    throw invalid(
+      'name of a backup target',
+      spec.name,
+      `use at most ${limits.name_length_max} letters, digits, - and _`,
+    );
+  const limit = limits.backup_target_bytes_max;
+  if (Buffer.byteLength(JSON.stringify(spec)) > limit)
+    throw swarmError('LIMIT_REACHED', { what: 'the size of a backup target in bytes', limit });
+  checkedAddress(spec);
+  if (spec.managers_schedule !== '') nextTime(spec.managers_schedule, 0);
 }

@@ -1,9 +1,12 @@
 import type { Millis } from '../../lib/clock.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
+import { networkUses } from '../../model/health/networks.js';
+import { hasVirtualIps, usesMesh } from '../../model/network/needs.js';
 import { withAllRoutes } from '../../model/route/service-routes.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { PreviewResponse } from '../../proto/gen/swarm/v1/PreviewResponse.js';
+import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeNetwork, makeService, makeServiceSpec } from '../../proto/objects.js';
 import { preview } from '../scheduler/preview.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
@@ -11,7 +14,6 @@ import { Draft } from '../store/draft.js';
 import { portConflict } from '../store/ports.js';
 import { routeConflict } from '../store/routes.js';
 import type { StoreView } from '../store/types.js';
-import { ingressShortage } from './ingress-room.js';
 import { withCredentials } from './registry-auth.js';
 import { withStoredIds } from './validate/against-stored.js';
 import { checkAttachable } from './validate/attachments.js';
@@ -98,3 +100,22 @@ function* checkRouteClaims(
     }),
   );
 }
+
+/** Returns how many addresses would be missing. `previews`: those of `specs`, then those of removed services. */
+function* ingressShortage(
+  view: StoreView,
+  specs: readonly ServiceSpec[],
+  previews: readonly ServicePreview[],
+): Steps<number> {
+  let needed = 0;
+  for (const [at, { name, created_tasks, restarted_task_ids, stopped_tasks }] of previews.entries()) {
+    const [spec, before] = [specs[at], view.services.byName(name)?.spec];
+    if (spec && usesMesh(spec)) needed += created_tasks + ownAddresses(spec);
+    if (before && usesMesh(before)) needed -= restarted_task_ids.length + stopped_tasks + ownAddresses(before);
+  }
+  if (needed <= 0) return 0;
+  const use = (yield* networkUses(view)).find(({ network }) => network.spec.ingress);
+  return use ? Math.max(0, use.used + needed - use.total) : 0;
+}
+
+const ownAddresses = ({ endpoint_spec }: ServiceSpec): number => Number(hasVirtualIps(endpoint_spec));

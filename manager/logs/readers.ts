@@ -4,7 +4,6 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { connectionsMax } from '../../lib/open-files.js';
 import type { Sink } from '../../model/cluster-api.js';
-import { Quota } from './quota.js';
 
 /** `readers`: clients of the read-only socket, and workers. They cannot use up what administrators need. */
 export type LogClients = 'administrators' | 'readers';
@@ -74,4 +73,24 @@ function paced<Message>(sink: Sink<Message>, signal: AbortSignal): Reader<Messag
       signal.addEventListener('abort', go, { once: true }); // a reader that has left accepts nothing
     }));
   };
+}
+
+/** Counts things that are in use, up to a limit. */
+class Quota {
+  readonly #what: string;
+  readonly #limit: number;
+  #used = 0;
+
+  /** `what` names the number in the error. */
+  constructor(what: string, limit: number) {
+    this.#what = what;
+    this.#limit = limit;
+  }
+
+  /** Returns the function that gives it back, which must be called once. Throws LIMIT_REACHED. */
+  take(): () => void {
+    if (this.#used >= this.#limit) throw swarmError('LIMIT_REACHED', { what: this.#what, limit: this.#limit });
+    this.#used++;
+    return () => void this.#used--;
+  }
 }

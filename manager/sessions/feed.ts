@@ -10,7 +10,6 @@ import { assignmentChanges, isAssigned } from './assignments.js';
 import { Deliveries } from './deliveries.js';
 import { nodesConcerned } from './dependencies.js';
 import { changesList, managerList, welcome } from './greetings.js';
-import { changesLogRules, logRules } from './log-rules.js';
 import type { SessionNetworks } from './networks/session-networks.js';
 import type { Session } from './session.js';
 import { heartbeatPeriod } from './timing.js';
@@ -160,3 +159,26 @@ export class Feed {
  */
 const wentDown = (before: Node, { status }: Node): boolean =>
   before.status.state !== 'down' && status.state === 'down' && !status.has_left;
+
+/** `before`: the last result. A removed service stays in it while it has tasks, so that their last lines are not kept. */
+function logRules(view: StoreView, before: LogRules | undefined): LogRules {
+  const cluster = view.cluster();
+  const off = [...view.services.values()].filter(({ spec }) => spec.keep_logs_off).map(({ id }) => id);
+  const isLeaving = (id: string): boolean => !view.services.get(id) && [...view.tasks.byService(id)].length > 0;
+  return {
+    retention: cluster?.spec.log_retention ?? null,
+    unkept_service_ids: [...off, ...(before?.unkept_service_ids.filter(isLeaving) ?? [])],
+    purges: cluster?.log_purges ?? [],
+  };
+}
+
+function changesLogRules(event: StoreEvent): boolean {
+  if (event.kind === 'service' && event.action !== 'remove')
+    return event.object.spec.keep_logs_off !== (event.action === 'update' && event.old.spec.keep_logs_off);
+  if (event.kind !== 'cluster') return false;
+  if (event.action !== 'update') return true;
+  const { old, object } = event;
+  return (
+    !sameMessage(old.spec.log_retention, object.spec.log_retention) || !sameMessage(old.log_purges, object.log_purges)
+  );
+}

@@ -3,7 +3,6 @@ import { groupBy } from '../../lib/group-by.js';
 import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { Contents } from './archive.js';
 import { makeEntry } from './entry.js';
-import { fold, minuteOf } from './fold.js';
 import { BEGINNING, byKey, keyOfGap, type Position } from './keys.js';
 import { matches, mayMatch, type Query } from './query.js';
 import { missing, type Span } from './spans.js';
@@ -123,4 +122,28 @@ function gapsIn(contents: readonly Contents[], through: Position, now: string): 
     const longer = other && other.span.through > one.span.through ? other : one;
     return [gap(longer.span, other ? '' : one.budget)];
   });
+}
+
+/** Equal entries of these types within one minute are folded into the first of them. */
+const FOLDED: ReadonlySet<string> = new Set(['task.failed', 'task.killed', 'job.completed']);
+
+const minuteOf = ({ time }: TimelineEntry): string => time.slice(0, '2026-01-01T00:00'.length);
+
+/** `entries`: those of one minute, in order. A folded entry names a node only if all of its tasks were there. */
+function fold(entries: readonly TimelineEntry[]): TimelineEntry[] {
+  const folded = new Map<string, TimelineEntry>();
+  for (const entry of entries) {
+    const { key, type, service, node, facts, time } = entry;
+    const kind = FOLDED.has(type) ? JSON.stringify([type, service, Object.entries(facts).sort()]) : key;
+    const first = folded.get(kind);
+    if (!first) folded.set(kind, entry);
+    else
+      folded.set(kind, {
+        ...first,
+        node: first.node === node ? node : '',
+        repeats: first.repeats + 1,
+        last_time: time,
+      });
+  }
+  return [...folded.values()];
 }

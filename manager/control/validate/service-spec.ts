@@ -1,9 +1,12 @@
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { withoutDigest } from '../../../model/image/reference.js';
+import { parseConstraint } from '../../../model/service/constraint.js';
+import { isJob } from '../../../model/service/mode.js';
+import { nextTime } from '../../../model/service/schedule.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { codec } from '../../../proto/messages.js';
-import type { ServiceSpec } from '../../../proto/types.js';
-import { checkAutoUpdate } from './auto-update.js';
+import type { Placement, RestartPolicy, ServiceSpec, UpdateConfig } from '../../../proto/types.js';
 import { checkCanary } from './canary.js';
 import { checkContainer } from './container.js';
 import { checkAttachments } from './attachments.js';
@@ -11,13 +14,11 @@ import { checkDependencies } from './dependencies.js';
 import { checkEndpoint } from './endpoint.js';
 import { checkLabels } from './labels.js';
 import { checkMode } from './mode.js';
-import { checkPlacement } from './placement.js';
 import { checkNetworkOwner } from './pods.js';
-import { isServiceName, knownWord, problem } from './problem.js';
+import { checkCount, isServiceName, knownWord, problem } from './problem.js';
 import { checkReady } from './ready.js';
 import { checkReferences } from './references.js';
 import { checkRequirements } from './resources.js';
-import { checkRestartPolicy, checkUpdateConfig } from './restart-and-update.js';
 import { checkRoutes } from './routes.js';
 import { checkVolumePolicies } from './volumes.js';
 
@@ -77,4 +78,43 @@ function checkName(name: string): void {
     );
   }
   if (!isServiceName(name)) throw problem(`name must be valid as a DNS name component: ${name}`);
+}
+
+function checkPlacement(placement: Placement | null): void {
+  if (!placement) return;
+  checkCount('placement constraints', placement.constraints, limits.constraints_max);
+  checkCount('placement preferences', placement.preferences, limits.preferences_max);
+  for (const constraint of placement.constraints) parseConstraint(constraint);
+}
+
+/** Throws if the schedule is invalid, or if newer images could never arrive or would cause harm. */
+function checkAutoUpdate(spec: ServiceSpec): void {
+  if (spec.auto_update === '') return;
+  nextTime(spec.auto_update, 0);
+  const { image, never_pull } = spec.task_template.container_spec;
+  if (never_pull) throw problem('auto-update needs a registry: nodes never pull the image of this service');
+  if (withoutDigest(image) !== image && !/:[^/]+$/.test(withoutDigest(image))) {
+    const why = `${image} is always the same. To keep it, use --auto-update ""`;
+    throw problem(`auto-update needs an image with a tag, such as nginx:1.27: ${why}`);
+  }
+  if (isJob(spec) && spec.schedule === '')
+    throw problem('auto-update would run this job again for each new image: give the job a schedule');
+}
+
+function checkRestartPolicy(policy: RestartPolicy | null): void {
+  if (!policy) return;
+  knownWord('restart condition', policy.condition);
+  if ((policy.delay ?? 0) < 0) throw problem('TaskSpec: restart-delay cannot be negative');
+  if ((policy.window ?? 0) < 0) throw problem('TaskSpec: restart-window cannot be negative');
+}
+
+function checkUpdateConfig(which: 'update' | 'rollback', config: UpdateConfig | null): void {
+  if (!config) return;
+  knownWord(`${which} order`, config.order);
+  knownWord(`${which} failure action`, config.failure_action);
+  if (config.delay < 0) throw problem(`TaskSpec: ${which}-delay cannot be negative`);
+  if (config.monitor < 0) throw problem(`TaskSpec: ${which}-monitor cannot be negative`);
+  if (!(config.max_failure_ratio >= 0 && config.max_failure_ratio <= 1)) {
+    throw problem(`TaskSpec: ${which}-maxfailureratio cannot be less than 0 or bigger than 1`);
+  }
 }
