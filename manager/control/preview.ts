@@ -10,7 +10,7 @@ import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js'
 import { makeNetwork, makeService, makeServiceSpec } from '../../proto/objects.js';
 import { preview } from '../scheduler/preview.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
-import { Draft } from '../store/draft.js';
+import { draftOf } from '../store/draft.js';
 import { portConflict } from '../store/ports.js';
 import { routeConflict } from '../store/routes.js';
 import type { StoreView } from '../store/types.js';
@@ -90,7 +90,7 @@ function* checkRouteClaims(
   removed: ReadonlySet<string>,
   named: (spec: ServiceSpec, check: () => void) => void,
 ): Steps {
-  const { services } = new Draft(view);
+  const { services } = draftOf(view);
   for (const name of removed) services.remove(view.services.byName(name)?.id ?? '');
   for (const service of wanted) services.put(service);
   yield* eachInSteps(wanted, (service) =>

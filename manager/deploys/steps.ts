@@ -18,7 +18,7 @@ import { creation, restoration, update } from '../control/service-writes.js';
 import { ofService } from '../control/validate/problem.js';
 import type { Moment } from '../orchestrator/plan.js';
 import { withAuthority } from '../revisions/service-history.js';
-import { Draft } from '../store/draft.js';
+import { draftOf } from '../store/draft.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { StoreChange } from '../store/types.js';
 import { write, type Step } from './revision.js';
@@ -42,7 +42,7 @@ export function nextSteps(
   if (open[0]?.port_givers.some((name) => unsettled.has(name))) return { changes: [] };
   const again = open[0] && dependentsAwaitedUntil(occasion, revision, open[0]);
   if (again !== undefined) return { changes: [], again };
-  const draft = new Draft(occasion.view);
+  const draft = draftOf(occasion.view);
   const groups: StoreChange[][] = [];
   for (const step of open.slice(0, limits.transaction_changes_max)) {
     if (groups.length > 0 && step.port_givers.length + step.dependents.length > 0) break;

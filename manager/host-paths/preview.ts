@@ -3,7 +3,7 @@ import { UNKNOWN } from '../../model/host-paths/calls.js';
 import { tracksHostPaths } from '../../model/host-paths/entries.js';
 import { firstTaskOf } from '../../model/volume/policy.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { Draft } from '../store/draft.js';
+import { draftOf } from '../store/draft.js';
 import type { StoreView } from '../store/types.js';
 import { askNodes, type AskOptions } from './ask.js';
 import { answered } from './records.js';
@@ -31,7 +31,7 @@ export async function withFreshPaths(
   if (paths.length === 0 || !tracksHostPaths(view.cluster())) return view;
   const questions = [...view.nodes.values()].map((node) => ({ node, paths }));
   const findings = await askNodes(options, questions, signal);
-  const draft = new Draft(view);
+  const draft = draftOf(view);
   for (const node of view.nodes.values()) {
     const fresh = paths.map((path) => answered(node, path, findings.get(node.id)?.get(path) ?? UNKNOWN, 0));
     draft.nodes.put({

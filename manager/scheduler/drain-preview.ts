@@ -11,7 +11,7 @@ import type { DrainPreview } from '../../proto/gen/swarm/v1/DrainPreview.js';
 import type { Node, Service, Task } from '../../proto/types.js';
 import { versionFor } from '../orchestrator/slot-version.js';
 import { movesWithVolume } from '../orchestrator/volumes.js';
-import { Draft } from '../store/draft.js';
+import { draftOf } from '../store/draft.js';
 import type { StoreView } from '../store/types.js';
 import { ClusterState } from './cluster-state.js';
 import { decisionsIn, draftVolumes } from './preview.js';
@@ -20,7 +20,7 @@ import { arriving, isLive } from './succession.js';
 
 /** It places all successors at once. A real drain moves them in turns, so equally good nodes may get other tasks. */
 export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<DrainPreview> {
-  const draft = new Draft(view);
+  const draft = draftOf(view);
   draft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
   const state = yield* ClusterState.of(draft, { now: () => now });
   const live = [...view.tasks.byNode(node.id)].filter(isLive);

@@ -19,7 +19,7 @@ import { hasEnded } from '../orchestrator/task.js';
 import { mustFollowMembers } from '../orchestrator/pods.js';
 import { excludesSuccessor, startsBesideOld } from '../orchestrator/volumes.js';
 import { joined, ownerTaskFor } from '../pods/members.js';
-import { Draft } from '../store/draft.js';
+import { draftOf, type Draft } from '../store/draft.js';
 import type { StoreView } from '../store/types.js';
 import { trackVolume } from '../volumes/records.js';
 import { ClusterState } from './cluster-state.js';
@@ -48,7 +48,7 @@ export function* preview(
   now: Millis,
 ): Steps<Pick<PreviewResponse, 'services'>> {
   const clock: Pick<Clock, 'now'> = { now: () => now };
-  const draft = new Draft(view);
+  const draft = draftOf(view);
   const state = yield* ClusterState.of(draft, clock);
   const images = specs.flatMap(({ task_template: { container_spec: it } }) => (it.never_pull ? [it.image] : []));
   for (const info of state.nodes.values()) info.node = assumingImages(info.node, images);

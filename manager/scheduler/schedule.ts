@@ -10,7 +10,7 @@ import type { Node, Task, TaskStatus } from '../../proto/types.js';
 import { hasUncheckedPaths, pathTermsOf } from '../host-paths/terms.js';
 import { pathError } from '../host-paths/waits.js';
 import { podDemand } from '../pods/demand.js';
-import { Draft } from '../store/draft.js';
+import { draftOf, type Draft } from '../store/draft.js';
 import type { ClusterState, Group } from './cluster-state.js';
 import type { NodeInfo } from './node-info.js';
 import { Demands } from './demands.js';
@@ -104,7 +104,7 @@ class Pass {
     this.#state = state;
     this.#predecessors = new Predecessors(state);
     this.#keptRoom = new KeptRoom(state);
-    this.#draft = new Draft(state.view);
+    this.#draft = draftOf(state.view);
     this.#now = now;
     this.#most = most;
     this.#timestamp = rfc3339(now);

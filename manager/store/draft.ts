@@ -2,7 +2,7 @@
 import { STACK_LABEL } from '../../model/labels.js';
 import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
-import type { Cluster, Node, Service, Task, Volume } from '../../proto/types.js';
+import type { Node, Service, Task, Volume } from '../../proto/types.js';
 import { claimKeys } from './ports.js';
 import { namedIds } from './references.js';
 import type { StoreView, Table } from './types.js';
@@ -93,53 +93,21 @@ class Volumes extends DraftTable<Volume, StoreView['volumes']> {
 }
 
 /** Services, tasks, volumes and nodes can be changed. Later commits show through, except in the changed objects. */
-export class Draft implements StoreView {
-  readonly index: number;
+export interface Draft extends StoreView {
   readonly services: Services;
   readonly tasks: Tasks;
   readonly volumes: Volumes;
-  readonly clusters: StoreView['clusters'];
   readonly nodes: DraftTable<Node, StoreView['nodes']>;
-  readonly secrets: StoreView['secrets'];
-  readonly configs: StoreView['configs'];
-  readonly networks: StoreView['networks'];
-  readonly backupTargets: StoreView['backupTargets'];
-  readonly serviceRevisions: StoreView['serviceRevisions'];
-  readonly stackRevisions: StoreView['stackRevisions'];
-  readonly incidents: StoreView['incidents'];
-  readonly notices: StoreView['notices'];
-  readonly silences: StoreView['silences'];
-  readonly alertChannels: StoreView['alertChannels'];
-  readonly grants: StoreView['grants'];
-  readonly certificates: StoreView['certificates'];
-  readonly issuers: StoreView['issuers'];
-  readonly dnsZones: StoreView['dnsZones'];
-  readonly #cluster: Cluster | undefined;
+}
 
-  constructor(view: StoreView) {
-    this.index = view.index;
-    this.services = new Services(view.services);
-    this.tasks = new Tasks(view.tasks);
-    this.volumes = new Volumes(view.volumes);
-    this.clusters = view.clusters;
-    this.nodes = new DraftTable(view.nodes);
-    this.secrets = view.secrets;
-    this.configs = view.configs;
-    this.networks = view.networks;
-    this.backupTargets = view.backupTargets;
-    this.serviceRevisions = view.serviceRevisions;
-    this.stackRevisions = view.stackRevisions;
-    this.incidents = view.incidents;
-    this.notices = view.notices;
-    this.silences = view.silences;
-    this.alertChannels = view.alertChannels;
-    this.grants = view.grants;
-    this.certificates = view.certificates;
-    this.issuers = view.issuers;
-    this.dnsZones = view.dnsZones;
-    this.#cluster = view.cluster();
-  }
-  cluster(): Cluster | undefined {
-    return this.#cluster;
-  }
+export function draftOf(view: StoreView): Draft {
+  const cluster = view.cluster();
+  return {
+    ...view,
+    services: new Services(view.services),
+    tasks: new Tasks(view.tasks),
+    volumes: new Volumes(view.volumes),
+    nodes: new DraftTable(view.nodes),
+    cluster: () => cluster,
+  };
 }

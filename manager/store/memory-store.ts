@@ -15,10 +15,11 @@ import { isNewRun } from '../../model/service/mode.js';
 import type { Node, Service, ServiceRevision, Task } from '../../proto/types.js';
 import type { StateMachine } from '../../raft/state-machine.js';
 import { frozen } from './frozen.js';
+import { emptyTables } from './kinds.js';
+import type { ObjectTable } from './object-table.js';
 import { keepsOrigins } from './origin.js';
 import { refusalOf } from './refusal.js';
 import { snapshotOf, tablesFrom } from './snapshot.js';
-import { Tables, type ObjectTable } from './tables.js';
 import {
   completed,
   completedRevision,
@@ -45,7 +46,7 @@ export type WriteCheck = (view: StoreView, change: StoreChange) => void;
 
 export class MemoryStore implements Store, StateMachine<ApplyResult> {
   readonly #clock: Clock;
-  readonly #tables = new Tables();
+  readonly #tables = emptyTables();
   readonly #listeners = new Set<(commit: Commit) => void>();
   readonly #check: WriteCheck | undefined;
   #proposer: Proposer | undefined;

@@ -2,7 +2,7 @@
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { usesMesh } from '../../model/network/needs.js';
 import type { Network, Service } from '../../proto/types.js';
-import { TABLE_OF, tableOf } from './kinds.js';
+import { holderOfName, isNamedKind, tableOf, type NamedKind } from './kinds.js';
 import { claimKeys, gainsMesh, portConflict } from './ports.js';
 import { danglingReference, extensionsOf, ingressOf, userOf, type Lookup, type ReferredKind } from './references.js';
 import { routeConflict, type RouteLookup } from './routes.js';
@@ -21,19 +21,9 @@ export function refusalOf(changes: readonly LoggedChange[], view: StoreView): Sw
   return undefined;
 }
 
-const NAMED = [
-  'service',
-  'secret',
-  'config',
-  'network',
-  'backup_target',
-  'alert_channel',
-  'dns_zone',
-] as const satisfies readonly Kind[];
-type NamedKind = (typeof NAMED)[number];
 type NamedChange = Extract<LoggedChange, { kind: NamedKind }>;
 
-const isNamed = (change: LoggedChange): change is NamedChange => (NAMED as readonly Kind[]).includes(change.kind);
+const isNamed = (change: LoggedChange): change is NamedChange => isNamedKind(change.kind);
 
 /** The state after the transaction's changes so far. */
 class Overlay implements Lookup, RouteLookup {
@@ -114,10 +104,7 @@ class Overlay implements Lookup, RouteLookup {
     const { kind, object, action } = change;
     if (action === 'remove') {
       const name = tableOf(this.#view, kind).get(object.id)?.spec.name ?? object.id; // the log contains only the id
-      const user =
-        kind === 'service' || kind === 'backup_target' || kind === 'alert_channel' || kind === 'dns_zone'
-          ? undefined
-          : userOf(this, kind, object.id);
+      const user = (kind === 'secret' || kind === 'config' || kind === 'network') && userOf(this, kind, object.id);
       if (user) return swarmError('IN_USE', { kind, name, users: `service: ${user.spec.name}` });
       return kind === 'network' ? this.#refusalOfMeshless(object.id) : undefined;
     }
@@ -153,7 +140,7 @@ class Overlay implements Lookup, RouteLookup {
   }
   #isNameTaken(kind: NamedKind, id: string, name: string): boolean {
     if (this.#names.has(`${kind} ${name}`)) return true;
-    const holder = this.#view[TABLE_OF[kind]].byName(name);
+    const holder = holderOfName(this.#view, kind, name);
     return holder !== undefined && holder.id !== id && !this.#named.has(`${kind} ${holder.id}`);
   }
 }

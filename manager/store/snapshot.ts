@@ -10,8 +10,7 @@ import { codec } from '../../proto/messages.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Task } from '../../proto/types.js';
 import { frozen } from './frozen.js';
-import { KINDS, tableOf } from './kinds.js';
-import { Tables } from './tables.js';
+import { emptyTables, KINDS, tableOf, type Tables } from './kinds.js';
 import type { Kind, ObjectOf, StoreView } from './types.js';
 
 const snapshotCodec = codec<StoreSnapshotInput, StoreSnapshot>('StoreSnapshot');
@@ -47,7 +46,7 @@ function* encoded(
 
 /** Returns new tables with the content of a snapshot. Rejects if it cannot be read. */
 export async function tablesFrom(snapshot: Pieces): Promise<Tables> {
-  const tables = new Tables();
+  const tables = emptyTables();
   for (const part of partsOf(snapshot, CODING_BYTES)) {
     const stored = snapshotCodec.decode(part);
     tables.index ||= stored.index;

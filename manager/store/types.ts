@@ -2,51 +2,10 @@ import type { Cancel } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
 import type { Note, TimelineEntry } from '../../model/timeline/types.js';
 import type { Origin } from '../../proto/gen/swarm/v1/Origin.js';
-import type {
-  AlertChannel,
-  BackupTarget,
-  Cluster,
-  Config,
-  DnsZone,
-  Grant,
-  Incident,
-  Issuer,
-  Network,
-  Node,
-  Notice,
-  Secret,
-  Service,
-  ServiceRevision,
-  Silence,
-  SiteCertificate,
-  StackRevision,
-  Task,
-  Volume,
-} from '../../proto/types.js';
+import type { Kind, ObjectOf, StoreView } from './kinds.js';
 
-/** The kinds of object the cluster stores. */
-export interface ObjectOf {
-  cluster: Cluster;
-  node: Node;
-  service: Service;
-  task: Task;
-  secret: Secret;
-  config: Config;
-  network: Network;
-  volume: Volume;
-  backup_target: BackupTarget;
-  service_revision: ServiceRevision;
-  stack_revision: StackRevision;
-  incident: Incident;
-  notice: Notice;
-  silence: Silence;
-  alert_channel: AlertChannel;
-  grant: Grant;
-  certificate: SiteCertificate;
-  issuer: Issuer;
-  dns_zone: DnsZone;
-}
-export type Kind = keyof ObjectOf;
+export type { Table } from './object-table.js';
+export type { Kind, ObjectOf, StoreView };
 
 /**
  * One wanted write. For `update` and `remove`, `object.version` is the version from which the change was decided. If
@@ -88,64 +47,6 @@ export interface WriteOptions {
   loop?: string;
   /** Facts that no change shows. They are committed with the changes, and also if there are none. */
   notes?: readonly Note[];
-}
-
-export interface Table<T> {
-  readonly size: number;
-  get(id: string): T | undefined;
-  values(): Iterable<T>;
-}
-
-/**
- * What is stored at present. Values are immutable: a later write creates new ones. Finish iterating before you await.
- */
-export interface StoreView {
-  /** Raft index of the last applied transaction. */
-  readonly index: number;
-  readonly clusters: Table<Cluster>;
-  readonly nodes: Table<Node>;
-  readonly services: Table<Service> & {
-    byName(name: string): Service | undefined;
-    /** Returns the services with this name, ignoring case. */
-    byCaselessName(name: string): Iterable<Service>;
-    byStack(stack: string): Iterable<Service>;
-    /** Returns the services that publish a port with this key (ports.ts), or would do so again after a rollback. */
-    byPort(key: string): Iterable<Service>;
-    /** Returns the services that name the network in their present or previous specification. */
-    byNetwork(networkId: string): Iterable<Service>;
-    /** The same for a secret or config. */
-    byPayload(id: string): Iterable<Service>;
-    /** Returns the services with a route for this host in their present or previous specification. */
-    byRouteHost(host: string): Iterable<Service>;
-    /** Returns the services whose tasks share the network of the service with this name. */
-    byNetworkOwner(name: string): Iterable<Service>;
-  };
-  readonly tasks: Table<Task> & {
-    byService(serviceId: string): Iterable<Task>;
-    byNode(nodeId: string): Iterable<Task>;
-    /** Returns the tasks in one slot of a replicated service. */
-    bySlot(serviceId: string, slot: number): Iterable<Task>;
-    /** Returns the tasks that mount a local volume of this name (model/volume/names.ts). */
-    byVolume(name: string): Iterable<Task>;
-  };
-  readonly secrets: Table<Secret> & { byName(name: string): Secret | undefined };
-  readonly configs: Table<Config> & { byName(name: string): Config | undefined };
-  readonly networks: Table<Network> & { byName(name: string): Network | undefined };
-  readonly volumes: Table<Volume> & { byName(name: string): Iterable<Volume> };
-  readonly backupTargets: Table<BackupTarget> & { byName(name: string): BackupTarget | undefined };
-  /** Both return the oldest first. */
-  readonly serviceRevisions: Table<ServiceRevision> & { byService(serviceId: string): ServiceRevision[] };
-  readonly stackRevisions: Table<StackRevision> & { byStack(stack: string): StackRevision[] };
-  readonly incidents: Table<Incident>;
-  readonly notices: Table<Notice>;
-  readonly silences: Table<Silence>;
-  readonly alertChannels: Table<AlertChannel> & { byName(name: string): AlertChannel | undefined };
-  readonly grants: Table<Grant>;
-  readonly certificates: Table<SiteCertificate> & { byHost(host: string): SiteCertificate | undefined };
-  readonly issuers: Table<Issuer>;
-  readonly dnsZones: Table<DnsZone> & { byName(name: string): DnsZone | undefined };
-  /** Returns the only cluster object, or undefined before there is one. */
-  cluster(): Cluster | undefined;
 }
 
 export interface Store {

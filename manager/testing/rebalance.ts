@@ -5,12 +5,12 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
-import { Tables } from '../store/tables.js';
 import { planMoves } from '../rebalance/plan.js';
+import { emptyTables } from '../store/kinds.js';
 
 /** For tests: nodes and running tasks, without a store. */
 export class Scene {
-  readonly view = new Tables();
+  readonly view = emptyTables();
 
   node(id: string, input: NodeInput = {}): this {
     this.view.nodes.put(makeNode({ status: { state: 'ready' }, ...input, id }));

@@ -1,0 +1,162 @@
+/** A table of immutable objects by their ids, with indexes. */
+import { must } from '../../lib/assert.js';
+
+export interface Table<T> {
+  readonly size: number;
+  get(id: string): T | undefined;
+  values(): Iterable<T>;
+}
+
+/** What a table needs of its indexes. */
+interface TableIndex<T> {
+  put(row: T, old: T | undefined): void;
+  delete(row: T): void;
+  /** Takes the content of the same index of another table. */
+  adopt(other: this): void;
+}
+
+/**
+ * Finds rows by another key than their id, in the order in which they got that key. A lookup costs as much as it finds.
+ * Contains only ids, so a write that does not change the key costs only the comparison.
+ */
+class Index<T extends { id: string }> implements TableIndex<T> {
+  #rows: ReadonlyMap<string, T>;
+  readonly #keyOf: (row: T) => string;
+  readonly #hasSameKey: (a: T, b: T) => boolean;
+  /** Most slots have one task: a set for each of them would need more memory than the tasks. */
+  #groups = new Map<string, string | Set<string>>();
+
+  /**
+   * Rows whose key is '' are left out. `hasSameKey`: compares the keys of two rows, for keys that are expensive to
+   * compute.
+   */
+  constructor(
+    rows: ReadonlyMap<string, T>,
+    keyOf: (row: T) => string,
+    hasSameKey = (a: T, b: T): boolean => keyOf(a) === keyOf(b),
+  ) {
+    this.#rows = rows;
+    this.#keyOf = keyOf;
+    this.#hasSameKey = hasSameKey;
+  }
+  *get(key: string): Generator<T, void> {
+    const ids = this.#groups.get(key) ?? [];
+    for (const id of typeof ids === 'string' ? [ids] : ids) yield must(this.#rows.get(id), `the row ${id} of an index`);
+  }
+  put(row: T, old: T | undefined): void {
+    if (old) {
+      if (this.#hasSameKey(row, old)) return;
+      this.delete(old);
+    }
+    const key = this.#keyOf(row);
+    if (key === '') return;
+    const group = this.#groups.get(key);
+    if (group === undefined) this.#groups.set(key, row.id);
+    else if (typeof group !== 'string') group.add(row.id);
+    else if (group !== row.id) this.#groups.set(key, new Set([group, row.id]));
+  }
+  adopt(other: this): void {
+    this.#rows = other.#rows;
+    this.#groups = other.#groups;
+  }
+  delete(row: T): void {
+    const key = this.#keyOf(row);
+    const group = this.#groups.get(key);
+    if (group === undefined) return;
+    if (typeof group !== 'string') group.delete(row.id);
+    if (typeof group === 'string' ? group === row.id : group.size === 0) this.#groups.delete(key);
+  }
+}
+
+/** Finds rows by any number of keys. Each write computes all keys of the row, unless `hasSameKeys` spares it. */
+class MultiIndex<T extends { id: string }> implements TableIndex<T> {
+  #rows: ReadonlyMap<string, T>;
+  readonly #keysOf: (row: T) => readonly string[];
+  readonly #hasSameKeys: ((a: T, b: T) => boolean) | undefined;
+  #groups = new Map<string, Set<string>>();
+
+  constructor(
+    rows: ReadonlyMap<string, T>,
+    keysOf: (row: T) => readonly string[],
+    hasSameKeys?: (a: T, b: T) => boolean,
+  ) {
+    this.#hasSameKeys = hasSameKeys;
+    this.#rows = rows;
+    this.#keysOf = keysOf;
+  }
+  *get(key: string): Generator<T, void> {
+    for (const id of this.#groups.get(key) ?? []) yield must(this.#rows.get(id), `the row ${id} of an index`);
+  }
+  put(row: T, old: T | undefined): void {
+    if (old && this.#hasSameKeys?.(row, old)) return;
+    if (old) this.delete(old);
+    for (const key of this.#keysOf(row)) {
+      const group = this.#groups.get(key);
+      if (group) group.add(row.id);
+      else this.#groups.set(key, new Set([row.id]));
+    }
+  }
+  adopt(other: this): void {
+    this.#rows = other.#rows;
+    this.#groups = other.#groups;
+  }
+  delete(row: T): void {
+    for (const key of this.#keysOf(row)) {
+      const group = this.#groups.get(key);
+      group?.delete(row.id);
+      if (group?.size === 0) this.#groups.delete(key);
+    }
+  }
+}
+
+export class ObjectTable<T extends { id: string }> implements Table<T> {
+  #rows = new Map<string, T>();
+  readonly #indexes: TableIndex<T>[] = [];
+
+  get size(): number {
+    return this.#rows.size;
+  }
+  get(id: string): T | undefined {
+    return this.#rows.get(id);
+  }
+  values(): Iterable<T> {
+    return this.#rows.values();
+  }
+  put(row: T): void {
+    const old = this.#rows.get(row.id);
+    this.#rows.set(row.id, row);
+    for (const index of this.#indexes) index.put(row, old);
+  }
+  delete(id: string): void {
+    const row = this.#rows.get(id);
+    if (!row) return;
+    this.#rows.delete(id);
+    for (const index of this.#indexes) index.delete(row);
+  }
+  /** Takes the content of `other`, which must not be used again. */
+  adopt(other: this): void {
+    this.#rows = other.#rows;
+    for (const [place, index] of this.#indexes.entries()) index.adopt(must(other.#indexes[place], 'the same index'));
+  }
+  /** Must be called while the table is empty: it does not add existing rows. */
+  protected addIndex(keyOf: (row: T) => string, hasSameKey?: (a: T, b: T) => boolean): Index<T> {
+    const index = new Index(this.#rows, keyOf, hasSameKey);
+    this.#indexes.push(index);
+    return index;
+  }
+  protected addMultiIndex(keysOf: (row: T) => readonly string[], hasSameKeys?: (a: T, b: T) => boolean): MultiIndex<T> {
+    const index = new MultiIndex(this.#rows, keysOf, hasSameKeys);
+    this.#indexes.push(index);
+    return index;
+  }
+}
+
+/** A table of objects with unique names. */
+export class NamedTable<T extends { id: string; spec: { name: string } }> extends ObjectTable<T> {
+  readonly #byName = this.addIndex((row) => row.spec.name);
+
+  byName(name: string): T | undefined {
+    for (const row of this.#byName.get(name)) return row;
+    return undefined;
+  }
+}
