@@ -59,7 +59,9 @@ export class Spool {
   }
 
   async chains(): Promise<string[]> {
-    return (await this.#lines(`ls ${SPOOL}`)).filter((name) => CHAIN.test(name));
+    return (
+      await this.#lines(`cd ${SPOOL}; for name in *; do [ ! -d "$name" ] || [ -L "$name" ] || echo "$name"; done`)
+    ).filter((name) => CHAIN.test(name));
   }
 
   /** Fills PART_PATH with what the chain has now. Without a time in `received`, that of the last call stays. */
