@@ -56,9 +56,9 @@ export async function checkLoaded(volumes: LoaderVolumes, signal: AbortSignal): 
   const shadow = written.find(({ isShadow }) => isShadow);
   if (shadow) throw notLoaded(`${shadowed(volumes, shadow.target)}. ${howToMarkCache([shadow.target])}`);
   if (await hasNewData(stagingFolder, startedAt, signal)) return;
-  const [elsewhere] = written;
-  const advice = elsewhere
-    ? `${service} has written to ${elsewhere.target} instead. ${remount(volumes, elsewhere.target)}`
+  const [other] = written;
+  const advice = other
+    ? `${service} has written to ${other.target} instead. ${remount(volumes, other.target)}`
     : `Check that it reads the dump from its standard input, and that ${service} mounts the volume where it keeps its data`;
   throw notLoaded(`"load" has written no data to the volume ${name}. ${advice}`);
 }

@@ -160,3 +160,15 @@ test("role deploy: only an administrator's own route lets its hosts into a zone"
   await update({ spec: both });
   assert.deepEqual(allowed(), ['mail.lan', 'own.lan']);
 });
+
+test("role deploy: an administrator's deploy approves its hosts, also if nothing else changes", async () => {
+  const { store, asAdmin } = await setUp();
+  const stored = store.view.services.byName('bank_site') ?? assert.fail();
+  await store.update(() => [
+    { action: 'update', kind: 'service', object: { ...stored, unapproved_hosts: ['www.bank.lan'] } },
+  ]);
+  const isAllowed = () => mayUseZone('www.bank.lan', makeDnsZone({}), store.view.services);
+  assert.equal(isAllowed(), false);
+  await asAdmin('deployStack', { stack: 'bank', id: 'r1', services: [{ spec: stored.spec }] });
+  assert.equal(isAllowed(), true);
+});
