@@ -17,6 +17,8 @@ export type Action =
   | { kind: 'set-availability'; node: string; availability: 'active' | 'pause' | 'drain'; moveVolumes?: boolean }
   /** `volume` as in `swarm volume move`. `node` "": the managers choose. */
   | { kind: 'move-volume'; volume: string; node: string }
+  /** The last good backup of a volume whose data is lost. */
+  | { kind: 'restore-volume'; volume: string; node: string }
   /** `target` as in `swarm alert silence`; "": the cluster. `duration`: "2h". */
   | { kind: 'silence'; target: string; duration: string; comment: string }
   | { kind: 'end-silence'; target: string }

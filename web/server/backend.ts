@@ -22,7 +22,7 @@ export type PageMethod =
   | 'listRoutes'
   | 'listGrants'
   | 'revokeGrants'
-  | 'moveVolume'
+  | `${'move' | 'restore'}Volume`
   | 'cancelVolumeOperation'
   | `preview${'Drain' | 'Move'}`
   | 'promote'

@@ -97,7 +97,10 @@ export const AvailabilityFields = ({ action, onChange }: FieldsProps<ActionOf<'s
     </label>
   ) : null;
 
-export function MoveFields({ action, onChange }: FieldsProps<ActionOf<'move-volume'>>) {
+export function DestinationFields<A extends ActionOf<'move-volume' | 'restore-volume'>>({
+  action,
+  onChange,
+}: FieldsProps<A>) {
   const all = nodes.all().toSorted((a, b) => naturalOrder(a.name, b.name));
   return (
     <Field label="To node">

@@ -7,7 +7,7 @@ import {
   AvailabilityFields,
   ChannelFields,
   ImageFields,
-  MoveFields,
+  DestinationFields,
   ScaleFields,
   SilenceFields,
   type FieldsProps,
@@ -74,7 +74,13 @@ const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
     title: ({ volume }) => `Move volume ${volume}`,
     button: ({ node }) => (node === '' ? 'Move the volume' : `Move to ${nodeName(node)}`),
     watch: ({ volume }) => to.volume(volume),
-    Fields: MoveFields,
+    Fields: DestinationFields,
+  },
+  'restore-volume': {
+    title: ({ volume }) => `Restore volume ${volume}`,
+    button: ({ node }) => (node === '' ? 'Restore the backup' : `Restore on ${nodeName(node)}`),
+    watch: ({ volume }) => to.volume(volume),
+    Fields: DestinationFields,
   },
   silence: {
     title: () => 'Silence alerts',

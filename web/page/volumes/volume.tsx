@@ -1,5 +1,5 @@
 /** One volume: where its data is, who uses it, and how it is protected. */
-import { ArrowRightLeft } from 'lucide-preact';
+import { ArchiveRestore, ArrowRightLeft } from 'lucide-preact';
 import type { Operation, VolumeDetail } from '../../protocol/volumes.js';
 import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
@@ -12,6 +12,7 @@ import { Table, type Column } from '../ui/table.js';
 import { Ago, Sentence } from '../ui/text.js';
 import { TroublesOf } from '../ui/troubles.js';
 import { Backups } from './backups.js';
+import { offerFor } from './offer.js';
 import { NodeOf, OPERATIONS, ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
 
 export function VolumeView({ name }: { name: string }) {
@@ -22,15 +23,7 @@ export function VolumeView({ name }: { name: string }) {
       title={data?.id ?? name}
       trail={[['Volumes', '/volumes']]}
       status={data && <Status {...standingOfVolume(data)} />}
-      actions={
-        data?.home &&
-        !data.isShared &&
-        !data.isMissing && (
-          <ActionButton icon={ArrowRightLeft} action={{ kind: 'move-volume', volume: data.ref, node: '' }}>
-            Move
-          </ActionButton>
-        )
-      }
+      actions={data && <Offer volume={data} />}
     >
       <Answered answer={answer} lines={6}>
         {(volume) => (
@@ -60,6 +53,16 @@ export function VolumeView({ name }: { name: string }) {
       </Answered>
     </View>
   );
+}
+
+const OFFERS = {
+  'move-volume': { icon: ArrowRightLeft, children: 'Move' },
+  'restore-volume': { icon: ArchiveRestore, children: 'Restore' },
+};
+
+function Offer({ volume }: { volume: VolumeDetail }) {
+  const kind = offerFor(volume);
+  return kind ? <ActionButton {...OFFERS[kind]} action={{ kind, volume: volume.ref, node: '' }} /> : null;
 }
 
 const UnderWay = ({ kind, text, share, requestedAt }: Operation) => (

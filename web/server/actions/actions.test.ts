@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import test from 'node:test';
+import { BackupWorld } from '../../../manager/backups/testing/backup-world.js';
 import { standIn } from '../../../manager/channels/testing/stand-ins.js';
 import { AlertWorld } from '../../../manager/testing/alerts.js';
 import { shop } from '../../../manager/testing/deploys.js';
@@ -189,6 +190,22 @@ test('actions: the plans of a move and of a drain name the folders that stay beh
     const { warnings } = await tab.ask('action.plan', action);
     assert.match(warnings.join('\n'), /^db\.1 moves away from h1, but the data in \/srv\/db stays on that host[^\n]*$/);
   }
+});
+
+test('actions: a restore brings back the volume of a lost node, and replaces no data that is there', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const tab = await pageOn(t, world.cluster)();
+  const action = { kind: 'restore-volume', volume: 'data', node: 'h2' } as const;
+  await assert.rejects(tab.ask('action.plan', action), /it has no backup/);
+  await world.backUp();
+  const { command, basis } = await tab.ask('action.plan', action);
+  assert.equal(command, 'swarm volume restore --node h2 data');
+  await assert.rejects(tab.ask('action.run', { action, basis }), { code: 'RESTORE_REPLACES' });
+  const object = makeNode({ ...world.cluster.view.nodes.get('h1'), status: { state: 'down' } });
+  await world.cluster.write({ action: 'update', kind: 'node', object });
+  await tab.ask('action.run', { action, basis });
+  await world.pass(10_000);
+  assert.equal(world.runsOn, 'h2');
 });
 
 const start = (): Promise<AlertWorld> => AlertWorld.start();

@@ -1,13 +1,14 @@
-/** `swarm volume move`. */
+/** `swarm volume move` and `restore`. */
 import * as v from 'valibot';
-import { hasCode, messageOf } from '../../../lib/errors.js';
+import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { exactRef } from '../../../model/volume/names.js';
+import { restorableOf } from '../../../model/volume/restorable.js';
 import { tasksText, type Effect } from '../../../stackfiles/plan/effects.js';
 import { name } from '../row.js';
 import { change, needless, planOf, swarm, typed, type Kinds } from './kind.js';
 
-export const volumeKinds: Kinds<'move-volume'> = {
+export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
   'move-volume': {
     shape: v.object({ kind: v.literal('move-volume'), volume: name, node: typed(512) }),
     async prepare({ volume: ref, node: asked }, { cluster, call, mirror }) {
@@ -40,6 +41,35 @@ export const volumeKinds: Kinds<'move-volume'> = {
         async run() {
           await cluster.moveVolume(request, call);
           return { text: `volume ${volume.name} is being moved to ${to}` };
+        },
+      };
+    },
+  },
+  'restore-volume': {
+    shape: v.object({ kind: v.literal('restore-volume'), volume: name, node: typed(512) }),
+    async prepare({ volume: ref, node }, { cluster, call }) {
+      const volume = await cluster.getVolume({ ref }, call);
+      const { backup_status: status } = volume;
+      if (status.last_good_at === '')
+        throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: 'it has no backup' });
+      const snapshot = status.suspect ? status.last_snapshot : '';
+      const flags = [...(node ? ['--node', node] : []), ...(snapshot ? ['--snapshot', snapshot] : [])];
+      const time = `${(restorableOf(status)?.until ?? status.last_good_at).slice(0, 19).replace('T', ' ')} UTC`;
+      const effects: Effect[] = [
+        { kind: 'move', text: `restores the data of ${time} on ${node || 'a node that fits'}` },
+      ];
+      return {
+        plan: planOf(swarm('volume', 'restore', ...flags, ref), [volume.id, volume.generation, status.last_snapshot], {
+          changes: [change('update', 'volume', volume.name, { effects })],
+          notes: ['No copy is deleted. If the old one returns, you choose which to keep'],
+          warnings: [`its tasks go on without what was written after ${time}`],
+        }),
+        async run() {
+          const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };
+          // Without `replace`, the managers refuse if the data is back.
+          const request = { ref: exactRef(volume), node, backup, test: false, replace: false, before_revision: 0 };
+          await cluster.restoreVolume(request, call);
+          return { text: `volume ${volume.name} is being restored` };
         },
       };
     },

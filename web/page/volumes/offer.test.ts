@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Place } from '../../protocol/volumes.js';
+import { offerFor } from './offer.js';
+
+const offer = (standing: Place['standing'], more = {}) =>
+  offerFor({ home: { node: 'h1', standing }, isShared: false, isMissing: false, lastBackupAt: 'today', ...more });
+
+test('offer: data that is out of reach can be restored if it has a backup, and never moved', () => {
+  assert.equal(offer('up'), 'move-volume');
+  for (const lost of [offer('down'), offer('removed'), offer('up', { isMissing: true })])
+    assert.equal(lost, 'restore-volume');
+  assert.equal(offer('down', { lastBackupAt: '' }), undefined);
+});
