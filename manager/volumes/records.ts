@@ -1,6 +1,7 @@
 /** Keeps the records of one volume name in step with its services and tasks. Pure. */
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
+import { PURPOSES_LEVEL } from '../../model/features/table.js';
 import { isReproducible } from '../../model/project/mounts.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { isJob } from '../../model/service/mode.js';
@@ -17,10 +18,12 @@ import {
   withoutTrueCopy,
 } from '../../model/volume/copies.js';
 import { lastingName, volumeNamesOf, writesTo, type Mounter } from '../../model/volume/names.js';
+import { purposeOf } from '../../model/volume/purpose.js';
 import { recordToShare } from '../../model/volume/sharing.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
 import { makeVolume, sameMessage } from '../../proto/objects.js';
 import type { OnLoss, Service, Task, Volume, VolumePolicy } from '../../proto/types.js';
+import { clusterLevel } from '../features/levels.js';
 import { hasCrashed } from '../orchestrator/restart.js';
 import { fitsPlacement } from '../../model/service/placement.js';
 import type { StoreChange, StoreView } from '../store/types.js';
@@ -333,7 +336,16 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
     has_data: volume.has_data || users.some(hasFilled),
     copies: isWritten ? copies.map(outdated) : copies,
     policy,
+    purposes: clusterLevel(view) < PURPOSES_LEVEL ? volume.purposes : purposesOf(volume, users),
   };
+}
+
+/** Earlier ones stay while there is room, since the services of a stack are removed one by one. */
+function purposesOf({ name, purposes }: Volume, users: readonly User[]): string[] {
+  const present = users.flatMap(({ service: { spec } }) =>
+    spec.task_template.container_spec.mounts.filter(({ source }) => source === name).map((one) => purposeOf(spec, one)),
+  );
+  return [...new Set([...present.sort(), ...purposes])].slice(0, limits.volume_former_services_max).sort();
 }
 
 /** The safest choice first. */

@@ -97,6 +97,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'project files', level: 12, marks: ['ContainerSpec.project_mounts'] },
   { name: '--allow-partial', level: 13, marks: ['BackupChoice.allow_partial'] },
   { name: 'the record of unapproved hosts', level: 13, marks: ['Service.unapproved_hosts'] },
+  { name: 'the purposes of volumes', level: 13, marks: ['Volume.purposes'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -151,3 +152,5 @@ export const ENCRYPTION_LEVEL = 12;
 export const VERIFIED_LEVEL = 13;
 /** From this level on, a service that loses its confinement records which hosts the role `deploy` has given it. */
 export const UNAPPROVED_HOSTS_LEVEL = 13;
+/** From this level on, the record of a volume says which programs have mounted it where. */
+export const PURPOSES_LEVEL = 13;

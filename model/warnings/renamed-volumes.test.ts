@@ -53,3 +53,12 @@ test('a stack under a new name is told of the unused data that the same service 
   for (const more of [{ in_use: true }, { services: ['s_cache'] }, { services: ['t_db'] }])
     assert.equal(await warnings(next, { volumes: [record('s_data', { ...former, ...more })] }), '');
 });
+
+test('of several former stacks, one is named, and none if an engine has the new volume', async () => {
+  const next = db([named('shop_data')], { name: 'shop_db', labels: { [STACK_LABEL]: 'shop' } });
+  const of = (stack: string) => record(`${stack}_data`, { services: [`${stack}_db`], in_use: false });
+  assert.equal(await warnings(next, { volumes: [of('cloud')] }), '');
+  const volumes = [of('shop1'), of('shop2')];
+  assert.match(await warnings(next, { volumes }), /^[^\n]*former stack shop\d[^\n]*$/);
+  assert.equal(await warnings(next, { volumes, existing: ['shop_data'] }), '');
+});

@@ -6,10 +6,10 @@ import { isWithin } from '../host-paths/binds.js';
 import { shortName, STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { localVolumes } from '../service/local-volumes.js';
-import { isFollowed } from '../volume/copies.js';
+import { isFollowed, isUsedBy } from '../volume/copies.js';
 import { lastingName } from '../volume/names.js';
 import { firstTaskOf } from '../volume/policy.js';
-import { isUsedBy } from '../volume/copies.js';
+import { purposeOf } from '../volume/purpose.js';
 import { hasLocalData, type VolumeFacts } from './volume-facts.js';
 
 /** The data that a new volume lacks. */
@@ -21,11 +21,21 @@ interface Left {
   next: string;
 }
 
-export function renamedVolumeWarnings(spec: ServiceSpec, before: ServiceSpec | null, facts: VolumeFacts): string[] {
-  return localMounts(spec).flatMap((mount) =>
-    before ? replacedWarnings(spec, before, mount, facts) : otherStackWarnings(spec, mount, facts),
-  );
+export interface Renaming {
+  /** The new volume. The warning is wrong if an engine has it already, which the records do not tell. */
+  source: string;
+  text: string;
 }
+
+export function renamedVolumeWarnings(spec: ServiceSpec, before: ServiceSpec | null, facts: VolumeFacts): string[] {
+  return before ? localMounts(spec).flatMap((mount) => replacedWarnings(spec, before, mount, facts)) : [];
+}
+
+/** For a new service. */
+export const renamedStackWarnings = (spec: ServiceSpec, facts: VolumeFacts): Renaming[] =>
+  localMounts(spec).flatMap((mount) =>
+    otherStackWarnings(spec, mount, facts).map((text) => ({ source: mount.source, text })),
+  );
 
 function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, facts: VolumeFacts): string[] {
   const { source, target } = mount;
@@ -55,21 +65,26 @@ function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, 
 }
 
 /** The names of a stack's volumes begin with its own, so a stack that is deployed under another name finds none. */
-function otherStackWarnings(spec: ServiceSpec, { source }: Mount, facts: VolumeFacts): string[] {
+function otherStackWarnings(spec: ServiceSpec, mount: Mount, facts: VolumeFacts): string[] {
+  const { source } = mount;
   const stack = spec.labels[STACK_LABEL];
   if (stack === undefined || !source.startsWith(`${stack}_`) || source.includes('{{')) return [];
   const ending = `_${shortName(stack, source)}`;
-  const stackOf = ({ name }: Volume): string => name.slice(0, -ending.length);
+  const stackOf = ({ name }: { name: string }): string => name.slice(0, -ending.length);
+  // Half of all stacks have a "db" with a volume "db". Of an older record, only a similar name tells more.
+  const isSimilar = (volume: Volume): boolean => stack.includes(stackOf(volume)) || stackOf(volume).includes(stack);
+  const isAkin = (volume: Volume): boolean =>
+    volume.purposes.length > 0 ? volume.purposes.includes(purposeOf(spec, mount)) : isSimilar(volume);
   const former = facts.volumes
-    .filter((volume) => !volume.in_use && volume.name.endsWith(ending))
-    .filter((volume) => isUsedBy(volume, `${stackOf(volume)}_${shortName(stack, spec.name)}`));
-  return former.flatMap((volume) =>
-    leftIn([volume], source, facts).map(
-      (left) =>
-        `${spec.name}: its new volume ${source} starts empty, unless you have filled it. The data of the former ` +
-        `stack ${stackOf(volume)} is in ${placesOf([left])}. If this stack continues that one, ${naming(left.name)}`,
-    ),
-  );
+    .filter((volume) => !volume.in_use && volume.name.endsWith(ending) && isAkin(volume))
+    .filter((volume) => isUsedBy(volume, `${stackOf(volume)}_${shortName(stack, spec.name)}`))
+    .sort((a, b) => Number(isSimilar(b)) - Number(isSimilar(a)) || b.updated_at.localeCompare(a.updated_at));
+  const [left] = leftIn(former, source, facts);
+  if (!left) return [];
+  return [
+    `${spec.name}: its new volume ${source} starts empty, unless you have filled it. The data of the former ` +
+      `stack ${stackOf(left)} is in ${placesOf([left])}. If this stack continues that one, ${naming(left.name)}`,
+  ];
 }
 
 /** Returns the data of `old`, unless the managers know some under the name `next`. */

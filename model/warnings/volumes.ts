@@ -1,4 +1,5 @@
 /** Warnings about the data of local volumes that depend on the cluster. */
+import { SwarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { EXEC_LABEL, isExecOff } from '../labels.js';
@@ -9,7 +10,7 @@ import { isSharedBy } from '../volume/binding.js';
 import { runsCommands } from '../volume/methods/table.js';
 import { movedVolumeWarnings, strandedWarnings } from './moved-volumes.js';
 import type { Proposal, RuleAccess } from './proposal.js';
-import { renamedVolumeWarnings } from './renamed-volumes.js';
+import { renamedStackWarnings, renamedVolumeWarnings, type Renaming } from './renamed-volumes.js';
 import { needsOf, nodesFor, volumeFacts, type VolumeFacts } from './volume-facts.js';
 
 export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Promise<string[]> {
@@ -26,7 +27,18 @@ export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Pr
     ...startFirstWarnings(spec, facts),
     ...execOffWarnings(spec, facts),
   ]);
-  return [...moved, ...new Set(ofEach), ...unchosenWarnings(specs, facts)];
+  const renamings = services.flatMap(({ spec, before }) => (before ? [] : renamedStackWarnings(spec, facts)));
+  return [...moved, ...(await unlessPresent(renamings, access)), ...new Set(ofEach), ...unchosenWarnings(specs, facts)];
+}
+
+/** Asks the engines, which may have the volume from Docker Compose. */
+async function unlessPresent(renamings: readonly Renaming[], { cluster, call }: RuleAccess): Promise<string[]> {
+  if (renamings.length === 0) return [];
+  const volumes = renamings.map(({ source }) => source);
+  const found = await cluster.findComposeProjects({ volumes, is_quick: false }, call).catch((error: unknown) => {
+    if (!(error instanceof SwarmError)) throw error; // otherwise the manager is older, or the caller may not ask
+  });
+  return renamings.filter(({ source }) => !found?.existing_volumes.includes(source)).map(({ text }) => text);
 }
 
 /**

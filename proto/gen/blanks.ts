@@ -87,7 +87,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "ApiCa": () => ({ certificate: Buffer.alloc(0), key: Buffer.alloc(0) }),
   "RootCa": () => ({ certificate: Buffer.alloc(0), key: Buffer.alloc(0), digest: "", worker_join_token: "", manager_join_token: "", rotation: null }),
   "RootRotation": () => ({ certificate: Buffer.alloc(0), key: Buffer.alloc(0), cross_signed: Buffer.alloc(0) }),
-  "Volume": () => ({ services: [], copies: [], history: [], awaited_nodes: [], spread_services: [], id: "", version: null, created_at: "", updated_at: "", name: "", node_id: "", generation: 0, has_data: false, shared: false, in_use: false, survey: "done", policy: null, hold: null, operation: null, backup_status: null, mark: "", missing: "present", bypassed: false }),
+  "Volume": () => ({ services: [], copies: [], history: [], awaited_nodes: [], spread_services: [], purposes: [], id: "", version: null, created_at: "", updated_at: "", name: "", node_id: "", generation: 0, has_data: false, shared: false, in_use: false, survey: "done", policy: null, hold: null, operation: null, backup_status: null, mark: "", missing: "present", bypassed: false }),
   "VolumePolicy": () => ({ source: "", on_loss: "inherit", backup: null, shared_by_tasks: false }),
   "BackupPolicy": () => ({ dump: [], load: [], ready: [], before: [], after: [], target: "", schedule: "", keep: null, method: "unset", service: "", max_pause: 0, timeout: 0, max_log_size: 0, test_schedule: "", test_query: "" }),
   "BackupRetention": () => ({ last: 0, hourly: 0, daily: 0, weekly: 0, monthly: 0, yearly: 0 }),

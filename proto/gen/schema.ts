@@ -2723,6 +2723,11 @@ export const schema: object = {
         "bypassed": {
          "type": "bool",
          "id": 23
+        },
+        "purposes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 24
         }
        },
        "nested": {

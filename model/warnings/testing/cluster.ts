@@ -42,6 +42,8 @@ export interface Setting {
   /** The stored service. */
   before?: ServiceSpec;
   volumes?: Volume[];
+  /** Names of volumes that engines have without a record. */
+  existing?: string[];
   nodes?: Node[];
   forecast?: Forecast;
   /** The cluster's feature level. Default: the first with volumes. */
@@ -55,7 +57,13 @@ export const plainEngines = {
   listAnonymousVolumes: () => Promise.resolve({ volumes: [] }),
 };
 
-export function accessTo({ before, volumes = [], nodes = [h1, h2], level = VOLUMES_LEVEL }: Setting): RuleAccess {
+export function accessTo({
+  before,
+  volumes = [],
+  existing = [],
+  nodes = [h1, h2],
+  level = VOLUMES_LEVEL,
+}: Setting): RuleAccess {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const stored = before ? [before] : [];
   const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -64,6 +72,7 @@ export function accessTo({ before, volumes = [], nodes = [h1, h2], level = VOLUM
     cluster: {
       ...{ preview: unexpected, findListeners: unexpected, listNetworks: unexpected, listRoutes: unexpected },
       ...plainEngines,
+      findComposeProjects: () => Promise.resolve({ projects: [], existing_volumes: existing }),
       getCluster: () => Promise.resolve({ ...cluster, feature_level: level }),
       listVolumes: () => Promise.resolve({ volumes }),
       listNodes: () => Promise.resolve({ nodes }),

@@ -68,6 +68,7 @@ export interface VolumeInput {
   'awaited_nodes'?: (string)[];
   'spread_services'?: (string)[];
   'bypassed'?: (boolean);
+  'purposes'?: (string)[];
 }
 
 export interface Volume {
@@ -94,4 +95,5 @@ export interface Volume {
   'awaited_nodes': (string)[];
   'spread_services': (string)[];
   'bypassed': (boolean);
+  'purposes': (string)[];
 }
