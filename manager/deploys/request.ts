@@ -139,7 +139,8 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
 function isNeeded(moment: Moment, asked: StackRevision, last: StackRevision | undefined): boolean {
   if (asked.steps.some((step) => isChange(moment, asked, step))) return true;
   if (!last || last.state === 'succeeded') return false;
-  if (!isUnderWay(last)) return asked.rollback_on_failure;
+  // The cause of a failure may be gone. Only a new revision can succeed, and end the problem in `swarm status`.
+  if (!isUnderWay(last)) return true;
   const asksMore =
     (asked.rollback_on_failure && !last.rollback_on_failure) ||
     asked.rollback_within > last.rollback_within ||
