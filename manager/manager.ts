@@ -167,6 +167,7 @@ export class Manager {
       group: raft,
       measured: recentUse,
       sinceOf: seen.sinceOf,
+      wasExplained: seen.wasExplained,
     });
     this.control = controlHandlers(this.api);
     this.signIns = new StoredSignIns(ca);

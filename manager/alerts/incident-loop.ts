@@ -12,7 +12,9 @@ import { SwarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { inSlices, type Steps } from '../../lib/slices.js';
 import { MONITORING_LEVEL } from '../../model/features/table.js';
+import { isExplained } from '../../model/health/blame.js';
 import { trace, troublesOf, type Traced } from '../../model/health/causes.js';
+import { changeKeyOf } from '../../model/health/occasions.js';
 import { keyOf, type Facts } from '../../model/health/problem.js';
 import { survey } from '../../model/health/rules.js';
 import { timesOf } from '../../model/health/times.js';
@@ -54,7 +56,8 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
     if (early > 0 && store.view.incidents.size === 0) return this.markAfter(KEY, early);
     seen.countFrom(this.#leadsSince + settle);
     this.markAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
-    const facts = { view: store.view, now: clock.now(), times, measured, sinceOf: seen.sinceOf };
+    const { sinceOf, wasExplained } = seen;
+    const facts = { view: store.view, now: clock.now(), times, measured, sinceOf, wasExplained };
     try {
       const traced = await inSlices(this.#look(facts), clock);
       await store.update((view) => this.#decide(traced, { ...facts, view }));
@@ -73,7 +76,9 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
       .map(({ service: { id } }) => keyOf({ kind: 'service', id }, 'tasks'));
     const kept = [...facts.view.incidents.values()].flatMap(({ problems }) => problems);
     this.options.seen.note(this.options.clock.monotonic(), found.problems, kept, new Set(starting));
-    return yield* trace(found, facts);
+    const traced = yield* trace(found, facts);
+    this.options.seen.noteExplained(traced.filter(isExplained).map(({ subject }) => changeKeyOf(subject, facts)));
+    return traced;
   }
 
   #decide(traced: readonly Traced[], facts: Facts & { view: StoreView }): StoreChange[] {

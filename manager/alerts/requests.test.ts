@@ -7,6 +7,7 @@ import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import { AlertWorld } from '../testing/alerts.js';
 import { shop } from '../testing/deploys.js';
 import { ROUTED } from '../testing/requests.js';
+import { Visitors } from '../testing/visitors.js';
 
 const MINUTE = 60_000;
 
@@ -87,4 +88,24 @@ test('proxies that fail together give one message, without the words of the prox
   await report('n3', 'serving', 'it has refused the file');
   await world.pass(3 * MINUTE);
   assert.deepEqual(world.messages.slice(1), ['firing: the proxy of node n3 serves an outdated configuration']);
+});
+
+test('the errors of a planned restart are no problem, unless they go on after it', async () => {
+  const world = await AlertWorld.start();
+  const visitors = new Visitors(world);
+  const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
+  const advice = async (): Promise<string> => (await world.api().getHealth({}, call)).troubles[0]?.advice ?? '';
+  const release = async (image: string): Promise<void> => {
+    await world.pass(MINUTE);
+    await world.begin([shop('web', image, { ...ROUTED, mode: { replicated: { replicas: 1 } } })]);
+    visitors.outage = Number(image !== 'web:1');
+    await world.pass(5_000);
+    visitors.outage = 0;
+  };
+  await release('web:1');
+  await release('web:2');
+  for (let looks = 0; looks < 8; looks++, await world.pass(SAMPLE_EVERY)) assert.equal(await advice(), '');
+  await release('web:500');
+  await world.pass(MINUTE);
+  assert.match(await advice(), /swarm stack rollback shop 2/);
 });

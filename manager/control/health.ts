@@ -16,7 +16,7 @@ import type { LeaderOptions } from './through-leader.js';
 const LEADER_TIMEOUT_MS = 5_000;
 
 export interface HealthOptions
-  extends Pick<LeaderOptions, 'leaderAddr' | 'leaderLink'>, Pick<Facts, 'measured' | 'sinceOf'> {
+  extends Pick<LeaderOptions, 'leaderAddr' | 'leaderLink'>, Pick<Facts, 'measured' | 'sinceOf' | 'wasExplained'> {
   store: Store;
   group: GroupMember;
   clock: Clock;
@@ -24,14 +24,14 @@ export interface HealthOptions
 }
 
 export async function getHealth(options: HealthOptions, { caller, signal }: Call): Promise<Health> {
-  const { store, group, clock, measured, sinceOf } = options;
+  const { store, group, clock, measured, sinceOf, wasExplained } = options;
   const outage = await options.barrier().then(() => undefined, outageOf);
   const refusal = whyRefused(store.view, caller, 'managers');
   if (refusal) throw refusal;
   // Only the leader knows what the nodes have measured. Another manager's call is never forwarded, or it might come back.
   const answer = outage === undefined && caller.kind !== 'node' ? await askLeader(options) : undefined;
   const { view } = store;
-  const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured, sinceOf };
+  const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured, sinceOf, wasExplained };
   const health = answer ?? (await inSlices(healthOf(facts, outage), clock, signal));
   return { ...health, leader_id: outage === undefined ? (group.status().leader ?? '') : '' };
 }

@@ -18,7 +18,7 @@ import type { Service } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
 import { decide, type Decision } from './decide.js';
-import { hasOtherCause } from './faults.js';
+import { hasOtherCause, lacksService, type Excuses } from './faults.js';
 import { Observer, type Finding } from './observer.js';
 import type { AskProxies, LatestAnswers } from './proxies.js';
 
@@ -42,7 +42,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   /** The proxies are asked once for each deploy. Undefined: they have not answered. */
   readonly #latest = new WeakMap<Observer, LatestAnswers | undefined>();
   /** By stack. It is not stored, like the answers that it is about. */
-  readonly #excusedAt = new Map<string, Millis>();
+  readonly #excuses = new Map<string, Excuses>();
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random, answers } = this.options;
@@ -51,7 +51,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     if (finding.againMs !== undefined) this.markAfter(stack, finding.againMs);
     const observer = this.#observers.get(stack);
     const latest = observer && this.#latest.get(observer);
-    const known = { answers, latest, excusedAt: this.#noteOtherCause(stack) };
+    const known = { answers, latest, ...this.#noteExcuses(stack) };
     let decision: Decision = { changes: [] };
     await store.update((view) => {
       // After a refused write, the finding is out of date.
@@ -80,12 +80,15 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   }
 
   /** Returns when errors of the stack last had another cause than its release. */
-  #noteOtherCause(stack: string): Millis | undefined {
-    const { store, clock } = this.options;
-    const last = store.view.stackRevisions.byStack(stack).at(-1);
-    if (!last) this.#excusedAt.delete(stack);
-    else if (hasOtherCause(store.view, last)) this.#excusedAt.set(stack, clock.now());
-    return this.#excusedAt.get(stack);
+  #noteExcuses(stack: string): Excuses | undefined {
+    const [view, now] = [this.options.store.view, this.options.clock.now()];
+    const last = view.stackRevisions.byStack(stack).at(-1);
+    if (!last) return void this.#excuses.delete(stack);
+    const excuses = this.#excuses.get(stack) ?? {};
+    if (hasOtherCause(view, last)) excuses.excusedAt = now;
+    if (lacksService({ view, now }, last)) excuses.lackedAt = now;
+    this.#excuses.set(stack, excuses);
+    return excuses;
   }
 
   #look(stack: string): Finding {

@@ -3,8 +3,12 @@ import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { slotOf } from '../../model/convergence/observed.js';
 import { FAULTS_LEVEL } from '../../model/features/table.js';
-import { hasFailed } from '../../model/health/slots.js';
+import { isStranded } from '../../model/health/external-cause.js';
+import { NOTHING_MEASURED } from '../../model/health/problem.js';
+import { hasFailed, stateOf } from '../../model/health/slots.js';
 import { failureOf } from '../../model/health/tasks.js';
+import { timesOf } from '../../model/health/times.js';
+import { taskReason } from '../../model/reasons.js';
 import {
   answersBefore,
   answersVerdict,
@@ -27,12 +31,17 @@ import { QUIET_MS, runsWell } from './found.js';
 import type { LatestAnswers } from './proxies.js';
 import { serviceOf, servicesOf } from './stack.js';
 
-export interface Evidence extends Moment {
+export interface Evidence extends Moment, Excuses {
   answers?: RouteAnswers | undefined;
   /** What the proxies have said when they were asked about `servicesToAsk`. */
   latest?: LatestAnswers | undefined;
+}
+
+export interface Excuses {
   /** When `hasOtherCause` last held for the stack. The errors from before say nothing about a release. */
   excusedAt?: Millis | undefined;
+  /** When `lacksService` last held for the stack. That excuses crashes too. */
+  lackedAt?: Millis | undefined;
 }
 
 export type Fault = NonNullable<StackRevision['fault']>;
@@ -123,9 +132,9 @@ const inForceSince = ({ settled_at, ended_at }: StackRevision): Millis => parseT
 type Judged = AnswersVerdict & { service: string };
 
 function verdictsOf(evidence: Evidence, revision: StackRevision, lasting: number): Judged[] {
-  const { view, answers, excusedAt = -Infinity } = evidence;
+  const { view, answers, excusedAt = -Infinity, lackedAt = -Infinity } = evidence;
   if (!answers || hasOtherCause(view, revision)) return [];
-  const since = Math.max(inForceSince(revision), excusedAt);
+  const since = Math.max(inForceSince(revision), excusedAt, lackedAt);
   return routedOf(evidence, revision).map((service) => ({
     ...answersVerdict(answers.ofService(service.id), { before: beforeOf(evidence, revision, service), since, lasting }),
     service: service.spec.name,
@@ -138,6 +147,18 @@ export function hasOtherCause(view: StoreView, { stack, created_at }: StackRevis
     ({ status }) => status.state === 'down' && status.down_since > created_at,
   );
   return isLost || servicesOf(view, stack).some(({ stopped }) => stopped);
+}
+
+/** Whether the stack has lost a whole service since its deploy, by a cause that no rollback would end. */
+export function lacksService(
+  { view, now }: Pick<Moment, 'view' | 'now'>,
+  { stack, state, ended_at }: StackRevision,
+): boolean {
+  const facts = { view, now, times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
+  const isAway = (service: Service): boolean =>
+    !isJob(service.spec) &&
+    (wantsNoTasks(service) ? service.updated_at > ended_at : isStranded(stateOf(service, facts), facts));
+  return state === 'succeeded' && servicesOf(view, stack).some(isAway);
 }
 
 function beforeOf({ view }: Moment, revision: StackRevision, { spec: { name } }: Service): Tally | undefined {
@@ -156,14 +177,18 @@ function faultAmong({ now }: Moment, verdicts: readonly Judged[]): Fault | undef
   return { kind, service, text: `service ${service} ${what}: ${figures}`, at: rfc3339(now) };
 }
 
-function crashOf({ view, now }: Moment, { stack, number, ended_at }: StackRevision): Fault | undefined {
+function crashOf(
+  { view, now, lackedAt = -Infinity }: Evidence,
+  { stack, number, ended_at }: StackRevision,
+): Fault | undefined {
+  const since = Math.max(parseTime(ended_at), lackedAt + COMEBACK_MS);
   for (const service of servicesOf(view, stack)) {
     const { id, spec } = service;
     const isChanged = lastTaskChange(view.serviceRevisions.byService(id))?.stack_revision === number;
     if (!isChanged || isJob(spec) || wantsNoTasks(service)) continue;
     const tasks = [...view.tasks.byService(id)].filter((task) => hasPresentContainer(task, service));
     for (const slot of groupBy(tasks, slotOf).values()) {
-      const failed = slot.filter((task) => hasCrashed(task) && task.updated_at > ended_at);
+      const failed = slot.filter((task) => hasCrashed(task) && parseTime(task.updated_at) > since);
       const last = failed.toSorted((a, b) => a.updated_at.localeCompare(b.updated_at)).at(-1);
       if (!last || now >= parseTime(last.updated_at) + QUIET_MS) continue;
       if (!(failed.length > 1 || last.crashes > 0 || staysDown(last, slot, now))) continue;
@@ -174,8 +199,9 @@ function crashOf({ view, now }: Moment, { stack, number, ended_at }: StackRevisi
   return undefined;
 }
 
-/** A node rejects a task for what it lacks, such as a volume's data. That says nothing about the release. */
-const hasCrashed = (task: Task): boolean => hasFailed(task) && task.status.state !== 'rejected';
+/** All tasks of the release have started once. If one no longer does, its node lacks something, such as data or space. */
+const hasCrashed = (task: Task): boolean =>
+  hasFailed(task) && task.status.state !== 'rejected' && taskReason(task.status) !== 'start_failed';
 
 /** Whether the restart policy has given the slot up. */
 const staysDown = (last: Task, slot: readonly Task[], now: Millis): boolean =>

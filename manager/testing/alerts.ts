@@ -62,7 +62,14 @@ export class AlertWorld extends DeployWorld {
 
   override api(): ReturnType<DeployWorld['api']> {
     const { store, clock, random, measured } = this;
-    return apiWith({ store, clock, random, measured, sinceOf: this.#seen.sinceOf });
+    return apiWith({
+      store,
+      clock,
+      random,
+      measured,
+      sinceOf: this.#seen.sinceOf,
+      wasExplained: this.#seen.wasExplained,
+    });
   }
   override async stopLeader(): Promise<void> {
     await Promise.all([super.stopLeader(), this.#loop?.stop()]);

@@ -5,7 +5,9 @@ import { mapInSteps, type Steps } from '../../lib/slices.js';
 import type { Incident, Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { isUnderWay } from '../revision/stack-history.js';
+import { wantsNoTasks } from '../service/stopped.js';
 import { volumeNamesOf } from '../volume/names.js';
+import { externalCauseOf, externalKeyOf, isStranded, type ExternalCause } from './external-cause.js';
 import { tasksLostWith } from './nodes.js';
 import { changeKeyOf, isOutcome } from './occasions.js';
 import { keyOf, type Facts, type Problem } from './problem.js';
@@ -17,13 +19,17 @@ const TOGETHER: Millis = 30_000;
 /** What begins to fail within these times belongs to the loss of a node that it can have needed, or to a deploy. */
 const AFTER_LOSS: Millis = 2 * 60_000;
 const AFTER_DEPLOY: Millis = 15 * 60_000;
+/** The clients of a service may fail this much sooner than the managers know that it is away. */
+const NOTICED: Millis = 15_000;
 /** A service that lacks tasks, and whose tasks fail, has one failure in two stages. */
 const STAGES = ['tasks', 'failures'];
 
 export interface Traced extends Problem {
   /** The problem that explains it, and the one that explains that, and so on. */
   behind: readonly Problem[];
-  /** The key of a problem of a node or a backup, or that of the last change of a service or stack. */
+  /** What has happened around its service, if that explains it. */
+  external: ExternalCause | undefined;
+  /** The key of a problem of a node or a backup, of an external cause, or of the last change of a service or stack. */
   cause: string;
 }
 
@@ -87,6 +93,9 @@ class Tracer {
   /** One problem for each lost node, the earliest first. */
   readonly #losses: readonly Problem[];
   readonly #lossByNode: ReadonlyMap<string, Problem>;
+  /** One problem for each service that has no task because of its node or its data. */
+  readonly #stranded: readonly Problem[];
+  readonly #stopped: readonly Service[];
   readonly #reach = new Map<Problem, ReadonlySet<string>>();
 
   constructor(found: Survey, facts: Facts) {
@@ -99,13 +108,53 @@ class Tracer {
     const lost = groupBy(found.problems.filter(isLoss), ({ key }) => key);
     this.#losses = [...lost.values()].flatMap((problems) => problems.slice(0, 1)).sort((a, b) => a.since - b.since);
     this.#lossByNode = new Map(this.#losses.map((loss) => [loss.subject.id, loss]));
+    const states = [...found.services.values()];
+    this.#stranded = states.flatMap((state) => {
+      const lack = this.#lackOfTasks(state.service.id);
+      return lack && isStranded(state, facts) ? [lack] : [];
+    });
+    this.#stopped = states.map(({ service }) => service).filter(wantsNoTasks);
   }
 
   trace(problem: Problem): Traced {
     const chain = [problem];
     for (let next = this.#explanationOf(problem); next && !chain.includes(next); next = this.#explanationOf(next))
       chain.push(next);
-    return { ...problem, behind: chain.slice(1), cause: this.#ownCauseOf(chain.at(-1) ?? problem) };
+    const root = chain.at(-1) ?? problem;
+    const external = this.#externalCauseOf(root);
+    const cause = external ? externalKeyOf(external) : this.#ownCauseOf(root);
+    return { ...problem, behind: chain.slice(1), external, cause };
+  }
+
+  #externalCauseOf(problem: Problem): ExternalCause | undefined {
+    const { subject, rule } = problem;
+    const state = subject.kind === 'service' ? this.#found.services.get(subject.id) : undefined;
+    if (!state || ![...STAGES, 'requests'].includes(rule.topic)) return undefined;
+    const own = externalCauseOf(state, this.#facts);
+    // That one task has no node does not explain why others fail.
+    if (own && (rule.topic === 'tasks' || own.kind === 'cannot_start')) return own;
+    const service = this.#stopped.find((other) => this.#follows(problem, other, parseTime(other.updated_at)));
+    return service && { kind: 'stopped', service };
+  }
+
+  /** Whether an unchanged service began to fail soon after the time `at`, when one that it may need went away. */
+  #follows({ subject, since, rule }: Problem, other: Service, at: Millis): boolean {
+    const service = this.#found.services.get(subject.id)?.service;
+    if (!service || service === other || rule.code === 'out_of_memory') return false;
+    if (since < at - NOTICED || since > at + AFTER_LOSS || this.#changedAt(service) >= at - NOTICED) return false;
+    return circlesOf(service).some((circle) => circlesOf(other).includes(circle));
+  }
+
+  #strandedBefore(problem: Problem): Problem | undefined {
+    return this.#stranded.find(({ subject, since }) => {
+      const other = this.#found.services.get(subject.id)?.service;
+      return other !== undefined && this.#follows(problem, other, since);
+    });
+  }
+
+  #changedAt({ id }: Service): Millis {
+    const last = this.#facts.view.serviceRevisions.byService(id).at(-1);
+    return last ? parseTime(last.created_at) : -Infinity;
   }
 
   #explanationOf(problem: Problem): Problem | undefined {
@@ -133,7 +182,14 @@ class Tracer {
     const lack = problem.rule.topic === 'requests' && state.up === 0 ? this.#lackOfTasks(id) : undefined;
     if (lack) return lack;
     const direct = problem.rule.topic === 'tasks' ? (this.#doubtOfTasks(state) ?? this.#lossOfTasks(id)) : undefined;
-    return direct ?? this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service);
+    if (direct) return direct;
+    const external = this.#externalCauseOf(problem);
+    if (external?.kind === 'gone') return this.#lossOf(external.nodeId);
+    if (external?.kind === 'cannot_start') return this.#fullDiskOf(external.node.id);
+    if (external) return undefined;
+    return (
+      this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service) ?? this.#strandedBefore(problem)
+    );
   }
 
   #fullDiskOf(id: string): Problem | undefined {
@@ -192,8 +248,7 @@ class Tracer {
 
   /** Most services do not declare what they need. It is likely to be in their stack, or in one of their networks. */
   #lossBefore({ since }: Problem, service: Service): Problem | undefined {
-    const changed = this.#facts.view.serviceRevisions.byService(service.id).at(-1);
-    const changedAt = changed ? parseTime(changed.created_at) : -Infinity;
+    const changedAt = this.#changedAt(service);
     const circles = circlesOf(service);
     return this.#losses.find((loss) => {
       if (since < loss.since - TOGETHER || since > loss.since + AFTER_LOSS) return false;
@@ -215,7 +270,11 @@ class Tracer {
   #lossDuringDeploy({ subject }: Problem): Problem | undefined {
     const services = this.#found.stacks.get(subject.id)?.services ?? [];
     const isFailing = services.some(({ id }) => this.#problemsOf(id).some(({ rule }) => rule.topic === 'failures'));
-    return isFailing ? undefined : services.flatMap(({ id }) => this.#lossOfTasks(id) ?? [])[0];
+    return isFailing
+      ? undefined
+      : services.flatMap(
+          ({ id }) => this.#lossOfTasks(id) ?? this.#stranded.filter((lack) => lack.subject.id === id),
+        )[0];
   }
 
   #ownCauseOf(problem: Problem): string {

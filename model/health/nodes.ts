@@ -4,7 +4,7 @@ import { nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Task } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
+import { nodeArgument, nodeName } from '../node/name.js';
 import { nodeReason } from '../reasons.js';
 import { FULL } from '../usage/disks.js';
 import { recordAdvice } from './dead-records.js';
@@ -13,6 +13,7 @@ import { wasLostWith } from './slots.js';
 
 /** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
 const CERTIFICATE_LEFT = 0.1;
+const NAMED_MAX = 8;
 
 /** Whether a user has taken the node out of service. Managers are often drained for good, and still needed. */
 export const isExcused = ({ spec, status, manager_status }: Node): boolean =>
@@ -29,15 +30,27 @@ export function nodeDown(node: Node, facts: Facts): Finding | undefined {
   const name = nodeName(node);
   const title = `${node.manager_status ? 'manager' : 'node'} ${name} is down`;
   const services = [...new Set(tasksLostWith(node, facts).map(({ service_name }) => service_name))].sort();
-  const removal = node.manager_status
-    ? `"swarm node rm --force ${name}", and then promote another node`
-    : `"swarm node rm ${name}"`;
   return {
     title,
     text: `${title}${message && ` (${message})`}${services.length > 0 ? `. It had tasks of ${someOf(services, 8)}` : ''}`,
     since: parseTime(down_since || node.updated_at),
-    advice: `${recordAdvice(node, facts.view)}Check its host, its swarmd and its network. If it is gone for good, use ${removal}`,
+    advice: 'Check its host, its swarmd and its network',
   };
+}
+
+/** `steps`: what must be done before the nodes are removed. */
+export function lossAdvice(nodes: readonly Node[], steps: readonly string[], { view }: Facts): string {
+  const named = nodes.slice(0, NAMED_MAX);
+  const names = named.map((node) => nodeArgument(node, view.nodes)).join(' ');
+  const removal = named.some(({ manager_status }) => manager_status)
+    ? `use "swarm node rm --force ${names}", and then promote another node`
+    : `use "swarm node rm ${names}"`;
+  const check =
+    nodes.length > 1
+      ? 'Check their hosts, their swarmd and their network. If they are'
+      : 'Check its host, its swarmd and its network. If it is';
+  const records = named.map((node) => recordAdvice(node, view)).join('');
+  return `${records}${check} gone for good, ${[...steps, removal].join(', then ')}`;
 }
 
 export function nodeUnreachable(node: Node): Finding | undefined {

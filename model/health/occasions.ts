@@ -6,6 +6,8 @@ export function changeKeyOf(subject: Pick<Subject, 'kind' | 'id'>, { view }: Fac
   return `${keyOf(subject)}/${lastChangeOf(subject, view)}`;
 }
 
+export const isChangeKey = (key: string): boolean => /^(stack|service)\/.*\/\d+$/.test(key);
+
 /** Whether it tells how a deploy or an update has ended. */
 export const isOutcome = ({ rule }: Pick<Problem, 'rule'>): boolean =>
   rule.topic === 'deploy' || rule.topic === 'update';

@@ -59,6 +59,8 @@ export interface Facts {
   measured: Measured;
   /** The earliest beginning that the leader has found for a problem, which it has seen ever since. */
   sinceOf?: ((problem: Pick<Problem, 'key' | 'rule'>) => Millis | undefined) | undefined;
+  /** Whether the leader has lately found an external cause for a service's problems. `change`: see `changeKeyOf`. */
+  wasExplained?: ((change: string) => boolean) | undefined;
 }
 
 export interface Subject {
@@ -80,6 +82,8 @@ export interface Finding {
   /** When it has ended, if its rule only remembers it. */
   until?: Millis | undefined;
   advice: string;
+  /** A change of the service can cause this. Unless it knows better, blame.ts adds the rollback to the advice. */
+  suspectsChange?: boolean;
   /** What remains to be said when it is over. */
   afterwards?: string;
 }

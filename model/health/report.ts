@@ -19,7 +19,6 @@ import { survey, type Survey } from './rules.js';
 import { beginningOf, endOf, labelsOf, storyOf } from './story.js';
 import { trafficOf, trialOf } from './traffic.js';
 import { underWay } from './under-way.js';
-import { wayBackFrom } from './way-back.js';
 
 /** `outage`: why this manager has no majority, and what to do about it. */
 export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'leader_id'>> {
@@ -60,7 +59,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
 function reported({ incident, problems }: Trouble, silences: readonly Silence[], facts: Facts): Reported | undefined {
   const story = storyOf(problems, facts);
   if (!story) return undefined;
-  const { lead, others, title, severity, before = '' } = story;
+  const { lead, others, title, severity, before = '', advice, wayBack } = story;
   const until = endOf(problems) && endOf(story.titled);
   return {
     title,
@@ -74,11 +73,10 @@ function reported({ incident, problems }: Trouble, silences: readonly Silence[],
       detail: text.includes(detail) ? '' : detail,
     })),
     before,
-    advice: lead.advice,
+    advice,
     incident_id: incident?.id ?? '',
     is_muted: problems.every((problem) => isSilenced(problem, silences, facts) || isTurnedOff(problem, facts)),
-    way_back:
-      before === '' && !others.some(({ rule }) => rule.code === 'deploy_faulty') ? null : wayBackFrom(lead, facts),
+    way_back: wayBack,
   };
 }
 

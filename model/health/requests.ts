@@ -9,8 +9,8 @@ import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally
 import { SAMPLE_EVERY } from '../usage/use.js';
 import { percent } from './nodes.js';
 import type { Facts, Finding } from './problem.js';
+import { withoutRestarts } from './restarts.js';
 import type { ServiceState } from './slots.js';
-import { orGoBack } from './way-back.js';
 
 /** The shares of errors at which the two rules begin. */
 export const SOME_FAIL = 0.05;
@@ -28,35 +28,27 @@ export const requestsFail =
     const { now } = facts;
     // Without tasks, 503 is the answer that the user has asked for.
     if (service.spec.routes.length === 0 || wantsNoTasks(service)) return undefined;
-    const periods = sinceRemedy(service, facts);
+    const periods = withoutRestarts(sinceRemedy(service, facts), isBad, service, facts);
     const { tally, from } = latestOf(periods, now);
     if (tally.errors < LEAST_ERRORS || errorShare(tally) < least) return undefined;
     const { name } = service.spec;
     const title = `${least < MOST_FAIL ? 'some' : 'most'} requests to ${name} fail`;
     const figures = `${percent(errorShare(tally))} of ${Math.round(tally.requests)}`;
     const text = `${title}: in the last ${formatSpan(now - from)}, ${figures} got an answer from 500 to 599`;
-    const [since, until] = [beginningOf(periods, from), endOf(periods)];
-    if (tally.timed > 0 || up === 0)
-      return {
-        title,
-        text,
-        since,
-        until,
-        advice: orGoBack(`Use "swarm service logs ${name}" to see why`, service, since, facts),
-      };
+    const until = endOf(periods);
+    // Errors that are over need no rollback.
+    const found = { title, text, since: beginningOf(periods, from), until, suspectsChange: until === undefined };
+    if (tally.timed > 0 || up === 0) return { ...found, advice: `Use "swarm service logs ${name}" to see why` };
     return {
-      title,
+      ...found,
       text: `${text}. No task has answered at port ${routePortsOf(service.spec).join(' or ')}`,
-      since,
-      until,
-      advice: orGoBack(
+      advice:
         'Check the port and the protocol of the route, and that the tasks listen at 0.0.0.0, not only at localhost',
-        service,
-        since,
-        facts,
-      ),
     };
   };
+
+const isBad = (period: Period | undefined): boolean =>
+  period !== undefined && errorShare(bothSides(period)) >= SOME_FAIL;
 
 /** Returns a service's periods, without those before a rollback that has ended their errors. */
 export function sinceRemedy({ id, spec }: Service, { view, measured }: Facts): readonly Period[] {
@@ -65,8 +57,6 @@ export function sinceRemedy({ id, spec }: Service, { view, measured }: Facts): r
   const remedies = [...view.serviceRevisions.byService(id), ...deploys].filter(({ cause }) => cause === 'rolled_back');
   const changes = remedies.map(({ created_at }) => parseTime(created_at));
   const visited = periods.filter((period) => bothSides(period).requests > 0);
-  const isBad = (period: Period | undefined): boolean =>
-    period !== undefined && errorShare(bothSides(period)) >= SOME_FAIL;
   const followsChange = ({ at }: Period): boolean => changes.some((time) => time <= at && at - time <= REMEDY_TAKES);
   const cured = visited.findLast((period, i) => !isBad(period) && isBad(visited[i - 1]) && followsChange(period));
   return cured ? periods.filter(({ at }) => at >= cured.at) : periods;

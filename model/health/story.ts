@@ -4,40 +4,35 @@ import { cut } from '../../lib/cut.js';
 import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
-import { someOf } from '../../lib/some-of.js';
 import type { Incident } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
-import { changeBefore } from './change-before.js';
+import { blameOf, type Blame } from './blame.js';
+import type { Traced } from './causes.js';
 import { keyOf, type Facts, type Problem, type Subject } from './problem.js';
 import { earliest } from './tasks.js';
 
-export interface Story {
+export interface Story extends Blame {
   /** The problem that tells most. */
   lead: Problem;
   severity: Incident['severity'];
-  title: string;
   /** The problems that the title names. */
   titled: Problem[];
-  /** What was changed before. */
-  before: string | undefined;
   /** What else is wrong for the same cause. */
   others: Problem[];
 }
 
 /** `problems`: those of one trouble, in its order. Undefined: there are none. */
-export function storyOf(problems: readonly Problem[], facts: Facts): Story | undefined {
+export function storyOf(problems: readonly Traced[], facts: Facts): Story | undefined {
   // A line about a service's failures also says how many tasks it has.
   const lineOf = ({ subject, rule }: Problem): string =>
     keyOf(subject, rule.topic === 'failures' ? 'tasks' : rule.topic);
   const [lead, ...others] = [...groupBy(problems, lineOf).values()].flatMap((same) => same.slice(0, 1));
   if (!lead) return undefined;
-  const lost = [lead, ...others].filter(({ rule }) => rule.topic === 'lost').map(({ subject }) => subject.name);
   return {
+    ...blameOf(lead, problems, facts),
     lead,
     severity: problems.some(({ rule }) => rule.severity === 'critical') ? 'critical' : 'warning',
     titled: lead.rule.topic === 'lost' ? problems.filter(({ rule }) => rule.topic === 'lost') : [lead],
-    title: lost.length > 1 ? `${lost.length} nodes are lost: ${someOf(lost.sort())}` : lead.title,
-    before: changeBefore(lead, facts),
     others,
   };
 }
@@ -56,9 +51,10 @@ export function endOf(problems: readonly Problem[]): Millis | undefined {
 }
 
 /** Returns the text of an alert. Of the other problems, it tells as many as fit. */
-export function textOf({ lead, before, others }: Story): string {
+export function textOf(story: Story): string {
+  const { lead, before, others } = story;
   const most = limits.notice_text_bytes_max;
-  const advice = `\n${cut(lead.advice, most / 3)}.`;
+  const advice = `\n${cut(story.advice, most / 2)}.`;
   const more = (count: number): string => (count > 0 ? `\n- and ${count} more: see "swarm status"` : '');
   const room = most - Buffer.byteLength(advice + more(others.length));
   let text = cut(before === undefined ? `${lead.text}.` : `${lead.text}. ${before}.`, room);

@@ -13,7 +13,6 @@ import { isTerminal, isWanted } from '../task/state.js';
 import { alertSettingsOf } from './labels.js';
 import type { Facts, Finding } from './problem.js';
 import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, type Slot } from './slots.js';
-import { orGoBack } from './way-back.js';
 
 /** So many short lives in a row are a loop. */
 export const LOOP_MIN = 3;
@@ -42,7 +41,8 @@ export function outOfMemory(state: ServiceState, facts: Facts): Finding | undefi
     text: `${runs(state)}: ${hurt.length > 0 ? 'out of memory' : 'one ran out of memory, and was replaced'}`,
     since,
     until: hurt.length > 0 || state.up < state.wanted ? undefined : Math.max(...killed.map(endOf)),
-    advice: hasLimit && template.resources?.limits?.memory_bytes ? orGoBack(remedy, service, since, facts) : remedy,
+    advice: remedy,
+    suspectsChange: hasLimit && Boolean(template.resources?.limits?.memory_bytes),
   };
 }
 
@@ -58,7 +58,8 @@ export function crashLoop(state: ServiceState, facts: Facts): Finding | undefine
     text: `${runs(state)}, and fails again and again: ${failureOf(last)}`,
     detail: last.status.err,
     since,
-    advice: orGoBack(seeWhy(service), service, since, facts),
+    advice: seeWhy(service),
+    suspectsChange: true,
   };
 }
 
@@ -151,7 +152,8 @@ function shortOf(state: ServiceState, hurt: readonly Slot[], words: string, fact
     text: `${runs(state)}: ${whyHurt(slot, facts)}`,
     detail: slot.task.status.err,
     since,
-    advice: slot.state === 'lost' || slot.state === 'awaits_data' ? advice : orGoBack(advice, service, since, facts),
+    advice,
+    suspectsChange: slot.state !== 'lost' && slot.state !== 'awaits_data',
   };
 }
 

@@ -6,7 +6,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
-import { nodeName } from '../node/name.js';
+import { nodeArgument } from '../node/name.js';
 import { isReturned, isSplit } from './copies.js';
 import { namesIn, volumeRef } from './refs.js';
 
@@ -138,11 +138,9 @@ class Phrases {
   copy({ node_id, name }: VolumeCopy): string {
     return `${this.node(node_id)}:${name || this.#volume.name}`;
   }
-  /** A host that was restored, or has joined again, has the name of the node that it was. */
   argument(nodeId: string): string {
-    const name = this.node(nodeId);
-    const isAmbiguous = [...this.#view.nodes.values()].some((node) => node.id !== nodeId && nodeName(node) === name);
-    return isAmbiguous ? nodeId : shellQuote(name);
+    const node = this.#view.nodes.get(nodeId);
+    return node ? nodeArgument(node, this.#view.nodes) : nodeId;
   }
   use(nodeId?: string): string {
     return `"swarm volume use ${this.#ref} ${nodeId === undefined ? 'NODE' : this.argument(nodeId)}"`;

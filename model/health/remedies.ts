@@ -1,0 +1,143 @@
+/** The words for external causes. Each command can be pasted as it is, and they come in the order in which they work. */
+import { parseTime } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
+import { capital } from '../../lib/human.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Node, Service, Volume } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
+import { nodeArgument, nodeName } from '../node/name.js';
+import { factOf, matches, parseConstraint } from '../service/constraint.js';
+import { fitsPlacement } from '../service/placement.js';
+import { isReturned } from '../volume/copies.js';
+import { waysWithout } from '../volume/doubts.js';
+import { namesIn, volumeRef } from '../volume/refs.js';
+import { restorableOf } from '../volume/restorable.js';
+import type { ExternalCause } from './external-cause.js';
+import type { Facts, HealthView } from './problem.js';
+
+const NODE_LABELS = 'node.labels.';
+
+/** Returns a clause such as "node h2 is drained". */
+export function causeText(cause: ExternalCause, { view }: Facts): string {
+  switch (cause.kind) {
+    case 'gone': {
+      const node = view.nodes.get(cause.nodeId);
+      return node ? `node ${nodeName(node)} ${node.status.has_left ? 'has left' : 'is down'}` : 'a node was removed';
+    }
+    case 'unavailable':
+      return `node ${nodeName(cause.node)} is ${cause.node.spec.availability === 'drain' ? 'drained' : 'paused'}`;
+    case 'unfit': {
+      const { key, equal, value } = parseConstraint(cause.constraint);
+      return key === 'node.hostname' && equal
+        ? `node ${value} was renamed to ${factOf(key, cause.node)}`
+        : `node ${nodeName(cause.node)} no longer meets ${cause.constraint}`;
+    }
+    case 'cannot_start':
+      return `node ${nodeName(cause.node)} cannot start a version that has worked`;
+    case 'killed':
+      return `a container was killed on node ${nodeName(cause.node)}`;
+    case 'stopped':
+      return `${cause.service.spec.name} is ${cause.service.stopped ? 'stopped' : 'scaled to 0'}`;
+  }
+}
+
+/** Returns the sentences that tell how to end the cause for one service. */
+export function remedyFor(cause: ExternalCause, service: Service, facts: Facts): string[] {
+  const { view } = facts;
+  const { name } = service.spec;
+  switch (cause.kind) {
+    case 'gone': {
+      const node = view.nodes.get(cause.nodeId);
+      const removal = node ? [`use "swarm node rm ${nodeArgument(node, view.nodes)}"`] : [];
+      const steps = [...stepsWithout([cause.nodeId], facts), ...removal].join(', then ');
+      if (!node || node.status.has_left) return steps ? [capital(steps)] : [];
+      const back = `Bring it back${node.spec.availability === 'active' ? '' : `, and use ${activate(node, view)}`}`;
+      return [back, `If it is gone for good, ${steps}`];
+    }
+    case 'unavailable':
+      return [
+        `To run tasks there again, use ${activate(cause.node, view)}`,
+        cause.volume
+          ? `Or move the data of ${name} with "swarm volume move ${refOf(cause.volume, view)}"`
+          : 'Or let another node meet their constraints and reservations',
+      ];
+    case 'unfit':
+      return [refit(cause.node, cause.constraint, service, view)];
+    case 'cannot_start':
+      return [`Use "swarm service ps --no-trunc ${name}" to see the error, and correct it on that host`];
+    case 'killed':
+      return [
+        'Look in the system log of that host for what sent the signal',
+        `If ${name} does not restart by itself, use "swarm service update --force ${name}"`,
+      ];
+    case 'stopped': {
+      const { spec, previous_spec, stopped } = cause.service;
+      const replicas = previous_spec?.mode.replicated?.replicas || 1;
+      const command = stopped ? `start ${spec.name}` : `scale ${spec.name}=${replicas}`;
+      return [`If other services need it, use "swarm service ${command}"`];
+    }
+  }
+}
+
+function refit(node: Node, constraint: string, service: Service, view: HealthView): string {
+  const { key, equal, value } = parseConstraint(constraint);
+  const update = (flag: string, argument: string): string =>
+    `"swarm node update ${flag} ${shellQuote(argument)} ${nodeArgument(node, view.nodes)}"`;
+  if (key.startsWith(NODE_LABELS)) {
+    const label = key.slice(NODE_LABELS.length);
+    return `To undo that, use ${equal ? update('--label-add', `${label}=${value}`) : update('--label-rm', label)}`;
+  }
+  const fact = equal ? factOf(key, node) : '';
+  const flags = `--constraint-rm ${shellQuote(constraint)}${fact && ` --constraint-add ${shellQuote(`${key}==${fact}`)}`}`;
+  return `Change the constraint${alsoInFile(service)} with "swarm service update ${flags} ${service.spec.name}"`;
+}
+
+/** Returns the clauses that tell how services can go on without these nodes. A restore needs a node that fits. */
+export function stepsWithout(nodeIds: readonly string[], facts: Facts): string[] {
+  const { view } = facts;
+  const volumes = [...view.volumes.values()].filter(
+    ({ node_id, in_use, has_data, shared, services }) =>
+      nodeIds.includes(node_id) && in_use && has_data && !shared && services.length > 0,
+  );
+  const others = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
+  const ids = new Set([
+    ...volumes.flatMap(({ services }) => services.flatMap((name) => view.services.byName(name)?.id ?? [])),
+    ...nodeIds.flatMap((id) => Array.from(view.tasks.byNode(id), ({ service_id }) => service_id)),
+  ]);
+  const pinned = [...ids]
+    .flatMap((id) => view.services.get(id) ?? [])
+    .filter((service) => service.spec.mode.replicated && !others.some((node) => fitsPlacement(node, service)));
+  return [...pinned.flatMap((service) => unpin(service, others)), ...volumes.map((one) => recover(one, facts))];
+}
+
+/** Keeps as many constraints as one of the nodes meets. */
+function unpin(service: Service, nodes: readonly Node[]): string[] {
+  const { name, task_template } = service.spec;
+  const kept: string[] = [];
+  const flags: string[] = [];
+  for (const constraint of task_template.placement?.constraints ?? []) {
+    const all = [...kept, constraint].map(parseConstraint);
+    if (nodes.some((node) => matches(all, node))) kept.push(constraint);
+    else flags.push(`--constraint-rm ${shellQuote(constraint)}`);
+  }
+  const command = `"swarm service update --detach ${flags.join(' ')} ${name}"`;
+  return flags.length > 0 ? [`unpin ${name}${alsoInFile(service)} with ${command}`] : [];
+}
+
+function recover(volume: Volume, { view, now }: Facts): string {
+  const { name, operation, copies, backup_status: status } = volume;
+  if (operation?.kind === 'restore') return `wait for the restore of volume ${name}`;
+  const [way = ''] = waysWithout(volume, view);
+  if (copies.some((copy) => isReturned(volume, copy))) return way;
+  if (status.last_good_at === '') return `${way} (volume ${name} has no backup)`;
+  const age = formatSpan(now - parseTime(restorableOf(status)?.until ?? status.last_good_at));
+  const choice = status.suspect ? `--snapshot ${status.last_snapshot} ` : '';
+  return `restore the data of ${age} ago with "swarm volume restore ${choice}${refOf(volume, view)}"`;
+}
+
+/** The next deploy would undo a change by hand. */
+const alsoInFile = ({ spec }: Service): string => (STACK_LABEL in spec.labels ? ' in the stack file, or for now' : '');
+const activate = (node: Node, { nodes }: HealthView): string =>
+  `"swarm node update --availability active ${nodeArgument(node, nodes)}"`;
+const refOf = (volume: Volume, view: HealthView): string =>
+  shellQuote(volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view)));
