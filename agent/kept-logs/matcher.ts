@@ -9,6 +9,7 @@ import { inTime } from '../../lib/within.js';
 import { literalOf } from '../../lib/literal-pattern.js';
 import { compilePattern, type PatternText } from '../../model/logs/pattern.js';
 import { Block } from './block.js';
+import { visibleText, type VisibleText } from './visible-text.js';
 import { wordsOf } from './words.js';
 
 export interface Matcher {
@@ -25,12 +26,15 @@ export function wordMatcher({ pattern, ignore_case }: PatternText): Matcher | un
   const word = literalOf(pattern);
   if (word === undefined || word.length > WORD_LENGTH_MAX) return undefined;
   if (ignore_case && !/^[ -~]*$/.test(word)) return undefined;
-  const bytes = Buffer.from(word);
-  const find =
-    ignore_case || word === ''
-      ? anyCaseFinder([word])
-      : (block: Block): number[] => linesWith(block, (from) => block.text.indexOf(bytes, from));
+  const find = ignore_case || word === '' ? anyCaseFinder([word]) : exactFinder(Buffer.from(word));
   return { match: (block) => Promise.resolve(find(block)), close: () => undefined };
+}
+
+function exactFinder(word: Buffer): (block: Block) => number[] {
+  return (block) => {
+    const visible = visibleText(block);
+    return linesWith(visible, (from) => visible.text.indexOf(word, from));
+  };
 }
 
 /** Returns a function that finds the lines with one of some words of ASCII, in any letter case. */
@@ -38,19 +42,20 @@ function anyCaseFinder(words: readonly string[]): (block: Block) => number[] {
   if (words.includes('')) return (block) => Array.from({ length: block.count }, (_, i) => i);
   const any = new RegExp(words.map((word) => word.replace(/\W/g, '\\$&')).join('|'), 'gi');
   return (block) => {
-    const text = block.text.toString('latin1');
-    return linesWith(block, (from) => {
+    const visible = visibleText(block);
+    const text = visible.text.toString('latin1');
+    return linesWith(visible, (from) => {
       any.lastIndex = from;
       return any.exec(text)?.index ?? -1;
     });
   };
 }
 
-/** `find` returns the next place in the block's text, or -1. */
-function linesWith(block: Block, find: (from: number) => number): number[] {
+/** `find` returns the next place in the text, or -1. */
+function linesWith(visible: VisibleText, find: (from: number) => number): number[] {
   const lines: number[] = [];
-  for (let line = 0, at = find(0); at >= 0; at = find(block.start(++line))) {
-    while (block.start(line + 1) <= at) line++;
+  for (let line = 0, at = find(0); at >= 0; at = find(visible.start(++line))) {
+    while (visible.start(line + 1) <= at) line++;
     lines.push(line);
   }
   return lines;

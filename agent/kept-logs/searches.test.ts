@@ -42,6 +42,31 @@ test('search: finds exactly the lines that the pattern matches one by one', asyn
     }
 });
 
+test('search: kept and live lines match as they look, and keep their colours', async (t) => {
+  const error = '\x1b[31mERROR\x1b[39m payment failed';
+  const status = '\x1b[38;5;9m\x1b[Kgröße\x1b(B\x1b[m=\x1b[1m500\x1b[0m';
+  const texts = ['\x1b[0m', error, 'took 31ms', status, 'last'];
+  const world = await LogWorld.create(t);
+  world.print('web', texts);
+  await world.untilFound('last');
+  const cases = {
+    'ERROR payment': error,
+    '^ERROR': error,
+    '\\bERROR\\b': error,
+    'größe=500': status,
+    'e=5\\d+$': status,
+    '31m': 'took 31ms',
+    last: 'last',
+  };
+  for (const [pattern, line] of Object.entries(cases))
+    for (const ignore_case of [false, true]) {
+      const matches = await compilePattern({ pattern, ignore_case });
+      const live = texts.filter((text) => matches(Buffer.from(text)));
+      const { texts: kept } = await world.search({ pattern, ignore_case });
+      assert.deepEqual({ live, kept }, { live: [line], kept: [line] }, pattern);
+    }
+});
+
 test('search: a slow pattern is stopped in the middle of a line, and other searches run meanwhile', async (t) => {
   const world = await LogWorld.create(t);
   const line = Array.from({ length: 2 ** 20 }, (_, i) => (Math.sin(i * i) > 0 ? 'a' : 'b')).join('');

@@ -1,4 +1,5 @@
 /** The patterns of searches in logs: regular expressions of RE2, which take linear time. */
+import { ESCAPE_BYTE, stripColours } from '../../lib/ansi.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { literalOf } from '../../lib/literal-pattern.js';
@@ -6,7 +7,7 @@ import type { LogFilter } from '../../proto/gen/swarm/v1/LogFilter.js';
 
 export type PatternText = Pick<LogFilter, 'pattern' | 'ignore_case'>;
 
-/** Whether a line matches. A long line and a large pattern can take seconds together. */
+/** Whether a line matches, without its colour codes. A long line and a large pattern can take seconds together. */
 export type Pattern = (line: Buffer) => boolean;
 
 /** Throws LOG_PATTERN_INVALID. Only a pattern that needs the library loads it. */
@@ -14,10 +15,12 @@ export async function compilePattern({ pattern, ignore_case }: PatternText): Pro
   const invalid = (why: string): Error => swarmError('LOG_PATTERN_INVALID', { why });
   if (pattern.length > limits.log_pattern_length_max)
     throw invalid(`it has more than ${limits.log_pattern_length_max} characters`);
-  const literal = ignore_case && pattern !== '' ? undefined : literalOf(pattern);
+  if (pattern === '') return () => true;
+  const literal = ignore_case ? undefined : literalOf(pattern);
   if (literal !== undefined) {
     const bytes = Buffer.from(literal);
-    return (line) => line.includes(bytes);
+    return (line) =>
+      line.includes(ESCAPE_BYTE) ? stripColours(line.toString()).includes(literal) : line.includes(bytes);
   }
   const { RE2JS } = await import('re2js');
   let compiled: InstanceType<typeof RE2JS>;
@@ -27,5 +30,5 @@ export async function compilePattern({ pattern, ignore_case }: PatternText): Pro
     throw invalid(messageOf(error).replace(/^error parsing regexp: /, ''));
   }
   if (compiled.programSize() > limits.log_pattern_steps_max) throw invalid('its repetitions make it too large');
-  return (line) => compiled.test(line.toString());
+  return (line) => compiled.test(stripColours(line.toString()));
 }

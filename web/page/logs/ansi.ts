@@ -1,4 +1,5 @@
 /** Colours become classes, and all other characters that would act become visible. */
+import { COLOUR_CODE, stripColours } from '../../../lib/ansi.js';
 
 export interface Span {
   text: string;
@@ -6,11 +7,8 @@ export interface Span {
   style: string;
 }
 
-const ESCAPE = '\x1b';
 /** Control characters but the tab, line separators, and the marks that turn text around. */
 const ACTIVE = /[^\P{Cc}\t]|[\u2028-\u202e\u2066-\u2069]/gu;
-/** Styles, and the "erase the line" that follows them in the output of grep and others. */
-const SEQUENCE = new RegExp(String.raw`${ESCAPE}\[([\d;:]{0,64})([mK])`);
 
 const HUES = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', ''];
 const FLAGS = ['', 'bold', 'dim', 'italic', 'underline'];
@@ -19,7 +17,7 @@ export const visible = (text: string): string =>
   text.replace(ACTIVE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 export function spansOf(raw: string): Span[] {
-  const parts = raw.split(SEQUENCE);
+  const parts = raw.split(COLOUR_CODE);
   const spans: Span[] = [];
   const style = new Map<string, string>();
   for (let index = 0; index < parts.length; index += 3) {
@@ -32,8 +30,7 @@ export function spansOf(raw: string): Span[] {
 }
 
 /** Returns the texts of the spans. */
-export const plainOf = (raw: string): string =>
-  raw.includes(ESCAPE) ? spansOf(raw).reduce((all, { text }) => all + text, '') : visible(raw);
+export const plainOf = (raw: string): string => visible(stripColours(raw));
 
 /** Backgrounds are ignored, since the text must stay readable in both themes. */
 function apply(codes: number[], style: Map<string, string>): void {

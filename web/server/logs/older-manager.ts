@@ -1,4 +1,5 @@
 /** Stands in for the search of a manager that has none. `swarm ui` may be newer than its cluster. */
+import { stripColours } from '../../../lib/ansi.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { periodOf } from '../../../model/logs/filter.js';
 import { literalOf } from '../../../lib/literal-pattern.js';
@@ -27,7 +28,7 @@ export async function searchEngines(
     if (response.notice) notes.push(response.notice);
     for (const line of response.lines ?? []) {
       const timestamp = stampOf(line.timestamp) ?? FIRST_STAMP;
-      if (timestamp >= period.since && timestamp < period.until && plain.test(line.data.toString()))
+      if (timestamp >= period.since && timestamp < period.until && plain.test(stripColours(line.data.toString())))
         lines.push({ ...line, timestamp });
     }
     return true;

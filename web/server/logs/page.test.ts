@@ -125,6 +125,9 @@ test("log pages: with an older manager they have the engines' last lines, and sa
   assert.deepEqual(textsOf(page), ['line 249', 'line 2490', 'line 2491']);
   assert.match(page.notices?.[0] ?? '', /older version.* only the last 20,000 lines/);
   await assert.rejects(latest(cluster, { ...ALL_OF_WEB, pattern: '(a+)+$' }), { code: 'PAGE_SEARCH_TOO_NEW' });
+  const coloured = '\x1b[31mERROR\x1b[0m payment';
+  cluster.print('a', 2_499, coloured);
+  assert.deepEqual(textsOf(await latest(cluster, { ...ALL_OF_WEB, pattern: 'ERROR payment' })), [coloured]);
 });
 
 test('log counts: without a range they reach from the first match to now, and without a match there are none', async () => {

@@ -1,0 +1,19 @@
+/** The text of a block as the user sees it, which is what searches match. */
+import { ESCAPE_BYTE, stripColours } from '../../lib/ansi.js';
+import type { Block } from './block.js';
+
+/** Its lines have the same numbers as those of the block. */
+export type VisibleText = Pick<Block, 'text' | 'start'>;
+
+/** A block without colours is not copied. Latin-1 keeps all other bytes as they are, whatever their encoding. */
+export function visibleText(block: Block): VisibleText {
+  if (!block.text.includes(ESCAPE_BYTE)) return block;
+  const raw = block.text.toString('latin1');
+  const starts = [0];
+  let text = '';
+  for (let line = 0; line < block.count; line++) {
+    text += stripColours(raw.slice(block.start(line), block.start(line + 1)));
+    starts.push(text.length);
+  }
+  return { text: Buffer.from(text, 'latin1'), start: (line) => starts[line] ?? text.length };
+}
