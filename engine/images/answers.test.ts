@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { buildFor, buildsOf } from './answers.js';
+import { buildFor, buildsOf, checkLoaded, exportQuery } from './answers.js';
 
 /** Returns the platform that the host would run, of an image with these. */
 function chosen(host: string, ...platforms: string[]): string | undefined {
@@ -47,4 +47,22 @@ test('engine image: a native build comes before an emulated one, and a host that
   assert.equal(choose(['amd64'], ['linux', 's390x'], ['windows', 'amd64']), undefined);
   assert.equal(choose(undefined, ['linux', 'amd64']), 'amd64 perhaps');
   assert.equal(choose(undefined, ['windows', 'amd64']), undefined);
+});
+
+test('engine image: an export names the platform if the image lists others, also ones that were not pulled', () => {
+  const platform = { os: 'linux', architecture: 'amd64', variant: '' };
+  const pulled = { Available: true, ImageData: { Platform: platform } };
+  const queriesBeside = (other: object) =>
+    buildsOf({ Os: 'linux', Architecture: 'amd64', Manifests: [pulled, other] }).map(exportQuery);
+  assert.deepEqual(queriesBeside({ Available: false, ImageData: { Platform: { architecture: 'arm64' } } }), [
+    { platform },
+  ]);
+  assert.deepEqual(queriesBeside({ Available: true, Kind: 'attestation' }), [{}]);
+});
+
+test('engine image: a failed load is noticed with and without the deprecated field "error"', () => {
+  const message = 'no space for "layer"';
+  for (const failure of [{ error: message }, { errorDetail: { message } }, { errorDetail: { code: 500, message } }])
+    assert.throws(() => checkLoaded(`{"stream":"Loading"}\r\n${JSON.stringify(failure)}\r\n`), /no space for "layer"/);
+  checkLoaded('{"stream":"Loaded image: errorDetail:1"}');
 });

@@ -44,8 +44,10 @@ export const hostOf = (description: Described | null): Host => ({
 /** The part of an image for one platform. */
 export interface Build {
   platform: ImagePlatform;
-  /** The engine shows and exports this one unless it is asked for another. */
+  /** The engine shows this one unless it is asked for another. */
   isDefault: boolean;
+  /** The image lists other platforms too, whether the engine has them or not. */
+  isOneOfSeveral?: boolean;
   /** Its layers are not unpacked. The engine has not needed them yet, has failed at it, or lacks some. */
   isPacked: boolean;
 }
@@ -55,11 +57,12 @@ export function buildsOf(image: InspectedImage): Build[] {
   const { Os, Architecture, Variant, RootFS, Manifests } = image;
   const shown = platformOf({ os: Os, architecture: Architecture, variant: Variant });
   const hasLayers = (RootFS?.Layers ?? []).length > 0;
+  const isOneOfSeveral = (Manifests ?? []).filter(({ ImageData }) => ImageData).length > 1;
   const listed = (Manifests ?? []).flatMap(({ Available, ImageData }) => {
     if (!Available || !ImageData) return [];
     const platform = platformOf(ImageData.Platform ?? {});
     const isDefault = platform.architecture === shown.architecture;
-    return [{ platform, isDefault, isPacked: hasLayers && ImageData.Size?.Unpacked === 0 }];
+    return [{ platform, isDefault, isOneOfSeveral, isPacked: hasLayers && ImageData.Size?.Unpacked === 0 }];
   });
   return listed.length > 0 ? listed : [{ platform: shown, isDefault: true, isPacked: isIncomplete(image) }];
 }
@@ -145,15 +148,20 @@ export function otherPlatform(builds: readonly Build[], host: Host): string {
 
 /**
  * Returns the query of GET /images/{name}/get for the build. Engines without containerd load only one from an archive.
+ * An export that names no platform prefers that of the engine's machine, even if only another one was pulled.
  */
-export const exportQuery = ({ platform, isDefault }: Build) => (isDefault ? {} : { platform });
+export const exportQuery = ({ platform, isDefault, isOneOfSeveral }: Build) =>
+  isDefault && !isOneOfSeveral ? {} : { platform };
 
 /**
  * Throws ENGINE_REFUSED if the answer to POST /images/load reports an error. Its status is 200 anyway, and its body is
  * a series of JSON objects. With containerd, an image that cannot be unpacked even counts as loaded.
  */
 export function checkLoaded(answer: string): void {
-  const quoted = /"(?:error":"|stream":"(?=Error unpacking image ))((?:[^"\\]|\\.)*)"/.exec(answer)?.[1];
+  const quoted =
+    /"(?:error":"|errorDetail":\{(?:"code":\d+,)?"message":"|stream":"(?=Error unpacking image ))((?:[^"\\]|\\.)*)"/.exec(
+      answer,
+    )?.[1];
   if (quoted === undefined) return;
   throw swarmError('ENGINE_REFUSED', {
     action: 'loading the image',
