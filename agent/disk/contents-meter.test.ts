@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -8,7 +11,7 @@ import { clearLogs } from '../../engine/log-files.js';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { fillersText } from '../../model/usage/disks.js';
-import { ContentsMeter } from './contents-meter.js';
+import { ContentsMeter, meterClient } from './contents-meter.js';
 
 const KIB = 1024;
 
@@ -98,4 +101,14 @@ test('clearing logs: those of tasks are emptied, except a small file that the en
     (await fillersAt(1000)).filter((one) => one.includes('the log')),
     ['the logs of containers that are no tasks (40 KiB)', 'the log of task db.1 (20 KiB)'],
   );
+});
+
+test('a newer engine is asked for its disk usage in an API version that has the fields', async (t) => {
+  const engine = createServer(({ url }, response) =>
+    response.writeHead(200, { 'Api-Version': '1.55', 'Content-Type': 'application/json' }).end(JSON.stringify({ url })),
+  );
+  await once(engine.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => engine.close());
+  const client = meterClient(`tcp://127.0.0.1:${(engine.address() as AddressInfo).port}`);
+  assert.deepEqual(await client.get('/system/df'), { url: '/v1.51/system/df' });
 });

@@ -5,8 +5,9 @@
  */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { EngineClient } from '../../engine/client.js';
+import { EngineClient, type EngineGuard } from '../../engine/client.js';
 import { bytesOf, containerLogs, hasUnlimitedLog } from '../../engine/log-files.js';
+import { VersionChoice } from '../../engine/version-choice.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -32,6 +33,12 @@ export interface ContentsOptions {
   keptLogs: string;
   clock: Clock;
   log: Log;
+}
+
+/** Names the agent's API version, because 1.53 drops the fields of /system/df that the meter reads. */
+export function meterClient(addr: string, guard?: EngineGuard): EngineClient {
+  const options = { guard, timeout: limits.engine_act_ms, keepAlive: false };
+  return new EngineClient(addr, { ...options, version: VersionChoice.forTasks(new EngineClient(addr, options)) });
 }
 
 export class ContentsMeter implements Meter {

@@ -4,6 +4,7 @@
  */
 import { filters, type Filters } from '../../engine/http/query.js';
 import { removeImage, tagsOf, type NamedImage } from '../../engine/images/remove.js';
+import { NEWEST_FOR_TASKS } from '../../engine/versions.js';
 import type { Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -70,8 +71,9 @@ async function idOf(engine: ImageEngine, name: string): Promise<string | undefin
 /** Counts shared layers once. Undefined: it takes too long, since engines before 23 also measure all volumes. */
 async function layersSize(engine: ImageEngine): Promise<number | undefined> {
   const signal = AbortSignal.timeout(limits.image_inspect_ms);
+  const options = { signal, asked: NEWEST_FOR_TASKS }; // API 1.53 drops LayersSize
   try {
-    return (await engine.find<{ LayersSize?: number }>('/system/df?type=image', { signal }))?.LayersSize;
+    return (await engine.find<{ LayersSize?: number }>('/system/df?type=image', options))?.LayersSize;
   } catch (error) {
     if (signal.aborted) return undefined;
     throw error;

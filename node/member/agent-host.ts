@@ -5,7 +5,7 @@
  * Writes: the managers' addresses and the permission to read, in node.json.
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
-import { ContentsMeter } from '../../agent/disk/contents-meter.js';
+import { ContentsMeter, meterClient } from '../../agent/disk/contents-meter.js';
 import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import type { CreateProxy } from '../../agent/ingress/proxy.js';
 import type { AgentOwner, NodeUpdate } from '../../agent/owner.js';
@@ -14,10 +14,8 @@ import { hostProbes } from '../../agent/ready/probes.js';
 import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
 import type { Meter } from '../../agent/usage/meter.js';
-import { EngineClient } from '../../engine/client.js';
 import { bootId } from '../../host/boot-id.js';
 import { diskSpace } from '../../lib/disk.js';
-import { limits } from '../../lib/limits.js';
 import { newId } from '../../lib/id.js';
 import { listenersAt } from '../../model/node/listeners.js';
 import { formatAddr, parseAddr } from '../../proto/rpc/address.js';
@@ -146,7 +144,7 @@ export class AgentHost implements Part, AgentOwner {
 
 function meterOf({ meter, engineAddr, engine: { unit }, stateDir, clock, log }: Options): Meter | undefined {
   if (!meter || engineAddr === undefined) return meter;
-  const engine = new EngineClient(engineAddr, { guard: unit?.guard, timeout: limits.engine_act_ms, keepAlive: false });
+  const engine = meterClient(engineAddr, unit?.guard);
   return new ContentsMeter({ meter, engine, keptLogs: logsFolder(stateDir), clock, log });
 }
 
