@@ -27,6 +27,8 @@ export interface NamePlan extends RecordChange {
 }
 
 const NOTHING: RecordChange = { remove: [], add: [] };
+const UNCOVERED =
+  "Cloudflare's free certificate covers only one level of subdomains, so HTTPS needs an advanced certificate there, or the proxy turned off";
 
 /** Names that the swarm has come first, and then those that it may take. No flood of others can displace them. */
 export function namesOf({ wishes, contents }: Situation): string[] {
@@ -55,7 +57,8 @@ export function planName(situation: Situation, name: string): NamePlan {
   }
   if (publishedIn(zone.status.addresses).length === 0) return is('waiting', 'no proxy serves yet');
   const others = isTaken || found.foreign.length === 0 ? '' : `it also has ${inWords(found.foreign, name)}`;
-  return is('kept', others, changeTo(situation, name, found, isTaken));
+  const uncovered = isProxied(zone, found) && depthIn(zone, name) > 1 ? UNCOVERED : '';
+  return is('kept', [others, uncovered].filter(Boolean).join('; '), changeTo(situation, name, found, isTaken));
 }
 
 function planUnwanted(situation: Situation, name: string, found: Holdings, wish: Wish | undefined): NamePlan {
@@ -70,11 +73,17 @@ function planUnwanted(situation: Situation, name: string, found: Holdings, wish:
   return { name, outcome, ...change };
 }
 
+/** A name stays behind Cloudflare's proxy, or outside it, as its owner has chosen there. */
+function isProxied(zone: DnsZone, { own, foreign, hidden }: Holdings): boolean {
+  const present = [...own, ...foreign, ...hidden];
+  return present.length > 0 ? present.some((one) => one.proxied) : zone.spec.proxied;
+}
+
+const depthIn = (zone: DnsZone, name: string): number => name.split('.').length - zone.spec.name.split('.').length;
+
 /** Lets the name lead to the published addresses. */
 function changeTo({ zone, owner }: Situation, name: string, found: Holdings, isTaken: boolean): RecordChange {
-  const present = [...found.own, ...found.foreign, ...found.hidden];
-  // A name stays behind Cloudflare's proxy, or outside it, as its owner has chosen there.
-  const proxied = present.length > 0 ? present.some((one) => one.proxied) : zone.spec.proxied;
+  const proxied = isProxied(zone, found);
   const staying = isTaken ? [] : found.foreign.filter(isAddressRecord).map(({ value }) => value);
   const addresses = publishedIn(zone.status.addresses).filter((address) => !staying.includes(address));
   const { ttl } = zone.spec;

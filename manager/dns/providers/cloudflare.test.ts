@@ -4,6 +4,7 @@ import { txt } from '../provider.js';
 import { providerAt, providerSuite, signal, ZONE } from '../provider.suite.js';
 import { CloudflareStandIn } from '../testing/cloudflare.js';
 import { record } from '../testing/fake-provider.js';
+import { nameAdvice } from '../../../model/dns/advice.js';
 import { DnsWorld } from '../testing/world.js';
 
 providerSuite('cloudflare', async (t) => {
@@ -86,4 +87,14 @@ test('cloudflare: a proxied name stays proxied when it is taken and when a node 
     [deletes, patches.map(({ name, ttl }) => `${name} ${ttl}`), posts],
     [[], [`${shop} 300`, `${shop} 300`], []],
   );
+});
+
+test('cloudflare: a proxied name that the free certificate does not cover gets a warning', async (t) => {
+  const { access } = await CloudflareStandIn.start(t);
+  for (const proxied of [true, false]) {
+    const world = await DnsWorld.start(t, { access, proxied });
+    await world.route('web', `${ZONE} www.${ZONE} pr-7.preview.${ZONE}`);
+    const advice = world.zone.status.names.map(nameAdvice).filter(Boolean).join('\n');
+    assert.match(advice, proxied ? /^pr-7.preview.* covers only one level of subdomains.*$/ : /^$/);
+  }
 });

@@ -10,6 +10,8 @@ const API = 'https://api.cloudflare.com/client/v4';
 const PER_PAGE = 1_000;
 /** Up to so many names are looked up one by one. */
 const FEW_NAMES = 2;
+const NO_ZONE =
+  'Cloudflare shows this token no zone of this name. Name a whole domain of the account: a subdomain can be a zone only on the Enterprise plan';
 /** The TTL of every proxied record. */
 const AUTOMATIC = 1;
 /** A token of the wrong form is answered with status 400 and this code. */
@@ -76,7 +78,7 @@ class Cloudflare implements DnsProvider {
       if (!zones) throw unreadable();
       // A domain that moves between accounts has a zone in each.
       const id = fieldOf(zones.find((zone) => fieldOf(zone, 'status') === 'active') ?? zones[0], 'id');
-      if (typeof id !== 'string') throw new DnsFailure('denied', 'Cloudflare shows this token no zone of this name');
+      if (typeof id !== 'string') throw new DnsFailure('denied', NO_ZONE);
       this.#zoneId = id;
     }
     return `/zones/${encodeURIComponent(this.#zoneId)}/dns_records`;
