@@ -57,7 +57,10 @@ test('service: swarmd becomes a unit that starts with the host and has its flags
   assert.equal(file, 'swarmd-srv-my\\x2dswarm.service');
   const text = await readFile(join(units, file), 'utf8');
   const flags = `--state-dir /srv/my-swarm --host ${host} --allow gpus`;
-  assert.ok(text.includes(`\nExecStart=/usr/bin/node --flag=32 "/opt/100%% $$x/main.js" ${flags}\n`), text);
+  assert.ok(
+    text.includes(`\nExecStart=/usr/bin/env /usr/bin/node --flag=32 "/opt/100%% $$x/main.js" ${flags}\n`),
+    text,
+  );
   assert.ok(text.includes('\nRequiresMountsFor=/srv/my-swarm\nStartLimitIntervalSec=0\n'), text);
   const name = file.replace('.service', '');
   assert.deepEqual(ran.slice(0, 3), [
@@ -118,7 +121,10 @@ test('service: leave says what stays, and how to remove it', async () => {
 test('service: restart starts the installed version, with the flags of the old one', async () => {
   const path = join(units, 'swarmd.service');
   const flags = `--state-dir "/x y" --host ${fake.host} --allow gpus`;
-  await writeFile(path, unitText([]).replace('ExecStart=', `ExecStart=/old/node --flag /old/node/main.js ${flags}`));
+  await writeFile(
+    path,
+    unitText([]).replace(/ExecStart=.*\nSyslogIdentifier=.*/, `ExecStart=/old/node --flag /old/node/main.js ${flags}`),
+  );
   const ran: string[] = [];
   const runHelper = (_: string, args: readonly string[]) => {
     ran.push(args.join(' '));
@@ -129,7 +135,12 @@ test('service: restart starts the installed version, with the flags of the old o
   assert.match((await fake.swarm(['check'], { ...on, version: '1.2.5' })).out, /1\.2\.5 is .*: swarm restart-daemon/);
   assert.equal((await fake.swarm(['restart-daemon'], on)).out, 'swarmd 1.2.4 runs.\n');
   const text = await readFile(path, 'utf8');
-  assert.ok(text.includes(`\nExecStart=/new/node --flag=32 /new/$$x/node/main.js ${flags}\n`), text);
+  assert.ok(
+    text.includes(
+      `\nSyslogIdentifier=node\nExecStart=/usr/bin/env /new/node --flag=32 /new/$$x/node/main.js ${flags}\n`,
+    ),
+    text,
+  );
   assert.deepEqual(ran, ['daemon-reload', 'restart swarmd']);
 
   await fake.swarm(['restart-daemon', '--api', ':1', '--api-name', 'swarm.example.com'], on);
@@ -148,13 +159,13 @@ test('service: restart starts the installed version, with the flags of the old o
 
 test('service: no character in a flag begins another line of the unit, or has a meaning for systemd', () => {
   const dir = '/srv/50% "$a" \\b/c\nExecStartPre=/bin/false\r';
-  const lines = unitText(['/opt/$x/node', '--state-dir', dir, '--engine', ';', '--api', "\x7f\x9b'"]).split(/[\r\n]/);
+  const lines = unitText(['/opt/$x=1/node', '--state-dir', dir, '--engine', ';', '--api', "\x7f\x9b'"]).split(/[\r\n]/);
   assert.equal(lines.length, unitText(['node', '--state-dir', '/x']).split('\n').length);
   assert.deepEqual(
     lines.filter((line) => /^(Exec|Requires)/.test(line)),
     [
       String.raw`RequiresMountsFor="/srv/50%% \"$a\" \\b"`,
-      String.raw`ExecStart=/opt/$x/node --state-dir "/srv/50%% \"$$a\" \\b/c\x0aExecStartPre=/bin/false\x0d" --engine ";" --api "\x7f\xc2\x9b'"`,
+      String.raw`ExecStart=/opt/$x=1/node --state-dir "/srv/50%% \"$$a\" \\b/c\x0aExecStartPre=/bin/false\x0d" --engine ";" --api "\x7f\xc2\x9b'"`,
     ],
   );
 });

@@ -1,6 +1,7 @@
 /** swarmd as a service of systemd, which starts it after a reboot, and whenever it ends. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { SERVICE_LAUNCHER } from '../host/selinux.js';
 import type { Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { byteEscapes, shellQuote } from '../lib/shell-quote.js';
@@ -11,6 +12,8 @@ export type DaemonIo = Pick<Io, 'clock' | 'err' | 'onStop' | 'runHelper' | 'swar
 
 /** The first line of the units that we wrote, and may change. */
 const MARK = '# Written by "swarm init", "swarm join" or "swarm restore".';
+/** The journal would name the lines after the launcher. */
+const IDENTIFIER = 'SyslogIdentifier=node';
 const LOG_LINES_SHOWN = 15;
 /**
  * A busy host may need minutes for a start that takes a second elsewhere. systemd also waits until the network is up
@@ -62,6 +65,7 @@ ${mounts}StartLimitIntervalSec=0
 
 [Service]
 ExecStart=${inUnit(command)}
+${IDENTIFIER}
 Restart=always
 RestartSec=200ms
 # Containers are the engine's: stopping this service stops none.
@@ -74,8 +78,11 @@ WantedBy=multi-user.target
 }
 
 /** systemd replaces variables in the arguments of a command, but not in the path of its program. */
-const inUnit = (command: readonly string[]): string =>
-  command.map((word, at) => (at === 0 ? quoted(word) : argument(word))).join(' ');
+function inUnit(command: readonly string[]): string {
+  // env would take a path with "=" for a variable.
+  const words = command[0]?.includes('=') ? command : [SERVICE_LAUNCHER, ...command];
+  return words.map((word, at) => (at === 0 ? quoted(word) : argument(word))).join(' ');
+}
 
 /** Quotes an argument of a command. There, systemd also replaces $, and reads escapes such as `\x0a`. */
 const argument = (word: string): string => quoted(word.replaceAll('$', '$$$$')).replace(/[^\P{Cc}\t]/gu, byteEscapes);
@@ -112,9 +119,13 @@ export async function restartService(
   changed: NewFlags = [],
 ): Promise<void> {
   const text = readFileSync(unit.path, 'utf8');
+  const identifier = /^SyslogIdentifier=/m.test(text) ? '' : `${IDENTIFIER}\n`;
   const renewed = changed
     .reduce((rest, [flag]) => rest.replace(new RegExp(String.raw`[ \t]${flag}(=|[ \t]+)("[^"]*"|\S+)`, 'g'), ''), text)
-    .replace(/^ExecStart=.*?\/node\/main\.js"?(?= |$)/m, () => `ExecStart=${inUnit([...command, ...changed.flat()])}`);
+    .replace(
+      /^ExecStart=.*?\/node\/main\.js"?(?= |$)/m,
+      () => `${identifier}ExecStart=${inUnit([...command, ...changed.flat()])}`,
+    );
   if (renewed !== text) writeFileSync(unit.path, renewed);
   await systemctl(io, unit, ['daemon-reload']);
   await systemctl(io, unit, ['restart', unit.name]);

@@ -4,45 +4,17 @@ import { imagesFolder, type EngineStorage } from '../engine/images/folder.js';
 import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import { setKeyCommand } from '../lib/wireguard.js';
+import type { Finding, HostView, NodeFacts } from './check-types.js';
 import { isOurRuntime } from './runtime-file.js';
+import { checkSelinux } from './selinux.js';
 
-export interface Finding {
-  /** What was checked, such as "engine". */
-  subject: string;
-  /** `bad`: a node cannot work here. `poor`: a part of it does not work. `unknown`: it was not checked. */
-  level: 'good' | 'unknown' | 'poor' | 'bad';
-  found: string;
-  /** A command that fixes the problem, if there is one. */
-  fix?: string;
-}
+export type { Finding, HostView, NodeFacts };
 
 export const isProblem = ({ level }: Finding): boolean => level === 'poor' || level === 'bad';
 
 /** Returns a finding as one line, with the command that fixes it. */
 export const inWords = ({ subject, found, fix }: Finding): string =>
   `${subject}: ${found}${fix === undefined ? '' : ` (to fix it: ${fix})`}`;
-
-/** The Node.js that runs this program, and swarmd. */
-export interface NodeFacts {
-  version: string;
-  path: string;
-  /** Whether it is built to use the host's OpenSSL. The releases of nodejs.org and NodeSource contain their own. */
-  hasSharedOpenssl: boolean;
-}
-
-/** What the checks can see of the host. */
-export interface HostView {
-  node: NodeFacts;
-  /** Runs a system program to its end. `code` is undefined if no program has that name. */
-  run(program: string, args: readonly string[], input?: string): Promise<{ code: number | undefined; output: string }>;
-  /** Sends a GET request to the engine's API. */
-  askEngine(path: string): Promise<unknown>;
-  /** Returns the text of a file, or undefined if it does not exist. */
-  read(path: string): string | undefined;
-  /** Free space on the file system that contains the folder, or will contain it. */
-  freeBytes(folder: string): number;
-  isReadOnly(folder: string): boolean;
-}
 
 const API_MIN = 41; // Docker Engine 20.10 has API 1.41
 const { disk_free_least_bytes: DISK_BAD, disk_free_advised_bytes: DISK_POOR } = limits;
@@ -103,27 +75,6 @@ export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Findi
   if (hasSharedOpenssl && path.startsWith('/usr/bin/'))
     return { subject, level: 'good', found: `${found} of this distribution, which is in charge of its security fixes` };
   return { subject, level: 'poor', found: `${found}, which no longer gets security fixes`, fix };
-}
-
-/**
- * SELinux does not let systemd start a service from a file with the type of a home folder or of /tmp, such as a Node.js
- * of nvm. A file keeps that type when it is moved. Only Node.js matters: once it runs, it may read swarmd anywhere.
- */
-async function checkSelinux(view: HostView): Promise<Finding[]> {
-  if (view.read('/sys/fs/selinux/enforce') !== '1' || view.read('/proc/1/comm') !== 'systemd') return [];
-  const subject = 'selinux';
-  const { path } = view.node;
-  const { code, output } = await view.run('stat', ['--format=%C', path]);
-  const [, , type] = output.trim().split(':'); // user:role:type:level
-  if (code !== 0 || type === undefined)
-    return [{ subject, level: 'unknown', found: `cannot read the type of ${path}: ${output.trim()}` }];
-  if (!/(^|_)(home|tmp)_/.test(type))
-    return [{ subject, level: 'good', found: `enforcing, and Node.js has the type ${type}` }];
-  const found = `systemd may not run ${path}, which has the type ${type}, so swarmd cannot run as a service`;
-  const pattern = path.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll(' ', '\\x20');
-  // A type from chcon alone would be lost when the file system is labelled again.
-  const fix = `semanage fcontext -a -t bin_t ${shellQuote(pattern)} && restorecon ${shellQuote(path)}`;
-  return [{ subject, level: 'poor', found, fix }];
 }
 
 /** For checks that not every user may make, and no user of some containers. */

@@ -1,4 +1,4 @@
-/** The Node.js in the folder of a version. SELinux lets systemd start the programs of a folder that is named bin. */
+/** The Node.js in the folder of a version. */
 export const RUNTIME_FILE = 'runtime/bin/node';
 
 /** Whether this Node.js came with swarm-ts, and is not the host's own. */

@@ -80,23 +80,36 @@ test("check: a distribution's own Node.js passes, unless it is too old to work",
   for (const other of others) assert.equal(checkNode({ ...debian, ...other }).level, 'poor');
 });
 
-test('check: SELinux keeps systemd from running a Node.js from a home folder', async () => {
-  const path = '/root/.nvm/v24/bin/node';
-  const withType = (type: string, files: Record<string, string> = {}): HostView => {
-    const all: typeof files = { '/sys/fs/selinux/enforce': '1', '/proc/1/comm': 'systemd', ...files };
-    const label = { code: 0, output: `unconfined_u:object_r:${type}:s0\n` };
-    return host({
-      node: { ...NODE, path },
-      read: (file) => all[file] ?? host().read(file),
-      run: (program, args, input) => (args.includes(path) ? Promise.resolve(label) : host().run(program, args, input)),
-    });
-  };
-  const fix = String.raw`selinux poor semanage fcontext -a -t bin_t '/root/\.nvm/v24/bin/node' && restorecon ${path}`;
-  for (const type of ['admin_home_t', 'user_home_t', 'data_home_t', 'user_tmp_t'])
-    assert.deepEqual(await troubles(withType(type)), [fix]);
-  assert.deepEqual(await troubles(withType('bin_t')), []);
-  assert.deepEqual(await troubles(withType('user_home_t', { '/sys/fs/selinux/enforce': '0' })), []);
-  assert.deepEqual(await troubles(withType('user_home_t', { '/proc/1/comm': 'init' })), []);
+/** An enforcing host. `type`: that of its Node.js. `started`: the program of its unit, if it has one. */
+function withSelinux(type: string, started?: string, files: Record<string, string> = {}): HostView {
+  const all: typeof files = { '/sys/fs/selinux/enforce': '1', '/proc/1/comm': 'systemd', ...files };
+  const says = (output: string) => Promise.resolve({ code: 0, output });
+  return host({
+    read: (file) => all[file] ?? host().read(file),
+    run(program, args, input) {
+      if (program === 'stat') return says(`system_u:object_r:${args.includes(NODE.path) ? type : 'bin_t'}:s0\n`);
+      if (!args.includes('--property=ExecStart')) return host().run(program, args, input);
+      return says(started ? `ExecStart={ path=${started} ; argv[]=${started} main.js ; ignore_errors=no }\n` : '');
+    },
+  });
+}
+
+test('check: under SELinux, the service must start a program of a type that is known to work', async () => {
+  for (const type of ['lib_t', 'var_lib_t', 'unlabeled_t', 'user_home_t']) {
+    assert.match((await troubles(withSelinux(type, NODE.path))).join(), /^selinux poor run "swarm restart-daemon"/);
+    for (const started of [undefined, '/usr/bin/env']) assert.deepEqual(await troubles(withSelinux(type, started)), []);
+  }
+  assert.deepEqual(await troubles(withSelinux('bin_t', NODE.path)), []);
+  assert.deepEqual(await troubles(withSelinux('lib_t', NODE.path, { '/sys/fs/selinux/enforce': '0' })), []);
+  assert.deepEqual(await troubles(withSelinux('lib_t', NODE.path, { '/proc/1/comm': 'init' })), []);
+});
+
+test('check: a boolean of SELinux that denies executable memory is named', async () => {
+  const withBoolean = (name: string, value: string) =>
+    troubles(withSelinux('bin_t', undefined, { [`/sys/fs/selinux/booleans/${name}`]: value }));
+  assert.deepEqual(await withBoolean('deny_execmem', '1 1'), ['selinux poor setsebool -P deny_execmem off']);
+  assert.deepEqual(await withBoolean('allow_execmem', '0 0'), ['selinux poor setsebool -P allow_execmem on']);
+  assert.deepEqual([await withBoolean('deny_execmem', '0 0'), await withBoolean('allow_execmem', '1 1')], [[], []]);
 });
 
 test('check: a key is set with the real wg and read back, and a wg that may not read it is reported', async (t) => {

@@ -1,0 +1,33 @@
+/** What the checks of a host look at, and what they report. */
+
+export interface Finding {
+  /** What was checked, such as "engine". */
+  subject: string;
+  /** `bad`: a node cannot work here. `poor`: a part of it does not work. `unknown`: it was not checked. */
+  level: 'good' | 'unknown' | 'poor' | 'bad';
+  found: string;
+  /** A command that fixes the problem, if there is one. */
+  fix?: string;
+}
+
+/** The Node.js that runs this program, and swarmd. */
+export interface NodeFacts {
+  version: string;
+  path: string;
+  /** Whether it is built to use the host's OpenSSL. The releases of nodejs.org and NodeSource contain their own. */
+  hasSharedOpenssl: boolean;
+}
+
+/** What the checks can see of the host. */
+export interface HostView {
+  node: NodeFacts;
+  /** Runs a system program to its end. `code` is undefined if no program has that name. */
+  run(program: string, args: readonly string[], input?: string): Promise<{ code: number | undefined; output: string }>;
+  /** Sends a GET request to the engine's API. */
+  askEngine(path: string): Promise<unknown>;
+  /** Returns the text of a file, or undefined if it does not exist. */
+  read(path: string): string | undefined;
+  /** Free space on the file system that contains the folder, or will contain it. */
+  freeBytes(folder: string): number;
+  isReadOnly(folder: string): boolean;
+}

@@ -1,0 +1,59 @@
+/** What swarmd needs to run as a systemd service under SELinux. */
+import type { Finding, HostView } from './check-types.js';
+
+/**
+ * Our units start Node.js through this program. A service gets its domain from the type of the file that systemd
+ * starts. A Node.js below /usr/local/lib has `lib_t`, and would stay in `init_t`, where V8 gets no executable memory.
+ * Unlike a label of our own, this needs no tools, and survives a relabel.
+ */
+export const SERVICE_LAUNCHER = '/usr/bin/env';
+
+/** The types from which Fedora's policy leads to `unconfined_service_t`. */
+const WORKING_TYPES = ['bin_t', 'usr_t'];
+const subject = 'selinux';
+
+export async function checkSelinux(view: HostView): Promise<Finding[]> {
+  if (view.read('/sys/fs/selinux/enforce') !== '1' || view.read('/proc/1/comm') !== 'systemd') return [];
+  const labels = await Promise.all((await servicePrograms(view)).map((path) => checkLabel(view, path)));
+  return [...labels, ...checkExecmem(view)];
+}
+
+/** The user's own units, and those of versions before 0.14.0, start other programs than a new unit would. */
+async function servicePrograms(view: HostView): Promise<string[]> {
+  const { output } = await view.run('systemctl', [
+    'show',
+    '--property=ExecStart',
+    'swarmd.service',
+    'swarmd-*.service',
+  ]);
+  const paths = [...output.matchAll(/^ExecStart=\{ path=(.+?) ; /gm)].map(([, path = '']) => path);
+  return paths.length > 0 ? [...new Set(paths)] : [SERVICE_LAUNCHER];
+}
+
+async function checkLabel(view: HostView, path: string): Promise<Finding> {
+  const { code, output } = await view.run('stat', ['--dereference', '--format=%C', path]);
+  const [, , type] = output.trim().split(':'); // user:role:type:level
+  if (code !== 0 || type === undefined)
+    return { subject, level: 'unknown', found: `cannot read the type of ${path}: ${output.trim()}` };
+  const found = `enforcing, and the service starts ${path}, which has the type ${type}`;
+  if (WORKING_TYPES.includes(type)) return { subject, level: 'good', found };
+  const fix =
+    path === SERVICE_LAUNCHER
+      ? `restorecon ${path}`
+      : `run "swarm restart-daemon", or in a unit of your own, begin ExecStart with ${SERVICE_LAUNCHER}`;
+  return {
+    subject,
+    level: 'poor',
+    found: `${found}: swarmd may fail to start without ${WORKING_TYPES.join(' or ')}`,
+    fix,
+  };
+}
+
+/** Fedora's policy has a boolean that denies executable memory. Debian's has two, of which one must allow it. */
+function checkExecmem(view: HostView): Finding[] {
+  const valueOf = (name: string): string | undefined => view.read(`/sys/fs/selinux/booleans/${name}`)?.[0];
+  const found = 'the policy denies services executable memory, which Node.js needs';
+  const denied = (setting: string): Finding[] => [{ subject, level: 'poor', found, fix: `setsebool -P ${setting}` }];
+  if (valueOf('deny_execmem') === '1') return denied('deny_execmem off');
+  return valueOf('allow_execmem') === '0' && valueOf('allow_execstack') !== '1' ? denied('allow_execmem on') : [];
+}
