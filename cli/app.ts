@@ -63,6 +63,8 @@ export interface Io {
   trialManager: readonly [string, ...string[]];
   /** Checks whether this host has what a node needs. */
   checkHost(engine: string, stateDir: string): Promise<Finding[]>;
+  /** The URL from which Node.js is downloaded for hosts. Unset: nothing is downloaded by default. */
+  nodejsOrigin?: string;
   /** Folder for units of systemd. Only set if systemd runs the host. */
   unitFolder?: string;
 }

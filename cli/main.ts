@@ -13,6 +13,7 @@ import { SystemRandom } from '../lib/random.js';
 import { BUILD } from '../lib/version.js';
 import type { Io } from './app.js';
 import { exitCodes } from './exit-codes.js';
+import { nodejsOrigin } from './hosts/runtime/origin.js';
 import { run } from './program.js';
 import type { Size } from './terminal.js';
 import { decodeText } from '../lib/decode-text.js';
@@ -85,6 +86,7 @@ const io: Io = {
   ...(process.stderr.isTTY ? { terminalSize } : {}),
   hasColours: process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb',
   env: process.env,
+  nodejsOrigin: nodejsOrigin(process.env),
   cwd: process.cwd(),
   clock: new SystemClock(),
   random: new SystemRandom(),

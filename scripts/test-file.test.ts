@@ -45,6 +45,19 @@ test('test file: the report of a failure includes its cause', async (t) => {
   assert.match(failure.reason, /outer[^]*caused by Error: inner/);
 });
 
+test('test file: no test downloads Node.js, whatever the environment of the run names', async (t) => {
+  const { env } = process;
+  t.after(() => (process.env = env));
+  process.env = { ...env, SWARM_NODEJS_MIRROR: '' };
+  const mirror = JSON.stringify(new URL('../cli/hosts/runtime/origin.js', import.meta.url));
+  const { file, told } = await started(
+    t,
+    `throw new Error('mirror: ' + (await import(${mirror})).nodejsOrigin(process.env));`,
+  );
+  await file.ended;
+  assert.match(JSON.stringify(told.at(-1)), /mirror: off/);
+});
+
 test('test file: while it works, only its processor time counts', async (t) => {
   const { file, told } = await started(t, FOREVER);
   for (let i = 0; i < 10; i++) file.pass(PATIENCE_S, PATIENCE_S / 20);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { PATIENCE_S, Silence, type Waiting } from '../e2e/lab/patience.js';
 import type { UsedByLab } from '../e2e/lab/cgroups.js';
 import { withoutExtraRoots } from '../e2e/lab/extra-roots.js';
+import { NO_DOWNLOADS } from '../e2e/lab/no-downloads.js';
 import type { Times } from './test-record.js';
 import type { Told, Used } from './test-reporter.js';
 
@@ -53,7 +54,7 @@ export class TestFile {
     this.#onTold = onTold;
     const begin = performance.now();
     const flags = [...FLAGS, `--test-reporter=${REPORTER}`, '--test-reporter-destination=stdout'];
-    const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots(process.env);
+    const { NODE_TEST_CONTEXT: _, ...env } = withoutExtraRoots({ ...process.env, ...NO_DOWNLOADS });
     env['GOGC'] ??= '400'; // the engines and their many short processes collect garbage less often
     this.#child = spawn(process.execPath, [...flags, path], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], env });
     this.#child.on('message', (message) => this.hear(message as Message));

@@ -7,7 +7,7 @@ import type { ScriptResult, SshHost } from '../remote/ssh.js';
 import type { Answer, Installer, Request } from './installer/requests.js';
 import type { Kit } from './packages.js';
 import { PROGRAMS } from './release.js';
-import { HostRuntime } from './runtime/on-host.js';
+import { HostRuntime, type NeededRuntime } from './runtime/on-host.js';
 import { asRoot, type Shell } from './shell.js';
 
 const FOLDER = '/run/swarm-ts';
@@ -60,8 +60,8 @@ export class Host implements Installer {
     this.#runtime = new HostRuntime(name, (...call) => this.#must(...call), supply);
   }
 
-  /** Returns the Node.js that `unpack` would send, in words. Changes nothing. Throws the errors of `HostRuntime`. */
-  runtimeNeeded(): Promise<string | undefined> {
+  /** Returns the Node.js that `unpack` would send. Changes nothing. Throws the errors of `HostRuntime`. */
+  runtimeNeeded(): Promise<NeededRuntime | undefined> {
     return this.#runtime.needed();
   }
 

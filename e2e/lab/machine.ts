@@ -13,6 +13,7 @@ import { CommandFailure, must, until, type Result, type RunOptions } from './run
 import { hostDir, labDir } from './state.js';
 
 const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const ENV = [PATH, 'HOME=/root', 'SWARM_NODEJS_MIRROR=off'];
 
 export interface System {
   /** The folder with its files, which stay as they are. */
@@ -42,7 +43,7 @@ export class Machine {
   /** Runs a command in the machine. Ignores the exit code. */
   exec(argv: readonly string[], options?: RunOptions): Promise<Result> {
     const enter = ['nsenter', '--target', this.#firstProcess, '--mount', '--pid', '--ipc', '--'];
-    return this.#lab.exec(this.#host, [...enter, 'env', '-i', '-C', '/root', PATH, 'HOME=/root', ...argv], options);
+    return this.#lab.exec(this.#host, [...enter, 'env', '-i', '-C', '/root', ...ENV, ...argv], options);
   }
 
   /** Runs a command in the machine, which must succeed. Returns its standard output. */

@@ -13,6 +13,7 @@ rm /etc/ssh/ssh_host_ed25519_key.pub
 useradd --create-home --shell /bin/bash ${GUEST}
 echo '${GUEST} ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/${GUEST}
 for home in /root /home/${GUEST}; do mkdir -p $home/.ssh; printf %s "$3" >$home/.ssh/authorized_keys; done
+echo SWARM_NODEJS_MIRROR=off >>/etc/environment
 systemctl restart ssh`;
 
 export interface Rental {

@@ -1,5 +1,6 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { withoutExtraRoots } from './extra-roots.js';
+import { NO_DOWNLOADS } from './no-downloads.js';
 import { patiently, Wait } from './patience.js';
 
 export interface Result {
@@ -37,7 +38,7 @@ export function start(argv: readonly string[], options: SpawnOptions = {}): Chil
   return spawn(command, args, {
     stdio: 'pipe',
     ...options,
-    env: { ...withoutExtraRoots(process.env), PATH, ...options.env },
+    env: { ...withoutExtraRoots(process.env), PATH, ...NO_DOWNLOADS, ...options.env },
   });
 }
 

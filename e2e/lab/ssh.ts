@@ -62,7 +62,7 @@ export class LabSsh {
       'KexAlgorithms curve25519-sha256', // the default takes several times as long
       'StrictModes no',
       'PidFile none',
-      `SetEnv "PATH=${path}"`,
+      `SetEnv "PATH=${path}" SWARM_NODEJS_MIRROR=off`,
     ];
     this.#write(host, 'host', this.key('host'), 0o600);
     this.#write(host, 'user.pub', this.key('user.pub'));

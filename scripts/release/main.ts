@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { filesOf } from '../../cli/hosts/archive.js';
 import { archivesAt } from '../../cli/hosts/runtime/archives.js';
-import { Mirror, NODEJS_ORG } from '../../cli/hosts/runtime/mirror.js';
+import { Mirror } from '../../cli/hosts/runtime/mirror.js';
+import { nodejsOrigin } from '../../cli/hosts/runtime/origin.js';
 import { PINNED } from '../../cli/hosts/runtime/pinned.js';
 import { VERSION } from '../../lib/version.js';
 import { ROOT } from '../tidy/project.js';
@@ -16,7 +17,7 @@ const USUAL_OUT = join(ROOT, 'dist/release');
 await runScript(async () => {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { out: { type: 'string' }, mirror: { type: 'string', default: NODEJS_ORG } },
+    options: { out: { type: 'string' }, mirror: { type: 'string', default: nodejsOrigin(process.env) } },
   });
   const runtimes =
     positionals.length > 0

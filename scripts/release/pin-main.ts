@@ -2,7 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Mirror, NEWEST_LIST, NODEJS_ORG } from '../../cli/hosts/runtime/mirror.js';
+import { Mirror, NEWEST_LIST } from '../../cli/hosts/runtime/mirror.js';
+import { nodejsOrigin } from '../../cli/hosts/runtime/origin.js';
 import { ROOT } from '../tidy/project.js';
 import { signedChecksums, withPins } from './pins.js';
 import { CWD, IO, runScript } from './script.js';
@@ -12,7 +13,7 @@ const FILE = join(ROOT, 'cli/hosts/runtime/pinned.ts');
 await runScript(async () => {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { keyring: { type: 'string' }, mirror: { type: 'string', default: NODEJS_ORG } },
+    options: { keyring: { type: 'string' }, mirror: { type: 'string', default: nodejsOrigin(process.env) } },
   });
   if (values.keyring === undefined) throw new Error('name the release keys of Node.js with --keyring FILE');
   const [version] = positionals;

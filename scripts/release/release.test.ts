@@ -51,7 +51,7 @@ test('checksums are pinned only from a list that a key of the keyring has signed
   execFileSync('gpgconf', ['--homedir', home, '--kill', 'gpg-agent']);
 
   const files = new Map<string, Buffer | string | undefined>();
-  const mirror = new Mirror((await serveMirror(t, files)).url, IO);
+  const mirror = new Mirror((await serveMirror(t, files)).url, { ...IO, env: {} });
   const pin = (text: string, signature: Buffer | undefined) => {
     files.set(NEWEST_LIST, text).set(`${NEWEST_LIST}.sig`, signature);
     return signedChecksums(mirror, NEWEST_LIST, keyring);

@@ -68,7 +68,7 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
     const isDone = nodes.every(({ description }) => description?.swarm_version === target.build);
     const { hosts, visits, view } = await visitNodes(app, pool, nodes, async (host) => ({
       ...(await host.survey()),
-      runtime: isDone ? undefined : await host.runtimeNeeded(),
+      runtime: isDone ? undefined : (await host.runtimeNeeded())?.words,
     }));
     const plan = planUpgrade({ view: await view(), visits, target, bytes });
     if (plan.obstacles.length > 0) throw refused(plan.obstacles);

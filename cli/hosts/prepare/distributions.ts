@@ -10,6 +10,8 @@ export interface PackageManager {
   name: string;
   /** The package of each tool. */
   tools: Record<Tool, string>;
+  /** The package of libatomic.so.1. */
+  libatomic: string;
   /** Fetches the lists of packages. */
   refresh: string;
   /** Prints "NAME VERSION" for each package that it can install. */
@@ -51,6 +53,7 @@ const APT: PackageManager = {
     sysctl: 'procps',
     ...WIREGUARD,
   },
+  libatomic: 'libatomic1',
   refresh: 'apt-get update -qq',
   offered: `apt-cache show --no-all-versions "$@" | awk '/^Package:/ { name = $2 } /^Version:/ { print name, $2 }'`,
   // apt refuses to work after a power failure in dpkg, until dpkg has gone on. What dpkg cannot finish, apt repairs.
@@ -70,6 +73,7 @@ const DNF: PackageManager = {
     sysctl: 'procps-ng',
     ...WIREGUARD,
   },
+  libatomic: 'libatomic',
   refresh: 'dnf -q -y makecache',
   offered: String.raw`dnf -q -y repoquery --latest-limit=1 --queryformat '%{name} %{version}\n' "$@"`,
   install: 'dnf -q -y install "$@"',
@@ -87,6 +91,8 @@ const DEBIAN: Family = {
   advice: 'run "apt-get update && apt-get install docker.io"',
 };
 
+const RHEL: Family = { manager: DNF, advice: fromDocker('rhel/') };
+
 /** By the words of ID and ID_LIKE in os-release(5). */
 const FAMILIES = new Map<string, Family>([
   ['debian', DEBIAN],
@@ -96,7 +102,8 @@ const FAMILIES = new Map<string, Family>([
     { manager: DNF, engine: { main: 'moby-engine', extras: ['docker-cli'] }, advice: 'run "dnf install moby-engine"' },
   ],
   ['amzn', { manager: DNF, engine: { main: 'docker', extras: [] }, advice: 'run "dnf install docker"' }],
-  ['rhel', { manager: DNF, advice: fromDocker('rhel/') }],
+  ['rhel', RHEL],
+  ['ol', RHEL], // Oracle Linux names only Fedora as its relative
   ['suse', { advice: `run "zypper install docker && ${START_ENGINE}"` }],
   ['arch', { advice: `run "pacman -S docker && ${START_ENGINE}"` }],
   ['alpine', { advice: 'run "apk add docker && rc-update add docker && service docker start"' }],

@@ -15,6 +15,7 @@ export interface Facts {
   hasSystemd: boolean;
   engine: EngineState;
   missingTools: Tool[];
+  lacksLibatomic: boolean;
   /** Packages whose installation has begun and not ended. */
   unfinished: string[];
   /** The active one, with the lines of its `list`. */
@@ -39,6 +40,7 @@ echo "system=$(uname -s)"
 [ -d /run/systemd/system ] && echo systemd=yes
 for program in ${[...TOOLS, ...PACKAGE_MANAGERS, 'docker'].join(' ')}; do command -v $program >/dev/null && echo program=$program; done
 { [ -d /sys/module/wireguard ] || modprobe --dry-run wireguard; } && echo wireguard=kernel
+libraries=$(PATH=$PATH:/sbin ldconfig -p) && case $libraries in *libatomic.so.1*) ;; *) echo libatomic=missing ;; esac
 [ -e /snap/bin/docker ] && echo snap=yes
 echo "dockerd=$(dockerd --version)"
 engine=$(docker version --format '{{.Server.Version}}') && echo "engine=$engine"
@@ -68,6 +70,7 @@ export function factsOf(output: string): Facts {
     hasSystemd: one('systemd') !== '',
     engine: engineOf(one, programs.has('docker')),
     missingTools: TOOLS.filter((tool) => !programs.has(tool) && (tool !== 'wireguard-go' || one('wireguard') === '')),
+    lacksLibatomic: one('libatomic') === 'missing',
     unfinished: all('unfinished'),
     firewall: firewall && { kind: firewall, rules: all('rule') },
     addresses: all('address')

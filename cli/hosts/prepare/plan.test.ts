@@ -49,6 +49,7 @@ test('the packages are those of the distribution, or of its nearest relative', (
 
 test('where we cannot install an engine, the user learns how', () => {
   assert.match(plan({ ...BARE, ids: 'rocky rhel centos fedora' }), /^No: Docker Engine is missing.*install\/rhel/);
+  assert.match(plan({ ...BARE, ids: 'ol fedora' }), /^No: Docker Engine is missing.*install\/rhel/);
   assert.match(plan({ ...BARE, ids: 'constructor' }), /^No: .*docs.docker.com/);
   assert.match(plan({ ...BARE, ids: 'amzn centos rhel fedora', program: [] }), /^No: .*docs.docker.com/);
   assert.match(plan({ ...BARE, systemd: '' }), /^No: .*apt-get install docker.io/);
@@ -84,6 +85,17 @@ test('a firewall gets the rules that it lacks', () => {
   assert.equal(plan({ firewall: 'ufw' }, { peers: { addresses: [], ports: PORTS } }), '');
 });
 
+test('libatomic is installed before a Node.js that needs it, where it is missing', () => {
+  const runtime = { words: 'Node.js 26.1.0', needsLibatomic: true };
+  const libatomic = 'missing';
+  assert.match(plan({ libatomic }, { runtime }), /^Install with apt: libatomic1\n.*Node.js 26/);
+  const fedora = { libatomic, ids: 'fedora', program: [...TOOLS, 'dnf', 'docker'] };
+  assert.match(plan(fedora, { runtime }), /^Install with dnf: libatomic\n/);
+  assert.match(plan({ libatomic, ids: 'suse' }, { runtime }), /^No: Node.js 26.1.0 needs libatomic.so.1. Install/);
+  assert.doesNotMatch(plan({}, { runtime }), /libatomic/);
+  assert.doesNotMatch(plan({ libatomic }, { runtime: { ...runtime, needsLibatomic: false } }), /libatomic/);
+});
+
 test('a kernel without WireGuard gets wireguard-go', () => {
   assert.equal(plan({ wireguard: '' }), 'Install with apt: wireguard-go');
 });
@@ -98,11 +110,11 @@ test('a node behind NAT is let in from anywhere, but not at the port of plain VX
 });
 
 test('a host that could join before needs no step now', () => {
-  const needs = (lines: Lines, runtime?: string) =>
+  const needs = (lines: Lines, runtime?: Wishes['runtime']) =>
     planFor(factsWith(lines), { ...WISHES, runtime }).steps.some(isNeeded);
   assert.ok(!needs({ program: ['apt', 'docker'], firewall: 'firewalld' }));
   assert.ok(needs(BARE));
-  assert.ok(needs({}, 'Node.js 24.1.0'));
+  assert.ok(needs({}, { words: 'Node.js 24.1.0', needsLibatomic: false }));
 });
 
 test("a newcomer is let in at the address of its route, and at those of the user's flags", () => {

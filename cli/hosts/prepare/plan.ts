@@ -1,6 +1,7 @@
 /** Decides from the facts of a host what must be done there, so that it can be a node. Pure. */
 import { someOf } from '../../../lib/some-of.js';
 import { isOlder } from '../release.js';
+import type { NeededRuntime } from '../runtime/on-host.js';
 import { fromDocker, START_ENGINE, type EnginePackages, type PackageManager } from './distributions.js';
 import type { Facts } from './facts.js';
 import { ANYWHERE, rangeOf, type Firewall, type Ports, type Rule } from './firewalls.js';
@@ -33,7 +34,7 @@ export interface Wishes {
   /** The user has named an engine, which swarmd checks itself. */
   hasOwnEngine: boolean;
   /** The Node.js that comes with swarm-ts, if the host has none that fits. */
-  runtime: string | undefined;
+  runtime: NeededRuntime | undefined;
   peers: Peers;
 }
 
@@ -41,10 +42,16 @@ export interface Wishes {
 export function planFor(facts: Facts, { hasOwnEngine, runtime, peers }: Wishes): Plan {
   if (facts.system !== 'Linux') return { steps: [], obstacles: [`It runs ${facts.system}, and a node needs Linux.`] };
   const need = hasOwnEngine ? {} : engineNeedOf(facts);
-  const plan: Plan = { steps: installing(facts, need.packages), obstacles: need.obstacle ? [need.obstacle] : [] };
+  const needsLibatomic = runtime?.needsLibatomic === true && facts.lacksLibatomic;
+  const plan: Plan = {
+    steps: installing(facts, need.packages, needsLibatomic),
+    obstacles: need.obstacle ? [need.obstacle] : [],
+  };
+  if (needsLibatomic && !facts.family.manager)
+    plan.obstacles.push(`${runtime.words} needs libatomic.so.1. Install the package libatomic1 or libatomic`);
   if (need.start) plan.steps.push({ kind: 'start' });
   plan.steps.push(...opening(facts, peers));
-  if (runtime !== undefined) plan.steps.push({ kind: 'runtime', words: runtime });
+  if (runtime !== undefined) plan.steps.push({ kind: 'runtime', words: runtime.words });
   return plan;
 }
 
@@ -72,10 +79,15 @@ export const tooOld = (engine: string): string =>
   `${engine} is too old: ${OLDEST_ENGINE} is needed. For a newer one, ${fromDocker()}`;
 
 /** Without a package manager that we know, swarmd names the missing tools. */
-function installing({ family: { manager }, missingTools, unfinished }: Facts, engine?: EnginePackages): Step[] {
+function installing(
+  { family: { manager }, missingTools, unfinished }: Facts,
+  engine: EnginePackages | undefined,
+  needsLibatomic: boolean,
+): Step[] {
   if (!manager) return [];
   const missing = missingTools.map((tool) => manager.tools[tool]);
   const tools = Object.values(manager.tools).filter((name) => missing.includes(name) || unfinished.includes(name));
+  if (needsLibatomic) tools.push(manager.libatomic);
   return engine || tools.length > 0 ? [{ kind: 'install', manager, engine, tools }] : [];
 }
 

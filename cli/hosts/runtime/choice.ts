@@ -3,7 +3,6 @@ import { OLDEST_NODE } from '../../../host/check.js';
 import { isOlder } from '../release.js';
 import { isNewEnough, type Platform } from './archives.js';
 import { FIND_RUNTIME } from './layout.js';
-import type { Offer } from './supply.js';
 
 /** `$1`: where commands put the Node.js that they send. Prints one fact on each line, and needs only sh. */
 export const FACTS_SCRIPT = `echo "machine=$(uname -sm)"
@@ -61,7 +60,3 @@ export function platformOf({ machine, glibc }: Facts): Platform | { why: string 
 
 /** A host that has ours keeps to it, so that swarmd never depends on a Node.js that somebody installs for other work. */
 export const usesOwn = ({ own, ours }: Facts): boolean => own !== undefined && ours === undefined;
-
-/** Only a source that the user names leads back to an older release. */
-export const replaces = (offer: Pick<Offer, 'version' | 'isNamed'>, ours: Found): boolean =>
-  offer.isNamed ? offer.version !== ours.version : isOlder(ours.version, offer.version);

@@ -7,8 +7,9 @@ import { ensureFolder, fileError } from '../../../lib/files.js';
 import { limits } from '../../../lib/limits.js';
 import type { Io } from '../../app.js';
 import { check, parseName, sha256, unusable, type Checksums, type NodeArchive } from './archives.js';
+import { download } from './download.js';
+import { isOff } from './origin.js';
 
-export const NODEJS_ORG = 'https://nodejs.org/dist';
 /** The list of the newest release of the line that we ship. From 25 on, Node.js needs libatomic, which minimal hosts lack. */
 export const NEWEST_LIST = 'latest-v24.x/SHASUMS256.txt';
 /** A slow download continues, as long as something arrives. */
@@ -30,6 +31,8 @@ export class Mirror {
 
   /** Throws NODEJS_UNUSABLE. */
   constructor(url: string, io: MirrorIo) {
+    if (isOff(url)) throw unusable('a mirror', '$SWARM_NODEJS_MIRROR is "off"');
+    if (!/^https?:\/\//i.test(url)) throw unusable('the mirror', 'its URL must begin with https:// or http://');
     // Plans and errors show the URL.
     if (/^\w+:\/\/[^/]*@/.test(url))
       throw unusable('the mirror', 'its URL has a login: download the archive, and name that file');
@@ -48,18 +51,16 @@ export class Mirror {
   }
 
   /** Throws NODEJS_UNUSABLE. */
-  async get(path: string): Promise<Buffer> {
+  async get(path: string, silence = SILENCE_MS): Promise<Buffer> {
     const url = `${this.#url}/${path}`;
     const stop = new AbortController();
     const watch = () =>
-      this.#io.clock.after(SILENCE_MS, () => stop.abort(new Error(`nothing has arrived for ${SILENCE_MS / 1000} s`)));
+      this.#io.clock.after(silence, () => stop.abort(new Error(`nothing has arrived for ${silence / 1000} s`)));
     let cancel = watch();
     try {
-      const { ok, status, body } = await fetch(url, { signal: stop.signal });
-      if (!ok || !body) throw new Error(`the server answers with status ${status}`);
       const chunks: Uint8Array[] = [];
       let bytes = 0;
-      for await (const chunk of body as AsyncIterable<Uint8Array>) {
+      for await (const chunk of await download(url, this.#io.env, stop.signal)) {
         cancel();
         cancel = watch();
         chunks.push(chunk);
@@ -68,8 +69,7 @@ export class Mirror {
       }
       return Buffer.concat(chunks);
     } catch (error) {
-      // The message of fetch is always "fetch failed".
-      throw unusable(url, messageOf(error instanceof TypeError ? (error.cause ?? error) : error), error);
+      throw unusable(url, messageOf(stop.signal.reason ?? error), error);
     } finally {
       cancel();
       stop.abort();

@@ -37,7 +37,7 @@ function setUp(t: TestContext) {
   const command = (version: string, SWARM_NODEJS = '', program = fakeNode(version)): HostRuntime => {
     const own = { version, platform: 'linux-x64', path: put('laptop/node', program) };
     const io = { clock: new SimClock(), cwd: root, env: { SWARM_NODEJS }, err: () => undefined };
-    return new HostRuntime('h1', run, new Supply(io, { pinned: {}, origin: '', own }), sent);
+    return new HostRuntime('h1', run, new Supply(io, { pinned: {}, origin: 'off', own }), sent);
   };
   return { sent, put, says, link, command };
 }
@@ -53,7 +53,7 @@ test('a host keeps to its own Node.js from 20.19 on, and one that is older stays
 
   put('bin/node', fakeNode('20.9.0'));
   const second = command('24.1.0');
-  assert.equal(await second.needed(), 'Node.js 24.1.0 (from this machine)');
+  assert.equal((await second.needed())?.words, 'Node.js 24.1.0 (from this machine)');
   assert.ok(!existsSync(dirname(sent)), 'the plan changes nothing');
   assert.equal(await second.forInstaller(), sent);
   assert.deepEqual([readFileSync(sent), readFileSync(own)], [fakeNode('24.1.0'), fakeNode('20.9.0')]);
@@ -74,7 +74,10 @@ test('a Node.js that does not run on the host says why, and replaces none', asyn
   const { sent, command } = setUp(t);
   await command('24.1.0').forNewVersion();
   const broken = Buffer.from('#!/bin/sh\necho libatomic.so.1 is missing >&2; exit 127');
-  await assert.rejects(command('26.1.0', '', broken).forNewVersion(), /26.1.0 does not run here: libatomic.so.1/);
+  await assert.rejects(
+    command('26.1.0', '', broken).forNewVersion(),
+    /26.1.0 does not run here: libatomic.so.1.*Install the package/,
+  );
   assert.deepEqual(readFileSync(sent), fakeNode('24.1.0'));
 });
 
@@ -86,7 +89,7 @@ test('ours is replaced by a newer one or a named one, while the installer runs w
   const newer = command('24.10.0');
   assert.deepEqual([await newer.forNewVersion(), await newer.forInstaller()], [sent, ours]);
   const { name, data } = await publish('22.1.0', 'linux-x64');
-  assert.match((await command('24.10.0', put(name, data)).needed()) ?? '', /^Node.js 22.1.0 \(from .*tar.gz\)$/);
+  assert.match((await command('24.10.0', put(name, data)).needed())?.words ?? '', /^Node.js 22.1.0 \(from .*tar.gz\)$/);
   says('uname', 'Linux aarch64');
   assert.equal(await command('24.10.0').forNewVersion(), ours);
 });
@@ -102,7 +105,7 @@ test('a host for which there is none is told what to do', async (t) => {
   await refused(/none for a system without glibc/);
   says('ldd', 'ldd (GNU libc) 2.28');
   says('uname', 'Linux aarch64');
-  await refused(/none for linux-arm64. Download .* \$SWARM_NODEJS/);
+  await refused(/node-v24.\*-linux-arm64.tar.gz: .* is "off". \$SWARM_NODEJS/);
   says('uname', 'Linux armv7l');
   await refused(/none for Linux armv7l/);
 });

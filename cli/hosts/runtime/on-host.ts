@@ -1,6 +1,6 @@
 /** The step before the installer, in sh: finds a Node.js on a host, or sends one. */
-import { swarmError } from '../../../lib/errors.js';
-import { FACTS_SCRIPT, parseFacts, platformOf, replaces, usesOwn, type Facts, type Found } from './choice.js';
+import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { FACTS_SCRIPT, parseFacts, platformOf, usesOwn, type Facts, type Found } from './choice.js';
 import type { Offer, Supply } from './supply.js';
 
 /** Not in /run or /var, where hosts may forbid programs. The folders of versions get hard links to it. */
@@ -13,11 +13,18 @@ const SENT = '/usr/local/lib/swarm-ts/.sent/bin/node';
 const RECEIVE = `umask 022 && mkdir -p "\${1%/*}" && cd "\${1%/*}" && rm -f draft.* || exit
 fail() { rm -f draft.$$; echo "$1" >&2; exit 1; }
 gzip -dc >draft.$$ && [ "$(sha256sum <draft.$$)" = "$2  -" ] || fail "Node.js has not arrived whole. Run this command again"
-chmod 755 draft.$$ && said=$(./draft.$$ --version 2>&1) && [ "$said" = "v$3" ] || fail "Node.js $3 does not run here: $said"
+chmod 755 draft.$$ && said=$(./draft.$$ --version 2>&1)
+case $said in *libatomic*) said="$said. Install the package libatomic1 or libatomic, and run this command again" ;; esac
+[ "$said" = "v$3" ] || fail "Node.js $3 does not run here: $said"
 sync draft.$$; mv draft.$$ "$1"`;
 
 /** Runs a script as root, and returns its output. Throws if it fails. */
 export type Run = (script: string, input: string | Uint8Array, args: readonly string[]) => Promise<string>;
+
+export interface NeededRuntime extends Pick<Offer, 'needsLibatomic'> {
+  /** Which Node.js, and from where. */
+  words: string;
+}
 
 type Choice = { kind: 'own' } | { kind: 'keep'; ours: Found } | { kind: 'send'; offer: Offer };
 
@@ -36,12 +43,12 @@ export class HostRuntime {
     this.#sent = sent;
   }
 
-  /** Returns the Node.js that the host would get, in words, once this machine has it. Changes nothing on the host. */
-  async needed(): Promise<string | undefined> {
+  /** Returns the Node.js that the host would get, once this machine has it. Changes nothing on the host. */
+  async needed(): Promise<NeededRuntime | undefined> {
     const choice = await this.#choose();
     if (choice.kind !== 'send') return undefined;
-    await choice.offer.load();
-    return `Node.js ${choice.offer.version} (from ${choice.offer.from})`;
+    const { version, from, needsLibatomic } = choice.offer;
+    return { words: `Node.js ${version} (from ${from})`, needsLibatomic };
   }
 
   /** Returns the Node.js for the folder of a new version, as a file on the host. Undefined: it uses the host's own. */
@@ -71,20 +78,23 @@ export class HostRuntime {
     if (usesOwn(facts)) return { kind: 'own' };
     const { ours } = facts;
     const platform = platformOf(facts);
-    const offer = typeof platform === 'string' ? await this.#supply.offerFor(platform) : undefined;
-    if (offer && (!ours || replaces(offer, ours))) return { kind: 'send', offer };
-    if (ours) return { kind: 'keep', ours };
-    const why =
-      typeof platform === 'string'
-        ? `this command has none for ${platform}. Download node-v24.*-${platform}.tar.gz from https://nodejs.org/dist/latest-v24.x/, and name that file in $SWARM_NODEJS`
-        : platform.why;
-    throw swarmError('NO_RUNTIME', { host: this.#host, why });
+    if (ours) {
+      const offer = typeof platform === 'string' ? await this.#supply.updateFor(platform, ours.version) : undefined;
+      return offer ? { kind: 'send', offer } : { kind: 'keep', ours };
+    }
+    if (typeof platform !== 'string') throw swarmError('NO_RUNTIME', { host: this.#host, why: platform.why });
+    try {
+      return { kind: 'send', offer: await this.#supply.offerFor(platform) };
+    } catch (error) {
+      if (!hasCode(error, 'NODEJS_UNUSABLE')) throw error;
+      const why = `needs one such as node-v24.*-${platform}.tar.gz: ${messageOf(error)}`;
+      throw swarmError('NO_RUNTIME', { host: this.#host, why }, { cause: error });
+    }
   }
 
   async #send(offer: Offer): Promise<string> {
     if ((await this.#look()).sent?.version === offer.version) return this.#sent;
-    const { gzipped, sha256 } = await offer.load();
-    await this.#run(RECEIVE, gzipped, [this.#sent, sha256, offer.version]);
+    await this.#run(RECEIVE, offer.gzipped, [this.#sent, offer.sha256, offer.version]);
     this.forget();
     return this.#sent;
   }

@@ -19,17 +19,19 @@ async function setUp(t: TestContext) {
   const files = new Map<string, Buffer | string | undefined>([X64, ARM].map(({ path, data }) => [path, data]));
   const mirror = await serveMirror(t, files);
   const clock = new SimClock();
+  const said: string[] = [];
+  const own = { version: '26.2.0', platform: 'linux-x64', path: join(home, 'node') };
+  writeFileSync(own.path, 'own');
   const supply = (sources: Partial<Sources>, SWARM_NODEJS = ''): Supply =>
     new Supply(
-      { clock, cwd: home, env: { HOME: home, SWARM_NODEJS }, err: () => undefined },
+      { clock, cwd: home, env: { HOME: home, SWARM_NODEJS }, err: (text) => void said.push(String(text)) },
       { pinned: {}, origin: mirror.url, own: undefined, ...sources },
     );
-  return { ...mirror, home, files, clock, supply };
+  return { ...mirror, home, files, clock, supply, said, own };
 }
 
-async function programOf(supply: Supply, platform: Platform): Promise<string | undefined> {
-  const offer = await supply.offerFor(platform);
-  return offer && gunzipSync((await offer.load()).gzipped).toString();
+async function programOf(supply: Supply, platform: Platform): Promise<string> {
+  return gunzipSync((await supply.offerFor(platform)).gzipped).toString();
 }
 
 test('a pinned archive is downloaded once for all hosts and commands, and again if its copy is damaged', async (t) => {
@@ -53,15 +55,54 @@ test('an archive that differs from its pin is refused from every source, whateve
   assert.deepEqual(readdirSync(join(home, '.cache/swarm/nodejs')), []);
 });
 
-test('without pins nothing is downloaded, and the own Node.js serves its platform only', async (t) => {
-  const { supply, asked, home } = await setUp(t);
-  const own = { version: '22.2.0', platform: 'linux-x64', path: join(home, 'node') };
-  writeFileSync(own.path, 'own');
-  assert.equal(await programOf(supply({ own }), 'linux-x64'), 'own');
-  assert.equal(await programOf(supply({ own }), 'linux-arm64'), undefined);
+test('without pins, hosts get the newest Node.js 24, whatever runs the command', async (t) => {
+  const { supply, files, asked, own } = await setUp(t);
+  files.set(NEWEST_LIST, listOf([X64, ARM]));
+  const ofMac = supply({});
+  assert.equal(await programOf(ofMac, 'linux-arm64'), 'arm');
+  for (const each of [ofMac, supply({ own })])
+    assert.equal(await programOf(each, 'linux-x64'), fakeNode('24.1.0').toString());
+  assert.deepEqual(asked, [NEWEST_LIST, ARM.path, X64.path, NEWEST_LIST]);
+});
+
+test('nothing is downloaded if the pinned release runs the command, or if downloads are off', async (t) => {
+  const { supply, asked, said, own } = await setUp(t);
   assert.equal(await programOf(supply({ own: { ...own, version: '24.1.0' }, pinned: PINS }), 'linux-x64'), 'own');
-  assert.deepEqual(asked, []);
-  assert.equal(await programOf(supply({ own, pinned: PINS }), 'linux-x64'), fakeNode('24.1.0').toString());
+  assert.equal(await programOf(supply({ own, origin: 'OFF' }), 'linux-x64'), 'own');
+  assert.deepEqual([asked, said], [[], []]);
+});
+
+test("after a failed download, this machine's Node.js serves its own platform, with one warning", async (t) => {
+  const { supply, files, said, own, server, url } = await setUp(t);
+  const fallsBack = async (why: RegExp): Promise<void> => {
+    const command = supply({ own });
+    for (let host = 0; host < 2; host++) assert.equal(await programOf(command, 'linux-x64'), 'own');
+    const [warning = '', ...more] = said.splice(0).filter((line) => line.startsWith('Warning'));
+    assert.match(warning, why);
+    assert.deepEqual(more, []);
+    await assert.rejects(programOf(command, 'linux-arm64'), why);
+    await assert.rejects(programOf(supply({ own }, url), 'linux-x64'), why, 'a named source has no fallback');
+  };
+  files.set(NEWEST_LIST, '<h1>Log in to the Wi-Fi</h1>');
+  await fallsBack(/it has none for linux/);
+  files
+    .set(NEWEST_LIST, listOf([X64, ARM]))
+    .set(X64.path, 'changed')
+    .set(ARM.path, 'changed');
+  await fallsBack(/its SHA-256 is/);
+  server.on('connection', (socket) => socket.resetAndDestroy());
+  await fallsBack(/ECONNRESET|EPIPE|hang up/);
+});
+
+test('an upgrade downloads only a newer release, and without a download keeps the major version', async (t) => {
+  const { supply, files, asked, said, own } = await setUp(t);
+  const after = async (installed: string) => (await supply({ own }).updateFor('linux-x64', installed))?.version;
+  assert.deepEqual([await after('24.0.0'), await after('26.1.0')], [undefined, '26.2.0']);
+  assert.match(said.join(), /^Warning: going on without the newest Node.js: .*404/);
+  files.set(NEWEST_LIST, listOf([X64]));
+  assert.equal(await after('24.1.0'), undefined);
+  assert.ok(!asked.includes(X64.path));
+  assert.deepEqual([await after('22.9.0'), await after('26.1.0')], ['24.1.0', '26.2.0']);
 });
 
 test('without pins, a mirror that the user names is checked against its own list', async (t) => {
@@ -80,7 +121,7 @@ test('a mirror that is silent, is gone, or has a login in its URL is named as th
   await clock.advance(60_000);
   await silent;
   server.close().closeAllConnections();
-  await assert.rejects(programOf(supply({ pinned: PINS }), 'linux-x64'), /linux-x64.tar.gz: .*(ECONN|closed)/);
+  await assert.rejects(programOf(supply({ pinned: PINS }), 'linux-x64'), /linux-x64.tar.gz: .*ECONN/);
   await assert.rejects(programOf(supply({}, url.replace('//', '//ana:secret@')), 'linux-x64'), ({ message }: Error) => {
     return /has a login/.test(message) && !message.includes('secret');
   });
@@ -91,7 +132,7 @@ test('a folder gives its newest archive for each platform, also one of xz', asyn
   for (const { name, data } of [X64, await publish('24.10.0', 'linux-x64'), await publish('24.9.0', 'linux-x64')])
     writeFileSync(join(home, name), data);
   writeFileSync(join(home, ARM.name.replace(/gz$/, 'xz')), execFileSync('xz', { input: gunzipSync(ARM.data) }));
-  assert.equal((await supply({}, '.').offerFor('linux-x64'))?.version, '24.10.0');
+  assert.equal((await supply({}, '.').offerFor('linux-x64')).version, '24.10.0');
   assert.equal(await programOf(supply({}, home), 'linux-arm64'), 'arm');
 });
 

@@ -5,7 +5,10 @@ import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { isOurRuntime } from '../../../host/runtime-file.js';
+import type { Millis } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
 import type { Io } from '../../app.js';
+import { isOlder } from '../release.js';
 import {
   archivesAt,
   newestFor,
@@ -16,84 +19,144 @@ import {
   type NodeArchive,
   type Platform,
 } from './archives.js';
-import { Mirror, NEWEST_LIST, NODEJS_ORG, parseChecksums, type MirrorIo } from './mirror.js';
+import { Mirror, NEWEST_LIST, parseChecksums, type MirrorIo } from './mirror.js';
+import { isOff, OFF } from './origin.js';
 import { PINNED } from './pinned.js';
 
 export interface Offer {
   version: string;
   /** For messages. */
   from: string;
-  /** The user has named its source. */
-  isNamed: boolean;
-  /** Returns the program `node`. Throws NODEJS_UNUSABLE. */
-  load(): Promise<{ gzipped: Buffer; sha256: string }>;
+  /** The program `node`. */
+  gzipped: Buffer;
+  sha256: string;
+  /** It links against libatomic, as the releases from 25 on do. */
+  needsLibatomic: boolean;
+}
+
+/** A release that has not been read or downloaded yet. */
+interface Candidate extends Pick<Offer, 'version' | 'from'> {
+  read(): Promise<Buffer>;
 }
 
 export interface Sources {
   pinned: Checksums;
-  /** The URL of the pinned archives, unless the user names a mirror. */
+  /** The URL of nodejs.org/dist or of a mirror, or "off". */
   origin: string;
   /** The Node.js that runs this command, if it runs on other machines too. */
   own: { version: string; platform: string; path: string } | undefined;
 }
 
-type SupplyIo = MirrorIo & Pick<Io, 'cwd'>;
+type SupplyIo = MirrorIo & Pick<Io, 'cwd' | 'nodejsOrigin'>;
 
 /** The usual level of 6 takes longer than its gain takes to travel. */
 const GZIP_LEVEL = 2;
+/** Behind a firewall that drops packets, the user waits this long for the fallback. */
+const LIST_SILENCE_MS: Millis = 20_000;
 
 export class Supply {
   readonly #io: SupplyIo;
   readonly #sources: Sources;
-  readonly #offers = new Map<Platform, Promise<Offer | undefined>>();
+  /** By their `from`. */
+  readonly #offers = new Map<string, Promise<Offer>>();
+  readonly #warned = new Set<string>();
+  /** A command uses one mirror. */
+  #list: Promise<Buffer> | undefined;
 
-  constructor(io: SupplyIo, sources: Sources = { pinned: PINNED, origin: NODEJS_ORG, own: ownNode() }) {
+  constructor(io: SupplyIo, sources: Sources = { pinned: PINNED, origin: io.nodejsOrigin ?? OFF, own: ownNode() }) {
     this.#io = io;
     this.#sources = sources;
   }
 
-  /** Throws FILE_UNREADABLE, NODEJS_UNUSABLE. */
-  offerFor(platform: Platform): Promise<Offer | undefined> {
-    const offer = this.#offers.get(platform) ?? this.#find(platform);
-    this.#offers.set(platform, offer);
+  /** Returns the Node.js for a host that has none. Throws NODEJS_UNUSABLE, and the errors of files. */
+  async offerFor(platform: Platform): Promise<Offer> {
+    const named = await this.#named(platform);
+    if (named) return this.#load(named);
+    try {
+      return await this.#load(await this.#standard(platform));
+    } catch (error) {
+      const own = this.#own(platform);
+      if (!own) throw error;
+      this.#goOnAfter(error, `using this machine's Node.js ${own.version} for new hosts`);
+      return this.#load(own);
+    }
+  }
+
+  /**
+   * Returns the Node.js that replaces the one that we have installed, if any. Only a source that the user names leads
+   * back to an older release, or fails an upgrade with the errors of `offerFor`.
+   */
+  async updateFor(platform: Platform, installed: string): Promise<Offer | undefined> {
+    const named = await this.#named(platform);
+    if (named) return named.version === installed ? undefined : this.#load(named);
+    try {
+      const standard = await this.#standard(platform);
+      if (isOlder(installed, standard.version)) return await this.#load(standard);
+    } catch (error) {
+      this.#goOnAfter(error, 'going on without the newest Node.js');
+    }
+    // A failed download must not move hosts to another major version, from which no later download brings them back.
+    const own = this.#own(platform);
+    const isUpdate = own && majorOf(own.version) === majorOf(installed) && isOlder(installed, own.version);
+    return isUpdate ? this.#load(own) : undefined;
+  }
+
+  async #named(platform: Platform): Promise<Candidate | undefined> {
+    const named = this.#io.env['SWARM_NODEJS']?.trim() ?? '';
+    if (named === '') return undefined;
+    if (/^https?:\/\//i.test(named)) return this.#published(named, platform);
+    return candidateIn(named, archivesAt(resolve(this.#io.cwd, named), this.#sources.pinned), platform);
+  }
+
+  async #standard(platform: Platform): Promise<Candidate> {
+    const own = this.#own(platform);
+    // The command of a release needs no download for hosts of its own platform.
+    if (own && isOurRuntime(own.path)) return own;
+    const published = await this.#published(this.#sources.origin, platform);
+    return own?.version === published.version ? own : published;
+  }
+
+  async #published(url: string, platform: Platform): Promise<Candidate> {
+    const { pinned } = this.#sources;
+    const mirror = new Mirror(url, this.#io);
+    if (Object.keys(pinned).length > 0) return candidateIn(url, mirror.archives(pinned), platform);
+    const list = await (this.#list ??= mirror.get(NEWEST_LIST, LIST_SILENCE_MS));
+    return candidateIn(url, mirror.archives(parseChecksums(list.toString())), platform);
+  }
+
+  #own(platform: Platform): (Candidate & { path: string }) | undefined {
+    const { own } = this.#sources;
+    return own?.platform === platform ? { ...own, from: 'this machine', read: () => readFile(own.path) } : undefined;
+  }
+
+  #load(candidate: Candidate): Promise<Offer> {
+    const offer = this.#offers.get(candidate.from) ?? offerOf(candidate);
+    this.#offers.set(candidate.from, offer);
     return offer;
   }
 
-  async #find(platform: Platform): Promise<Offer | undefined> {
-    const named = this.#io.env['SWARM_NODEJS']?.trim() ?? '';
-    if (named !== '') {
-      const archive = newestFor(platform, await this.#archivesOf(named));
-      if (!archive) throw unusable(named, `it has none for ${platform}`);
-      return offerOf(archive, true, () => readFrom(archive, 'bin/node'));
-    }
-    const { pinned, origin, own } = this.#sources;
-    const archive = newestFor(platform, new Mirror(origin, this.#io).archives(pinned));
-    // The command of a release needs no download for hosts of its own platform.
-    if (own?.platform === platform && (!archive || archive.version === own.version || isOurRuntime(own.path)))
-      return offerOf({ version: own.version, from: 'this machine' }, false, () => readFile(own.path));
-    return archive && offerOf(archive, false, () => readFrom(archive, 'bin/node'));
-  }
-
-  async #archivesOf(named: string): Promise<NodeArchive[]> {
-    const { pinned } = this.#sources;
-    if (!/^https?:\/\//i.test(named)) return archivesAt(resolve(this.#io.cwd, named), pinned);
-    const mirror = new Mirror(named, this.#io);
-    if (Object.keys(pinned).length > 0) return mirror.archives(pinned);
-    return mirror.archives(parseChecksums((await mirror.get(NEWEST_LIST)).toString()));
+  /** Warns of a failed download, once for all hosts. */
+  #goOnAfter(error: unknown, instead: string): void {
+    if (!(error instanceof SwarmError)) throw error;
+    if (isOff(this.#sources.origin) || this.#warned.has(instead)) return;
+    this.#warned.add(instead);
+    this.#io.err(`Warning: ${instead}: ${error.message}\n`);
   }
 }
 
-function offerOf(
-  { version, from }: Pick<Offer, 'version' | 'from'>,
-  isNamed: boolean,
-  read: () => Promise<Buffer>,
-): Offer {
-  let loaded: ReturnType<Offer['load']> | undefined;
-  const load = async (): ReturnType<Offer['load']> => {
-    const program = await read();
-    return { gzipped: await promisify(gzip)(program, { level: GZIP_LEVEL }), sha256: sha256(program) };
-  };
-  return { version, from, isNamed, load: () => (loaded ??= load()) };
+const majorOf = (version: string): number => Number.parseInt(version, 10);
+
+function candidateIn(source: string, archives: readonly NodeArchive[], platform: Platform): Candidate {
+  const archive = newestFor(platform, archives);
+  if (!archive) throw unusable(source, `it has none for ${platform}`);
+  return { version: archive.version, from: archive.from, read: () => readFrom(archive, 'bin/node') };
+}
+
+async function offerOf(candidate: Candidate): Promise<Offer> {
+  const { version, from } = candidate;
+  const program = await candidate.read();
+  const gzipped = await promisify(gzip)(program, { level: GZIP_LEVEL });
+  return { version, from, gzipped, sha256: sha256(program), needsLibatomic: program.includes('\0libatomic.so.1\0') };
 }
 
 /** The builds of distributions need libraries that a host lacks, and so do those for musl. */

@@ -1,0 +1,78 @@
+/** GET with redirects and proxies. The `fetch` of Node.js 20 cannot use a proxy. */
+import { once } from 'node:events';
+import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest, type RequestOptions } from 'node:https';
+import { isIP, type Socket } from 'node:net';
+import { connect } from 'node:tls';
+import { messageOf } from '../../../lib/errors.js';
+import type { Io } from '../../app.js';
+import { hostOf, portOf, proxyFor, type HttpProxy } from './proxy.js';
+
+const REDIRECTS = [301, 302, 303, 307, 308];
+const REDIRECTS_MAX = 10;
+
+/** Returns the body while it arrives. `signal` closes all connections. */
+export async function download(from: string, env: Io['env'], signal: AbortSignal): Promise<AsyncIterable<Buffer>> {
+  let url = new URL(from);
+  for (let count = 0; count <= REDIRECTS_MAX; count++) {
+    const response = await get(url, proxyFor(url, env), signal);
+    const { statusCode = 0, headers } = response;
+    if (statusCode === 200) return response;
+    response.destroy();
+    if (!REDIRECTS.includes(statusCode) || !headers.location)
+      throw new Error(`the server answers with status ${statusCode}`);
+    const next = new URL(headers.location, url);
+    // Only TLS protects the list of checksums.
+    if (next.protocol !== 'https:' && next.protocol !== url.protocol)
+      throw new Error(`the server redirects to ${next.origin}, which is not HTTPS`);
+    url = next;
+  }
+  throw new Error(`the server redirects more than ${REDIRECTS_MAX} times`);
+}
+
+async function get(url: URL, proxy: HttpProxy | undefined, signal: AbortSignal): Promise<IncomingMessage> {
+  try {
+    const request = proxy ? await sendThrough(proxy, url, signal) : send(url, { signal, agent: false });
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    return response;
+  } catch (error) {
+    const way = proxy ? ` (through the proxy ${proxy.url.host} of $${proxy.variable})` : '';
+    throw new Error(`${reasonOf(error)}${way}`, { cause: error });
+  }
+}
+
+async function sendThrough(proxy: HttpProxy, url: URL, signal: AbortSignal): Promise<ClientRequest> {
+  const toProxy = (method: string, path: string, Host: string): ClientRequest =>
+    send(proxy.url, { method, path, headers: { ...proxy.headers, Host }, signal, agent: false, ...peerOf(proxy.url) });
+  if (url.protocol === 'http:') return toProxy('GET', url.href, url.host);
+
+  const authority = `${url.hostname}:${portOf(url)}`;
+  const tunnel = toProxy('CONNECT', authority, authority);
+  const [{ statusCode }, socket] = (await once(tunnel, 'connect')) as [IncomingMessage, Socket];
+  if (statusCode !== 200) {
+    socket.destroy();
+    throw new Error(`the proxy answers with status ${statusCode}`);
+  }
+  return send(url, {
+    signal,
+    headers: { Host: url.host },
+    createConnection: () => connect({ socket, ...peerOf(url) }),
+  });
+}
+
+/** Whose certificate TLS expects. SNI takes no IP address. */
+const peerOf = (url: URL) => ({ host: hostOf(url), servername: isIP(hostOf(url)) ? '' : url.hostname });
+
+function send(url: URL, options: RequestOptions): ClientRequest {
+  const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options);
+  // After the headers, the body reports the errors.
+  return request.on('error', () => undefined).end();
+}
+
+function reasonOf(error: unknown): string {
+  // For a host with several addresses, only the attempts have messages.
+  if (error instanceof AggregateError) return reasonOf(error.errors[0]);
+  const { code = '' } = error as NodeJS.ErrnoException;
+  const isUnknownCa = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/.test(code);
+  return `${messageOf(error)}${isUnknownCa ? '; $NODE_EXTRA_CA_CERTS can name the file of a private CA' : ''}`;
+}

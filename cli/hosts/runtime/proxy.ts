@@ -1,0 +1,57 @@
+/** Chooses the HTTP proxy for a URL from the environment, by the conventions of curl. Pure. */
+import { BlockList, isIP } from 'node:net';
+import { unescape } from 'node:querystring';
+import type { Io } from '../../app.js';
+
+export interface HttpProxy {
+  /** Without the login, so messages may show it. */
+  url: URL;
+  headers: Record<string, string>;
+  /** The variable that names it. */
+  variable: string;
+}
+
+/** Without the brackets of IPv6. */
+export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+export const portOf = ({ port, protocol }: URL): string => port || (protocol === 'https:' ? '443' : '80');
+
+/** Throws if the variable names no HTTP proxy. */
+export function proxyFor(target: URL, env: Io['env']): HttpProxy | undefined {
+  const firstSet = (...names: string[]) =>
+    names
+      .flatMap((name) => [name, name.toUpperCase()])
+      .map((variable) => ({ variable, value: env[variable]?.trim() ?? '' }))
+      .find(({ value }) => value !== '');
+  const setting = firstSet(target.protocol.replace(':', '_proxy'), 'all_proxy');
+  const exceptions =
+    firstSet('no_proxy')
+      ?.value.toLowerCase()
+      .match(/[^\s,]+/g) ?? [];
+  if (!setting || exceptions.some((entry) => covers(entry, target))) return undefined;
+
+  const { variable, value } = setting;
+  const text = value.includes('://') ? value : `http://${value}`;
+  if (!/^https?:/i.test(text) || !URL.canParse(text))
+    throw new Error(`$${variable} must name an HTTP proxy, such as http://proxy.example.com:3128`);
+  const { origin, username, password } = new URL(text);
+  const login = Buffer.from(unescape(`${username}:${password}`)).toString('base64');
+  return { url: new URL(origin), headers: username ? { 'Proxy-Authorization': `Basic ${login}` } : {}, variable };
+}
+
+/** An entry of no_proxy is "*", a subnet, or a host with its subdomains and perhaps a port. */
+function covers(entry: string, target: URL): boolean {
+  const host = hostOf(target);
+  const [, network, prefix] = /^(.+)\/(\d+)$/.exec(entry) ?? [];
+  if (network !== undefined) return isInSubnet(host, network, Number(prefix));
+  const suffix = entry.replace(/^\*?\.?/, '.');
+  const names = [host, target.hostname, `${target.hostname}:${portOf(target)}`];
+  return entry === '*' || names.some((name) => `.${name}`.endsWith(suffix));
+}
+
+function isInSubnet(host: string, network: string, prefix: number): boolean {
+  const [family, bits] = isIP(network) === 6 ? (['ipv6', 128] as const) : (['ipv4', 32] as const);
+  if (isIP(network) === 0 || prefix > bits) return false;
+  const subnet = new BlockList();
+  subnet.addSubnet(network, prefix, family);
+  return subnet.check(host, family);
+}
