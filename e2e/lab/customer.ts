@@ -38,6 +38,12 @@ export class Customer {
     return customer;
   }
 
+  /** Makes this command line the laptop's `node`. */
+  async useNode(argv: readonly string[]): Promise<void> {
+    const script = `#!/bin/sh\nexec ${argv.map(shellWord).join(' ')} "$@"\n`;
+    await this.type('cat >/run/lab/bin/node; chmod +x /run/lab/bin/node', script);
+  }
+
   /** Runs a script on the laptop, which must succeed. Returns its standard output. */
   type(script: string, input?: string | Buffer): Promise<string> {
     return this.#lab.must(this.laptop, shell(script), { env: this.#env, input });

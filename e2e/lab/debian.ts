@@ -20,6 +20,8 @@ interface Packages {
    * it also starts itself by its own file. It uses the machine's libraries.
    */
   withLibraries: boolean;
+  /** Whether the programs need their files in /usr/share. */
+  withData?: boolean;
   /** Default: the machine's processor. */
   arch?: string;
 }
@@ -71,8 +73,8 @@ export async function programOf(name: string, release: string): Promise<string> 
 }
 
 /** Returns a folder with a package and all that it needs, including the C library. Throws SoftwareUnavailable. */
-export async function rootOf(name: string, release: string): Promise<string> {
-  const packages = { names: [name], more: [], withLibraries: true };
+export async function rootOf(name: string, release: string, { withData = false } = {}): Promise<string> {
+  const packages = { names: [name], more: [], withLibraries: true, withData };
   return join(await cached(`${name}-${release}-root`, (draft) => fetch(name, packages, release, draft)), 'root');
 }
 
@@ -101,7 +103,7 @@ async function fetch(
   release: string,
   folder: string,
 ): Promise<void> {
-  const { names, more, withLibraries, arch } = packages;
+  const { names, more, withLibraries, withData, arch } = packages;
   const archives = join(folder, 'archives');
   for (const each of ['sources', 'lists/partial', 'archives/partial'])
     mkdirSync(join(folder, each), { recursive: true });
@@ -135,7 +137,7 @@ async function fetch(
   const root = join(folder, 'root');
   for (const archive of readdirSync(archives).filter((name) => name.endsWith('.deb')))
     await must(['dpkg', '-x', join(archives, archive), root]);
-  for (const each of ['archives', 'lists', 'root/usr/share', 'pkgcache.bin', 'srcpkgcache.bin'])
+  for (const each of ['archives', 'lists', 'pkgcache.bin', 'srcpkgcache.bin', ...(withData ? [] : ['root/usr/share'])])
     rmSync(join(folder, each), { recursive: true, force: true });
 }
 

@@ -58,5 +58,6 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   mkdir run/outside
   pivot_root . run/outside
   umount --lazy /run/outside
-  exec env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=console
+  # From version 256 on, systemd needs the last word on a machine with cgroup v1.
+  exec env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=console SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
 ' machine-start "$system" "$service" "$disk" "$root" "$first_boot" "$@"

@@ -9,6 +9,7 @@ import { LOCAL_IMAGE } from '../../lab/image.js';
 import { Lab } from '../../lab/lab.js';
 import type { Machine } from '../../lab/machine.js';
 import { minimalDebian } from '../../lab/minimal-debian.js';
+import { nodeOf } from '../../lab/node-release.js';
 import { packageWith } from '../../lab/packages.js';
 import { until } from '../../lab/run.js';
 import { GUEST } from '../../lab/ssh.js';
@@ -32,10 +33,12 @@ const on = (server: Machine, script: string, input?: string | Buffer): Promise<s
 
 test('preparing: servers with obstacles, firewalls and software of their own become a swarm', async (t) => {
   const debian = await available(t, minimalDebian());
-  if (!debian) return;
+  const node26 = debian && (await available(t, nodeOf('26')));
+  if (!debian || !node26) return;
   const lab = await Lab.up({ name: `preparing-${process.pid}`, hosts: 4, owned: true });
   t.after(() => lab.down());
   const user = await Customer.of(lab, debian, await packageWith());
+  await user.useNode([`${node26}/node`]); // without a download, the servers get this one, which needs libatomic
   const [h1, h2, h3] = user.servers;
   assert.ok(h1 && h2 && h3);
   const chapter = chapters(t);
@@ -53,7 +56,10 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
 
   await chapter('nothing changes without a yes, nor beside an engine from snap', async () => {
     const before = await on(h1, FILES);
-    assert.match(await refusal('init'), /Install with apt: docker.io[^]*Nothing was changed.\n.*add --yes/);
+    assert.match(
+      await refusal('init'),
+      /Install with apt: docker.io.*libatomic1[^]*Node.js 26[^]*Nothing was changed.\n.*add --yes/,
+    );
     const terminal = user.atTerminal(`${SWARM} init`, 'n');
     await terminal.shows(/Make these changes\?[^]*Nothing was changed/);
     await on(h1, 'mkdir -p /snap/bin; ln -s /bin/false /snap/bin/docker');

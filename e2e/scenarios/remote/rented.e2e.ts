@@ -1,11 +1,18 @@
 // Tier: rest
-/** Runs the first block of the README at a terminal, with servers that have only sshd. Then comes their first month. */
+/**
+ * Runs the first block of the README at a terminal, with servers of Debian 13 that have only sshd. Then comes their first
+ * month. The laptop has Debian's Node.js, which it cannot lend to them, like a Mac.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Customer } from '../../lab/customer.js';
+import { loaderOf, rootOf } from '../../lab/debian.js';
 import { Lab } from '../../lab/lab.js';
 import { minimalDebian } from '../../lab/minimal-debian.js';
+import { serveNode } from '../../lab/node-mirror.js';
+import { nodeOf } from '../../lab/node-release.js';
 import { nextPackage, packageWith } from '../../lab/packages.js';
+import { shellWord } from '../../lab/run.js';
 import { Load, PATIENT } from '../../load/load.js';
 import { describe } from '../../load/report.js';
 import { available } from '../available.js';
@@ -27,11 +34,18 @@ const COMPOSE = `services:
     deploy: {replicas: 2}`;
 
 test('rented: the README leads from bare servers to a site, which outlasts an upgrade and reboots', async (t) => {
-  const debian = await available(t, minimalDebian());
-  if (!debian) return;
+  const software = await available(
+    t,
+    Promise.all([minimalDebian('trixie'), rootOf('nodejs', 'trixie', { withData: true }), nodeOf('24')]),
+  );
+  if (!software) return;
+  const [debian, debianNode, node24] = software;
   const lab = await Lab.up({ name: `rented-${process.pid}`, hosts: 4, owned: true });
   t.after(() => lab.down());
   const user = await Customer.of(lab, debian, await packageWith());
+  await user.type(`cp -a ${shellWord(debianNode)}/usr/share/nodejs /usr/share/`);
+  await user.useNode([...loaderOf(debianNode), `${debianNode}/usr/bin/node`]);
+  const online = await serveNode(lab, user.laptop, `${node24}/node`);
   const chapter = chapters(t);
   const swarm = (words: string): Promise<string> => user.type(`swarm -H ssh://root@h1 ${words}`);
   const onServers = (script: string): Promise<string[]> =>
@@ -45,6 +59,13 @@ test('rented: the README leads from bare servers to a site, which outlasts an up
     assert.equal(summary.failed, 0, describe(summary));
   };
 
+  await chapter('without a download, this laptop has no Node.js for the servers, and says which it needs', async () => {
+    const { code, stderr } = await user.try('npm install -g ./swarm-ts.tgz; swarm -H ssh://root@h1 init --yes');
+    assert.equal(code, 1);
+    assert.match(stderr, /needs one such as node-v24.*\$SWARM_NODEJS_MIRROR is "off"/);
+    await user.type('npm uninstall -g swarm-ts');
+  });
+
   await chapter('the block ends with a site that answers on every server', async () => {
     assert.deepEqual(await onServers('command -v dockerd || command -v node || command -v nft || :'), ['', '', '']);
     await user.type('cat >Dockerfile; echo shop >index.html; echo "*.tgz" >.dockerignore', DOCKERFILE);
@@ -53,13 +74,16 @@ test('rented: the README leads from bare servers to a site, which outlasts an up
     const block = printedIn('../../README.md', '`URL` is that of this repository:')
       .replace('git+URL', './swarm-ts.tgz')
       .replace(/host-(\d)/g, 'h$1');
-    const terminal = user.atTerminal(block);
+    const terminal = user.atTerminal(`${online}\n${block}`);
     await terminal.shows(/Install with apt: docker.io/, /h3 has joined/, /http:\/\/127\.0\.0\.1:\d+\//);
     terminal.interrupt();
     await terminal.ended();
     assert.equal(terminal.screen().split('Make these changes?').length - 1, 2, terminal.screen());
     assert.match(terminal.screen(), /h2: fetching the lists.*\r\n.*h3: fetching the lists/, 'side by side');
     for (const host of SERVERS) assert.equal(await lab.fetch(user.laptop, siteAt(host)), 'shop\n');
+    assert.equal(terminal.screen().match(/Downloading https:/g)?.length, 1);
+    for (const version of await onServers('/proc/$(systemctl show --property MainPID --value swarmd)/exe --version'))
+      assert.match(version, /^v24\./);
     // No node must count as down only because the test's machine is busy.
     await swarm('update --dispatcher-heartbeat 10s');
   });
