@@ -26,7 +26,9 @@ async function servicePrograms(view: HostView): Promise<string[]> {
     'swarmd.service',
     'swarmd-*.service',
   ]);
-  const paths = [...output.matchAll(/^ExecStart=\{ path=(.+?) ; /gm)].map(([, path = '']) => path);
+  // The pattern also matches the transient unit with which swarmd watches the engine.
+  const daemons = output.split('\n').filter((line) => /\/node\/main\.js|swarmd/.test(line));
+  const paths = daemons.flatMap((line) => /^ExecStart=\{ path=(.+?) ; /.exec(line)?.[1] ?? []);
   return paths.length > 0 ? [...new Set(paths)] : [SERVICE_LAUNCHER];
 }
 

@@ -87,9 +87,17 @@ function withSelinux(type: string, started?: string, files: Record<string, strin
   return host({
     read: (file) => all[file] ?? host().read(file),
     run(program, args, input) {
-      if (program === 'stat') return says(`system_u:object_r:${args.includes(NODE.path) ? type : 'bin_t'}:s0\n`);
+      if (program === 'stat') return says(`system_u:object_r:${args.includes('/usr/bin/env') ? 'bin_t' : type}:s0\n`);
       if (!args.includes('--property=ExecStart')) return host().run(program, args, input);
-      return says(started ? `ExecStart={ path=${started} ; argv[]=${started} main.js ; ignore_errors=no }\n` : '');
+      const commands = started
+        ? [
+            [started, '/opt/node/main.js'],
+            ['/bin/sh', '-c', 'read -r line'],
+          ]
+        : [];
+      return says(
+        commands.map((argv) => `ExecStart={ path=${argv[0]} ; argv[]=${argv.join(' ')} ; pid=7 }\n`).join('\n'),
+      );
     },
   });
 }
