@@ -5,14 +5,13 @@ import { checkNamedFiles } from './tidy/named-files.js';
 import { checkImports } from './tidy/imports.js';
 import { checkLinks } from './tidy/links.js';
 import { checkMessages } from './tidy/messages.js';
-import { checkNames } from './tidy/names.js';
 import { checkPages } from './tidy/pages.js';
 import { checkPrinted } from './tidy/printed.js';
 import { projectFiles } from './tidy/project.js';
 import { checkPromises } from './tidy/promises.js';
 import { checkShape } from './tidy/shape.js';
 import { checkUnused } from './tidy/unused.js';
-import { checkWords } from './tidy/words.js';
+import { checkUnfinished } from './tidy/unfinished.js';
 
 /*
  * Checks the project's own rules (CONTRIBUTING.md), which no general linter knows. Runs with the linter: `npm run
@@ -25,8 +24,7 @@ const checks = [
   checkShape,
   checkCalls,
   checkMessages,
-  checkWords,
-  checkNames,
+  checkUnfinished,
   checkPages,
   checkNamedFiles,
   checkLinks,

@@ -33,7 +33,7 @@ function foldersOf(path: string): string[] {
   return ['.', ...parts.map((_, index) => parts.slice(0, index + 1).join('/'))];
 }
 
-/** Returns the names with which links refer to a page's headings, as GitHub makes them. */
+/** Returns the names with which links refer to a page's headings, as GitHub makes them, and its explicit anchors. */
 function headingsOf(text: string): Set<string> {
   const names = [...text.matchAll(/^#+ +(.*?) *$/gm)].map(([, heading = '']) =>
     heading
@@ -41,5 +41,6 @@ function headingsOf(text: string): Set<string> {
       .replace(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
   );
-  return new Set(names);
+  const anchors = [...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id);
+  return new Set([...names, ...anchors]);
 }

@@ -5,13 +5,12 @@ import { checkGeneratedDocs, compareGenerated } from './generated.js';
 import { checkNamedFiles } from './named-files.js';
 import { checkImports } from './imports.js';
 import { checkLinks } from './links.js';
-import { checkNames } from './names.js';
 import { checkPages } from './pages.js';
 import type { Finding, ProjectFile } from './project.js';
 import { projectFiles } from './project.js';
 import { checkShape } from './shape.js';
 import { checkUnused } from './unused.js';
-import { checkWords } from './words.js';
+import { checkUnfinished } from './unfinished.js';
 
 const file = (path: string, ...lines: string[]): ProjectFile => ({ path, text: `${lines.join('\n')}\n` });
 const lines = (findings: Finding[]): string[] =>
@@ -44,18 +43,6 @@ test('imports: a cycle is reported once, with its path', () => {
     file('raft/d.ts'),
   ]);
   assert.deepEqual(lines(findings), ['raft/c.ts:1: import cycle: raft/a.ts -> raft/b.ts -> raft/c.ts -> raft/a.ts']);
-});
-
-test('names: retired words are found in identifiers and file names, but not inside other words', () => {
-  const findings = checkNames([
-    file('api/side-door.ts', 'class RoleKeeper { #isHeld = recommended + NETWORK_HELD; }', 'new RoleKeeper("held");'),
-  ]);
-  assert.deepEqual(
-    lines(findings).map((line) => line.split(': write')[0]),
-    ['"door" in api/side-door.ts', '"Keeper" in RoleKeeper', '"Held" in #isHeld'].map(
-      (one) => `api/side-door.ts:1: ${one}`,
-    ),
-  );
 });
 
 test('named files: those that a page names exist, and it need not name all', () => {
@@ -141,37 +128,14 @@ test('calls: no error is swallowed', () => {
   for (const code of fine) assert.deepEqual(checkCalls([file('e2e/a.ts', code)]), [], code);
 });
 
-test('words: unfinished work is found in code and documents', () => {
-  const findings = checkWords([
+test('unfinished work is found in code and documents', () => {
+  const findings = checkUnfinished([
     file('lib/a.ts', '// TODO later', '// the mastodon', 'const todo = 1;'),
     file('docs/a.md', 'Fine.', 'This is Not yet implemented.'),
   ]);
   assert.deepEqual(lines(findings), [
     'lib/a.ts:1: "TODO" marks unfinished work',
     'docs/a.md:2: "Not yet implemented" marks unfinished work',
-  ]);
-});
-
-test('words: retired ones are found in pages, in comments and in what programs print', () => {
-  const findings = checkWords([
-    file('docs/a.md', 'It is made anew.', 'It renews itself.', 'Whomever it concerns'),
-    file(
-      'cli/a.ts',
-      '// made anew',
-      "const a = 'tried in vain';",
-      'const b = `${a} mended`;',
-      "const c = 'recommended';",
-    ),
-    file('cli/a.test.ts', "test('made anew', () => {}); // told of `mend`"),
-    file('e2e/a.ts', "chapter('it shall run');"),
-  ]);
-  assert.deepEqual(lines(findings), [
-    'docs/a.md:1: "anew": write "again", or "new"',
-    'docs/a.md:3: "Whomever": write a subject',
-    'cli/a.ts:1: "anew": write "again", or "new"',
-    'cli/a.ts:2: "in vain": write "without success"',
-    'cli/a.ts:3: "mended": write "fix" or "repair"',
-    'cli/a.test.ts:1: "told of": write "reports", "shows" or "says"',
   ]);
 });
 
@@ -209,6 +173,11 @@ test('links: files, folders and headings exist', () => {
     'README.md:1: links to docs/b.md, which does not exist',
     'docs/a.md:2: links to "three" in docs/a.md, which has no such heading',
   ]);
+});
+
+test('links: an anchor keeps the former name of a heading', () => {
+  const page = file('a.md', '<a id="old"></a>', '# New', '[a](#old) [b](#new) [c](#older)');
+  assert.deepEqual(lines(checkLinks([page])), ['a.md:3: links to "older" in a.md, which has no such heading']);
 });
 
 test('generated: a file is stale if the generator changes it or no longer makes it', () => {
