@@ -1,4 +1,4 @@
-/** The files that the tutorial's reader brings. The stack file itself is the tutorial's. */
+/** An app for the tutorial's stack file. Unlike the example, it confirms each order by its id, and can have defects. */
 
 /** The image of PostgreSQL has both psql and httpd. */
 export const DOCKERFILE = `FROM postgres:15
@@ -31,16 +31,24 @@ esac`;
 export const METHODS = ['dump', 'postgres'] as const;
 export type Method = (typeof METHODS)[number];
 
+const BACKUPS: Record<Method, object> = {
+  dump: {
+    dump: 'pg_dump --username shop --format custom --compress 0 shop',
+    load: 'pg_restore -U shop --dbname template1 --create --clean --if-exists --exit-on-error',
+  },
+  postgres: {},
+};
+
 /** Returns compose.override.yaml: small logs, and more backups. `host`: where the database must run. */
 export function overrides(method: Method, host?: string): string {
   const logging = "logging: { driver: json-file, options: { max-size: 1m, max-file: '2' } }";
-  const schedule = "schedule: '*/10 * * * *'";
+  const backup = { to: 'vault', method, schedule: '*/10 * * * *', ...BACKUPS[method] };
   return `services:
   web: { ${logging} }
   worker: { ${logging} }
   db: { ${logging}, deploy: { placement: { constraints: [${host ? `node.hostname==${host}` : ''}] } } }
 volumes:
   db:
-    x-backup: ${method === 'dump' ? `{ ${schedule} }` : `!override { to: vault, method: postgres, ${schedule} }`}
+    x-backup: !override ${JSON.stringify(backup)}
 `;
 }

@@ -1,0 +1,8 @@
+# The shop needs only psql and a web server, so the build installs no packages.
+FROM postgres:15
+COPY --from=busybox:musl /bin/busybox /usr/local/bin/httpd
+COPY shop /usr/local/bin/
+RUN chmod 755 /usr/local/bin/shop \
+  && mkdir -p /www/cgi-bin && touch /www/health && ln -s /usr/local/bin/shop /www/cgi-bin/index.cgi
+USER nobody
+STOPSIGNAL SIGTERM
