@@ -32,7 +32,7 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
   const shell = (script: string): Promise<string> =>
     lab.must('h1', ['bash', '-ec', `cd "$(dirname "$0")"\n${script}`, path]);
   const deploy = (...more: string[]) => {
-    const printed = printedIn('https.md', '## Close a site to strangers', 'yaml');
+    const printed = printedIn('https.md', '## Restrict access', 'yaml');
     const own = ['x-ready: /health', 'deploy: {update_config: {monitor: 1s}}', ...more].map((line) => `\n    ${line}`);
     write(
       'stack.yml',
@@ -48,7 +48,7 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
       (await deploy()).stderr,
       /stack\.yml:\d+.*the secret team cannot be used: line 1 is not NAME:PASSWORD/s,
     );
-    await shell(printedIn('https.md', '## Close a site to strangers'));
+    await shell(printedIn('https.md', '## Restrict access'));
     login = ['--user', (await shell('cat users.txt')).trim()];
     const { code, stderr, stdout } = await deploy(`ports: ["8000:${HTTP}"]`);
     assert.equal(code, 0, stderr);

@@ -29,7 +29,7 @@ test('keepalived: a floating address follows the proxies that work', async (t) =
   const flags = ['--mode', 'global', '--route', 'wiki.lan:8080,tls=none', '--no-resolve-image'];
   await cluster.swarm('service', 'create', '--name', 'web', ...flags, LOCAL_IMAGE, 'sh', '-c', SERVER);
 
-  const config = printedIn('https.md', '### A floating address', 'text');
+  const config = printedIn('https.md', '### A floating IP', 'text');
   const floating = must(/([\d.]+)\/32/.exec(config)?.[1], 'the address of the recipe');
   for (const host of NODES) {
     const program = ['env', `LD_LIBRARY_PATH=${libraryFolders(root).join(':')}`, join(root, 'usr/sbin/keepalived')];

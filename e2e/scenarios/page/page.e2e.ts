@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: A page with nothing to install
+// Promise: A web UI with nothing to install
 // Failure: the service changes while a button shows its plan
 import test from 'node:test';
 import { browserProblem } from '../../page/browser.js';

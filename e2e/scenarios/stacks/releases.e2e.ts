@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: A stack goes forward and back as a whole
+// Promise: A stack is deployed and rolled back as a whole
 // Failure: a release is bad
 /** Runs docs/guides/releases.md as it is printed. */
 import assert from 'node:assert/strict';
@@ -28,7 +28,7 @@ test('releases: the guide ships a good release, a bad one and a canary, and goes
   assert.match(await type('## 2. Deploy'), /^shop 1$/m);
   const first = web();
 
-  const bad = await type('## 3. A bad release goes back');
+  const bad = await type('## 3. A bad release is rolled back');
   assert.match(bad, /environment\.VERSION: "?1"? -> "?2/);
   assert.match(bad, /migrating to 2[^]*^exit code 1\nshop 1$/m);
   assert.deepEqual(web(), first);
@@ -38,7 +38,7 @@ test('releases: the guide ships a good release, a bad one and a canary, and goes
   assert.match(await type('promote it:'), /^shop 3$/m);
 
   const runs = (await cluster.swarm('service', 'ps', '--quiet', 'shop_web-pre-deploy')).trim();
-  const back = await type('## 5. See what happened, and go back');
+  const back = await type('## 5. View the history, and roll back');
   assert.match(back, /^2 .*failed/m);
   assert.match(back, /^shop 1$/m);
   assert.equal((await cluster.swarm('service', 'ps', '--quiet', 'shop_web-pre-deploy')).trim(), runs);
