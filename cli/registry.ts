@@ -22,7 +22,7 @@ export const swarmVerbs: readonly Verb[] = [
   verb('unlock', 'Unlock swarm', () => import('./commands/swarm/unlock.js')),
   verb('unlock-key', 'Manage the unlock key', () => import('./commands/swarm/unlock-key.js')),
   verb('update', 'Change the settings of the swarm', () => import('./commands/swarm/update.js')),
-  verb('upgrade', 'Install a new version on all nodes, one by one', () => import('./commands/swarm/upgrade.js')),
+  verb('upgrade', 'Do a rolling upgrade of all nodes', () => import('./commands/swarm/upgrade.js')),
   verb('backup', "Save the managers' state, without the data in volumes", () => import('./commands/swarm/backup.js')),
   verb(
     'restore',
@@ -59,7 +59,7 @@ export const swarmVerbs: readonly Verb[] = [
   ),
   verb(
     'run',
-    'Run a command in a new task with the settings of a service',
+    'Run a command in a one-off task with the settings of a service',
     () => import('./commands/container/run.js'),
   ),
   verb(
@@ -67,8 +67,8 @@ export const swarmVerbs: readonly Verb[] = [
     'Display the resource usage of tasks on all nodes, live or as a history',
     () => import('./commands/container/stats.js'),
   ),
-  verb('status', 'Show whether all is well, and if not, what to do', () => import('./commands/swarm/status.js')),
-  verb('timeline', 'Tell what has happened, and who changed what', () => import('./commands/swarm/timeline.js')),
+  verb('status', 'Show the health of the swarm, and how to fix problems', () => import('./commands/swarm/status.js')),
+  verb('timeline', 'Show the event history and audit log', () => import('./commands/swarm/timeline.js')),
   verb('top', 'Display the running processes of a task on any node', () => import('./commands/container/top.js')),
   {
     name: 'completion',
@@ -93,7 +93,7 @@ const nodeVerbs: readonly Verb[] = [
     'List tasks running on one or more nodes, defaults to current node',
     () => import('./commands/node/ps.js'),
   ),
-  verb('reboot', 'Reboot hosts one after the other, while the swarm serves', () => import('./commands/node/reboot.js')),
+  verb('reboot', 'Do a rolling reboot of hosts', () => import('./commands/node/reboot.js')),
   verb('rm', 'Remove one or more nodes from the swarm', () => import('./commands/node/rm.js'), 'remove'),
   verb('update', 'Update a node', () => import('./commands/node/update.js')),
   {
@@ -118,7 +118,11 @@ const serviceVerbs: readonly Verb[] = [
   ),
   verb('logs', 'Fetch the logs of a service or task', () => import('./commands/service/logs.js')),
   verb('ls', 'List services', () => import('./commands/service/ls.js'), 'list'),
-  verb('promote', 'Let an update that holds for its canaries continue', () => import('./commands/service/promote.js')),
+  verb(
+    'promote',
+    'Promote the canaries of a service, and continue its rolling update',
+    () => import('./commands/service/promote.js'),
+  ),
   verb('ps', 'List the tasks of one or more services', () => import('./commands/service/ps.js')),
   verb(
     'rebalance',
@@ -152,11 +156,11 @@ const stackVerbs: readonly Verb[] = [
   verb('history', 'List the revisions of a stack', () => import('./commands/stack/history.js')),
   verb('logs', 'Fetch the logs of all services in the stack', () => import('./commands/stack/logs.js')),
   verb('ls', 'List stacks', () => import('./commands/stack/ls.js'), 'list'),
-  verb('plan', 'Show what a deploy would change', () => import('./commands/stack/plan.js')),
+  verb('plan', 'Show what a deploy would change (dry run)', () => import('./commands/stack/plan.js')),
   verb('promote', 'Promote the canaries of all services in the stack', () => import('./commands/stack/promote.js')),
   verb('ps', 'List the tasks in the stack', () => import('./commands/stack/ps.js')),
   verb('rm', 'Remove one or more stacks', () => import('./commands/stack/rm.js'), 'remove', 'down'),
-  verb('rollback', 'Return a stack to an earlier revision', () => import('./commands/stack/rollback.js')),
+  verb('rollback', 'Roll back a stack to an earlier revision', () => import('./commands/stack/rollback.js')),
   verb('services', 'List the services in the stack', () => import('./commands/stack/services.js')),
   {
     name: 'start',
@@ -217,7 +221,11 @@ const volumeVerbs: readonly Verb[] = [
     says: 'Move a volume and its tasks to another node, with a short pause',
     load: async () => (await import('./commands/volume/move.js')).addVolumeMove,
   },
-  verb('restore', 'Restore a volume from a backup, or test that', () => import('./commands/volume/restore.js')),
+  verb(
+    'restore',
+    'Restore a volume from a backup or to a point in time, or test a restore',
+    () => import('./commands/volume/restore.js'),
+  ),
   {
     name: 'rm',
     aliases: ['remove'],
@@ -233,7 +241,7 @@ const volumeVerbs: readonly Verb[] = [
 
 const volumeTarget: Noun = {
   name: 'target',
-  says: 'Manage the places where backups are stored',
+  says: 'Manage backup targets (S3, SFTP or a folder)',
   verbs: [
     verb('check', 'Test whether a node can use a target', () => import('./commands/backup-target/check.js')),
     verb('create', 'Add a target for backups, and test it', () => import('./commands/backup-target/create.js')),
@@ -259,7 +267,7 @@ const alertVerbs: readonly Verb[] = [
 ];
 
 const routeVerbs: readonly Verb[] = [
-  verb('ca', 'Print the root that signs the certificates of private names', () => import('./commands/route/ca.js')),
+  verb('ca', 'Print the root CA certificate for private host names', () => import('./commands/route/ca.js')),
   verb('ls', 'List routes with their tasks and certificates', () => import('./commands/route/ls.js'), 'list'),
   verb(
     'maintenance',
@@ -269,17 +277,17 @@ const routeVerbs: readonly Verb[] = [
 ];
 
 const dnsVerbs: readonly Verb[] = [
-  verb('add', 'Give the swarm the credential of a zone, and test it', () => import('./commands/dns/add.js')),
-  verb('ls', 'List the names that the swarm keeps, and where they lead', () => import('./commands/dns/ls.js'), 'list'),
-  verb('rm', 'Forget a zone and its credential. Its records stay', () => import('./commands/dns/rm.js'), 'remove'),
+  verb('add', 'Add a DNS zone with its credential, and test it', () => import('./commands/dns/add.js')),
+  verb('ls', 'List the managed DNS names and their addresses', () => import('./commands/dns/ls.js'), 'list'),
+  verb('rm', 'Stop managing a zone. Its records stay', () => import('./commands/dns/rm.js'), 'remove'),
   verb('take', 'Replace the records that a name has, after showing a plan', () => import('./commands/dns/take.js')),
   verb('update', 'Change the credential or the settings of a zone', () => import('./commands/dns/update.js')),
 ];
 
 const accessVerbs: readonly Verb[] = [
   verb('add', 'Create credentials with a name and a role', () => import('./commands/access/add.js')),
-  verb('ls', 'List who has access, by certificate or to the page', () => import('./commands/access/ls.js'), 'list'),
-  verb('revoke', 'End the access of a name', () => import('./commands/access/revoke.js'), 'rm'),
+  verb('ls', 'List who has access, by certificate or to the web UI', () => import('./commands/access/ls.js'), 'list'),
+  verb('revoke', 'Revoke the certificates and sign-ins of a name', () => import('./commands/access/revoke.js'), 'rm'),
 ];
 
 const apiVerbs: readonly Verb[] = [
@@ -292,7 +300,7 @@ const apiVerbs: readonly Verb[] = [
 ];
 
 const ui: Noun = {
-  ...verb('ui', 'Show the swarm in a browser', () => import('./commands/ui/serve.js')),
+  ...verb('ui', 'Serve the web UI (dashboard)', () => import('./commands/ui/serve.js')),
   verbs: [
     verb('token', "Create a link that signs somebody in to the team's page", () => import('./commands/ui/token.js')),
     verb('ls', "List the sign-ins to the team's page", () => import('./commands/ui/ls.js'), 'list'),
@@ -375,18 +383,18 @@ export const nouns: readonly Noun[] = [
   ui,
   { name: 'node', says: 'Add, list, drain and remove nodes', verbs: nodeVerbs },
   { name: 'service', says: 'Inspect, scale and change single services', verbs: serviceVerbs },
-  { name: 'stack', says: 'Deploy stack files, list their releases, and roll back', verbs: stackVerbs },
-  { name: 'route', says: 'Manage the websites that the swarm serves', verbs: routeVerbs },
-  { name: 'dns', says: 'Keep the names of websites on the nodes that work', verbs: dnsVerbs },
+  { name: 'stack', says: 'Deploy Docker Compose files, list their releases, and roll back', verbs: stackVerbs },
+  { name: 'route', says: 'Manage the routes of the built-in reverse proxy', verbs: routeVerbs },
+  { name: 'dns', says: 'Manage the DNS records of routes, with failover', verbs: dnsVerbs },
   { name: 'network', says: 'Manage networks', verbs: networkVerbs },
   { name: 'secret', says: 'Manage secrets', verbs: payloadVerbs('secret') },
   { name: 'config', says: 'Manage configs', verbs: payloadVerbs('config') },
   { name: 'task', says: 'Inspect tasks, and explain why they wait', verbs: taskVerbs },
   { name: 'image', says: 'Manage images on all nodes', verbs: imageVerbs },
   { name: 'volume', says: 'List, back up, restore and move volumes', verbs: volumeVerbs, nouns: [volumeTarget] },
-  { name: 'alert', says: 'Get a message when something breaks', verbs: alertVerbs },
-  { name: 'access', says: 'Give people and pipelines access by name and role', verbs: accessVerbs },
+  { name: 'alert', says: 'Manage alert channels and silences', verbs: alertVerbs },
+  { name: 'access', says: 'Manage role-based access control (RBAC)', verbs: accessVerbs },
   { name: 'api', says: 'Make and revoke unnamed certificates (prefer "access")', verbs: apiVerbs },
-  { name: 'context', says: 'Reach swarms from this machine, by name', verbs: contextVerbs },
+  { name: 'context', says: 'Manage named connections to swarms', verbs: contextVerbs },
   { name: 'migrate', says: 'Move from a Docker Swarm', verbs: migrateVerbs },
 ];

@@ -17,7 +17,7 @@ Example (docs/guides/tutorial.md leads to production):
   export SWARM_HOST=ssh://root@host-1
   swarm init                        # make a swarm on that host
   swarm stack deploy --build shop   # build and deploy ./compose.yaml
-  swarm status                      # is all well?`;
+  swarm status                      # check its health`;
 
 /** Returns the heading under which help lists a command of the top level. */
 export const groupOf = (name: string): string =>

@@ -126,7 +126,7 @@ export class Spool {
 }
 
 const failed = (why: string): Error =>
-  swarmError('ARCHIVE_FAILED', { why: `cannot work in the receiver's volume: ${why}` });
+  swarmError('ARCHIVE_FAILED', { why: `cannot work in the WAL receiver's volume: ${why}` });
 
 async function* atMost(bytesMax: number, source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   let bytes = 0;

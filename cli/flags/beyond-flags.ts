@@ -133,9 +133,13 @@ const flags: readonly Flag<Draft>[] = [
   text('--shm-size <bytes>', 'Size of /dev/shm', (draft, value, flag) => {
     container(draft).shm_size = value === '' ? 0 : parseBytes(flag, value);
   }),
-  bool('--sticky', 'Send each client to the same task, as long as the tasks stay the same', (draft, value) => {
-    draft.spec.sticky = value;
-  }),
+  bool(
+    '--sticky',
+    'Sticky sessions: send each client to the same task, as long as the tasks stay the same',
+    (draft, value) => {
+      draft.spec.sticky = value;
+    },
+  ),
   list('--storage-opt <key=value>', 'Storage driver options for the container', (draft, values, flag) => {
     container(draft).storage_opt = parsePairs(flag, given(values));
   }),

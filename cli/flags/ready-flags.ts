@@ -22,14 +22,14 @@ const time = (key: 'interval' | 'timeout' | 'start_period', says: string): Flag<
 
 const command = text<Draft>(
   '--ready-cmd <string>',
-  'Command that ends with 0 while a task may get connections',
+  'Readiness check: a command that exits with 0 while the task can serve',
   (draft, value) => {
     Object.assign(check(draft), { command: value.trim() === '' ? [] : ['sh', '-c', value], path: '', port: 0 });
   },
 );
 const path = text<Draft>(
   '--ready-path <path>',
-  'HTTP path that answers with 2xx while a task may get connections, such as /healthz',
+  'Readiness check: an HTTP path that returns 2xx while the task can serve, such as /healthz',
   (draft, value) => {
     Object.assign(check(draft), { path: value.trim(), command: [] });
   },

@@ -23,7 +23,7 @@ export const routeSettingFlags: readonly Flag<SettingsDraft>[] = grouped<Setting
     }),
     list(
       '--proxy-trusted <networks>',
-      'All networks of balancers whose X-Forwarded-For is passed on, such as 10.1.0.0/16',
+      'All networks of trusted load balancers, whose X-Forwarded-For is passed on, such as 10.1.0.0/16',
       (draft, values, flag) => {
         const networks = values.flatMap((value) => value.split(/[\s,]+/)).filter(Boolean);
         proxy(draft).trusted_networks = [...new Set(networks.map((network) => parseNetwork(flag, network)))];
@@ -35,13 +35,13 @@ export const routeSettingFlags: readonly Flag<SettingsDraft>[] = grouped<Setting
     text('--acme-ca <file>', 'Certificates (PEM) to trust at that address', (draft, path, flag) => {
       acme(draft).ca_certificate = path && contentOf(draft, path, flag);
     }),
-    text('--acme-email <address>', 'Mail address of the account at the authority', (draft, value) => {
+    text('--acme-email <address>', 'E-mail address of the ACME account', (draft, value) => {
       acme(draft).email = value.trim();
     }),
     text('--acme-profile <name>', 'Profile of the certificates, such as tlsserver or shortlived', (draft, value) => {
       acme(draft).profile = value.trim();
     }),
-    text('--acme-eab-id <id>', 'Id of an external account, if the authority needs one', (draft, value) => {
+    text('--acme-eab-id <id>', 'Key id for External Account Binding (EAB), if the CA requires it', (draft, value) => {
       acme(draft).eab_id = value.trim();
     }),
     text('--acme-eab-key <file>', 'File with the key of that account, or - for stdin', (draft, path, flag) => {

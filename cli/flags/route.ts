@@ -10,7 +10,7 @@ import { replaceBy, without, type Edit, type Missed } from './edit.js';
 export const routeEdit: Edit = {
   name: 'route',
   takes: 'host[:port][/path]',
-  says: 'Serve the tasks by HTTPS on every node. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=',
+  says: 'Serve the tasks over HTTPS through the reverse proxy. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=',
   addSays:
     'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=',
   rmTakes: 'host[/path]',

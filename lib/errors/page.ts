@@ -7,21 +7,21 @@ export const page = {
     'this needs the role {needed}, and you are signed in with the role {role}',
     'PERMISSION_DENIED',
   ),
-  PAGE_HOST_REFUSED: row('the page is not served under the name "{name}". {remedy}', 'PERMISSION_DENIED'),
-  PAGE_ORIGIN_REFUSED: row('a page of {origin} may not use the one of {own}', 'PERMISSION_DENIED'),
+  PAGE_HOST_REFUSED: row('the web UI is not served under the name "{name}". {remedy}', 'PERMISSION_DENIED'),
+  PAGE_ORIGIN_REFUSED: row('a page of {origin} may not use the web UI at {own}', 'PERMISSION_DENIED'),
   PAGE_PROXY_REFUSED: row(
-    'the page is served only through its proxy, and {address} is not in --ui-proxy of swarmd',
+    'the web UI is served only through its proxy, and {address} is not in --ui-proxy of swarmd',
     'PERMISSION_DENIED',
   ),
-  PAGE_NEEDS_TLS: row('the page is served with TLS: begin its address with https://', 'INVALID_ARGUMENT'),
-  PAGE_UNAVAILABLE: row('this host cannot serve the page now: {why}', 'UNAVAILABLE', true),
-  PAGE_CERTIFICATE: row('no certificate for the page: {why}', 'FAILED_PRECONDITION'),
+  PAGE_NEEDS_TLS: row('the web UI is served with TLS: begin its address with https://', 'INVALID_ARGUMENT'),
+  PAGE_UNAVAILABLE: row('this host cannot serve the web UI now: {why}', 'UNAVAILABLE', true),
+  PAGE_CERTIFICATE: row('no certificate for the web UI: {why}', 'FAILED_PRECONDITION'),
   PAGE_NOT_SERVED: row(
-    'no manager serves the page to a team. {remedy} For a page of your own, run "swarm ui".',
+    'no manager serves the web UI to a team. {remedy} To serve it locally, run "swarm ui".',
     'FAILED_PRECONDITION',
   ),
   PAGE_PORT_REFUSED: row(
-    'cannot serve the page on port {port}: {detail}. Choose another with --port, or 0 for any free one',
+    'cannot serve the web UI on port {port}: {detail}. Choose another with --port, or 0 for any free one',
     'FAILED_PRECONDITION',
   ),
   PAGE_SEARCH_TOO_NEW: row(
@@ -29,7 +29,7 @@ export const page = {
     'UNIMPLEMENTED',
   ),
   PAGE_DAEMON_TOO_OLD: row(
-    'swarmd on this host is too old for the page. Run "swarm restart-daemon", so that it has the version of this command',
+    'swarmd on this host is too old for the web UI. Run "swarm restart-daemon", so that it has the version of this command',
     'UNIMPLEMENTED',
   ),
   PAGE_PLAN_CHANGED: row('the cluster has changed since the plan was made, so nothing was done', 'ABORTED'),
@@ -39,7 +39,7 @@ export const page = {
   ),
   PAGE_FILES_UNREAD: row('the files cannot be read: {why}', 'INVALID_ARGUMENT'),
   PAGE_STACK_TOO_LARGE: row(
-    'the page cannot deploy this stack, since {why}. "swarm stack deploy" has no such limit',
+    'the web UI cannot deploy this stack, since {why}. "swarm stack deploy" has no such limit',
     'RESOURCE_EXHAUSTED',
   ),
   SIGN_IN_REFUSED: row('{why}', 'UNAUTHENTICATED', false, 401),

@@ -95,7 +95,7 @@ export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backup
     full
       ? `For the last good one, with ${bytesSize(full.bytes)} from ${toSecond(full.time)}, use ${command(full)}`
       : 'There is no good one',
-    ...(full?.base ? ['For that one and its log, name a moment with --at instead'] : []),
+    ...(full?.base ? ['For that one and its WAL, give a time with --at instead'] : []),
     ...(listed ? [`For the suspect one, use ${command(listed)}`] : []),
   ].join('. ');
   throw swarmError('BACKUP_SUSPECT', { name: repository.volumeId, size: bytesSize(suspect.bytes), choices });

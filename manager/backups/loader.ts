@@ -41,7 +41,7 @@ export const loaderOfBase: LoaderOf = (context, volume, wish) => {
     const loader = service && likeTaskOf(context, service, model, wish.node_id);
     if (loader) return loader;
   }
-  throw impossible(volume, 'only the image of its service can replay its log. Deploy the stack first');
+  throw impossible(volume, 'only the image of its service can replay its WAL. Deploy the stack first');
 };
 
 /** Returns undefined if the task would not mount the volume. */

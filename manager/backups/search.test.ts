@@ -102,7 +102,7 @@ test('search: a suspect base backup needs a choice only if it is of another data
   target.backups.push({ ...base('new', 11, '5'), suspect: true });
   assert.match(await search({}), /^new-10 /);
   target.backups.push({ ...base('empty', 15, '1'), suspect: true });
-  await assert.rejects(search({}), /is suspect.*name a moment with --at/);
+  await assert.rejects(search({}), /is suspect.*give a time with --at/);
 });
 
 test('search: a node that would overlook base backups is refused', async () => {

@@ -42,7 +42,7 @@ const FILES = { step: 'restoring the files' };
 const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }> = {
   files: FILES,
   dump: { step: 'loading the dump', loaderOf: loaderOfDump },
-  base: { step: 'restoring the database from its backup and its log', loaderOf: loaderOfBase },
+  base: { step: 'restoring the database from its backup and its WAL', loaderOf: loaderOfBase },
   upload: FILES, // the node refuses it
 };
 
@@ -109,7 +109,7 @@ function judged({ name }: Volume, { kind, backup: choice }: Wish, found: Found, 
 export function described({ backup, log, moment }: Staged, now: Millis): string {
   const name = `the ${backup.suspect ? 'suspect ' : ''}backup ${shortSnapshot(backup.snapshot)}`;
   const ms = now - parseTime(moment);
-  if (log) return `${name} and its log, up to ${toSecond(moment)} (${formatSpan(Math.max(0, ms))} ago)`;
+  if (log) return `${name} and its WAL, up to ${toSecond(moment)} (${formatSpan(Math.max(0, ms))} ago)`;
   return `${name} of ${toSecond(moment)} (${ms < 2 * MINUTE ? 'about a minute' : formatSpan(ms)} old)`;
 }
 

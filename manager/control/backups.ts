@@ -136,7 +136,7 @@ export class BackupApi {
       // The backups are worth showing, even if their log cannot be read.
       const log = await this.#partsOf(repository, nodeId, signal).then(
         (parts) => ({ parts, err: '' }),
-        (error: unknown) => ({ parts: [], err: `its log: ${messageOf(error)}` }),
+        (error: unknown) => ({ parts: [], err: `its WAL: ${messageOf(error)}` }),
       );
       return [{ ...place, backups, spans: spansOf(found.backups, log.parts), err: log.err }];
     } catch (error) {

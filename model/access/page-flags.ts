@@ -13,23 +13,23 @@ export const PAGE_FLAGS = {
   ui: {
     flag: '--ui',
     value: 'addr',
-    says: `serve the page for a team at this address, such as 0.0.0.0:${USUAL_PORT}, with sign-ins from "swarm ui token"`,
+    says: `serve the web UI for a team at this address, such as 0.0.0.0:${USUAL_PORT}, with sign-ins from "swarm ui token"`,
   },
   uiName: {
     flag: '--ui-name',
     value: 'list',
-    says: "names and addresses that browsers use for the page, separated by commas. Links get the first. The host's own need no mention",
+    says: "names and addresses that browsers use for the web UI, separated by commas. Links get the first. The host's own need no mention",
   },
   uiCert: {
     flag: '--ui-cert',
     value: 'file',
-    says: "certificate for the page, in PEM, instead of one from the swarm's root. It is read again when it changes",
+    says: "certificate for the web UI, in PEM, instead of one from the swarm's root. It is read again when it changes",
   },
   uiKey: { flag: '--ui-key', value: 'file', says: 'key of --ui-cert, in PEM' },
   uiProxy: {
     flag: '--ui-proxy',
     value: 'list',
-    says: 'serve the page without TLS, and only to a proxy with one of these addresses or subnets, separated by commas',
+    says: 'serve the web UI without TLS, and only to a proxy with one of these addresses or subnets, separated by commas',
   },
 } as const;
 

@@ -34,7 +34,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the timeline', level: 3, marks: ['Cluster.recovered_at'] },
   { name: 'alerts', level: 3, marks: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'] },
   { name: 'the setting --alert-delay', level: 3, marks: ['ClusterSpec.alert_delay'] },
-  { name: 'sign-ins to the page', level: 4, marks: ['Change.grant'] },
+  { name: 'sign-ins to the web UI', level: 4, marks: ['Change.grant'] },
   { name: 'a larger ingress network', level: 5, marks: ['NetworkSpec.extension'] },
   {
     name: 'certificates with a role, and the roles deploy and admin',
@@ -74,7 +74,7 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the retries of a route', level: 10, marks: ['Route.retry'] },
   { name: 'maintenance pages', level: 10, marks: ['Cluster.maintenance'] },
   { name: 'zones of DNS (swarm dns)', level: 10, marks: ['Change.dns_zone'] },
-  { name: 'the restore to a moment', level: 11, marks: ['BackupChoice.at', 'RestoreVolumeRequest.before_revision'] },
+  { name: 'point-in-time recovery', level: 11, marks: ['BackupChoice.at', 'RestoreVolumeRequest.before_revision'] },
   {
     name: 'the backup method postgres',
     level: 11,

@@ -16,7 +16,7 @@ const TITLES: Record<BackupProblem['kind'], (of: string) => string> = {
   overdue: (of) => `the backup of ${of} is overdue`,
   suspect: (of) => `the last backup of ${of} is suspect`,
   damaged: (of) => `the backups of ${of} are damaged`,
-  'log not stored': (of) => `the log of ${of} does not get to its backups`,
+  'log not stored': (of) => `the WAL of ${of} is not being archived`,
   gap: (of) => `the backups of ${of} have a gap`,
   'no base': (of) => `new commits in ${of} cannot be restored yet`,
   replaced: (of) => `${of} has a new database in place of its former one`,

@@ -146,7 +146,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'alert.sent': (e) => `a message was sent to ${name(e)}: ${fact(e, 'title')}`,
 
   'grant.created': grantCreated,
-  'grant.used': (e) => `${name(e)} signed in to the page, with ${roleOf(e)}`,
+  'grant.used': (e) => `${name(e)} signed in to the web UI, with ${roleOf(e)}`,
   'grant.removed': grantRemoved,
 
   'certificate.issued': (e) => `${name(e)} got a certificate ${signed(e)}`,
@@ -229,7 +229,7 @@ const roleOf = (e: TimelineEntry): string =>
 function grantCreated(e: TimelineEntry): string {
   return fact(e, 'credential') === 'certificate'
     ? `${did(e, 'issued', `a certificate for ${name(e)}`)}, with ${roleOf(e)}`
-    : `${did(e, 'invited', name(e))} to the page, with ${roleOf(e)}`;
+    : `${did(e, 'invited', name(e))} to the web UI, with ${roleOf(e)}`;
 }
 
 function grantRemoved(e: TimelineEntry): string {

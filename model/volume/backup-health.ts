@@ -51,11 +51,11 @@ function archiveProblems({ failure, stored_until: until, gap_since: gap }: Archi
   const problems: BackupProblem[] = [];
   const since = until === '' ? '' : ` since ${until.replace(/\.\d+/, '')}`;
   if (failure !== '')
-    problems.push({ kind: 'log not stored', text: `its log has not been stored${since}: ${failure}` });
+    problems.push({ kind: 'log not stored', text: `its WAL has not been archived${since}: ${failure}` });
   if (gap !== '')
     problems.push({
       kind: 'gap',
-      text: `its log has a gap: what was written after ${gap.replace(/\.\d+/, '')} cannot be restored until a new base backup has ended`,
+      text: `its WAL archive has a gap: what was written after ${gap.replace(/\.\d+/, '')} cannot be restored until a new base backup has ended`,
     });
   return problems;
 }

@@ -56,7 +56,7 @@ export class TeamPage {
     const names = (): readonly string[] => this.#names;
     const entrance = tls.by === 'proxy' ? proxiedEntrance(tls.subnets, names) : ({ kind: 'tls', names } as const);
     this.#front = new Front({ entrance, page: () => this.#page(), log });
-    this.#front.server.on('error', ({ message }) => log.debug({ reason: message }, "the page's port has an error"));
+    this.#front.server.on('error', ({ message }) => log.debug({ reason: message }, "the web UI's port has an error"));
     if (tls.by === 'files') this.#renew = certificateFiles(tls);
     if (tls.by === 'swarm') this.#renew = swarmCertificate(() => this.#serving?.manager.pageCertificates, options);
   }
@@ -106,13 +106,13 @@ export class TeamPage {
     const { server } = this.#front;
     if (!server.listening) {
       await once(server.listen(port, host), 'listening');
-      log.info({ addr: formatAddr(settings.at) }, 'the page is served');
+      log.info({ addr: formatAddr(settings.at) }, 'the web UI is served');
     }
     this.#complaint = '';
   }
 
   #complain(reason: string): void {
-    const message = this.#front.server.listening ? 'the page keeps its old certificate' : 'the page is not served';
+    const message = this.#front.server.listening ? 'the web UI keeps its old certificate' : 'the web UI is not served';
     if (reason !== this.#complaint) this.#options.log.warn({ reason }, message);
     this.#complaint = reason;
   }

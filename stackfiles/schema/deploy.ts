@@ -273,7 +273,7 @@ const deployKeys = record({
   placement: field(placement, 'Which nodes run the tasks.'),
   endpoint_mode: field(
     oneOf('vip', 'dnsrr'),
-    'Whether the name of the service leads to one virtual address, or to the addresses of its tasks. Default: `vip`.',
+    'Whether the name of the service resolves to one virtual IP, or to the addresses of its tasks. Default: `vip`.',
   ),
   'x-auto-update': field(
     schedule,

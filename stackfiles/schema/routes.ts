@@ -19,15 +19,15 @@ const keys = record({
   ),
   timeout: field(
     text,
-    'How long a request or a WebSocket may be quiet, such as `15m`. Default: 5 minutes for an answer, and an hour for WebSockets and `h2c`.',
+    'How long a request or a WebSocket may be idle, such as `15m`. Default: 5 minutes for an answer, and an hour for WebSockets and `h2c`.',
   ),
-  log: field(flag, 'Keeps a line for each request, without its query, with the logs of the service. Default: false.'),
-  allow: field(textOrTexts, 'Only visitors from these networks or addresses, such as `10.1.0.0/16`. Default: all.'),
+  log: field(flag, 'Keeps an access log, without query strings, with the logs of the service. Default: false.'),
+  allow: field(textOrTexts, 'The IP allowlist: networks or addresses, such as `10.1.0.0/16`. Default: all.'),
   users: field(
     text,
-    'The secret with a line `NAME:PASSWORD` or `NAME:HASH` for each user. Default: no password is needed.',
+    'For basic authentication: the secret with a line `NAME:PASSWORD` or `NAME:HASH` for each user. Default: no password is needed.',
   ),
-  rate: field(textOrNumber, 'The most requests of one visitor on each node, such as `10/s`, `600/m` or `1000/h`.'),
+  rate: field(textOrNumber, 'The rate limit for each client on each node, such as `10/s`, `600/m` or `1000/h`.'),
   strip: field(flag, 'Removes `path` from requests before the tasks get them. Default: false.'),
   retry: field(flag, 'Sends a GET or HEAD to another task, if its task dies before it answers. Default: false.'),
 });

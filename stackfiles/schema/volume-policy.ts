@@ -49,7 +49,7 @@ const backupKeys = record({
   ),
   method: field(
     method,
-    'Whether the tasks stop for a short second pass, the output of `dump` is stored, the files are read while they change, or PostgreSQL is stored with its log. It must be given.',
+    'Whether the tasks stop for a short second pass, the output of `dump` is stored, the files are read while they change, or PostgreSQL is stored with its WAL. It must be given.',
   ),
   service: field(text, 'The service in whose task the commands run. Needed if several services mount the volume.'),
   dump: field(shellCommand, 'For the method `dump`: prints the data. Text runs in `sh -c`, and a list runs as it is.'),
@@ -63,7 +63,7 @@ const backupKeys = record({
   max_pause: field(duration, 'For the method `stop`: the longest time for which the tasks are stopped. Default: 2m.'),
   max_log_size: field(
     bytes,
-    'For the method `postgres`: how much log may wait for the target, on the node of the database and on that of the receiver. Default: 4G, or a quarter of the free disk.',
+    'For the method `postgres`: how much WAL may wait for the target, on the node of the database and on that of the WAL receiver. Default: 4G, or a quarter of the free disk.',
   ),
   timeout: field(duration, 'The longest time for one backup. Default: 6h.'),
   test_schedule: field(schedule, 'When a restore of the last backup is tested. Default: only on request.'),

@@ -122,7 +122,7 @@ export class Tab {
 
   #failureOf(name: string, error: unknown): Failure {
     if (error instanceof SwarmError) return { code: error.code, message: error.message, isPassing: error.retryable };
-    this.#context.log.error({ err: error, call: name }, 'a call of the page has failed');
+    this.#context.log.error({ err: error, call: name }, 'a call of the web UI has failed');
     return this.#failureOf(name, swarmError('INTERNAL', { detail: messageOf(error) }));
   }
 

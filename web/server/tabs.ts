@@ -61,7 +61,7 @@ export class Tabs {
     const stop = new AbortController();
     for (const loop of [picture.run(stop.signal), mirror.run(this.#backend, stop.signal)]) {
       loop.catch((error: unknown) => {
-        if (!stop.signal.aborted) this.#backend.log.error({ err: error }, 'the page no longer follows the cluster');
+        if (!stop.signal.aborted) this.#backend.log.error({ err: error }, 'the web UI no longer follows the cluster');
       });
     }
     return { mirror, picture, stop };

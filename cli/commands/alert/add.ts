@@ -23,7 +23,7 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .option('--url-file <file>', 'File with the URL')
     .option('--secret-file <file>', 'Webhook: file with the secret that signs the messages (default: a new one)')
-    .option('--ca-file <file>', "Certificate of the authority that has signed the receiver's, if it is a private one")
+    .option('--ca-file <file>', "CA certificate, if the receiver's certificate is from a private CA")
     .addHelpText(
       'after',
       `

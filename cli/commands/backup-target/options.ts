@@ -34,7 +34,7 @@ export const addTargetOptions = (command: Command): Command =>
     .option('--access-key-id-file <file>', 'S3: file with the id of the access key')
     .option('--secret-access-key-file <file>', 'S3: file with the secret access key')
     .option('--region <string>', 'S3: the region, if the server needs it')
-    .option('--ca-file <file>', "S3: certificate of the authority that has signed the server's, if it is a private one")
+    .option('--ca-file <file>', "S3: CA certificate, if the server's certificate is from a private CA")
     .option('--ssh-key-file <file>', 'SFTP: a private key without a passphrase')
     .option('--known-hosts-file <file>', 'SFTP: the host key of the server, as ssh-keyscan prints it')
     .option('--image <string>', 'Another image of restic, version 0.18 or later')
@@ -42,7 +42,7 @@ export const addTargetOptions = (command: Command): Command =>
       '--managers-schedule <string>',
       'When to back up the managers\' own state, such as "@daily". "": never. Use a target without volumes, with its own password: no worker gets that',
     )
-    .option('--managers-keep <list>', 'Which of these backups stay, such as "daily=7,weekly=4"');
+    .option('--managers-keep <list>', 'Retention of these backups, such as "daily=7,weekly=4"');
 
 /** Returns the fields that the flags change. An empty name of a file clears its field. */
 export function settingsOf(io: Io, options: TargetOptions): Partial<BackupTargetSpec> {

@@ -11,7 +11,11 @@ import { zonesWhen } from './zones.js';
 
 const FLAGS = [
   ...ZONE_FLAGS,
-  adding('--name <list>', 'Keep this name, for sites to point at. Then the default of --keep is names', 'names'),
+  adding(
+    '--name <list>',
+    'Manage this name, as a CNAME target for sites. Then the default of --keep is names',
+    'names',
+  ),
   adding(
     '--allow-deploy <list>',
     'Let the role deploy take a name, or all below one: *.test.example.com',

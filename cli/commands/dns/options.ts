@@ -23,17 +23,17 @@ export const ZONE_FLAGS: readonly Flag<Draft>[] = [
   text('--credential-file <file>', 'File with the token or the TSIG key, or "-" for stdin', (draft, value) => {
     draft.credentialFile = value;
   }),
-  text('--ca-file <file>', "Certificate of the private authority that has signed the webhook's", (draft, value) => {
+  text('--ca-file <file>', "CA certificate, if the webhook's certificate is from a private CA", (draft, value) => {
     draft.spec.access.ca_certificate = draft.io.readFile(value);
   }),
   text(
     '--keep <string>',
-    'What leads to the nodes: routes (their hosts, and each --name), names (only each --name) or nothing',
+    'Which names to manage: routes (their hosts, and each --name), names (only each --name) or nothing',
     ({ spec }, value, flag) => {
       spec.keeps = parseWord(flag, value, ['routes', 'names', 'nothing']);
     },
   ),
-  text('--ttl <duration>', 'How long resolvers may keep an address (default 60s)', ({ spec }, value, flag) => {
+  text('--ttl <duration>', 'How long resolvers may cache an address (default 60s)', ({ spec }, value, flag) => {
     const seconds = /^\d+$/.test(value) ? Number(value) : parseDuration(flag, value) / 1e9;
     if (!Number.isInteger(seconds) || seconds < 1 || seconds > 3_600)
       throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'whole seconds, from 1s to 1h' });

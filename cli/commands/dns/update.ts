@@ -6,8 +6,8 @@ import { adding, readCredential, removing, ZONE_FLAGS, type Draft } from './opti
 
 const FLAGS = [
   ...ZONE_FLAGS,
-  removing('--name-rm <list>', 'No longer keep this name. Its records are removed', 'names'),
-  adding('--name-add <list>', 'Keep this name, for sites to point at', 'names'),
+  removing('--name-rm <list>', 'Stop managing this name. Its records are removed', 'names'),
+  adding('--name-add <list>', 'Manage this name, as a CNAME target for sites', 'names'),
   removing('--allow-deploy-rm <list>', 'Undo --allow-deploy-add. Names that were taken stay', 'deploy_names'),
   adding('--allow-deploy-add <list>', 'Let the role deploy take a name, or all below one', 'deploy_names'),
 ];

@@ -33,7 +33,7 @@ export function addLogOptions(command: Command): Command {
     .option('--until <time>', 'Show logs before a time, or a while ago')
     .option('--grep <pattern>', 'Only lines that match a regular expression (RE2). Repeat it for alternatives', collect)
     .option('-i, --ignore-case', 'Ignore letter case in --grep')
-    .option('--requests', 'Show the requests that routes have logged, instead of the output of tasks')
+    .option('--requests', 'Show the access logs of routes, instead of the output of tasks')
     .option('-t, --timestamps', 'Show timestamps')
     .option('--no-trunc', 'Do not truncate output')
     .option('--no-task-ids', 'Do not include task IDs in output')

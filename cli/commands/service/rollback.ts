@@ -25,7 +25,7 @@ export const addCommand: AddCommand = (command, app) => {
     'after',
     `
 Without --to, the command undoes the last change, even if that was a scaling. It skips versions that did not run well.
-The login for the registry never goes back. A job runs again, unless it has a schedule.
+Registry credentials are never rolled back. A job runs again, unless it has a schedule.
 
 Examples:
   swarm service rollback web

@@ -24,7 +24,7 @@ export const addCommand: AddCommand = (command, app) => {
   addPlanFormat(command, 'With --dry-run: format of the plan');
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
   addDeployOptions(command);
-  command.option('--rollback-on-failure', 'If the deploy fails, return the whole stack to its last good revision');
+  command.option('--rollback-on-failure', 'If the deploy fails, roll back the whole stack to its last good revision');
   command.option(
     '--rollback-within <duration>',
     'The same, also for a failure in this time after the deploy, such as 10m',

@@ -21,7 +21,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 It shows what is wrong, since when, and what to do. Deploys, drains and holds are no problems.
-The exit code is 0 if all is well, and 1 otherwise. A worker knows only about itself.`,
+The exit code is 0 if the swarm is healthy, and 1 otherwise. A worker knows only about itself.`,
     )
     .action(
       app.action<{ format?: string; trunc: boolean }>(async (_, { format = '', trunc }) => {

@@ -46,7 +46,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 A name is that of a service, a stack, a node or another object, also of one that has been removed. Without
---since, it shows 24 hours. Times are local. "!" marks what went wrong, and "+" what has ended well.
+--since, it shows 24 hours. Times are local. "!" flags a problem, and "+" a success or recovery.
 
 ${TIMES_HELP}
 

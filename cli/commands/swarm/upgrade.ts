@@ -29,7 +29,7 @@ interface Options {
 }
 
 const HELP = `
-Upgrades followers, the leader, and then workers. Containers keep running. It stops at the first node that is not well,
+Upgrades followers, the leader, and then workers. Containers keep running. It stops at the first node that is unhealthy,
 and puts the old version back there. Run it again to continue, also after Ctrl-C.
 
 It reaches each host by ssh: as root, or as a user who may use sudo without a password. The address is in the node's

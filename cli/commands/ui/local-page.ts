@@ -51,7 +51,7 @@ export async function serveLocally(
     printLink();
     io.err(
       `\nIf the browser is on another machine, first run there:\n    ${sshCommand(io, port)}\n` +
-        'Enter prints a new link. Ctrl-C ends the page and its sign-ins.\n',
+        'Enter prints a new link. Ctrl-C ends the web UI and its sign-ins.\n',
     );
     const own = new PortWatch(front.server, port, clock);
     // Browsers send their tokens to whoever has the port. The end of the page makes them worthless.
@@ -70,7 +70,7 @@ async function checkManager({ control, io }: App): Promise<void> {
   const { is_own_copy } = await unary(control, 'GetHealth', {}).catch((error: unknown) => {
     throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;
   });
-  if (is_own_copy) io.err("Warning: the managers have no majority. The page shows this manager's own copy.\n");
+  if (is_own_copy) io.err("Warning: the managers have no majority. The web UI shows this manager's own copy.\n");
 }
 
 /** In a session of SSH, the user has reached this host at the address and port in $SSH_CONNECTION. */

@@ -13,9 +13,9 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-Without a command, it serves the page on this machine's loopback address until you press Ctrl-C, and prints a link.
+Without a command, it serves the web UI on this machine's loopback address until you press Ctrl-C, and prints a link.
 The link signs in one browser, within 10 minutes. Enter prints another. It also works without a majority.
-The commands are for a page that the managers serve to a team, with "swarmd --ui".
+The commands are for the web UI that the managers serve to a team, with "swarmd --ui".
 
 Example:
   swarm ui --role view`,

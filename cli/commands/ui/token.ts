@@ -23,12 +23,12 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<name>', 'who signs in with it, such as "ana". The timeline shows this name')
     .requiredOption('--role <role>', ROLE_HELP)
     .option('--expires <duration>', 'How long the sign-in lasts, such as 12h or 7d, and 90d at most', '30d')
-    .option('--url <url>', 'Where the browser reaches the page (default: where a manager serves it)')
+    .option('--url <url>', 'Where the browser reaches the web UI (default: where a manager serves it)')
     .addHelpText(
       'after',
       `
 The link signs in one browser, within 10 minutes. Each browser needs a link of its own.
-Managers serve the page when their swarmd runs with --ui. Each of them accepts the sign-in.
+Managers serve the web UI when their swarmd runs with --ui. Each of them accepts the sign-in.
 
 Example:
   swarm ui token ana --role view`,

@@ -147,7 +147,7 @@ test('volume restore: --at says how it has understood the time, and refuses what
 test('volume restore: a manager that would ignore the moment is not asked', async (t) => {
   const swarm = await commandsFor(t, await BackupWorld.open(MOMENTS_LEVEL - 1));
   for (const flags of ['--at 1h', '--before-revision 2'])
-    assert.match((await swarm(`volume restore ${flags} data`)).err, /the restore to a moment.*Upgrade/);
+    assert.match((await swarm(`volume restore ${flags} data`)).err, /point-in-time recovery.*Upgrade/);
 });
 
 test('volume backup: a suspect one ends with 1, and shows in both lists until it is accepted', async (t) => {

@@ -33,11 +33,11 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<volume>', 'its name, or NODE:NAME if several nodes have separate data')
     .option('--node <node>', 'Restore on this node (default: that of the volume if it is up, else one that fits)')
     .option('--snapshot <id>', 'The backup, as "swarm volume backups VOLUME" lists it (default: the last one)')
-    .addOption(new Option('--at <time>', 'Go back to this moment').conflicts('snapshot'))
+    .addOption(new Option('--at <time>', 'Restore to this time (point-in-time recovery)').conflicts('snapshot'))
     .addOption(
       new Option(
         '--before-revision <number>',
-        'Go back to just before this release, as "swarm stack history" lists it',
+        'Restore to just before this release, as "swarm stack history" lists it',
       ).conflicts(['at', 'snapshot']),
     )
     .option('--target <target>', 'The target that has it (default: that of x-backup)')
@@ -95,7 +95,7 @@ async function momentFor(app: App, options: Options): Promise<{ at: string; befo
   const at = options.at === undefined ? undefined : pastMoment(app, options.at);
   // An older manager would ignore both, and restore the last backup.
   if (at !== undefined || before_revision > 0)
-    checkLevel(await unary(app.control, 'GetCluster', {}), { name: 'the restore to a moment', level: MOMENTS_LEVEL });
+    checkLevel(await unary(app.control, 'GetCluster', {}), { name: 'point-in-time recovery', level: MOMENTS_LEVEL });
   if (at === undefined) return { at: '', before_revision };
   if (!options.quiet) io.err(`Going back to ${withZone(app, at)}.\n`);
   return { at: rfc3339(at), before_revision };

@@ -95,7 +95,7 @@ class NodeUpgrade implements Work {
     const now = await patientView(this.#upgrade);
     const may = now ? mayGoBack(this.#step, this.#target, now) : mayGoBackUnseen(this.#step, this.#target, before);
     if (!may || this.#step.oldFilesOn === undefined) return this.#stay();
-    this.#say(`going back to ${this.#step.from.build}`);
+    this.#say(`rolling back to ${this.#step.from.build}`);
     await this.#host.goBack({ unlockKey: this.#unlockKey });
     return this.#afterReturn();
   }
@@ -139,7 +139,7 @@ To take the whole swarm back, restore the backup from before the upgrade: see "G
       const node = (await view()).nodes.find(({ id }) => id === before.id);
       return node ? troubleWith(build, status, node, before) : 'it was removed from the swarm';
     };
-    this.#say('waiting until it is well');
+    this.#say('waiting until it is healthy');
     return untilWell(clock, look, { timeout, steady: STEADY_MS });
   }
 

@@ -85,7 +85,7 @@ test('a host that cannot be reached, is another node, or has a service of its ow
 test('the plan says which node has no way back, and takes no files from a worker', async () => {
   const fleet = new FakeFleet('m1 w1');
   fleet.host('m1').builds.clear();
-  assert.match((await fleet.plan()).warnings.join(), /m1 cannot go back to 0.1.0/);
+  assert.match((await fleet.plan()).warnings.join(), /m1 cannot be rolled back to 0.1.0/);
 });
 
 test('an older version is refused, and another commit of the same version is not', async () => {

@@ -99,7 +99,9 @@ function warningsOf(steps: readonly Step[], { view, target }: Findings): string[
   for (const { node, from, oldFilesOn, runtime } of steps) {
     if (runtime !== undefined) warnings.push(`${nodeName(node)} gets ${runtime}.`);
     if (oldFilesOn !== undefined) continue;
-    warnings.push(`${nodeName(node)} cannot go back to ${from.build}: neither it nor a manager has those files.`);
+    warnings.push(
+      `${nodeName(node)} cannot be rolled back to ${from.build}: neither it nor a manager has those files.`,
+    );
   }
   return warnings;
 }

@@ -56,7 +56,7 @@ export async function awayForDays(t: TestContext, version: 15 | 18): Promise<voi
     assert.ok((await logBytes(shop)) <= 128 * MIB);
     assert.ok(parseInt(await shop.exec(RECEIVER, 'du', '-sm', '/archive')) <= 160);
     await shop.reaches('the failure is known', ({ failure }) => failure !== '');
-    assert.match((await cluster.trySwarm('status')).stdout, /the log of volume shop_db does not get to its backups/);
+    assert.match((await cluster.trySwarm('status')).stdout, /the WAL of volume shop_db is not being archived/);
     await s3.serve();
     await shop.reaches('the gap is known', ({ gap_since }) => gap_since !== '');
     assert.equal((await shop.stored()).gap_since, '');

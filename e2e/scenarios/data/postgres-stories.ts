@@ -46,7 +46,7 @@ async function badMigration(shop: Shop): Promise<void> {
   const numbers = await shop.cluster.swarm('stack', 'history', '--format', '{{.Revision}}', 'shop');
   const last = Math.max(...numbers.trim().split('\n').map(Number));
   const said = await shop.restore('--replace', '--before-revision', String(last), 'shop_db');
-  assert.match(said, /and its log, up to \S+Z .* The old data stays in h\d:shop_db\.old-/);
+  assert.match(said, /and its WAL, up to \S+Z .* The old data stays in h\d:shop_db\.old-/);
   assert.equal(await shop.sql(NAMES), 'Cy');
 }
 
@@ -75,7 +75,7 @@ async function lostHost(shop: Shop): Promise<string> {
   await shop.cluster.lab.powerOff(home);
   await shop.isDown(home);
   const said = await shop.restore('shop_db');
-  assert.match(said, /restored on h\d from the backup \w+ and its log, up to \S+Z .* Its last commit is from \S+Z/);
+  assert.match(said, /restored on h\d from the backup \w+ and its WAL, up to \S+Z .* Its last commit is from \S+Z/);
   const orders = await confirmed();
   const lost = await lostOrders(shop, orders, received);
   const seconds = must(orders.at(-1), 'an order').seconds - must(orders.at(-1 - lost.length), 'an order').seconds;

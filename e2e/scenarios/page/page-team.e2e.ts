@@ -73,7 +73,7 @@ test('the page for a team: three managers serve it over TLS', { skip: browserPro
     await patiently('the tabs close', Promise.all(tabs.map(closed)));
     assert.equal((await h3.ask('GET', SIGN_IN_PATH, bearer(bob))).status, 401);
     const told = await cluster.on('h3', 'timeline', '--since', '1h');
-    for (const words of ['invited bob to the page', 'bob signed in to the page', 'ended a sign-in of bob'])
+    for (const words of ['invited bob to the web UI', 'bob signed in to the web UI', 'ended a sign-in of bob'])
       assert.ok(told.includes(words), `${words} in ${told}`);
   });
 

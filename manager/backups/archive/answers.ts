@@ -61,7 +61,8 @@ function afterShipment(state: State, { content, result }: Extract<Answer, { kind
   if (report?.receiver === 'current') {
     // The receiver has all that the database has, so the target's WAL is of a history that the database has left.
     if (result.lacksArchived) return { status: newChain(state, report, 'rewound'), next: 0 };
-    if (result.next < report.segment) return failed("the receiver's volume lacks what the database has sent");
+    if (result.next < report.segment)
+      return failed("the WAL receiver's volume lacks segments that the database has sent");
   }
   const status = { next_segment: result.next, ...allStored(state.status) };
   return { ...(result.next !== '' && { status }), memory: { shipped: content } };

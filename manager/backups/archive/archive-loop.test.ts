@@ -159,7 +159,7 @@ test('archive: the database keeps what the target lacks, so another receiver con
   world.nodes.fail('archive-ship');
   shop.written = 3;
   await world.pass(2 * MINUTE);
-  assert.match(shop.problems, /its log has not been stored since .*the target is down/);
+  assert.match(shop.problems, /its WAL has not been archived since .*the target is down/);
   assert.match(shop.statements, /pg_replication_slot_advance.*to_hex\(1 /);
 
   await world.cluster.setNode('h3', 'down');
@@ -194,14 +194,14 @@ test('archive: a gap is a problem until a base backup ends it, however often tha
   const { world, status: before } = shop;
   shop.isCutOff = true;
   await world.pass(3 * MINUTE);
-  assert.match(shop.problems, /its receiver, the service swarm-archive-data, does not run/);
+  assert.match(shop.problems, /its WAL receiver, the service swarm-archive-data, does not run/);
   world.nodes.fail('backup-store');
   Object.assign(shop, { written: 9, oldest: 4 });
   await world.pass(MINUTE);
   Object.assign(shop, { isCutOff: false, received: 9 });
   await world.pass(180 * MINUTE);
   assert.notEqual(shop.status.chain, before.chain);
-  assert.match(shop.problems, /its log has a gap/);
+  assert.match(shop.problems, /its WAL archive has a gap/);
   world.nodes.heal();
   await world.pass(31 * MINUTE);
   assert.deepEqual([shop.bases, shop.problems], [2, '']);

@@ -110,7 +110,9 @@ export function nodeForReceiver(view: StoreView, volume: Volume, database: Task,
     ].map(Number);
   const node = first([...view.nodes.values()].filter(isFit), rank);
   if (node) return node;
-  throw swarmError('ARCHIVE_FAILED', { why: 'no node can run its receiver. It needs one that is ready and active' });
+  throw swarmError('ARCHIVE_FAILED', {
+    why: 'no node can run its WAL receiver. It needs one that is ready and active',
+  });
 }
 
 export interface ReceiverFacts {
@@ -181,7 +183,7 @@ export function whyAbsent(view: StoreView, volumeId: string): string {
   const { service } = receiverOf(view, volumeId);
   const tasks = service ? [...view.tasks.byService(service.id)] : [];
   if (tasks.some(({ status }) => status.state === 'running'))
-    return `its receiver is not connected to the database. "swarm service logs ${name}" says why`;
+    return `its WAL receiver is not connected to the database. "swarm service logs ${name}" says why`;
   const error = tasks.findLast(({ status }) => status.err !== '')?.status.err;
-  return `its receiver, the service ${name}, does not run${error === undefined ? '' : `: ${error}`}`;
+  return `its WAL receiver, the service ${name}, does not run${error === undefined ? '' : `: ${error}`}`;
 }

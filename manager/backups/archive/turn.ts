@@ -117,7 +117,7 @@ const once = ({ turn }: State, call: Call): Maybe =>
 
 function createPassword({ view, volume: { id }, random }: State): Step {
   if (view.secrets.byName(receiverName(id)))
-    throw swarmError('ARCHIVE_FAILED', { why: `its receiver needs the name of the secret ${receiverName(id)}` });
+    throw swarmError('ARCHIVE_FAILED', { why: `its WAL receiver needs the name of the secret ${receiverName(id)}` });
   const object = passwordSecret(newId(random), id, newTokenSecret(random));
   return { changes: [{ action: 'create', kind: 'secret', object }] };
 }
@@ -233,7 +233,7 @@ function shipRest(state: State, hasEnded: boolean): Maybe {
 
 function awaitReceiver(state: State, report: Report): Maybe {
   if (report.receiver === 'current') return undefined;
-  if (report.receiver === 'behind') return waiting(state, 'its receiver does not keep up with the database');
+  if (report.receiver === 'behind') return waiting(state, 'its WAL receiver does not keep up with the database');
   if (state.status.next_segment >= report.oldest) return waiting(state, whyAbsent(state.view, state.volume.id));
   // The database has removed a segment that no receiver has got.
   return { status: newChain(state, report, 'gap'), memory: { waitsSince: undefined }, next: 0 };

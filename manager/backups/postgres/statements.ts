@@ -34,7 +34,7 @@ export function preparation({ password, logBytes, keepFrom }: Wish): string {
 SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${wanted} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
 SELECT :limit_mb < 0 AS unlimited, :limit_mb <> :old_mb AS differs \\gset
 \\if :unlimited
-  DO $$ BEGIN RAISE 'the command of its service sets max_slot_wal_keep_size to -1, so the log could fill the disk'; END $$;
+  DO $$ BEGIN RAISE 'the command of its service sets max_slot_wal_keep_size to -1, so the WAL could fill the disk'; END $$;
 \\elif :differs
   ALTER SYSTEM SET max_slot_wal_keep_size = :limit_mb;
 \\endif

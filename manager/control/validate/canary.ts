@@ -23,11 +23,11 @@ function checkTraffic(spec: ServiceSpec, { traffic }: Canary): void {
   if (traffic === undefined) return;
   if (traffic > 99) throw invalid('canary traffic', `${traffic}%`, '0% to 99%');
   if (traffic > 0 && routePortsOf(spec).length === 0) {
-    const why = 'a virtual address or a published port counts a canary as one task among the others, or not at all';
+    const why = 'a virtual IP or a published port counts a canary as one task among the others, or not at all';
     throw problem(`canary traffic ${traffic}% needs a route: ${why}. Add a route, or set the traffic to 0 or no value`);
   }
   if (traffic === 0 && isFoundByTasks(spec.labels)) {
-    const way = 'Add the label traefik.swarm.lbswarm=true, so that it uses the virtual address';
+    const way = 'Add the label traefik.swarm.lbswarm=true, so that it uses the virtual IP';
     throw problem(`canaries with traffic 0 would get requests from Traefik, which connects to all tasks. ${way}`);
   }
 }

@@ -9,7 +9,7 @@ import type { BackupMethod } from './method.js';
 export const RECEIVER = 'swarm_archive';
 
 export const postgres: BackupMethod = {
-  summary: 'stores PostgreSQL and its log without a pause, so that it can be restored to any moment',
+  summary: 'archives base backups and the WAL of PostgreSQL without a pause, for point-in-time recovery',
   options: ['max_log_size', 'test_query'],
   // The log stays as long as the oldest base backup, and that of half a year is large.
   defaults: { schedule: '@daily', keep: { last: 3, daily: 7 } },
@@ -19,7 +19,7 @@ export const postgres: BackupMethod = {
     if (size > 0 && size < limits.archive_log_bytes_min)
       return `"max_log_size" must be at least ${formatSize(limits.archive_log_bytes_min)}`;
     return storedNetworks(task).length === 0
-      ? 'the receiver of its log must reach the service: give that an overlay network'
+      ? 'its WAL receiver must reach the service: give that an overlay network'
       : undefined;
   },
 

@@ -101,7 +101,7 @@ export class Front {
 
   #refusalOf(error: unknown): SwarmError {
     if (error instanceof SwarmError) return error;
-    this.#options.log.error({ err: error }, 'a request for the page has failed');
+    this.#options.log.error({ err: error }, 'a request for the web UI has failed');
     return swarmError('INTERNAL', { detail: "see the server's log" });
   }
 }
