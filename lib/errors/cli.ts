@@ -71,6 +71,7 @@ export const cli = {
     'DEADLINE_EXCEEDED',
   ),
   ROLE_AWAITS_NODE: row('node {ref} is {state}: it becomes a {role} when it is back', 'DEADLINE_EXCEEDED'),
+  DRAIN_BLOCKED: row('the drain of node {ref} cannot finish: {reasons}. {advice}', 'FAILED_PRECONDITION'),
   DRAIN_ENDED: row('stopped waiting for node {ref}: {why}, with {left} tasks left on it', 'FAILED_PRECONDITION'),
   FILE_UNWRITABLE: row('cannot write {path}: {detail}', 'FAILED_PRECONDITION'),
   FLAG_ALONE: row('{flag} requires {other}', 'INVALID_ARGUMENT'),

@@ -17,6 +17,8 @@ export const orchestration = {
    * policies have the same limit.
    */
   restart_backoff_ms_max: 60_000,
+  /** Milliseconds that a task must run on another node before its move counts. A bad start shows within that time. */
+  move_trial_ms: 5_000,
   /**
    * Milliseconds that tasks of jobs, and tasks with local volumes, wait for a node that is down. Most virtual machines
    * boot in less. On another node, a job would run twice, and a volume would be empty.

@@ -10,6 +10,7 @@ import { checkMayManage, nodeLevel } from '../features/levels.js';
 import type { GroupMember } from '../members/group.js';
 import { checkMajorityWithout } from '../members/quorum.js';
 import { checkManagersMax, roleOf } from '../members/role.js';
+import { fitTransaction } from '../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 import { filterNodes } from './filters.js';
 import { resolveNode } from '../resolve.js';
@@ -57,9 +58,10 @@ export class NodeApi {
       // Docker's clients and older commands do not know this setting, and must not reset it.
       const down_after = wanted.down_after ?? stored.spec.down_after;
       const spec = down_after === undefined ? wanted : { ...wanted, down_after };
-      if (sameMessage(spec, stored.spec)) return [];
+      const retries = retriesOfMoves(view, id);
+      if (sameMessage(spec, stored.spec)) return fitTransaction(retries);
       const update = { action: 'update', kind: 'node', object: makeNode({ ...stored, spec }) } as const;
-      if (spec.role === stored.spec.role) return [update];
+      if (spec.role === stored.spec.role) return fitTransaction([update, ...retries]);
       if (spec.role === 'worker') {
         const remedy = 'Bring a manager back or promote a node first, or use --force.';
         checkMajorityWithout(view, this.#group, stored, { what: 'demote', force, remedy });
@@ -113,3 +115,9 @@ function oneRoleAtATime(view: StoreView): StoreChange[] {
   const cluster = view.cluster();
   return cluster ? [{ action: 'update', kind: 'cluster', object: cluster }] : [];
 }
+
+/** Lets a drain try the moves again that it has given up. */
+const retriesOfMoves = (view: StoreView, nodeId: string): StoreChange[] =>
+  [...view.tasks.byNode(nodeId)]
+    .filter(({ move_failure, status }) => move_failure !== '' && status.state === 'running')
+    .map((task) => ({ action: 'update', kind: 'task', object: { ...task, move_failure: '' } }));

@@ -1,6 +1,7 @@
 /** The surveyor, the scheduler and the orchestrator together. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { rfc3339 } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { atOnce } from '../../lib/slices.js';
 import { HOST_PATHS_LEVEL } from '../../model/features/table.js';
@@ -69,7 +70,7 @@ for (const mount of ['/d', '/d:create']) {
     assert.equal(c.shown('db'), 'running on h2');
 
     const [fate] = atOnce(previewDrain(c.view, c.view.nodes.get('h2')!, 0)).tasks;
-    await c.setSpec('h2', { availability: 'drain' });
+    await c.setSpec('h2', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
     assert.equal(c.shown('db'), 'pending: awaits_volume');
     assert.deepEqual([fate?.fate, fate?.reason], ['awaits_volume', c.task('db').status.err]);
     const { nodes } = atOnce(explainTask(c.view, c.task('db'), 0));

@@ -15,6 +15,7 @@ import { slotState } from './slot.js';
 import { fitsPlacement } from '../../model/service/placement.js';
 import { hasOpenNode, isDirty, isLost, isRefused, isStranded } from './task.js';
 import { World } from '../testing/orchestrator.js';
+import { isLeaving } from './relocate.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const RUNS = 400;
@@ -173,7 +174,9 @@ function checkInOrder(w: World, id: string): void {
   for (const [place, tasks] of places) {
     const wanted = tasks.filter(isWanted);
     // If the new task has no place, the old one continues to serve.
-    const old = wanted.some((task) => task.status.state === 'running' && isDirty(task, service, w.store.view));
+    const isToGo = (task: Task): boolean =>
+      isDirty(task, service, w.store.view) || isLeaving(task, service, w.store.view);
+    const old = wanted.some((task) => task.status.state === 'running' && isToGo(task));
     const isWaiting = wanted.some(isRefused);
     // While their nodes are down, no decision can choose which of them stays.
     const isLeft = wanted.every((task) => isLost(task, w.store.view));

@@ -114,7 +114,7 @@ test('tasks follow when nodes join, drain, go down and are removed', async () =>
   assert.deepEqual(places('agent'), ['n1', 'n2', 'n3']);
 
   await w.setNode('n1', { spec: { availability: 'drain' } });
-  await live(w, 1_000);
+  await live(w, 15_000);
   assert.deepEqual(places('agent'), ['n2', 'n3']);
   assert.ok(!places('web').includes('n1'));
   assert.ok(w.wanted('web').every((task) => task.status.state === 'running'));
@@ -430,6 +430,9 @@ test('a drain gives up a successor that has failed as often as its policy allows
   const [old] = w.wanted('web');
   await w.setNode(old!.node_id, { spec: { availability: 'drain' } });
   await live(w, 30_000);
-  assert.ok(w.wanted('web').every((task) => task.id !== old!.id));
+  assert.deepEqual(
+    w.wanted('web').map(({ id, move_failure }) => [id, move_failure]),
+    [[old!.id, 'a task has failed']],
+  );
   await stop();
 });

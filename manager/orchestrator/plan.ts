@@ -183,6 +183,10 @@ export class Plan implements Context {
   moveToRun(task: Task, iteration: number): void {
     this.#update(task, { job_iteration: { index: iteration } });
   }
+  /** Keeps a task on its drained node, without further replacements. */
+  giveUpMove(task: Task, move_failure: string): void {
+    this.#update(task, { move_failure });
+  }
   /** Cancels the request that the task moves to another node. */
   stay(task: Task): void {
     this.#update(task, { relocation: null });

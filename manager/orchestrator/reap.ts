@@ -5,6 +5,7 @@ import type { Service, Task } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
 import { evidenceOf } from './evidence.js';
 import { isCompletion, isJob } from '../../model/service/job-runs.js';
+import { originOf } from './move-back.js';
 import { isAttempt } from './restart.js';
 import { endedByItself, hasEnded } from './task.js';
 
@@ -47,7 +48,8 @@ function neededBy(service: Service, tasks: readonly Task[], rest: readonly Task[
     if (!newest) return [];
     return [newest, ...attemptsOf(sideOf(newest, rest), service), ...evidenceOf(sideOf(newest, tasks), service, view)];
   };
-  return keepsStable(service) ? [...ofSide(false), ...ofSide(true)] : ofSide(false);
+  const origin = originOf(rest, service, view);
+  return [...ofSide(false), ...(keepsStable(service) ? ofSide(true) : []), ...(origin ? [origin] : [])];
 }
 
 /** Returns the canaries among the tasks of a slot, if `task` is one. Otherwise returns the others. */

@@ -5,6 +5,8 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task } from '../../proto/types.js';
 import { fitsOn } from '../scheduler/place.js';
 import { World } from '../testing/orchestrator.js';
+import { apiWith } from '../testing/api.js';
+import { localCall } from '../testing/timeline.js';
 
 /** Creates a service with `replicas` tasks on n1, and n2 and n3 without tasks. */
 async function world(replicas: number, spec: ServiceSpecInput = {}): Promise<World> {
@@ -94,20 +96,58 @@ for (const [what, spec] of exclusive) {
   });
 }
 
-test('a task without another place stops at once, and so do the others of its service, one after another', async () => {
-  const w = await world(2);
-  w.fitsNode = (_, node) => node === 'n1';
-  await drain(w);
-  await w.settle();
-  assert.equal(serving(w).length, 0);
-  assert.deepEqual(
-    w.wanted('web').map((t) => [t.status.state, t.status.err]),
-    [
-      ['pending', 'no suitable node'],
-      ['pending', 'no suitable node'],
-    ],
-  );
-});
+async function live(w: World, seconds: number, each = async (): Promise<void> => {}): Promise<void> {
+  for (let i = 0; i < seconds; i++) {
+    await step(w);
+    await w.clock.advance(1_000);
+    await each();
+  }
+}
+
+/** What goes wrong on all nodes but n1. It is called each second. */
+const TROUBLES: Record<string, (w: World) => unknown> = {
+  'fits nowhere': (w) => (w.fitsNode = (_, node) => node === 'n1'),
+  'is rejected': (w) => (w.rejects = (t) => t.node_id !== 'n1'),
+  'does not start': (w) => (w.fails = (t) => t.node_id !== 'n1'),
+  'crashes after a second': async (w) => {
+    for (const task of serving(w)) if (task.node_id !== 'n1') await w.report(task, 'failed');
+  },
+};
+for (const [trouble, cause] of Object.entries(TROUBLES))
+  for (const order of ['start_first', 'stop_first'] as const)
+    for (const condition of ['any', 'none'] as const)
+      test(`drain, ${order}, restart ${condition}: tasks stay until a deadline if the replacement ${trouble}`, async () => {
+        const w = await world(2, {
+          update_config: { parallelism: 1, order, monitor: 5e9 },
+          task_template: { restart_policy: { condition } },
+        });
+        const keeps = (least: number) => async (): Promise<void> => {
+          await cause(w);
+          assert.ok(serving(w).filter((t) => t.node_id === 'n1').length >= least);
+        };
+        await cause(w);
+        await drain(w);
+        await live(w, 60, keeps(order === 'start_first' ? 2 : 1));
+        await live(w, 60, keeps(2));
+        await drain(w, rfc3339(w.clock.now()));
+        await live(w, 60, keeps(0));
+        assert.equal(on(w, 'n1').length, 0);
+      });
+
+for (const order of ['start_first', 'stop_first'] as const)
+  test(`drain, ${order}: a move that was given up is tried again when the user repeats the drain`, async () => {
+    const w = await world(1, { update_config: { order }, task_template: { restart_policy: { condition: 'none' } } });
+    w.fails = (t) => t.node_id !== 'n1';
+    await drain(w);
+    await w.settle();
+    w.fails = () => false;
+    await w.settle();
+    assert.equal(serving(w)[0]?.node_id, 'n1');
+    const { spec, version } = w.store.view.nodes.get('n1')!;
+    await apiWith(w).updateNode({ ref: 'n1', version: version.index, spec, force: false }, localCall());
+    await w.settle();
+    assert.deepEqual([serving(w).length, on(w, 'n1').length], [1, 0]);
+  });
 
 test('with a deadline, such a task keeps running until then', async () => {
   const w = await world(2);
@@ -128,7 +168,7 @@ test('room that is freed before the deadline is used', async () => {
   await drain(w, rfc3339(w.clock.now() + 300_000));
   await step(w, 3);
   w.fitsNode = () => true;
-  await step(w, 6);
+  await live(w, 12);
   assert.deepEqual([serving(w).length, on(w, 'n1').length], [1, 0]);
 });
 
@@ -229,7 +269,7 @@ for (const lost of ['down', 'removed'] as const) {
   });
 }
 
-test('a drained task does not wait for a successor whose node has gone down, though no other node is open', async () => {
+test('a drained task stays if its successor’s node goes down, and no other node is open', async () => {
   const w = await world(1);
   await w.setNode('n3', { spec: { availability: 'pause' } });
   const [{ id }] = w.wanted('web') as [Task];
@@ -240,8 +280,8 @@ test('a drained task does not wait for a successor whose node has gone down, tho
   await w.settle();
   assert.deepEqual(
     w.wanted('web').map((task) => task.node_id),
-    [''],
-    'it has stopped, and the last of its successors waits for a node',
+    ['n1', ''],
+    'the last of its successors waits for a node',
   );
 });
 
@@ -281,21 +321,18 @@ test('an update during a drain, and a drain during an update, both complete', as
   }
 });
 
-test('an update that waits for room does not block the drain of a node', async () => {
+test('while an update waits for room, drained tasks stay until a deadline', async () => {
   const w = await world(3, { update_config: { parallelism: 1, order: 'start_first' } });
   w.fitsNode = (task, node) => fitsOn(w.store.view, task, node);
   const resources = { reservations: { memory_bytes: 1 } }; // the nodes have no memory
   await w.setService('web', { task_template: { resources } });
-  const live = async (): Promise<void> => {
-    for (let i = 0; i < 20; i++) {
-      await step(w);
-      await w.clock.advance(1_000);
-    }
-  };
-  await live();
+  await live(w, 20);
   assert.equal(serving(w).length, 3);
   await drain(w);
-  await live();
+  await live(w, 20);
+  assert.equal(serving(w).length, 3);
+  await drain(w, rfc3339(w.clock.now()));
+  await step(w);
   assert.equal(on(w, 'n1').length, 0);
 });
 

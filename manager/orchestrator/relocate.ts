@@ -5,26 +5,32 @@
  * running. With start-first, it stops when the successor runs. With stop-first, it stops when the successor is placed
  * and prepared, so that the gap is short.
  *
- * If a drained task can go nowhere, it stops when the scheduler has reported that, as with Docker, or at the node's
- * `drain_deadline`. A task that was only asked to move stays if its successor does not fit or fails. All input is
- * stored, so a new leader continues the moves. If a node becomes active again, it keeps the tasks that have not moved
- * yet. A drained task whose volume is being moved runs until that move stops it, or until the deadline.
+ * If the successor does not fit or fails, the old task stays. A drain keeps trying, and stops it only at the node's
+ * `drain_deadline`. Any other move is cancelled. move-back.ts handles a failure after the old task has stopped. All
+ * input is stored, so a new leader continues the moves. If a node becomes active again, it keeps the tasks that have
+ * not moved yet. A drained task whose volume is being moved runs until that move stops it, or until the deadline.
  */
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import { failureOf } from '../../model/health/tasks.js';
+import { drainDeadline } from '../../model/node/drain.js';
 import { isAtLeast, isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
+import { fitsOn } from '../scheduler/place.js';
+import { VolumeTerms } from '../scheduler/volume-terms.js';
 import type { StoreView } from '../store/types.js';
 import { runsReady, runsUnready } from '../../model/task/readiness.js';
 import { dataNodeOf } from './data-node.js';
 import { extraStartTime } from './extra-start-time.js';
-import type { Plan, Slot } from './plan.js';
+import { originOf } from './move-back.js';
+import { STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { versionFor } from './slot-version.js';
 import { crashesUpTo, restartAt, shouldRestart } from './restart.js';
 import { endedByItself, isDirty, isRefused, movesInTurn, newTask, takesTasks } from './task.js';
 import { readRules } from './update-rules.js';
 import { excludesSuccessor, movesWithVolume } from './volumes.js';
-import { startsAt } from './wait.js';
+import { startsAt, waitsUntil } from './wait.js';
 import { awaitedUntil } from './unready.js';
 
 /**
@@ -37,8 +43,12 @@ export function relocateService(plan: Plan, service: Service, slots: readonly Sl
   const wishes = slots.flatMap((slot) => wishOf(slot, service, view) ?? []);
   if (wishes.length === 0) return;
   plan.isAttentive = true;
-  let free = readRules(service.spec, 'update_config').parallelism - busy() - slots.filter(isMoving).length;
-  const hasNoPlace = slots.some((slot) => slot.tasks.some((task) => isUnplaceable(task, service, view)));
+  let free =
+    readRules(service.spec, 'update_config').parallelism -
+    busy() -
+    slots.filter((slot) => isMoving(slot) || awaitsTakeover(plan, service, slot)).length;
+  // The other tasks of that node would fail in the same way.
+  const givenUp = new Set(wishes.flatMap(({ task }) => (task.move_failure === '' ? [] : task.node_id)));
   for (const { slot, task, cause } of wishes) {
     if (plan.full) return;
     const own = versionFor(slot.tasks, service, view);
@@ -47,8 +57,8 @@ export function relocateService(plan: Plan, service: Service, slots: readonly Sl
       const isReplacedAnyway = isOutdated && !isUpdatePaused(service); // the update begins with tasks that must leave
       if (cause.deadline <= now) plan.desire(task, 'shutdown');
       else if (cause.deadline !== Infinity) plan.wake(cause.deadline);
-      if (isReplacedAnyway && hasNoPlace) giveUpMove(plan, task, cause); // the update itself waits for room
-      if (cause.deadline <= now || isReplacedAnyway || movesWithVolume(task, view)) continue;
+      if (cause.deadline <= now || isReplacedAnyway || givenUp.has(task.node_id) || movesWithVolume(task, view))
+        continue;
     } else if (isOutdated || (cause.to !== '' && !isOpen(cause.to, own, view))) {
       plan.stay(task);
       continue;
@@ -86,19 +96,38 @@ export function continueMove(plan: Plan, service: Service, wanted: readonly Task
   }
   plan.isAttentive = true;
   const cause = causeOf(old, service, plan.view);
-  if (runsReady(next)) plan.desire(old, 'shutdown');
+  const takeover = takeoverAt(plan, service, next);
+  if (cause?.kind === 'drained' && cause.deadline > plan.now && cause.deadline !== Infinity) plan.wake(cause.deadline);
+  if (takeover <= plan.now) plan.desire(old, 'shutdown');
   else if (!cause || isDirty(next, service, plan.view)) plan.desire(next, 'shutdown');
   else if (cause.kind === 'drained' && cause.deadline <= plan.now) plan.desire(old, 'shutdown');
-  else if (isRefused(next)) {
-    giveUpMove(plan, old, cause);
-    if (cause.kind === 'asked') plan.desire(next, 'remove');
-  } else awaitSuccessor(plan, service, old, next, cause);
+  else if (takeover !== Infinity) plan.wake(takeover);
+  else if (!isRefused(next)) awaitSuccessor(plan, service, old, next);
+  else if (cause.kind === 'asked') {
+    plan.stay(old);
+    plan.desire(next, 'remove');
+  } else if (lacksOnlyAddresses(next, old, plan.view)) plan.desire(old, 'shutdown', STOPPED_FIRST);
   return true;
 }
 
-/** Whether the task has the service's present version, and the scheduler found no node at all for it. */
-function isUnplaceable(task: Task, service: Service, view: StoreView): boolean {
-  return isWanted(task) && isRefused(task) && task.node_id === '' && !isDirty(task, service, view);
+/** Whether the successor has a place, and waits for the old task's addresses in a network that is full. */
+function lacksOnlyAddresses(next: Task, old: Task, view: StoreView): boolean {
+  if (next.status.state !== 'new' || old.networks.length === 0) return false;
+  const terms = new VolumeTerms(view, next);
+  return [...view.nodes.values()].some(({ id }) => terms.allows(id) && fitsOn(view, next, id));
+}
+
+/**
+ * Returns when a successor has shown that its version works on its node, since even one that crashes runs for a moment.
+ * Another task may have shown that before. Infinity: it is not ready.
+ */
+function takeoverAt({ view, now }: Plan, service: Service, next: Task): Millis {
+  if (!runsReady(next)) return Infinity;
+  const starts = [...view.tasks.byNode(next.node_id)]
+    .filter((task) => task.service_id === service.id && runsReady(task) && !isDirty(task, service, view))
+    .map(({ running_since }) => parseTime(running_since));
+  const trial = Math.min(readRules(service.spec, 'update_config').monitor, limits.move_trial_ms);
+  return waitsUntil(Math.min(parseTime(next.running_since), ...starts), trial, now);
 }
 
 /**
@@ -112,6 +141,15 @@ export function isMoving({ tasks }: Slot): boolean {
   if (tasks.some((task) => task.id === next.replaces && isWanted(task))) return isWanted(next);
   const later = tasks.slice(at);
   return later.every((task) => task.running_since === '') && later.some((task) => isWanted(task) && !isRefused(task));
+}
+
+/** After a stop-first move, the next task must not stop before this slot's new one has shown that it works. */
+function awaitsTakeover(plan: Plan, service: Service, { tasks }: Slot): boolean {
+  const next = tasks.findLast(isWanted);
+  if (!next || isRefused(next) || runsUnready(next) || !originOf(tasks, service, plan.view)) return false;
+  const at = takeoverAt(plan, service, next);
+  if (at > plan.now && at !== Infinity) plan.wake(at);
+  return at > plan.now;
 }
 
 /** Whether the task must leave its node, when its turn comes. */
@@ -128,17 +166,16 @@ type Cause =
 function causeOf(task: Task, service: Service, view: StoreView): Cause | undefined {
   if (!movesInTurn(task, service) || task.owner_task) return undefined; // a member moves with its owner
   const node = view.nodes.get(task.node_id);
-  if (node?.spec.availability === 'drain') {
-    const deadline = node.spec.drain_deadline;
-    return { kind: 'drained', deadline: deadline === '' ? Infinity : parseTime(deadline) };
-  }
+  if (node?.spec.availability === 'drain') return { kind: 'drained', deadline: drainDeadline(node) };
   return task.relocation ? { kind: 'asked', to: task.relocation.node_id } : undefined;
 }
 
 function startMove(plan: Plan, service: Service, slot: Slot, old: Task, cause: Cause): void {
   const failed = slot.tasks.findLast((task) => task.replaces === old.id && endedByItself(task));
   if (failed && cause.kind === 'asked') return plan.stay(old);
-  if (failed && !shouldRestart(failed, slot.tasks, plan.now)) return giveUpMove(plan, old, cause);
+  // A user who drains the node again clears `move_failure`. The old task is then newer than the failure.
+  if (failed && failed.version.index > old.version.index && !shouldRestart(failed, slot.tasks, plan.now))
+    return plan.giveUpMove(old, failureOf(failed));
   const after = failed && restartAt(failed, service, plan.now);
   const place = { ...slot.place, node_id: cause.kind === 'asked' ? cause.to : '' };
   const task = newTask(plan, service, place, {
@@ -153,22 +190,14 @@ function startMove(plan: Plan, service: Service, slot: Slot, old: Task, cause: C
   plan.create(task);
 }
 
-function awaitSuccessor(plan: Plan, service: Service, old: Task, next: Task, cause: Cause): void {
+function awaitSuccessor(plan: Plan, service: Service, old: Task, next: Task): void {
   const after = runsUnready(next) ? awaitedUntil(next, plan.now) : startsAt(next, plan.now);
-  if (cause.kind === 'drained' && cause.deadline !== Infinity) plan.wake(cause.deadline);
   if (after > plan.now) return plan.wake(after);
   if (runsUnready(next))
     plan.desire(next, 'shutdown'); // the move begins again
   else if (isStartFirst(service, old, plan.view)) {
     if (next.desired_state === 'ready') plan.desire(next, 'running');
   } else if (isAtLeast(next.status.state, 'ready')) plan.desire(old, 'shutdown');
-}
-
-/** Ends the move of a task that has no place to go. */
-function giveUpMove(plan: Plan, task: Task, cause: Cause): void {
-  if (cause.kind === 'asked') plan.stay(task);
-  else if (cause.deadline !== Infinity) plan.wake(cause.deadline);
-  else if (!movesWithVolume(task, plan.view)) plan.desire(task, 'shutdown');
 }
 
 /** Whether the service may run on the node. If not, the new task would be stopped at once, and created again. */

@@ -142,7 +142,7 @@ test('a drained node is no failure: the successor has no delay and does not coun
   const before = w.clock.now();
   await w.settle();
   assert.equal(w.wanted('web')[0]?.node_id, 'n2');
-  assert.equal(w.clock.now(), before);
+  assert.equal(Date.parse(w.wanted('web')[0]!.running_since), before);
   assert.ok(await ends(w, 'failed'));
 });
 

@@ -11,6 +11,7 @@ import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from './plan.js';
 import { dataAwaitedUntil, dataNodeOf } from './data-node.js';
 import { extraStartTime } from './extra-start-time.js';
 import { makeWay } from './make-way.js';
+import { moveBack } from './move-back.js';
 import { isExcused, outageOf } from './outage.js';
 import { whyOffPod } from './pods.js';
 import { versionFor } from './slot-version.js';
@@ -117,6 +118,7 @@ function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAft
 export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boolean): void {
   const { view } = plan;
   const service = versionFor(slot.tasks, asked, view);
+  if (mayReplace && moveBack(plan, service, slot)) return;
   const wanted = slot.tasks.filter(isWanted);
   const stranded = strandedOf(plan, service, wanted);
   const gone = wanted.filter(

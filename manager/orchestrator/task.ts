@@ -77,7 +77,7 @@ export function isMisplaced(task: Task, service: Service, view: StoreView, isStr
   const node = view.nodes.get(task.node_id);
   if (node === undefined) return true;
   if (node.status.state === 'down') return !isStranded;
-  if (node.spec.availability === 'drain') return !movesInTurn(task, service);
+  if (node.spec.availability === 'drain') return !movesInTurn(task, service) && task.move_failure === '';
   return fitsNoMore(task, service, view);
 }
 
@@ -160,6 +160,7 @@ export function newTask(
     desired_state: 'ready' | 'running';
     start_after?: string;
     replaces?: string;
+    move_failure?: string;
   },
 ): Task {
   const task = makeTask({

@@ -130,8 +130,8 @@ test('volumes: after a restore, a stranded task is replaced at once, and never r
     await c.setUp('h1');
     const { state, reason_code } = c.view.tasks.get(id)!.status;
     assert.deepEqual([state, reason_code], ['shutdown', 'volume_replaced']);
-    await c.setSpec('h2', { availability: 'drain' });
-    await c.setSpec('h3', { availability: 'drain' });
+    for (const id of ['h2', 'h3'])
+      await c.setSpec(id, { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
     assert.equal(c.shown('db'), 'pending: awaits_volume');
   }
 });
@@ -187,15 +187,17 @@ test('volumes: updates, scaling and drains during a hold start nothing, and fail
   assert.deepEqual([c.shown('db'), image, updateOf(c)], ['running on h3', 'app:3', 'completed']);
 });
 
-test('volumes: a drain stops a task, which returns with its node', async () => {
+test('volumes: only the deadline of a drain stops a task, which returns with its node', async () => {
   const c = await withDatabase(START_FIRST);
   await c.setSpec('h1', { availability: 'drain' });
+  assert.equal(c.shown('db'), 'running on h1, pending: awaits_volume');
+  await c.setSpec('h1', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
   assert.deepEqual([c.shown('db'), c.tasks('db')[0]?.status.state], ['pending: awaits_volume', 'shutdown']);
   await c.setSpec('h1', { availability: 'active' });
   assert.deepEqual([c.shown('db'), c.mostAtOnce], ['running on h1', 1]);
 });
 
-test('volumes: a drained task runs while its volume is moved, until the hold, a failure or the deadline', async () => {
+test('volumes: a drained task runs while its volume is moved, and after a failure, until the deadline', async () => {
   const moving = async (drain_deadline = (_now: number) => ''): Promise<VolumeCluster> => {
     const c = await withDatabase();
     await c.begin('move');
@@ -210,7 +212,13 @@ test('volumes: a drained task runs while its volume is moved, until the hold, a 
   assert.equal(moved.shown('db'), 'running on h3');
   await failed.end();
   await late.settle(30_000);
-  for (const c of [failed, late]) assert.equal(c.shown('db'), 'pending: awaits_volume');
+  assert.equal(failed.shown('db'), 'running on h1, pending: awaits_volume');
+  assert.equal(late.shown('db'), 'pending: awaits_volume');
+
+  const stopped = await moving();
+  await stopped.hold();
+  await stopped.end();
+  assert.deepEqual([stopped.shown('db'), stopped.mostAtOnce], ['running on h1', 1]);
 });
 
 test('volumes: a service that is scaled down keeps the data of its first slot', async () => {

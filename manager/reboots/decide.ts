@@ -1,6 +1,7 @@
 /** What a planned reboot waits for. Pure. */
-import type { Millis } from '../../lib/clock.js';
+import { parseTime, type Millis } from '../../lib/clock.js';
 import { counted } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
 import { someOf } from '../../lib/some-of.js';
 import { dnsWait } from '../../model/dns/withdrawal.js';
 import { wantedReplicas, wantsNoTasks } from '../../model/service/stopped.js';
@@ -8,6 +9,7 @@ import { isWanted } from '../../model/task/state.js';
 import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';
 import type { Node, Task } from '../../proto/types.js';
 import { isAlive } from '../orchestrator/task.js';
+import { waitsUntil } from '../orchestrator/wait.js';
 import type { StoreView } from '../store/types.js';
 import { hasOtherPlace, onlyOn, servingTasks } from './services.js';
 
@@ -18,7 +20,7 @@ export function progressOf(view: StoreView, node: Node, reboot: Reboot, now: Mil
   if (node.description?.boot_id !== reboot.boot_id)
     return { state: 'booted', waits_for: waitAfter(view, node, reboot) ?? '' };
   if (node.status.state !== 'ready') return reboot;
-  const wait = waitBefore(view, node) ?? dnsWait(view, node, now);
+  const wait = waitBefore(view, node) ?? waitForReplacements(view, node, reboot, now) ?? dnsWait(view, node, now);
   return { state: wait === undefined ? 'prepared' : 'preparing', waits_for: wait ?? '' };
 }
 
@@ -39,6 +41,18 @@ function waitBefore(view: StoreView, node: Node): string | undefined {
     if (operation && [node_id, operation.node_id].includes(node.id))
       return `a ${operation.kind} of volume ${name} runs`;
   return undefined;
+}
+
+/** While the host is up, a service that fails on other nodes can return to it. */
+function waitForReplacements(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
+  const works = ({ node_id, running_since }: Task): boolean =>
+    node_id === node.id || waitsUntil(parseTime(running_since), limits.move_trial_ms, now) <= now;
+  const hasLeft = (id: string): boolean =>
+    [...view.tasks.byNode(node.id)].some((task) => task.service_id === id && task.relocation !== null);
+  const unproven = Object.keys(services)
+    .flatMap((id) => view.services.get(id) ?? [])
+    .find((service) => !wantsNoTasks(service) && !servingTasks(view, service).some(works) && hasLeft(service.id));
+  return unproven && `${unproven.spec.name} has yet to run well on another node`;
 }
 
 /** Returns what is not yet as it was before the reboot. */

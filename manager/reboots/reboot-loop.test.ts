@@ -54,11 +54,13 @@ test('reboot: tasks move away first, and are spread again afterwards', async () 
   await ask('begin', 'h1');
   assert.equal(rebootOf('h1')?.waits_for, 'tasks of web move to other nodes');
   cluster.stops = () => true;
+  await cluster.settle(5_000);
   await cluster.settle(1_000);
   assert.deepEqual([rebootOf('h1')?.state, nodesOf('web').includes('h1')], ['prepared', false]);
   await cluster.setDown('h1');
   await boot('h1');
   await cluster.settle(5_000);
+  await cluster.settle(5_000); // the trial of the task that returns
   assert.deepEqual([rebootOf('h1'), nodesOf('web')], [null, ['h1', 'h2', 'h3']]);
 });
 
@@ -151,4 +153,22 @@ test('reboot: the preview names the sites whose DNS keeps leading to the node', 
   const zone = makeDnsZone({ id: 'zone', spec: { name: 'example.com', access: {} }, status });
   await cluster.change({ action: 'create', kind: 'dns_zone', object: zone });
   assert.match((await ask('preview', 'h1')).join(), /left the zone example.com, which fails: status 401/);
+});
+
+test('reboot: a service that stops first and crashes on other nodes returns, and its host stays up', async () => {
+  const { cluster, ask, nodesOf, rebootOf, wanted } = await setUp();
+  await cluster.deploy('web', web(1, { update_config: { order: 'stop_first' } }));
+  const [home = ''] = nodesOf('web');
+  await ask('begin', home);
+  for (let second = 0; second < 120; second++) {
+    assert.equal(rebootOf(home)?.state, 'preparing');
+    if (second > 30) assert.deepEqual(nodesOf('web'), [home]);
+    for (const task of wanted().filter(({ node_id, status }) => node_id !== home && status.state === 'running'))
+      await cluster.change({
+        action: 'update',
+        kind: 'task',
+        object: { ...task, status: { ...task.status, state: 'failed' } },
+      });
+    await cluster.settle(1_000);
+  }
 });

@@ -73,8 +73,12 @@ export class RebootLoop extends KeyedLoop {
     const tasks = [...store.view.tasks.byNode(nodeId)];
     const isNew = (id: string): boolean => now - (this.#asked.get(id) ?? -Infinity) >= ASK_AGAIN;
     const due = tasks.filter((task) => !task.relocation && isNew(task.id) && task.status.state === 'running');
+    // A task that is back after crashes elsewhere stays. Each further try would interrupt its service again.
+    const isFirstLook = this.#asked.size === 0;
     const moves = due
-      .filter((task) => hasOtherPlace(store.view, task))
+      .filter(
+        (task) => (isFirstLook || (task.move_failure === '' && task.crashes === 0)) && hasOtherPlace(store.view, task),
+      )
       .map(({ id }) => ({ task_id: id, to_node_id: '' }));
     await askToMove(this.options, moves, 'reboot');
     for (const task of tasks) if (task.relocation || due.includes(task)) this.#asked.set(task.id, now);

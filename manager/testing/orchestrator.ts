@@ -188,8 +188,8 @@ export class World {
       const node = fitting[this.random.int(Math.max(1, fitting.length))];
       return node ? this.#inState({ ...task, node_id: node.id }, 'assigned') : refused(task);
     }
-    if (state === 'pending' && !nodes.some(({ id }) => id === task.node_id && this.fitsNode(task, id)))
-      return refused(task);
+    const isOpen = task.move_failure !== '' || nodes.some(({ id }) => id === task.node_id);
+    if (state === 'pending' && !(isOpen && this.fitsNode(task, task.node_id))) return refused(task);
     if (state === 'ready') return task.desired_state === 'running' ? this.#inState(task, 'starting') : undefined;
     const next = WAY_UP[state];
     if (next === 'ready' && this.rejects(task)) return this.#inState(task, 'rejected');

@@ -1,6 +1,7 @@
 /** Replicas under one volume name: what plans and commands say, and whether the leader then does that. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { rfc3339 } from '../../lib/clock.js';
 import { atOnce } from '../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { checkAllFollow } from '../../model/volume/drain-moves.js';
@@ -99,7 +100,7 @@ test('plan: the first one warns of replicas that read what another service write
 
 test('plan: replicas that wait for a drained node would start empty without their pin', async () => {
   const c = await start({ web: { ...TWO, ...on('h3') } });
-  await c.setSpec('h3', { availability: 'drain' });
+  await c.setSpec('h3', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
   await c.settle(60_000);
   assert.doesNotMatch(c.shown('web'), /running/);
   const said = await plan(c, { web: TWO });

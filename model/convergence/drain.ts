@@ -46,6 +46,7 @@ function reasonOf(
   deadline: string,
 ): string | undefined {
   if (!isWanted(task)) return 'is being stopped';
+  if (task.move_failure !== '') return `it stays, since its replacement could not run: ${task.move_failure}`;
   const successors = tasks.filter(({ replaces }) => replaces === task.id);
   const newest = successors.reduce<Task | undefined>((a, b) => (a && a.created_at > b.created_at ? a : b), undefined);
   if (!newest) return undefined;

@@ -22,6 +22,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   disk_full: `a node uses more than ${percent(FULL)} of a disk`,
   log_unlimited: 'the log of a task is large, and has no limit',
   node_notice: 'a manager reports that its disk has too little room',
+  drain_blocked: 'a task stays on a drained node, since it can run on no other',
   memory_full: `a node uses more than ${percent(FULL)} of its memory`,
   certificate_overdue: 'a node has not renewed its certificate in time',
   out_of_memory: 'the kernel has killed a task that ran out of memory',

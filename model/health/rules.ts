@@ -12,6 +12,7 @@ import { namesIn, volumeRef } from '../volume/refs.js';
 import { backupRule, type BackupState } from './backups.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
 import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
+import { drainBlocked } from './drains.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, managerUnreachable, memoryFull, nodeDown, nodeUnreachable } from './nodes.js';
 import { problemKeyOf } from './occasions.js';
@@ -48,6 +49,7 @@ const NODE_RULES = [
   { code: 'node_notice', topic: 'disk', severity: 'warning', waits: 20, find: nodeNotice },
   { code: 'memory_full', topic: 'memory', severity: 'warning', waits: 20, find: memoryFull },
   { code: 'certificate_overdue', topic: 'certificate', severity: 'warning', waits: 20, find: certificateOverdue },
+  { code: 'drain_blocked', topic: 'drain', severity: 'warning', waits: 10, find: drainBlocked },
 ] as const satisfies readonly Rule<Node>[];
 
 const SERVICE_RULES = [

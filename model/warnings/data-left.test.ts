@@ -16,7 +16,7 @@ test('a drain names the folders of tasks that really go to another node', async 
   assert.equal(await drain({ before: db([folder], { on: 'node.hostname==h1' }) }), '');
   assert.equal(await drain({ before: db([folder], { mode: { global: {} } }) }), '');
   const tied = { before: db([folder, named('data')]), volumes: [record('data')] };
-  assert.match(await drain(tied), /^these tasks stop and wait[^\n]*$/);
+  assert.match(await drain(tied), /^these tasks cannot move[^\n]*$/);
   assert.equal(await drain(tied, ['data']), '', 'the move has the warning');
   assert.match(await drain({ ...tied, volumes: [record('data', { policy: { on_loss: 'empty' } })] }), /\ndb\.1 moves/);
 });
@@ -38,7 +38,7 @@ test('a drain says that a task waits for its folder, unless the nodes share that
   };
   assert.match(
     await drainOf(false),
-    /^db\.1 stops and waits, since its data in \/srv\/db stays on h1\.[^\n]*constraint[^\n]*$/,
+    /^db\.1 cannot move, since its data in \/srv\/db stays on h1\.[^\n]*constraint[^\n]*$/,
   );
   assert.equal(await drainOf(true), '');
 });

@@ -126,7 +126,7 @@ function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[], record
   const { waiting, empty, isMovable } = fatesOf(node, tasks, records);
   const along = `To take the data along, use "swarm node update --availability drain --move-volumes ${shellQuote(name)}"`;
   return [
-    waiting && `these tasks stop and wait, since their data stays on ${name}: ${waiting}. ${along}`,
+    waiting && `these tasks cannot move, since their data stays on ${name}: ${waiting}. ${along}`,
     empty &&
       `local volumes stay on ${name}, so these tasks start with empty ones if they move to another node: ${empty}. ` +
         (isMovable ? 'Next time, --move-volumes takes the data along' : COPY),

@@ -71,7 +71,7 @@ export function awaitedPaths(task: Task, spec: ServiceSpec, { cluster, from, oth
 /** Returns the warning for a task that stops, and waits for these paths. */
 export function awaitedFolderWarning(task: Task, paths: readonly string[], { from, isExcluded }: Setting): string {
   const steps = copySteps(task.service_name, someOf(paths), { needsConstraint: !isExcluded });
-  return `${taskName(task)} stops and waits, since its data in ${someOf(paths)} stays on ${nodeName(from)}. To move it, ${steps}`;
+  return `${taskName(task)} ${isExcluded ? 'stops and waits' : 'cannot move'}, since its data in ${someOf(paths)} stays on ${nodeName(from)}. To move it, ${steps}`;
 }
 
 /** Returns the warning for a node that is removed, if it has the data of present services. */

@@ -40,6 +40,7 @@ const task = (id: string, more: TaskInput = {}) =>
     ...more,
     id,
   });
+const STOPPED = { desired_state: 'shutdown', status: { state: 'shutdown' } } as const;
 const sentSpec = () =>
   (fake.sent('UpdateNode').at(-1) as { spec: { availability: string; drain_deadline: string } }).spec;
 const sentTime = () => (fake.sent('UpdateNode').at(-1) as { drain_time?: number }).drain_time;
@@ -107,11 +108,36 @@ test('--wait shows the remaining tasks until none is left', async () => {
   fake.tasks.set('t2', task('t2', { node_id: 'n1', replaces: 't1', status: { state: 'preparing' } }));
   const after = fake.sent('ListTasks').length + 4;
   await until(() => fake.sent('ListTasks').length > after);
-  fake.tasks.set('t1', task('t1', { desired_state: 'shutdown', status: { state: 'shutdown' } }));
+  fake.tasks.set('t1', task('t1', { ...STOPPED, updated_at: '2026-01-01T12:00:00Z' }));
+  fake.tasks.set('t2', task('t2', { node_id: 'n1', replaces: 't1' }));
   const { code, out, err } = await waiting;
   assert.deepEqual([code, out], [0, 'n2\n']);
   assert.match(err, /^web: 1 task left\n {2}web\.1: its replacement on .+ is preparing\nn2: no task is left\n$/);
 });
+
+const CRASHED = { node_id: 'n1', crashes: 2, status: { state: 'failed', container_status: { exit_code: 3 } } } as const;
+const blocked: readonly [old: TaskInput, next: TaskInput, reason: string][] = [
+  [
+    {},
+    { node_id: '', status: { state: 'pending', err: 'no suitable node' } },
+    'stays there, and no other node can take it: no suitable node',
+  ],
+  [{}, CRASHED, 'stays there, and its replacement fails: exit code 3'],
+  [STOPPED, CRASHED, 'has stopped, and its replacement fails: exit code 3'],
+  [STOPPED, { move_failure: 'exit code 3' }, 'stays there, and its replacement could not run: exit code 3'],
+];
+for (const [old, next, reason] of blocked)
+  test(`--wait ends with 1 if a task ${reason}`, async () => {
+    const clock = new LeapingClock();
+    fake.tasks.set('t1', task('t1'));
+    fake.onRequest = () => {
+      if (clock.monotonic() > 3_600_000) fake.interrupt();
+      if (fake.sent('UpdateNode').length > 0) fake.tasks.set('t1', task('t1', old)).set('t2', task('t2', next));
+    };
+    const { code, err } = await fake.swarm(['node', 'update', '--availability', 'drain', '--wait', 'n2'], { clock });
+    assert.equal(code, 1);
+    assert.ok(err.includes(`cannot finish: web.1 ${reason}. `), err);
+  });
 
 test('--wait --deadline gives tasks their grace period to stop', async () => {
   const minute = 60e9;

@@ -9,6 +9,9 @@ import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
 import { drainLines, leftOn } from '../../../model/convergence/drain.js';
+import { drainAdvice } from '../../../model/convergence/drain-obstacles.js';
+import { DrainWatch } from '../../../model/convergence/drain-watch.js';
+import { taskName } from '../../../model/task/name.js';
 import { poll, type Look } from '../../progress/poll.js';
 import { graceOf } from '../../../model/service/defaults.js';
 import { tasksOf } from '../tasks-of.js';
@@ -29,11 +32,11 @@ const STOP_MS: Millis = 90_000;
 
 export function addDrainOptions(command: Command): Command {
   return command
-    .option('--wait', 'With --availability drain: wait until no service has a task on the node')
+    .option('--wait', 'With --availability drain: wait until the tasks run on other nodes, and fail if one cannot')
     .option('--move-volumes', 'With --availability drain: move the local volumes of the tasks along, and wait for that')
     .option(
       '--deadline <duration>',
-      'With --availability drain: how long a task may keep running here if no other node can take it (default: it stops at once)',
+      'With --availability drain: stop the remaining tasks after this time, even if they can run nowhere else (default: they keep running)',
     );
 }
 
@@ -61,31 +64,54 @@ export function applyDrain(
   return undefined;
 }
 
+export const tasksLeftOn = async (app: App, id: string): Promise<Task[]> =>
+  leftOn(id, await listTasks(app, { filters: { node: { values: [id] } } }));
+
+interface Drain {
+  ref: string;
+  id: string;
+  /** Until its deadline, if this command has set one. */
+  time: Nanos | undefined;
+  /** The node's tasks before the drain. */
+  before: readonly Task[];
+}
+
 /**
- * Shows the remaining tasks until none is left. Throws DRAIN_ENDED if the node is no longer drained or goes down, or if
- * the deadline has long passed.
+ * Shows the remaining tasks until all run elsewhere. Throws DRAIN_BLOCKED if some cannot, and DRAIN_ENDED if the node is
+ * no longer drained or goes down, or if the deadline has long passed.
  */
-export async function awaitDrain(app: App, ref: string, id: string, time: Nanos | undefined): Promise<ExitCode> {
+export async function awaitDrain(app: App, { ref, id, time, before }: Drain): Promise<ExitCode> {
   const { clock } = app.io;
   const names = await nodeNames(app, true);
   const until = parseTime(storedNode(await unary(app.control, 'GetNode', { ref: id })).spec.drain_deadline);
   const rest = time === undefined ? until - clock.now() : nanosToMillis(time);
-  const tasksHere = (): Promise<Task[]> => listTasks(app, { filters: { node: { values: [id] } } });
-  let left = leftOn(id, await tasksHere());
+  const watch = new DrainWatch(before);
+  let left = before;
   const grace = graceOf(left.map(({ spec }) => spec));
   const deadline = Number.isNaN(rest) ? Infinity : clock.monotonic() + Math.max(0, rest) + grace + STOP_MS;
   const look = async (): Promise<Look> => {
     const node = storedNode(await unary(app.control, 'GetNode', { ref: id }));
-    left = leftOn(id, await tasksHere());
+    left = await tasksLeftOn(app, id);
     if (node.spec.availability !== 'drain')
       throw swarmError('DRAIN_ENDED', { ref, why: 'it is no longer drained', left: left.length });
     if (node.status.state === 'down') throw swarmError('DRAIN_ENDED', { ref, why: 'it is down', left: left.length });
-    if (left.length === 0) return { done: true, lines: [`${ref}: no task is left`] };
-    const tasks = await tasksOf(
-      app,
-      left.map(({ service_id }) => service_id),
-    );
-    return { done: false, lines: drainLines(node, tasks, (nodeId) => names.get(nodeId) ?? nodeId) };
+    const tasks = await tasksOf(app, [...watch.serviceIds, ...left.map(({ service_id }) => service_id)]);
+    const needsImages = tasks.some(({ spec, status }) => spec.container_spec.never_pull && status.state === 'pending');
+    const nodes = needsImages ? (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode) : [];
+    const verdict = watch.judge(node, tasks, nodes, clock.monotonic());
+    if (verdict.is === 'blocked')
+      throw swarmError('DRAIN_BLOCKED', {
+        ref,
+        reasons: verdict.reasons.join('. '),
+        advice: drainAdvice(shellQuote(ref)),
+      });
+    if (verdict.is === 'done' && left.length === 0) return { done: true, lines: [`${ref}: no task is left`] };
+    const unreplaced = verdict.is === 'moving' ? verdict.unreplaced : [];
+    const lines = [
+      ...drainLines(node, tasks, (nodeId) => names.get(nodeId) ?? nodeId),
+      ...unreplaced.map((task) => `${taskName(task)}: has stopped; waiting until its replacement runs well`),
+    ];
+    return { done: false, lines };
   };
   const end = await poll(app, chooseDisplay(app, {}), look, { deadline });
   if (end === 'done') return exitCodes.done;

@@ -28,7 +28,7 @@ export async function followMoves(
   const code = await follow(app, moves, flags);
   if (code === exitCodes.failed)
     app.io.err(
-      `${ref} is drained, and tasks whose volumes have not moved cannot run there. Run this command again, ` +
+      `${ref} is drained, and tasks whose volumes have not moved cannot leave it. Run this command again, ` +
         `or use "swarm node update --availability active ${shellQuote(ref)}".\n`,
     );
   return code;

@@ -7,7 +7,7 @@ import { addFlags, applyFlags, list, text, type Flag } from '../../flags/define.
 import { parsePairs } from '../../flags/pairs.js';
 import { parseDuration, parseWord } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
-import { addDrainOptions, applyDrain, awaitDrain, type DrainOptions } from './drain.js';
+import { addDrainOptions, applyDrain, awaitDrain, tasksLeftOn, type DrainOptions } from './drain.js';
 import { followMoves, warnOfMoves } from './move-volumes.js';
 import { addForceOption, addRoleOptions, awaitRole, updateNode, type RoleOptions } from './role.js';
 import { findNode } from './self.js';
@@ -52,6 +52,7 @@ export const addCommand: AddCommand = (command, app) => {
       const spec = structuredClone(node.spec);
       applyFlags(command, flags, spec);
       const drainTime = applyDrain(spec, options, options.availability !== undefined, app.io.clock.now());
+      const before = options.wait ? await tasksLeftOn(app, node.id) : [];
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
       if (options.moveVolumes) await warnOfMoves(app, node);
       const moves = options.moveVolumes ? await withMoves(contextOf(app), node, update) : await update().then(() => []);
@@ -62,7 +63,9 @@ export const addCommand: AddCommand = (command, app) => {
         spec.role === node.spec.role
           ? exitCodes.done
           : await awaitRole(app, { ...options, ref, id: node.id, role: spec.role });
-      return options.wait && roleTaken === exitCodes.done ? awaitDrain(app, ref, node.id, drainTime) : roleTaken;
+      return options.wait && roleTaken === exitCodes.done
+        ? awaitDrain(app, { ref, id: node.id, time: drainTime, before })
+        : roleTaken;
     }),
   );
 };

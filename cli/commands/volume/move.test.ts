@@ -79,7 +79,7 @@ test('drain: before the node changes, it says which tasks will wait and which wi
   const err = (text: string | Uint8Array): void => void said.push(`${changes().length} ${String(text)}`);
   await fake.swarm([...DRAIN, 'n2'], { err });
   assert.equal(said.length, 2);
-  assert.match(said[0]!, /^0 Warning: these tasks stop and wait, .*: db.1 \(db\)\. .* --move-volumes host-2"/);
+  assert.match(said[0]!, /^0 Warning: these tasks cannot move, .*: db.1 \(db\)\. .* --move-volumes host-2"/);
   assert.match(said[1]!, /^0 Warning: .* start with empty ones .*: cache.1 \(cache\)/);
 });
 

@@ -140,8 +140,8 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
     await takesOrders();
   });
 
-  await chapter('a drain stops it, and it returns with its node', async () => {
-    await cluster.swarm('node', 'update', '--availability', 'drain', 'h2');
+  await chapter('the deadline of a drain stops it, and it returns with its node', async () => {
+    await cluster.swarm('node', 'update', '--availability', 'drain', '--deadline', '0s', 'h2');
     await until('it says what it waits for', async () => /on node h2, which is drained/.test(await errors('shop_db')));
     await cluster.swarm('node', 'update', '--availability', 'active', 'h2');
     await takesOrders();
@@ -160,7 +160,7 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
   });
 
   await chapter('a volume that was pruned on a drained node is not created again until a user allows it', async () => {
-    await cluster.swarm('node', 'update', '--availability', 'drain', 'h3');
+    await cluster.swarm('node', 'update', '--availability', 'drain', '--deadline', '0s', 'h3');
     await until('it waits', async () => /which is drained/.test(await errors('shop_db')));
     await until('the volume is unused', async () => {
       const prune = 'docker container prune --force && docker volume rm shop_data';

@@ -180,12 +180,12 @@ test('volume move: PostgreSQL loses no row, wherever a move breaks off', async (
     });
   }
 
-  await chapter('a drain says that the task will wait, and --move-volumes takes the data along', async () => {
-    const drain = ['node', 'update', '--availability', 'drain', '--wait'];
+  await chapter('a drain says that the task cannot move, and --move-volumes takes the data along', async () => {
+    const drain = ['node', 'update', '--availability', 'drain'];
     const { stderr } = await cluster.trySwarm(...drain, 'h2');
-    assert.match(stderr, /these tasks stop and wait, since their data stays on h2: db.1 \(db, exports\)/);
+    assert.match(stderr, /these tasks cannot move, since their data stays on h2: db.1 \(db, exports\)/);
     await cluster.until('db waits', () => cluster.tasks('db').at(-1)?.status.reason_code === 'awaits_volume');
-    await cluster.swarm(...drain, '--move-volumes', 'h2');
+    await cluster.swarm(...drain, '--move-volumes', '--wait', 'h2');
     await shop.check('h3');
 
     const stuck = await cluster.trySwarm(...drain, '--move-volumes', 'h3');

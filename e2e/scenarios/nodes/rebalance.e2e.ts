@@ -49,14 +49,16 @@ test('drain: tasks move one by one, none is missing meanwhile, and the command w
     fewest = Math.min(fewest, slots.size);
     most = Math.max(most, cluster.tasks('web').filter(({ desired_state }) => desired_state === 'running').length);
   });
-  await cluster.swarm('node', 'update', '--availability', 'drain', '--wait', 'h2');
+  const blocked = await cluster.trySwarm('node', 'update', '--availability', 'drain', '--wait', 'h2');
+  assert.equal(blocked.code, 1);
+  assert.match(blocked.stderr, /bound\.1 stays there, and no other node can take it/);
   assert.deepEqual(spread(cluster, 'web'), [3, 0, 3]);
   assert.deepEqual([fewest, most], [6, 7]);
   const left = (await cluster.containers('h2')).filter(({ running }) => running);
-  assert.deepEqual(left, [], 'what had nowhere else to go was stopped as well');
+  assert.equal(left.length, 1, 'what has nowhere else to go keeps running');
 
   await cluster.swarm('node', 'update', '--availability', 'active', 'h2');
-  await cluster.until('the bound service is back', () => cluster.running('bound').length === 1);
+  await cluster.caughtUp();
   const draining = cluster.trySwarm('node', 'update', '--availability', 'drain', '--deadline', '3s', '--wait', 'h2');
   let running = 0;
   await cluster.until('the drain has begun', () => {

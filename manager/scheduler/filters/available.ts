@@ -1,28 +1,32 @@
 import { isLeaving } from '../../../model/node/reboot.js';
 import { nodeReason } from '../../../model/reasons.js';
-import type { Node } from '../../../proto/types.js';
+import type { Availability, Node } from '../../../proto/types.js';
 import type { NodeInfo } from '../node-info.js';
 import { nodes, type Demand, type Filter } from './filter.js';
 
 const isUnreachable = ({ status }: Node): boolean => status.message !== '' && nodeReason(status) === 'unreachable';
 
-const demand: Demand = {
-  key: '',
+const demandOf = (...accepted: Availability[]): Demand => ({
+  key: accepted.join(),
   isOfNode: true,
-  fits: ({ node }) => node.status.state === 'ready' && node.spec.availability === 'active' && !isUnreachable(node),
+  fits: ({ node }) =>
+    node.status.state === 'ready' && accepted.includes(node.spec.availability) && !isUnreachable(node),
   refusals: ({ node }: NodeInfo) => {
     const reasons: string[] = [];
     const { state, message } = node.status;
     if (state !== 'ready') reasons.push(`the node is ${state}${message === '' ? '' : `: ${message}`}`);
     else if (isUnreachable(node)) reasons.push('the node is unreachable');
-    if (node.spec.availability !== 'active') reasons.push(`its availability is ${node.spec.availability}`);
+    if (!accepted.includes(node.spec.availability)) reasons.push(`its availability is ${node.spec.availability}`);
     return reasons;
   },
   explain: (count) => `${nodes(count)} not available for new tasks`,
-};
+});
+const ACTIVE = demandOf('active');
+const ACTIVE_OR_DRAINED = demandOf('active', 'drain');
 
-/** The node responds, and takes new tasks. */
-export const available: Filter = () => demand;
+/** The node responds, and takes new tasks. A drained one takes back a task whose move has failed. */
+export const available: Filter = ({ move_failure, running_since }) =>
+  move_failure !== '' && running_since === '' ? ACTIVE_OR_DRAINED : ACTIVE;
 
 const stays: Demand = {
   key: '',

@@ -21,6 +21,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   log_unlimited: 'Log without limit',
   disk_full: 'Disk nearly full',
   node_notice: 'Disk nearly full',
+  drain_blocked: 'Drain blocked',
   memory_full: 'Memory nearly full',
   certificate_overdue: 'Certificate overdue',
   proxy_failed: 'Proxy failed',

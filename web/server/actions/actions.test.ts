@@ -132,16 +132,16 @@ test('actions: the plan of a drain says what then happens to each task', async (
     [difference, tied, ...others],
     [
       'availability: active > drain',
-      'stops 1 task that can run only with the data on h1: db.1',
+      'keeps 1 task that can run only with the data on h1: db.1',
       'moves 1 task: web.1 to h2',
       'stops 1 task of global services: agent',
     ],
   );
-  assert.match(homeless ?? '', /^stops 1 task that no other node can take: pinned\.1\. Reason: no suitable node/);
+  assert.match(homeless ?? '', /^keeps 1 task that no other node can take: pinned\.1\. Reason: no suitable node/);
   assert.match(drained.warnings.join(), /their data stays on h1: db\.1/);
   assert.deepEqual(
     ['db', 'pinned', 'web', 'agent'].map((name) => world.shown(name)),
-    ['pending: awaits_volume', 'pending: no_node', 'running on h2', 'running on h2'],
+    ['running on h1, pending: awaits_volume', 'running on h1, pending: no_node', 'running on h2', 'running on h2'],
   );
   assert.ok((await tab.ask('action.plan', DRAIN)).isNothing);
   await act({ ...DRAIN, availability: 'active' });

@@ -64,9 +64,9 @@ function effectOf({ fate, reason }: DrainedTask, tasks: readonly DrainedTask[], 
     case 'no_place':
       return {
         kind: 'stuck',
-        text: `stops ${count} that no other node can take: ${names}${reason && `. Reason: ${reason}`}`,
+        text: `keeps ${count} that no other node can take: ${names}${reason && `. Reason: ${reason}`}`,
       };
     case 'awaits_volume':
-      return { kind: 'stuck', text: `stops ${count} that can run only with the data on ${nodeName(node)}: ${names}` };
+      return { kind: 'stuck', text: `keeps ${count} that can run only with the data on ${nodeName(node)}: ${names}` };
   }
 }

@@ -1,0 +1,51 @@
+/** Tells a move that cannot succeed without a user from one that only takes time. Pure. */
+import type { Node, Task } from '../../proto/types.js';
+import { hasFailed, hasNoPlace } from '../health/slots.js';
+import { failureOf, LOOP_MIN } from '../health/tasks.js';
+import { taskReason } from '../reasons.js';
+import { isWanted } from '../task/state.js';
+
+export interface Obstacle {
+  /** It contains nothing that a task has printed. */
+  text: string;
+  /** The task that shows it. */
+  task: Task;
+}
+
+/** Whether a drain replaces the task before it lets it go. A member of a pod follows its owner. */
+export const isReplacedByDrain = (task: Task): boolean =>
+  task.slot > 0 && !task.job_iteration && !task.run && !task.canary && !task.owner_task;
+
+/** Returns the newest task in the slot of `task`, which may be that itself. A wanted one wins a tie. */
+export function newestInSlot(task: Task, tasks: readonly Task[]): Task | undefined {
+  return tasks
+    .filter(({ service_id, slot, canary }) => service_id === task.service_id && slot === task.slot && !canary)
+    .sort((a, b) => a.created_at.localeCompare(b.created_at) || Number(isWanted(a)) - Number(isWanted(b)))
+    .at(-1);
+}
+
+/** Returns why no other node runs a replacement of the task. `tasks` must include those of its slot. */
+export function obstacleTo(task: Task, tasks: readonly Task[], nodes: readonly Node[]): Obstacle | undefined {
+  if (isWanted(task) && task.move_failure !== '')
+    return { task, text: `its replacement could not run: ${task.move_failure}` };
+  const next = newestInSlot(task, tasks);
+  if (!next || next.node_id === task.node_id) return undefined;
+  if (isWanted(next) && (hasNoPlace(next) || taskReason(next.status) === 'awaits_volume'))
+    return awaitsImage(next, nodes) ? undefined : { task: next, text: `no other node can take it: ${next.status.err}` };
+  const isGivenUp = hasFailed(next) && !isWanted(next);
+  if (next.crashes + Number(hasFailed(next)) < LOOP_MIN && !isGivenUp) return undefined;
+  const failed = newestInSlot(task, tasks.filter(hasFailed));
+  return { task: failed ?? next, text: `its replacement fails${failed ? `: ${failureOf(failed)}` : ''}` };
+}
+
+const awaitsImage = ({ spec }: Task, nodes: readonly Node[]): boolean =>
+  nodes.some(
+    ({ status, images }) =>
+      status.state === 'ready' &&
+      images.some(({ name, presence }) => name === spec.container_spec.image && presence === 'arriving'),
+  );
+
+/** `node`: its name, quoted for a shell. */
+export function drainAdvice(node: string): string {
+  return `Remove the cause and drain it again, or end the drain with "swarm node update --availability active ${node}". To stop the tasks anyway, add --deadline 0s to the drain`;
+}
