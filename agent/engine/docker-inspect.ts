@@ -187,7 +187,7 @@ const EVERY_ADDRESS = new Set(['', '0.0.0.0', '::']);
 const readAddresses = (networks: ContainerInspectInfo['NetworkSettings']['Networks'] | null): string[] =>
   Object.values(networks ?? {}).flatMap(({ IPAddress }) => IPAddress || []);
 
-export const EVENTS = ['create', 'start', 'kill', 'die', 'health_status', 'update', 'destroy'] as const;
+export const EVENTS = ['create', 'start', 'kill', 'oom', 'die', 'health_status', 'update', 'destroy'] as const;
 
 export function readNetworkEnd({ Containers }: NetworkInspectInfo, containerId: string): NetworkEnd | undefined {
   const found = (Containers as NetworkInspectInfo['Containers'] | null)?.[containerId];

@@ -182,8 +182,8 @@ export interface NetworkEvent {
 
 /** A change of a labelled container. `inspectContainer` returns the details. */
 export interface EngineEvent {
-  /** `kill`: it was sent a signal, from any source. `update`: its settings have changed. */
-  kind: 'create' | 'start' | 'kill' | 'die' | 'health_status' | 'update' | 'destroy';
+  /** `kill`: it was sent a signal, from any source. `oom`: an OOM kill in it. `update`: its settings have changed. */
+  kind: 'create' | 'start' | 'kill' | 'oom' | 'die' | 'health_status' | 'update' | 'destroy';
   containerId: string;
   /** The container's name, or "" if the engine does not report it. */
   name: string;

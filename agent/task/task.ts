@@ -33,6 +33,7 @@ import {
 } from './container-watch.js';
 import { Effects, type Effect, type EffectDeps, type Runner } from './effects.js';
 import { Hindrance } from './hindrance.js';
+import { OomKills } from './oom-kills.js';
 import type { Namespace, Pods, PodTask } from './pod.js';
 import { nextRemoval, nextStep, type Step, type TaskView } from './step.js';
 import { Wakeup } from './wakeup.js';
@@ -73,6 +74,7 @@ export class TaskRunner implements PodTask {
   readonly #checker: Checker;
   readonly #health: FirstHealth;
   readonly #writes: WriteWatch;
+  readonly #oomKills: OomKills;
   readonly #ended: Promise<void>;
   #task: Task;
   #assignment: Assignment;
@@ -92,6 +94,8 @@ export class TaskRunner implements PodTask {
     this.#checker = new Checker(deps, () => this.#wakeup.wake());
     this.#health = new FirstHealth(deps, status, () => this.#wakeup.wake());
     this.#writes = new WriteWatch(deps, (written_volumes) => this.#amend({ written_volumes }));
+    this.#oomKills = new OomKills(deps.clock, status.oom_kills, (oom_kills) => this.#amend({ oom_kills }));
+    if (containerId !== undefined) this.#oomKills.missedEvents();
     this.#task = task;
     this.#assignment = isConfirmed ? 'confirmed' : 'unconfirmed';
     this.#status = status;
@@ -147,9 +151,11 @@ export class TaskRunner implements PodTask {
   /** Like `look`, after a time without events. */
   resync(): void {
     this.#learn({ is: 'events-missed' });
+    this.#oomKills.missedEvents();
     this.#wakeup.wake();
   }
   heard({ kind, exitCode, signal }: Pick<EngineEvent, 'kind' | 'exitCode' | 'signal'>): void {
+    if (kind === 'oom') return isTerminal(this.#status.state) ? undefined : this.#oomKills.heard();
     if (kind === 'kill') return this.#learn({ is: 'signal', signal });
     // The answers to the calls already report creation and the first start.
     if (kind !== 'create' && (kind !== 'start' || isAtLeast(this.#status.state, 'running'))) this.look(exitCode);
@@ -202,7 +208,7 @@ export class TaskRunner implements PodTask {
     this.#watch = learn(this.#watch, fact);
   }
   /** Adds facts to the present status, and has it sent again. */
-  #amend(facts: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes'>>): void {
+  #amend(facts: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'>>): void {
     const status = { ...this.#status, ...facts };
     if (sameMessage(status, this.#status)) return;
     this.#status = status;
@@ -272,6 +278,7 @@ export class TaskRunner implements PodTask {
   }
   async #endChecks(): Promise<void> {
     this.#writes.end();
+    this.#oomKills.end();
     await Promise.all([this.#checker.end(), this.#health.end()]);
   }
   #next(): Step {
@@ -286,7 +293,7 @@ export class TaskRunner implements PodTask {
       ...this.#past,
       state: this.#status.state,
       desired: this.#task.desired_state,
-      container: container ? this.#health.judged(container) : this.#watch.observed,
+      container: container ? this.#oomKills.judged(this.#health.judged(container)) : this.#watch.observed,
       awaitsManager: this.#assignment === 'unconfirmed' && (needsFiles(spec) || spec.pull_options !== null),
       isWithdrawn: this.#status.withdrawn,
       isUnready: this.#status.not_ready,
@@ -355,7 +362,7 @@ export class TaskRunner implements PodTask {
       warning: this.#status.warning,
       driver_volumes: this.#status.driver_volumes,
       written_volumes: this.#status.written_volumes,
-      oom_kills: this.#status.oom_kills,
+      oom_kills: this.#oomKills.count,
       start_overrun: this.#health.overrun,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };

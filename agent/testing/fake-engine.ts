@@ -178,6 +178,10 @@ export class FakeEngine implements Engine {
     this.#networks.ended(container.id);
     this.#emit(container, { kind: 'die', exitCode: code });
   }
+  /** Simulates the OOM kill of a process. The container keeps running. */
+  oomKill(id: string): void {
+    this.#emit(Object.assign(this.#container(id), { oomKilled: true }), { kind: 'oom' });
+  }
   /** Simulates a `docker restart` by someone else: stops the container, and starts it again after `pause`. */
   async restart(id: string, { pause }: { pause: Millis }): Promise<void> {
     const container = this.#container(id);

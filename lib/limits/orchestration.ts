@@ -19,6 +19,8 @@ export const orchestration = {
   restart_backoff_ms_max: 60_000,
   /** Milliseconds that a task must run on another node before its move counts. A bad start shows within that time. */
   move_trial_ms: 5_000,
+  /** Milliseconds between two reports of a task's OOM kills. Each is a raft write, and a pool may lose workers all day. */
+  oom_report_ms: 60_000,
   /**
    * Milliseconds that tasks of jobs, and tasks with local volumes, wait for a node that is down. Most virtual machines
    * boot in less. On another node, a job would run twice, and a volume would be empty.

@@ -116,7 +116,8 @@ export class StatusWriter {
       : task.status.unheard && wanted.status.withdrawn;
     const status = { ...asStopped(task, wanted.status), err, reason_code, unheard, awaited_services: [] };
     if (sameMessage(task.status, status)) return undefined;
-    return { action: 'update', kind: 'task', object: { ...task, status } };
+    const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // the store dates it
+    return { action: 'update', kind: 'task', object: { ...task, status, oom_killed_at } };
   }
 }
 

@@ -223,13 +223,19 @@ function withNodeSpecVersion<C extends { action: StoreChange['action']; object: 
 }
 
 /**
- * The store sets `running_since` and `not_ready_since`: times by the managers' clock, whatever the agent's clock shows.
+ * The store sets these times of a task by the managers' clock, whatever the agent's clock shows.
  */
 function withTaskTimes<C extends { action: StoreChange['action']; object: Task }>(change: C): C {
   const { object } = change;
   if (change.action === 'remove') return change;
   const running_since = object.running_since || (object.status.state === 'running' ? object.updated_at : '');
   const not_ready_since = object.status.not_ready ? object.not_ready_since || object.updated_at : '';
-  if (running_since === object.running_since && not_ready_since === object.not_ready_since) return change;
-  return { ...change, object: { ...object, running_since, not_ready_since } };
+  const oom_killed_at = object.oom_killed_at || (object.status.oom_kills > 0 ? object.updated_at : '');
+  if (
+    running_since === object.running_since &&
+    not_ready_since === object.not_ready_since &&
+    oom_killed_at === object.oom_killed_at
+  )
+    return change;
+  return { ...change, object: { ...object, running_since, not_ready_since, oom_killed_at } };
 }

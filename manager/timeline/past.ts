@@ -125,7 +125,7 @@ function gapsIn(contents: readonly Contents[], through: Position, now: string): 
 }
 
 /** Equal entries of these types within one minute are folded into the first of them. */
-const FOLDED: ReadonlySet<string> = new Set(['task.failed', 'task.killed', 'job.completed']);
+const FOLDED: ReadonlySet<string> = new Set(['task.failed', 'task.killed', 'task.oom_killed', 'job.completed']);
 
 const minuteOf = ({ time }: TimelineEntry): string => time.slice(0, '2026-01-01T00:00'.length);
 

@@ -26,6 +26,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   memory_full: `a node uses more than ${percent(FULL)} of its memory`,
   certificate_overdue: 'a node has not renewed its certificate in time',
   out_of_memory: 'the kernel has killed a task that ran out of memory',
+  oom_kills: 'the kernel has killed a process of a task for lack of memory, and the task has survived',
   crash_loop: `${LOOP_MIN} tasks in a row have failed, each within ${formatSpan(SHORT_LIFE)} of its start`,
   job_failed: 'a job has given up, or keeps failing',
   awaits_data: 'a task cannot run where its volume is',

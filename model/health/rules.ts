@@ -16,6 +16,7 @@ import { drainBlocked } from './drains.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, managerUnreachable, memoryFull, nodeDown, nodeUnreachable } from './nodes.js';
 import { problemKeyOf } from './occasions.js';
+import { oomKills } from './oom-kills.js';
 import { pathBroken } from './paths.js';
 import type { Facts, Problem, Rule, Subject } from './problem.js';
 import { proxyRule } from './proxies.js';
@@ -60,6 +61,7 @@ const SERVICE_RULES = [
   { code: 'no_task', topic: 'tasks', severity: 'critical', waits: 1, find: noTask },
   { code: 'too_few_tasks', topic: 'tasks', severity: 'warning', waits: 4, find: tooFewTasks },
   { code: 'task_pending', topic: 'tasks', severity: 'warning', waits: 10, find: taskPending },
+  { code: 'oom_kills', topic: 'memory', severity: 'warning', waits: 1, find: oomKills },
   { code: 'update_paused', topic: 'update', severity: 'critical', waits: 1, find: updatePaused },
   { code: 'update_rolled_back', topic: 'update', severity: 'warning', waits: 1, find: updateRolledBack },
   { code: 'most_requests_fail', topic: 'requests', severity: 'critical', waits: 2, find: requestsFail(MOST_FAIL) },

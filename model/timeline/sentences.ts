@@ -37,6 +37,7 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'incident.worsened',
   'task.failed',
   'task.killed',
+  'task.oom_killed',
   'certificate.failed',
   'issuer.failed',
   'dns_zone.failed',
@@ -83,6 +84,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
     e.repeats > 0
       ? `${e.repeats + 1} tasks of ${e.service} were killed${onNode(e)}: their host or engine has stopped`
       : `${name(e)} was killed${onNode(e)}: its host or engine has stopped`,
+  'task.oom_killed': oomKilled,
   'task.last_lines': (e) => `the last lines of ${name(e)}${onNode(e)}`,
   'task.visited': visited,
   'run.started': runStarted,
@@ -215,6 +217,12 @@ function updated(e: TimelineEntry): string {
   if (cause === 'rolled_back') return `${did(e, 'rolled back')}${restored(e)}`;
   const sentence = cause === 'auto_updated' ? `${thing(e)} got a newer image automatically` : did(e, 'updated');
   return e.revision > 0 ? `${sentence} (revision ${e.revision})` : sentence;
+}
+
+function oomKilled(e: TimelineEntry): string {
+  const kills = Number(fact(e, 'kills')) * (e.repeats + 1);
+  const processes = kills === 1 ? 'a process' : `${kills} processes`;
+  return `the kernel killed ${processes} of ${e.repeats > 0 ? e.service : name(e)}${onNode(e)}: out of memory`;
 }
 
 function failed(e: TimelineEntry): string {

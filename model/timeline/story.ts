@@ -12,6 +12,7 @@ export interface Item {
 const REPEATING: ReadonlySet<string> = new Set<EntryType>([
   'task.failed',
   'task.killed',
+  'task.oom_killed',
   'task.visited',
   'job.started',
   'job.completed',

@@ -90,6 +90,7 @@ type Change =
 const ACTIVITY = [
   'task.failed', // state: failed or rejected; exit_code, error, reason (model/reasons.ts)
   'task.killed', // it has ended with its host or engine, or while its node was down
+  'task.oom_killed', // kills: how many of its processes, since its last such entry
   'task.last_lines', // a note with `log_lines`
   'job.started', // the subject is the service
   'job.completed', // a task of a job has ended well

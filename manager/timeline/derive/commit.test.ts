@@ -183,6 +183,14 @@ test('entries: a task makes one when it fails or completes a job, and none on it
     for (const state of ['new', 'assigned', 'running']) await put('task', task(id, { state }));
   assert.equal(all.length, before);
 
+  for (const [oom_kills, kills] of [
+    [1, 1],
+    [4, 3],
+  ])
+    assert.deepEqual(await put('task', task('a', { state: 'running', oom_kills })), [
+      `task.oom_killed cron.2 kills=${kills}`,
+    ]);
+
   const killed = { state: 'failed', err: 'out of memory', container_status: { exit_code: 137 } };
   assert.deepEqual(await put('task', task('a', killed)), [
     'task.failed cron.2 state=failed exit_code=137 error=out of memory',

@@ -120,7 +120,19 @@ export function ofDeploy(event: EventOf<'stack_revision'>): Told[] {
 }
 
 /** Most writes of a cluster come through here, and leave at the first or second check. */
-export function ofTask(event: EventOf<'task'>, { view }: Context): Told[] {
+export function ofTask(event: EventOf<'task'>, context: Context): Told[] {
+  return [...ofOomKills(event, context), ...ofTaskEnd(event, context)];
+}
+
+/** The kill that ends a task is the reason of its failure, and has no entry of its own. */
+function ofOomKills(event: EventOf<'task'>, { view }: Context): Told[] {
+  const { status } = event.object;
+  if (event.action !== 'update' || status.oom_kills === 0) return [];
+  const kills = status.oom_kills - event.old.status.oom_kills - Number(taskReason(status) === 'out_of_memory');
+  return kills > 0 ? [{ ...aboutTask(view, event.object), type: 'task.oom_killed', facts: { kills } }] : [];
+}
+
+function ofTaskEnd(event: EventOf<'task'>, { view }: Context): Told[] {
   const { object: task } = event;
   const { state, err, container_status: container, unheard } = task.status;
   if (state !== 'failed' && state !== 'rejected' && state !== 'complete') return [];

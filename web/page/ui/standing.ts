@@ -27,6 +27,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   proxy_failed: 'Proxy failed',
   proxy_outdated: 'Proxy outdated',
   out_of_memory: 'Out of memory',
+  oom_kills: 'OOM kills',
   crash_loop: 'Crashing',
   job_failed: 'Failed',
   awaits_data: 'Waits for data',

@@ -29,7 +29,7 @@ export class TaskLines {
   }
 }
 
-const TYPES = ['service', 'update', 'canary', 'deploy', 'job', 'task.failed', 'task.last_lines'];
+const TYPES = ['service', 'update', 'canary', 'deploy', 'job', 'task.failed', 'task.oom_killed', 'task.last_lines'];
 
 export interface EventQuery extends Partial<Pick<TimelineRequest, 'since' | 'until' | 'limit' | 'follow'>> {
   source: LogSource;

@@ -1,0 +1,64 @@
+/**
+ * Counts the OOM kills in a task's container, from the engine's events. The container's flag `OOMKilled` is not enough:
+ * it stays set after the kill of any child process, and has neither a time nor a count.
+ */
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import type { Container } from '../engine/engine.js';
+
+/** A container that ends this soon after a kill has ended because of it, as when a shell exits after its child. */
+const AFTERMATH: Millis = 3_000;
+const SIGKILL_EXIT = 137;
+
+export class OomKills {
+  readonly #clock: Clock;
+  readonly #report: (count: number) => void;
+  #count: number;
+  /** By the host's clock, as the container's end is. */
+  #lastAt: Millis | undefined;
+  #hasGap = false;
+  /** Monotonic. */
+  #reportedAt: Millis = -Infinity;
+  #cancelReport: Cancel | undefined;
+
+  /** `count`: as reported before. */
+  constructor(clock: Clock, count: number, report: (count: number) => void) {
+    this.#clock = clock;
+    this.#count = count;
+    this.#report = report;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** The report waits for the aftermath, so that a fatal kill is reported once, with the task's end. */
+  heard(): void {
+    const clock = this.#clock;
+    this.#count++;
+    this.#lastAt = clock.now();
+    const wait = Math.max(AFTERMATH, this.#reportedAt + limits.oom_report_ms - clock.monotonic());
+    this.#cancelReport ??= clock.after(wait, () => {
+      this.#cancelReport = undefined;
+      this.#reportedAt = clock.monotonic();
+      this.#report(this.#count);
+    });
+  }
+  missedEvents(): void {
+    this.#hasGap = true;
+  }
+  end(): void {
+    this.#cancelReport?.();
+  }
+
+  /** Returns the container with `oomKilled` set only if a kill has ended it. */
+  judged(container: Container): Container {
+    return container.state === 'exited' ? { ...container, oomKilled: this.#hasEnded(container) } : container;
+  }
+
+  #hasEnded({ endedAt, exitCode, oomKilled }: Container): boolean {
+    if (this.#lastAt !== undefined && (endedAt || this.#clock.now()) - this.#lastAt <= AFTERMATH) return true;
+    if (this.#hasGap) return oomKilled && exitCode === SIGKILL_EXIT;
+    return oomKilled && this.#lastAt === undefined; // the event is still on its way
+  }
+}
