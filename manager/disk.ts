@@ -15,6 +15,8 @@ export interface ManagerDisk {
   history(name: 'timeline' | 'usage' | 'contact', onLost: () => void): HistoryDb;
   /** For the layers of images. It is made when the first arrives. */
   layersFolder: string;
+  /** For the configurations of the images whose layers are cached. */
+  catalogFolder: string;
   /** The same for project files. They outlive the raft log, which a backup can replace, but which does not have them. */
   filesetsFolder: string;
 }
@@ -32,5 +34,6 @@ export const levelDisk = (options: {
   raftLog: () => new LevelStorage(join(options.dir, 'log'), { cipher: options.cipher }),
   history: (name, onLost) => new SealedDb({ ...options, dir: join(options.dir, name), onLost }),
   layersFolder: layersFolderIn(options.dir),
+  catalogFolder: join(options.dir, 'images'),
   filesetsFolder: options.filesetsFolder,
 });

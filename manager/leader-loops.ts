@@ -27,7 +27,7 @@ import { ImageCleaner } from './images/cleaner.js';
 import { ImageDistributor } from './images/distributor.js';
 import { imageEngines } from './images/engines.js';
 import { RevisionCopier } from './images/revision-copier.js';
-import type { LayerSupply } from './images/supply.js';
+import type { Images } from './images/images.js';
 import type { LoopOptions } from './keyed-loop.js';
 import type { LeaderTerm } from './leadership.js';
 import { MembersLoop } from './members/members-loop.js';
@@ -45,7 +45,7 @@ interface Parts {
   asLeader: LoopOptions;
   term: LeaderTerm;
   callNode: CallNode;
-  supply: LayerSupply;
+  images: Images;
   contact: Contact;
   seen: Sightings;
   backup: () => Promise<Pieces>;
@@ -54,12 +54,12 @@ interface Parts {
 /** All loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const { foundation, agents, asLeader, term, callNode, supply, contact, seen, backup } = parts;
+  const { foundation, agents, asLeader, term, callNode, images, contact, seen, backup } = parts;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, lines } = agents;
   const { nodeId } = transport.identity.current;
   const cpuUse = new CpuUse({ recent: recentUse, view: store.view, dial, clock, log });
-  const engines = imageEngines(supply, (load) => agents.visits.noteLoad(load));
+  const engines = imageEngines(images.cache, (load) => agents.visits.noteLoad(load));
   return [
     recentUse,
     ...decidingLoops({ ...asLeader, answers: recentUse.requests, askProxies: askProxies(store.view, callNode) }),

@@ -40,8 +40,7 @@ import { LeaderLink } from './control/leader-link.js';
 import { checkReadable } from './features/levels.js';
 import { Filesets } from './filesets/filesets.js';
 import { openFoundation, type Foundation } from './foundation.js';
-import { LayerStore } from './images/layer-store.js';
-import { LayerSupply } from './images/supply.js';
+import { Images } from './images/images.js';
 import { LayerUploads } from './images/uploads.js';
 import { leaderLoops } from './leader-loops.js';
 import { Leadership, LeaderTerm, WRITES_FIRST } from './leadership.js';
@@ -90,7 +89,7 @@ export class Manager {
   readonly #autolock: Autolock;
   readonly #noLeader: NoLeaderAlert;
   readonly #contact: Contact;
-  readonly #layers: LayerStore;
+  readonly #images: Images;
   readonly #filesets: Filesets;
   readonly #logs: MergedLogs;
   readonly #leaderLink: LeaderLink;
@@ -138,10 +137,10 @@ export class Manager {
     const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
     const seen = new Sightings();
     const backup = (): Promise<Pieces> => this.backup();
-    const layers = new LayerStore({ folder: disk.layersFolder, clock, log });
-    const supply = new LayerSupply({ layers, dial, callNode, nodeId: identity.current.nodeId, log });
-    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, supply, contact, seen, backup });
-    this.#layers = layers;
+    const { nodeId } = identity.current;
+    const images = new Images({ disk, store, dial, callNode, nodeId, clock, random, log, onFatal });
+    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, images, contact, seen, backup });
+    this.#images = images;
     this.#filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     this.#contact = contact;
     this.#options = options;
@@ -159,7 +158,7 @@ export class Manager {
     this.api = clusterApi({
       ...{ ...ca, registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
-      uploads: new LayerUploads({ supply, holders: () => this.api.holders, clock }),
+      uploads: new LayerUploads({ supply: images.cache.supply, holders: () => this.api.holders, clock }),
       filesets: () => this.#filesets,
       leaderLink: this.#leaderLink,
       timeline: timeline.stream(barrier),
@@ -230,7 +229,7 @@ export class Manager {
     await this.#handOver();
     await this.#leadership.stop();
     this.#logs.close();
-    this.#layers.stop();
+    await this.#images.stop();
     await this.#filesets.stop();
     this.#agents.close();
     await raftTransport.close();
@@ -251,7 +250,7 @@ export class Manager {
     this.#autolock.start();
     this.#noLeader.start();
     this.#contact.start();
-    this.#layers.start();
+    this.#images.start();
     this.#filesets.start();
     void this.usage.catchUp();
     this.#followCluster();

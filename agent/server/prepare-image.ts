@@ -1,6 +1,7 @@
 /** Gets the image of a task that is about to move here. */
 import type { EngineClient } from '../../engine/client.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
+import { commandToSupply } from '../../model/image/built.js';
 import type { Engine } from '../engine/engine.js';
 import { isFixed, isUnanswered, withoutDigest } from '../task/images.js';
 import type { CallHandlers } from './calls.js';
@@ -16,7 +17,11 @@ export function imageCalls(
     'image-prepare': async ({ image, login, neverPull }) => {
       const isHere = await has(image);
       if (isHere && (neverPull || isFixed(image))) return {};
-      if (neverPull) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'copy it there with "swarm image push"' });
+      if (neverPull)
+        throw swarmError('IMAGE_NOT_FOUND', {
+          image,
+          detail: `try again in five minutes if it was pruned there, or copy it there with "${commandToSupply(image)}"`,
+        });
       try {
         await pull(image, login);
       } catch (error) {

@@ -5,6 +5,7 @@
  */
 import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Container, ContainerConfig, Engine } from '../engine/engine.js';
+import { commandToSupply } from '../../model/image/built.js';
 import { loginFor } from '../../model/image/registry-login.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { Gate } from './gate.js';
@@ -16,6 +17,8 @@ export interface CreateDeps {
   gate: Gate;
   /** Whether to pull the image, and the credentials for that. */
   spec: Pick<ContainerSpec, 'image' | 'never_pull' | 'pull_options'>;
+  /** See `Task.expects_image`. */
+  expectsImage?: boolean;
   /** Waits for the work, and returns whether it finished before the task was cancelled. */
   whileWanted: (work: Promise<void>) => Promise<boolean>;
 }
@@ -50,7 +53,7 @@ export async function makeContainer(deps: CreateDeps, config: ContainerConfig): 
 
 async function makeWith(deps: CreateDeps, config: ContainerConfig, pull: Pull): Promise<Made | undefined> {
   const pulled = deps.spec.never_pull
-    ? notCopied(config.Image)
+    ? notCopied(config.Image, deps)
     : isFixed(config.Image)
       ? 'not yet'
       : await pullTag(deps, config.Image, pull);
@@ -68,11 +71,13 @@ async function makeWith(deps: CreateDeps, config: ContainerConfig, pull: Pull): 
   }
 }
 
-const notCopied = (image: string): SwarmError =>
-  swarmError('IMAGE_NOT_FOUND', {
-    image,
-    detail: 'the service never pulls it. Copy it to the nodes with "swarm image push"',
-  });
+const notCopied = (image: string, { expectsImage }: CreateDeps): SwarmError =>
+  expectsImage
+    ? swarmError('IMAGE_AWAITED', { image })
+    : swarmError('IMAGE_NOT_FOUND', {
+        image,
+        detail: `the service never pulls it. Copy it to the nodes with "${commandToSupply(image)}"`,
+      });
 
 /** Resolves to the reason if the pull failed. That is an error only if the node does not have the image either. */
 async function pullTag(deps: CreateDeps, image: string, pull: Pull) {

@@ -108,7 +108,10 @@ export class Effects {
     const task = this.#runner.task();
     const config = await preparer.config(task, this.#runner.ownerContainerId());
     const whileWanted = (work: Promise<void>): Promise<boolean> => this.#whileWanted(work);
-    const made = await makeContainer({ engine, gate, images, spec: task.spec.container_spec, whileWanted }, config);
+    const made = await makeContainer(
+      { engine, gate, images, spec: task.spec.container_spec, expectsImage: task.expects_image, whileWanted },
+      config,
+    );
     if (!made) return;
     this.#runner.onCreated(made);
     await preparer.markVolumes(task);

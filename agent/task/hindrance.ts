@@ -6,6 +6,13 @@ import type { Log } from '../../lib/log.js';
 /** Most obstacles pass sooner, and are not worth reporting. */
 const LASTING: Millis = 5_000;
 
+/** How long a task waits for what its container needs. */
+const PATIENCE: Partial<Record<SwarmError['code'], Millis>> = {
+  ADDRESS_STILL_USED: limits.address_release_ms,
+  NAME_STILL_USED: limits.engine_act_ms,
+  IMAGE_AWAITED: limits.image_regain_ms,
+};
+
 /** A temporary error that keeps a task from its next step. It is logged once as a warning, however often it occurs. */
 export class Hindrance {
   readonly #clock: Clock;
@@ -13,8 +20,8 @@ export class Hindrance {
   readonly #task: string;
   #last = '';
   #since: Millis = 0;
-  /** Since when an address or a name that the container needs has been in use. */
-  #inUseSince: Millis | undefined;
+  /** By the code of the error. */
+  readonly #waitsSince = new Map<string, Millis>();
 
   constructor(task: string, { clock, log }: { clock: Clock; log: Log }) {
     this.#task = task;
@@ -34,15 +41,15 @@ export class Hindrance {
   passed(): void {
     this.#last = '';
   }
-  /** Whether an address or a name has been in use for longer than its release can take. */
+  /** Whether the task has waited too long for an address, a name or its image. */
   isStuck({ code }: SwarmError): boolean {
-    if (code !== 'ADDRESS_STILL_USED' && code !== 'NAME_STILL_USED') return false;
     const now = this.#clock.monotonic();
-    this.#inUseSince ??= now;
-    return now - this.#inUseSince > (code === 'ADDRESS_STILL_USED' ? limits.address_release_ms : limits.engine_act_ms);
+    const since = this.#waitsSince.get(code) ?? now;
+    this.#waitsSince.set(code, since);
+    return now - since > (PATIENCE[code] ?? Infinity);
   }
   /** A step has succeeded, so the time for `isStuck` starts again. */
   progressed(): void {
-    this.#inUseSince = undefined;
+    this.#waitsSince.clear();
   }
 }

@@ -4,6 +4,11 @@ import { row } from './row.js';
 export const engine = {
   ENGINE_UNREACHABLE: row('cannot reach the container engine at {addr}: {detail}', 'UNAVAILABLE', true),
   IMAGE_NOT_FOUND: row('No such image: {image}: {detail}', 'NOT_FOUND'),
+  IMAGE_AWAITED: row(
+    'image {image} was removed from this node, and the managers have not sent it again yet',
+    'UNAVAILABLE',
+    true,
+  ),
   IMAGE_NOT_RUNNABLE: row(
     'cannot run {image}: {why}. Build it for that platform too, install an emulator there, or name the other nodes with --node',
     'FAILED_PRECONDITION',

@@ -49,6 +49,10 @@ export const images = {
   tar_header_bytes_max: 1024 * 1024,
   /** Bytes of a configuration that a manager keeps in memory, for as many images. Real ones have up to 30,000. */
   image_config_kept_bytes_max: 256 * 1024,
+  /** Bytes of a manager's catalog, from which on it takes only images that are needed. That is some thousand images. */
+  image_catalog_bytes_max: 32 * 1024 * 1024,
+  /** Milliseconds that a task waits for a new copy of an image that was removed from its node. */
+  image_regain_ms: 600_000,
   /** Names that one image gets in one request: one for each service with the same build. */
   image_names_max: 500,
   /** Nodes that get an image in one request. */

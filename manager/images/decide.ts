@@ -4,9 +4,10 @@ import { cut } from '../../lib/cut.js';
 import { buildFor, hostOf, mayBeBroken, otherPlatform, type Build, type Host } from '../../engine/images/answers.js';
 import { limits } from '../../lib/limits.js';
 import type { NodeImage } from '../../proto/gen/swarm/v1/NodeImage.js';
+import { commandToSupply } from '../../model/image/built.js';
 import { digestOf } from '../../model/image/reference.js';
 import { isWanted } from '../../model/task/state.js';
-import type { Node, Service, TaskSpec } from '../../proto/types.js';
+import type { Node, Service, ServiceSpec, TaskSpec } from '../../proto/types.js';
 import { fitsPlacement } from '../../model/service/placement.js';
 import type { StoreView } from '../store/types.js';
 
@@ -22,6 +23,14 @@ export interface Knowledge {
   attempts: Map<string, Attempt>;
 }
 
+/** What the leader's own cache knows of an image. */
+export interface Cached {
+  /** Those that it has in full. */
+  builds: readonly Build[];
+  /** It would notice if a worker sent another image. */
+  canVerify: boolean;
+}
+
 export interface Need {
   services: Set<Service>;
   /** A task with the image waits for a node. */
@@ -31,24 +40,25 @@ export interface Need {
 export interface Copy {
   image: string;
   build: Build;
+  kind: Source['kind'];
+  /** Id of the node. "" for the cache. */
   from: string;
   to: string;
 }
 
-export interface Verdict extends Pick<NodeImage, 'obstacle'> {
+export interface Verdict extends Pick<NodeImage, 'obstacle' | 'presence'> {
   /** The node should be asked again from time to time, since a user may bring the image. */
   isOpen: boolean;
   copy?: Copy;
 }
 
-/** A manager that has the image. */
 interface Source {
+  kind: 'manager' | 'cache' | 'worker';
   id: string;
-  created: Millis;
   builds: readonly Build[];
 }
 
-const USABLE: Verdict = { obstacle: '', isOpen: false };
+const USABLE: Verdict = { obstacle: '', presence: 'present', isOpen: false };
 
 /** Returns the images that are never pulled, the most urgent first. The last ones are those that a rollback needs. */
 export function needsOf(view: StoreView): Map<string, Need> {
@@ -66,6 +76,20 @@ export function needsOf(view: StoreView): Map<string, Need> {
   return needs;
 }
 
+/** Returns the images that are never pulled, and that only kept revisions need. */
+export function revisionImages(view: StoreView): string[] {
+  const specs = [
+    ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
+    ...[...view.serviceRevisions.values()].map(({ spec }) => spec),
+  ];
+  const images = new Set(specs.flatMap(unpulledImage));
+  for (const { spec } of view.services.values()) for (const image of unpulledImage(spec)) images.delete(image);
+  return [...images];
+}
+
+export const unpulledImage = ({ task_template: { container_spec } }: ServiceSpec): string[] =>
+  container_spec.never_pull ? [container_spec.image] : [];
+
 /** A manager that is being demoted no longer counts. */
 export const isTrusted = ({ spec, manager_status }: Node): boolean =>
   spec.role === 'manager' && manager_status !== null;
@@ -73,37 +97,54 @@ export const isTrusted = ({ spec, manager_status }: Node): boolean =>
 /** Returns a verdict for each node that was asked. `now`: monotonic. */
 export function decide(
   view: StoreView,
-  { image, need, known }: { image: string; need: Need; known: Knowledge },
+  { image, need, known, cached }: { image: string; need: Need; known: Knowledge; cached: Cached },
   now: Millis,
 ): Map<string, Verdict> {
   const nodes = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
-  const isNowhere = nodes.every(({ id }) => known.findings.get(id) === 'missing');
-  const sources = sourcesOf(nodes, known);
+  const isNowhere = cached.builds.length === 0 && nodes.every(({ id }) => known.findings.get(id) === 'missing');
+  const sources: Source[] = [...sourcesOf(nodes, known, 'manager'), { kind: 'cache', id: '', builds: cached.builds }];
+  const workers = cached.canVerify ? sourcesOf(nodes, known, 'worker') : [];
 
   const judge = (node: Node, finding: Finding): Verdict => {
     const isOpen = isTrusted(node) || mayRun(node, need);
-    const lacks = (obstacle: string): Verdict => ({ obstacle: cut(obstacle, limits.status_text_bytes_max), isOpen });
-    if (finding === 'no answer') return lacks(node.images.find(({ name }) => name === image)?.obstacle ?? '');
-    if (isNowhere) return lacks('');
+    const lacks = (obstacle: string, presence: Verdict['presence'] = 'undetermined'): Verdict => ({
+      obstacle: cut(obstacle, limits.status_text_bytes_max),
+      presence,
+      isOpen,
+    });
+    const last = node.images.find(({ name }) => name === image);
+    if (finding === 'no answer') return lacks(last?.obstacle ?? '', last?.presence);
+    if (isNowhere) return lacks('', 'unobtainable');
 
     const host = hostOf(node.description);
     const own = finding === 'missing' ? undefined : buildFor(finding.builds, host);
-    const offer = bestOffer(sources, host);
+    const attempt = known.attempts.get(node.id);
+    // Workers take turns, so that one with a false image does not hide the true one.
+    const turn = typeof attempt === 'object' ? attempt.failures % workers.length : 0;
+    const inTurn = finding === 'missing' ? [...workers.slice(turn), ...workers.slice(0, turn)] : [];
+    const offer = bestOffer(sources, host) ?? bestOffer(inTurn, host);
     // An archive does not keep the digest that a registry has given.
     const copy = offer && digestOf(image) === '' ? { image, ...offer, to: node.id } : undefined;
-    const attempt = known.attempts.get(node.id);
     // An own image that a node only `perhaps` runs counts too: in doubt, tasks may try.
     if (own && (!mayBeBroken(own) || !copy || attempt === 'succeeded')) return USABLE;
 
     if (!copy) {
       const builds = finding === 'missing' ? sources.flatMap((source) => source.builds) : finding.builds;
       const isForeign = builds.length > 0 && (finding !== 'missing' || !offer);
-      return lacks(isForeign ? otherPlatform(builds, host) : NO_SOURCE);
+      if (isForeign) return lacks(otherPlatform(builds, host));
+      return lacks(
+        `${NO_SOURCE}: use "${commandToSupply(image)}"`,
+        mayRun(node, need) ? 'unobtainable' : 'undetermined',
+      );
     }
     if (!isOpen) return lacks('the node does not have the image');
+    const isSuspect = copy.kind === 'worker' && typeof attempt === 'object' && attempt.failures >= workers.length;
     if (typeof attempt === 'object' && attempt.retryAt > now)
-      return lacks(`copying the image to the node has failed, and is tried again later: ${attempt.error}`);
-    return { ...lacks('the image is being copied to the node'), copy };
+      return lacks(
+        `copying the image to the node has failed, and is tried again later: ${attempt.error}`,
+        isSuspect ? 'unobtainable' : 'undetermined',
+      );
+    return { ...lacks('the image is being copied to the node', isSuspect ? 'unobtainable' : 'arriving'), copy };
   };
 
   const verdicts = new Map<string, Verdict>();
@@ -114,25 +155,26 @@ export function decide(
   return verdicts;
 }
 
-const NO_SOURCE = 'the node does not have the image, and no manager can supply it: use "swarm image push"';
+const NO_SOURCE = 'the node does not have the image, and no manager can supply it';
 
 /** Returns the first native build, or else the first emulated one. A node gets no copy that it only `perhaps` runs. */
-function bestOffer(sources: readonly Source[], host: Host): Pick<Copy, 'build' | 'from'> | undefined {
-  const offers = sources.flatMap(({ id, builds }) => {
+function bestOffer(sources: readonly Source[], host: Host): Pick<Copy, 'build' | 'kind' | 'from'> | undefined {
+  const offers = sources.flatMap(({ kind, id, builds }) => {
     const choice = buildFor(builds, host);
-    return choice ? [{ ...choice, from: id }] : [];
+    return choice ? [{ ...choice, kind, from: id }] : [];
   });
   const best = offers.find(({ runs }) => runs === 'natively') ?? offers.find(({ runs }) => runs === 'emulated');
-  return best && { build: best.build, from: best.from };
+  return best && { build: best.build, kind: best.kind, from: best.from };
 }
 
-/** Returns the managers that have the image. If their images differ, the one that was built last comes first. */
-function sourcesOf(nodes: readonly Node[], { findings }: Knowledge): Source[] {
+/** Returns the nodes of a kind with the image. If their images differ, the one that was built last comes first. */
+function sourcesOf(nodes: readonly Node[], { findings }: Knowledge, kind: 'manager' | 'worker'): Source[] {
   return nodes
     .flatMap((node) => {
       const finding = findings.get(node.id);
-      const isSource = isTrusted(node) && node.status.state === 'ready' && typeof finding === 'object';
-      return isSource ? [{ id: node.id, ...finding }] : [];
+      const isSource =
+        isTrusted(node) === (kind === 'manager') && node.status.state === 'ready' && typeof finding === 'object';
+      return isSource ? [{ kind, id: node.id, ...finding }] : [];
     })
     .sort((a, b) => b.created - a.created);
 }

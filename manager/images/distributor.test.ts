@@ -8,6 +8,9 @@ import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import { atOnce } from '../../lib/slices.js';
+import { NOTHING_MEASURED } from '../../model/health/problem.js';
+import { survey } from '../../model/health/rules.js';
+import { timesOf } from '../../model/health/times.js';
 import { makeNode, makeServiceSpec } from '../../proto/objects.js';
 import type { Node, Task } from '../../proto/types.js';
 import { ServiceApi } from '../control/services.js';
@@ -15,7 +18,7 @@ import { Orchestrator } from '../orchestrator/orchestrator.js';
 import { preview } from '../scheduler/preview.js';
 import { Scheduler } from '../scheduler/scheduler.js';
 import { storeWith } from '../testing/store.js';
-import type { Finding } from './decide.js';
+import type { Cached, Finding } from './decide.js';
 import { ImageDistributor } from './distributor.js';
 import type { ImageEngines } from './engines.js';
 
@@ -48,17 +51,20 @@ async function setUp(t: TestContext, images: Record<string, Finding>) {
       clock.after(ms, resolve);
       once(signal, 'abort').then(() => reject(new Error('aborted')), reject);
     });
+  const cached: Cached = { builds: [], canVerify: false };
   const engines: ImageEngines = {
+    cached: () => cached,
     async inspect(id, names, signal) {
       // The nodes answer one after another.
       await wait(images[id] === 'no answer' ? 1e9 : 1 + Object.keys(images).indexOf(id), signal);
       return names.map(() => must(images[id], id));
     },
-    async copy({ from, to }, signal) {
-      copies.push(`${from}>${to}`);
+    async copy({ kind, from, to }, signal) {
+      copies.push(`${from || kind}>${to}`);
       await wait(COPYING, signal);
       if (errors[to]) throw new Error(errors[to]);
-      images[to] = must(images[from], from);
+      if (from === 'liar') throw new Error('it is another image');
+      images[to] = kind === 'cache' ? built() : must(images[from], from);
     },
   };
   const join = async (id: string, finding: Finding = 'missing'): Promise<void> => {
@@ -102,7 +108,7 @@ async function setUp(t: TestContext, images: Record<string, Finding>) {
       .sort();
   const obstacle = (id: string): string => node(id).images[0]?.obstacle ?? 'unchecked';
   const cluster = { clock, store, services, distributor, spec, create, join, node, put, tasks, placed, obstacle };
-  return { ...cluster, images, copies, errors };
+  return { ...cluster, images, copies, errors, cached };
 }
 
 test('images: tasks spread over the nodes that can run the image, and are never refused in between', async (t) => {
@@ -140,7 +146,7 @@ test('images: a node that was down is asked again when it returns', async (t) =>
   assert.deepEqual(copies, ['m>w']);
 });
 
-test('images: a worker is never the source, but an image that a user brings is noticed', async (t) => {
+test('images: a worker is no source of what cannot be verified, but an image that a user brings is noticed', async (t) => {
   const { clock, create, placed, obstacle, images, copies } = await setUp(t, {
     m: 'missing',
     v: 'missing',
@@ -261,4 +267,50 @@ test('images: a native build is copied rather than a later one that needs the em
     copies.filter((copy) => copy.endsWith('qemu')),
     ['m2>qemu'],
   );
+});
+
+test('images: nodes that were all pruned get the image from the cache, before any task needs it', async (t) => {
+  const { clock, create, images, copies, cached } = await setUp(t, { m: built(), w: built() });
+  await create(0);
+  cached.builds = buildsOf({ Os: 'linux', Architecture: 'amd64' });
+  Object.assign(images, { m: 'missing', w: 'missing' });
+  await clock.advance(310 * SECOND);
+  assert.deepEqual(copies, ['cache>m', 'cache>w']);
+});
+
+test('images: a pruned manager tries one worker after the other', async (t) => {
+  const { clock, create, images, copies, cached } = await setUp(t, { m: built(), liar: built('amd64', 9), w: built() });
+  await create(0);
+  cached.canVerify = true;
+  images['m'] = 'missing';
+  await clock.advance(1_000 * SECOND);
+  assert.deepEqual(copies, ['liar>m', 'w>m']);
+});
+
+test('images: a task that finds its image pruned waits only if there is a source', async (t) => {
+  for (const hasSource of [true, false]) {
+    const { clock, store, create, images, copies, tasks } = await setUp(t, { m: built(), w: built() });
+    await create(1, ['node.role==worker']);
+    Object.assign(images, { w: 'missing' }, hasSource ? {} : { m: 'missing' });
+    const task = must(tasks()[0], 'the task');
+    const object: Task = { ...task, status: { ...task.status, state: 'preparing', err: 'the image was removed' } };
+    await store.update(() => [{ action: 'update', kind: 'task', object }]);
+    await clock.advance(SECOND);
+    assert.deepEqual([copies, tasks()[0]?.expects_image], [hasSource ? ['m>w'] : [], hasSource]);
+  }
+});
+
+test('images: one without any source is a problem before a task needs it, until it is back', async (t) => {
+  const { clock, store, create, images } = await setUp(t, { m: built() });
+  const advice = (): string[] => {
+    const facts = { view: store.view, now: clock.now(), times: timesOf(undefined), measured: NOTHING_MEASURED };
+    return atOnce(survey(facts)).problems.flatMap(({ subject, advice }) => (subject.kind === 'service' ? advice : []));
+  };
+  await create(0);
+  images['m'] = 'missing';
+  await clock.advance(310 * SECOND);
+  assert.deepEqual(advice(), ['Use "swarm image push web:7" on a machine that has it']);
+  images['m'] = built();
+  await clock.advance(20 * SECOND);
+  assert.deepEqual(advice(), []);
 });

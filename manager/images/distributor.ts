@@ -5,7 +5,7 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { NodeImage } from '../../proto/gen/swarm/v1/NodeImage.js';
 import { sameMessage } from '../../proto/objects.js';
-import type { Node, Service } from '../../proto/types.js';
+import type { Node, Service, Task } from '../../proto/types.js';
 import { commitBatches } from '../commit-batches.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { nodeName } from '../resolve.js';
@@ -16,7 +16,7 @@ import type { ImageEngines } from './engines.js';
 
 /** The only key. The answers of all nodes are stored together, or the fastest node would get all tasks. */
 const ALL = '';
-/** No event reports that a user has brought an image to a node. */
+/** No event reports that a user has brought an image to a node, or pruned one. */
 const ASK_AGAIN: Millis = 300_000;
 const ASK_AGAIN_IF_AWAITED: Millis = 10_000;
 
@@ -29,9 +29,11 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   readonly #known = new Map<string, Knowledge>();
   /** Nodes whose answers may be out of date. */
   readonly #stale = new Set<string>();
-  /** Nodes that lack an image which they need. They are asked again at intervals, last at `#askedAt`. */
+  /** Nodes that lack an image which somebody waits for. They are asked again soon, last at `#askedAt`. */
   #lacking: readonly string[] = [];
   #askedAt: Millis = 0;
+  /** When all nodes were last asked. */
+  #surveyedAt: Millis = 0;
 
   override async stop(): Promise<void> {
     await super.stop();
@@ -39,6 +41,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
 
   protected markAll(): void {
+    this.#surveyedAt = this.options.clock.monotonic();
     this.#askAgain([...this.options.store.view.nodes.values()].map(({ id }) => id));
   }
   protected readonly watches: Watches = {
@@ -57,7 +60,10 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     task: (event) => {
       if (event.action === 'remove' || !event.object.spec.container_spec.never_pull) return;
       const { status, node_id } = event.object;
-      if (event.action === 'update' && event.old.status.state === status.state) return;
+      const old = event.action === 'update' ? event.old.status : undefined;
+      // Workers may be the only sources now, and a prune seldom hits only one node.
+      if (mayAwaitImage(event.object) && status.err !== '' && old?.err === '') return this.markAll();
+      if (old?.state === status.state) return;
       if (status.state === 'rejected') this.#askAgain([node_id]);
       else if (status.state === 'pending') this.mark(ALL);
     },
@@ -68,13 +74,17 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
   }
 
   protected async reconcile(): Promise<void> {
-    const { store, clock } = this.options;
+    const { store, clock, engines } = this.options;
     const needs = needsOf(store.view);
     for (const image of this.#known.keys()) if (!needs.has(image)) this.#known.delete(image);
-    const interval = [...needs.values()].some(({ isAwaited }) => isAwaited) ? ASK_AGAIN_IF_AWAITED : ASK_AGAIN;
-    if (clock.monotonic() >= this.#askedAt + interval) {
+    const isAwaited = [...needs.values()].some((need) => need.isAwaited);
+    if (clock.monotonic() >= this.#askedAt + ASK_AGAIN_IF_AWAITED) {
       this.#askedAt = clock.monotonic();
       for (const id of this.#lacking) this.#stale.add(id);
+    }
+    if (needs.size > 0) {
+      if (clock.monotonic() >= this.#surveyedAt + ASK_AGAIN) this.markAll();
+      this.markAfter(ALL, this.#surveyedAt + ASK_AGAIN - clock.monotonic());
     }
     this.#forgetStale();
     await Promise.all([...store.view.nodes.values()].map((node) => this.#ask(node, [...needs.keys()])));
@@ -82,13 +92,19 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
 
     const now = clock.monotonic();
     const verdicts: Verdicts = new Map(
-      [...needs].map(([image, need]) => [image, decide(store.view, { image, need, known: this.#of(image) }, now)]),
+      [...needs].map(([image, need]) => [
+        image,
+        decide(store.view, { image, need, known: this.#of(image), cached: engines.cached(image) }, now),
+      ]),
     );
     const all = [...verdicts.values()].flatMap((byNode) => [...byNode]);
-    this.#lacking = all.flatMap(([id, { isOpen }]) => (isOpen ? [id] : []));
-    if (this.#lacking.length > 0) this.markAfter(ALL, Math.max(0, this.#askedAt + interval - now));
+    // A user who follows the advice for a missing image sends it to the managers too, and they are always asked.
+    const firstInNeed = all.filter(([, { presence }]) => presence === 'unobtainable').slice(0, 1);
+    this.#lacking = (isAwaited ? all.filter(([, { isOpen }]) => isOpen) : firstInNeed).map(([id]) => id);
+    if (this.#lacking.length > 0) this.markAfter(ALL, Math.max(0, this.#askedAt + ASK_AGAIN_IF_AWAITED - now));
     for (const [, { copy }] of all) if (copy) this.#begin(copy);
     await this.#record(verdicts);
+    await this.#endWaits(verdicts);
   }
 
   #of(image: string): Knowledge {
@@ -137,6 +153,22 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     return commitBatches(store, changed, (view, batch) => batch.flatMap(({ id }) => changeOf(view.nodes.get(id))));
   }
 
+  /** Lets nodes reject the tasks that wait for an image which will not come. */
+  #endWaits(verdicts: Verdicts): Promise<void> {
+    const { store } = this.options;
+    const waitsInVain = (task: Task | undefined): task is Task =>
+      task !== undefined &&
+      mayAwaitImage(task) &&
+      verdicts.get(task.spec.container_spec.image)?.get(task.node_id)?.presence === 'unobtainable';
+    const tasks = verdicts.size === 0 ? [] : [...store.view.tasks.values()].filter(waitsInVain);
+    return commitBatches(store, tasks, (view, batch) =>
+      batch
+        .map(({ id }) => view.tasks.get(id))
+        .filter(waitsInVain)
+        .map((task): StoreChange => ({ action: 'update', kind: 'task', object: { ...task, expects_image: false } })),
+    );
+  }
+
   /** Does nothing if too many copies are in progress, or if one has just ended there. Each end marks the loop. */
   #begin(copy: Copy): void {
     if (this.#stale.has(copy.to) || this.jobs.has(copy.to) || this.jobs.size >= limits.image_copies_max) return;
@@ -166,9 +198,12 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
 function imagesOf(node: Node, verdicts: Verdicts): NodeImage[] {
   return [...verdicts.keys()].sort().flatMap((name) => {
     const last = verdicts.get(name)?.get(node.id) ?? node.images.find((image) => image.name === name);
-    return last ? [{ name, obstacle: last.obstacle, presence: 'undetermined' }] : [];
+    return last ? [{ name, obstacle: last.obstacle, presence: last.presence }] : [];
   });
 }
+
+const mayAwaitImage = ({ expects_image, status: { state } }: Task): boolean =>
+  expects_image && (state === 'preparing' || state === 'ready');
 
 const hasLocalImage = ({ spec, previous_spec: previous }: Service): boolean =>
   [spec, previous].some((each) => each?.task_template.container_spec.never_pull);

@@ -7,18 +7,23 @@ import { createServer } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
+import { contentDigest } from '../../engine/images/content-digest.js';
 import { imageArchive, tarOf } from '../../engine/testing/archives.js';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog as log } from '../../lib/log.js';
+import { builtRepository, contentTag } from '../../model/image/built.js';
+import { ImageCache } from './cache.js';
+import { ImageCatalog } from './catalog.js';
 import { imageEngines } from './engines.js';
 import { LayerStore } from './layer-store.js';
 import { LayerSupply } from './supply.js';
 
-const build = { platform: { os: 'linux', architecture: 'amd64', variant: '' }, isDefault: true, isPacked: false };
-const COPY = { image: 'web', build, from: 'm', to: 'w' };
+const build = { platform: { os: '', architecture: '', variant: '' }, isDefault: true, isPacked: false };
+const COPY = { image: 'web', build, kind: 'manager', from: 'm', to: 'w' } as const;
 const BASE_BYTES = 100_000;
 
 /** One server stands for all nodes, and the target has the lower of two layers. `loads`: the answers to loads. */
@@ -52,17 +57,22 @@ async function setUp(t: TestContext, { free = 1e11, loads = [] as string[] } = {
     rmSync(folder, { recursive: true });
   });
   const { port } = server.address() as AddressInfo;
-  const supply = new LayerSupply({
-    dial: () => Promise.resolve(connect(port, '127.0.0.1')),
-    callNode: () => Promise.resolve({ present: 1, image: 'older' }),
-    layers: new LayerStore({ folder, clock: new SimClock(), log, space: () => ({ size: 1e11, free }) }),
-    nodeId: 'm',
-    log,
-  });
   const noted: string[] = [];
-  const engines = imageEngines(supply, ({ images }) => noted.push(...images));
+  const layersFolder = join(folder, 'layers');
+  const start = () => {
+    const clock = new SimClock();
+    const layers = new LayerStore({ folder: layersFolder, clock, log, space: () => ({ size: 1e11, free }) });
+    const catalog = new ImageCatalog({ folder: join(folder, 'images'), clock, log });
+    for (const part of [layers, catalog]) part.start();
+    const supply = new LayerSupply({
+      dial: () => Promise.resolve(connect(port, '127.0.0.1')),
+      callNode: () => Promise.resolve({ present: 1, image: 'older' }),
+      ...{ layers, catalog, nodeId: 'm', log },
+    });
+    return imageEngines(new ImageCache(supply), ({ images }) => noted.push(...images));
+  };
   const hadBase = (): boolean[] => uploads.map(({ length }) => length > BASE_BYTES);
-  return { engines, answers, archive, uploads, hadBase, noted };
+  return { engines: start(), start, layersFolder, layers, inspected, answers, archive, uploads, hadBase, noted };
 }
 
 test('image engines: a node gets the layers that it lacks, and all if its engine refuses that', async (t) => {
@@ -94,4 +104,44 @@ test('image engines: an answer that is too long is refused', async (t) => {
   answers['/images/web/json'] = ' '.repeat(limits.image_answer_bytes_max) + '{}';
   assert.deepEqual(await engines.inspect('w', ['db'], t.signal), ['missing']);
   await assert.rejects(engines.inspect('w', ['web'], t.signal), { code: 'ENGINE_REFUSED' });
+});
+
+test('image engines: the cache supplies an image that no engine has, also after a restart', async (t) => {
+  const { engines, start, answers, uploads } = await setUp(t);
+  await engines.copy(COPY, t.signal);
+  for (const path of ['/images/web:latest/get', '/images/one/get']) delete answers[path];
+  const restarted = start();
+  assert.deepEqual(restarted.cached('web').builds, [build]);
+  await restarted.copy({ ...COPY, kind: 'cache', from: '' }, t.signal);
+  assert.equal(uploads.length, 2);
+});
+
+test('image engines: of a pushed image, a worker supplies only the layers that the manager has recorded', async (t) => {
+  const { engines, answers, layers, layersFolder, uploads } = await setUp(t);
+  const fromWorker = () => engines.copy({ ...COPY, kind: 'worker' }, t.signal);
+  await assert.rejects(fromWorker(), { code: 'IMAGE_NOT_FOUND' });
+  await engines.copy(COPY, t.signal);
+  rmSync(layersFolder, { recursive: true });
+  assert.deepEqual(engines.cached('web'), { builds: [], canVerify: true });
+  answers['/images/web:latest/get'] = await imageArchive('web:latest', {}, [await tarOf([{ name: 'x', content: '' }])]);
+  await assert.rejects(fromWorker(), { code: 'LAYER_MISSING' });
+  answers['/images/web:latest/get'] = await imageArchive('planted:1', { Cmd: ['planted'] }, layers);
+  await fromWorker();
+  assert.deepEqual(
+    uploads.map((upload) => upload.includes('planted')),
+    [false, false],
+  );
+});
+
+test('image engines: a worker supplies a build only if its content matches its name', async (t) => {
+  const { engines, answers, archive, layers, inspected, uploads } = await setUp(t);
+  const image = `${builtRepository('shop', 'web')}:${contentTag(await contentDigest(Readable.from([archive])))}`;
+  const fromWorker = () => engines.copy({ ...COPY, image, kind: 'worker' }, t.signal);
+  answers[`/images/${image}/json`] = inspected;
+  answers[`/images/${image}/get`] = await imageArchive(image, { Cmd: ['planted'] }, layers);
+  await assert.rejects(fromWorker(), { code: 'IMAGE_NOT_AS_NAMED' });
+  assert.deepEqual([uploads, engines.cached(image).builds], [[], []]);
+  answers[`/images/${image}/get`] = archive;
+  await fromWorker();
+  assert.equal(uploads.length, 1);
 });

@@ -30,6 +30,15 @@ export interface LayerStoreOptions {
   space?: () => DiskSpace;
 }
 
+/** What needs a layer. Those of services are the last to give up their room. */
+export const RANKS = { nothing: 0, revision: 1, service: 2 } as const;
+
+export interface NeededLayer {
+  stack: string;
+  id: string;
+  rank: number;
+}
+
 const FILE = /^(?<key>[0-9a-f]{32}\.(?<id>[0-9a-f]{64}))\.(?<blob>[0-9a-f]{64})\.(?<files>[0-9a-f]{64})?$/;
 const hexOf = (digest: string): string => digest.slice('sha256:'.length);
 const keyOf = (stack: string, id: string): string =>
@@ -42,6 +51,7 @@ export class LayerStore {
   readonly #layers = new Map<string, StoredLayer>();
   /** Of the layers, and of the room that unfinished ones have taken. */
   #bytes = 0;
+  #ranks = new Map<string, number>();
   #uploads = 0;
   #cancelCleaning: Cancel | undefined;
   #isStopped = false;
@@ -63,6 +73,18 @@ export class LayerStore {
   stop(): void {
     this.#isStopped = true;
     this.#cancelCleaning?.();
+  }
+
+  /** These layers do not expire. Replaces the last list. */
+  keep(needed: readonly NeededLayer[]): void {
+    const highestLast = needed.toSorted((a, b) => a.rank - b.rank);
+    this.#ranks = new Map(highestLast.map(({ stack, id, rank }) => [keyOf(stack, id), rank]));
+  }
+
+  /** Does not count as a use. */
+  has(stack: string, id: string): boolean {
+    const layer = this.#layers.get(keyOf(stack, id));
+    return layer !== undefined && existsSync(join(this.#options.folder, layer.file));
   }
 
   /** Counts as a use. `stack`: "" for images that no deploy has built. */
@@ -161,7 +183,7 @@ export class LayerStore {
   #makeRoom(bytes: number): void {
     const inUseFrom = this.#options.clock.now() - limits.layers_in_use_ms;
     if (this.#fits(bytes)) return;
-    this.#removeWhile(({ usedAt }) => usedAt < inUseFrom && !this.#fits(bytes));
+    this.#freeUp(bytes, ({ usedAt }, rank) => usedAt < inUseFrom && rank < RANKS.service);
     if (!this.#fits(bytes)) throw swarmError('LAYERS_NO_ROOM', {});
   }
 
@@ -174,10 +196,14 @@ export class LayerStore {
     );
   }
 
-  /** Begins with the layer that was used longest ago. */
-  #removeWhile(isDue: (layer: StoredLayer) => boolean): void {
-    for (const layer of [...this.#layers.values()].sort((a, b) => a.usedAt - b.usedAt)) {
-      if (!isDue(layer)) return;
+  /** Begins with the lowest rank, and there with the layer that was used longest ago. */
+  #freeUp(bytes: number, mayGo: (layer: StoredLayer, rank: number) => boolean): void {
+    const ranked = [...this.#layers]
+      .map(([key, layer]) => ({ layer, rank: this.#ranks.get(key) ?? RANKS.nothing }))
+      .filter(({ layer, rank }) => mayGo(layer, rank))
+      .sort((a, b) => a.rank - b.rank || a.layer.usedAt - b.layer.usedAt);
+    for (const { layer } of ranked) {
+      if (this.#fits(bytes)) return;
       this.#remove(layer);
     }
   }
@@ -189,7 +215,9 @@ export class LayerStore {
     this.#cancelCleaning = clock.after(limits.layers_clean_ms, () => {
       this.#cancelCleaning = undefined;
       const keepFrom = clock.now() - limits.layers_keep_ms;
-      this.#orWarn(() => this.#removeWhile(({ usedAt }) => usedAt < keepFrom || !this.#fits(0)));
+      for (const [key, layer] of this.#layers)
+        if (layer.usedAt < keepFrom && !this.#ranks.has(key)) this.#remove(layer);
+      this.#orWarn(() => this.#freeUp(0, () => true));
       this.#cleanLater();
     });
   }

@@ -4,7 +4,9 @@ import { buildsOf } from '../../engine/images/answers.js';
 import { HOUR, MINUTE, SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
-import { makeNode, makeStackRevision } from '../../proto/objects.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
+import { lostRevisionNotes } from '../../model/health/images.js';
+import { makeCluster, makeNode, makeStackRevision } from '../../proto/objects.js';
 import { storeWith } from '../testing/store.js';
 import type { ImageEngines } from './engines.js';
 import { RevisionCopier } from './revision-copier.js';
@@ -15,12 +17,14 @@ const FOUND = { created: 0, builds: buildsOf({ Os: 'linux', Architecture: 'amd64
 /** Three revisions are kept. The manager m1 has the builds of the first two, and the worker w1 has all. */
 async function setUp(t: TestContext) {
   const clock = new SimClock();
-  const store = await storeWith(clock, []);
+  const store = await storeWith(clock, [
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }) },
+  ]);
   const tags = new Map<string, string[]>();
-  const state = { asked: 0, failing: '', full: '' };
+  const state = { canVerify: false, failing: '', full: '' };
   const engines: ImageEngines = {
+    cached: () => ({ builds: [], canVerify: state.canVerify }),
     inspect: (id, names) => {
-      state.asked++;
       return Promise.resolve(names.map((name) => (tags.get(id)?.map(web).includes(name) ? FOUND : 'missing')));
     },
     copy: ({ image, to }) => {
@@ -38,7 +42,11 @@ async function setUp(t: TestContext) {
   for (const id of ['1', '2', '3']) {
     const services = [{ name: 'web', task_template: { container_spec: { image: web(id), never_pull: true } } }];
     await store.update(() => [
-      { action: 'create', kind: 'stack_revision', object: makeStackRevision({ id, services }) },
+      {
+        action: 'create',
+        kind: 'stack_revision',
+        object: makeStackRevision({ id, stack: 'shop', number: Number(id), services }),
+      },
     ]);
   }
   await join('m1', '1', '2');
@@ -52,19 +60,18 @@ async function setUp(t: TestContext) {
   copier.start();
   t.after(() => copier.stop());
   await clock.advance(HOUR);
-  return { clock, state, join, tagsOn: (id: string) => tags.get(id)?.sort() };
+  return { clock, store, tags, state, join, tagsOn: (id: string) => tags.get(id)?.sort() };
 }
 
-test('revision copier: a new manager gets what another manager has, and then nobody is asked', async (t) => {
-  const { clock, state, join, tagsOn } = await setUp(t);
-  assert.equal(state.asked, 0);
+test('revision copier: a new manager gets what another manager has, but not again after a prune', async (t) => {
+  const { clock, tags, join, tagsOn } = await setUp(t);
   await join('m2');
   await join('w2');
   await clock.advance(MINUTE);
   assert.deepEqual([tagsOn('m2'), tagsOn('w2')], [['1', '2'], []]);
-  state.asked = 0;
+  tags.set('m2', []);
   await clock.advance(HOUR);
-  assert.equal(state.asked, 0);
+  assert.deepEqual(tagsOn('m2'), []);
 });
 
 test('revision copier: a manager that fails or has no room gets them later, and delays no other', async (t) => {
@@ -76,4 +83,16 @@ test('revision copier: a manager that fails or has no room gets them later, and 
   Object.assign(state, { failing: '', full: '' });
   await clock.advance(HOUR);
   for (const id of ['m2', 'm3']) assert.deepEqual(tagsOn(id), ['1', '2']);
+});
+
+test('revision copier: a pruned manager regains what a worker has, and the status names what is lost', async (t) => {
+  const { clock, store, tags, state, tagsOn } = await setUp(t);
+  state.canVerify = true;
+  tags.set('m1', []).set('w1', ['2', '3']);
+  await clock.advance(11 * MINUTE);
+  assert.deepEqual(tagsOn('m1'), ['2', '3']);
+  assert.match(lostRevisionNotes(store).join(), /rollback to revision 1 of stack shop\./);
+  tags.set('w1', ['1']);
+  await clock.advance(11 * MINUTE);
+  assert.deepEqual(lostRevisionNotes(store), []);
 });

@@ -1,21 +1,30 @@
 /**
- * The loop that gives a new or returning manager the builds of kept revisions, so that a rollback works after all
- * managers were replaced. Unlike the distributor, it asks only managers, and no deploy waits for it.
+ * The loop that gives a new or returning manager the images of kept revisions, so that a rollback works after all
+ * managers were replaced. It also regains from workers those that no manager has. No deploy waits for it.
  *
- * - Watches: managers.
- * - Writes: nothing.
+ * - Watches: managers, and services with images that are never pulled.
+ * - Writes: `Cluster.lost_images`.
  */
 import type { Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { isNearlyFull } from '../../model/usage/disks.js';
+import { sameMessage } from '../../proto/objects.js';
 import type { Node } from '../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { nodeName } from '../resolve.js';
 import type { Watches } from '../store/watches.js';
 import type { RecentUse } from '../usage/recent-use.js';
-import { neededBuilds } from './cleaner.js';
-import { decide, isTrusted, needsOf, type Copy, type Finding, type Need } from './decide.js';
+import {
+  decide,
+  isTrusted,
+  needsOf,
+  revisionImages,
+  unpulledImage,
+  type Copy,
+  type Finding,
+  type Need,
+} from './decide.js';
 import type { ImageEngines } from './engines.js';
 
 const ALL = '';
@@ -24,8 +33,10 @@ const AFTER_CHANGE: Millis = 10_000;
 const LATER: Millis = 600_000;
 const ONLY_MANAGERS: Need = { services: new Set(), isAwaited: false };
 
-const takesPart = (node: Node): boolean =>
-  isTrusted(node) && node.status.state === 'ready' && node.description?.tunnels === true;
+const answers = (node: Node): boolean => node.status.state === 'ready' && node.description?.tunnels === true;
+const takesPart = (node: Node): boolean => isTrusted(node) && answers(node);
+
+const isFound = (finding: Finding): boolean => typeof finding === 'object';
 
 interface Options extends LoopOptions {
   engines: ImageEngines;
@@ -34,42 +45,89 @@ interface Options extends LoopOptions {
 
 export class RevisionCopier extends KeyedLoop<Options> {
   readonly name = 'revision-copier';
+  /** Otherwise one source is enough, and engines keep the room that a prune has freed. */
+  #suppliesAll = false;
 
   protected markAll(): void {
+    this.#suppliesAll = true;
     this.markAfter(ALL, AFTER_CHANGE);
   }
   protected readonly watches: Watches = {
     node: (event) => takesPart(event.object) && !(event.action === 'update' && takesPart(event.old)) && this.markAll(),
+    service: ({ object }) => unpulledImage(object.spec).length > 0 && this.markAfter(ALL, LATER),
   };
 
   protected async reconcile(): Promise<void> {
-    const { view } = this.options.store;
-    const managers = new Set([...view.nodes.values()].filter(takesPart));
-    if (managers.size < 2) return;
-    const distributed = needsOf(view);
-    for (const image of neededBuilds(view)) {
-      if (distributed.has(image)) continue;
-      const findings = new Map<string, Finding>();
-      for (const node of managers)
-        await this.#attempt(node, managers, async () => void findings.set(node.id, await this.#inspect(node, image)));
-      const verdicts = decide(view, { image, need: ONLY_MANAGERS, known: { findings, attempts: new Map() } }, 0);
-      for (const node of managers) {
-        const copy = verdicts.get(node.id)?.copy;
-        if (copy) await this.#attempt(node, managers, () => this.#copy(copy));
-      }
+    const { store, engines } = this.options;
+    const nodes = new Set([...store.view.nodes.values()].filter(answers));
+    const asked = nodes.size;
+    const suppliesAll = this.#suppliesAll && [...nodes].filter(isTrusted).length > 1;
+    this.#suppliesAll = false;
+    const [images, distributed] = [revisionImages(store.view), needsOf(store.view)];
+    if (images.length > 0) this.markAfter(ALL, LATER);
+    const lost: string[] = [];
+    for (const image of images.sort()) {
+      const isForAll = suppliesAll && !distributed.has(image);
+      const isCached = engines.cached(image).builds.length > 0;
+      if (isCached && !isForAll) continue;
+      const findings = await this.#ask(image, nodes, isTrusted);
+      if (isCached || [...findings.values()].some(isFound)) {
+        if (isForAll) await this.#supply(image, findings, nodes);
+      } else if (!(await this.#regain(image, findings, nodes))) lost.push(image);
+    }
+    if (nodes.size < asked) this.#suppliesAll ||= suppliesAll;
+    // A node that has not answered may have them.
+    await this.#record(lost, { isCertain: nodes.size === asked });
+  }
+
+  async #ask(image: string, nodes: Set<Node>, isMeant: (node: Node) => boolean): Promise<Map<string, Finding>> {
+    const findings = new Map<string, Finding>();
+    for (const node of [...nodes].filter(isMeant))
+      await this.#attempt(node, nodes, async () => void findings.set(node.id, await this.#inspect(node, image)));
+    return findings;
+  }
+
+  /** Copies the image to the managers that lack it. */
+  async #supply(image: string, findings: Map<string, Finding>, nodes: Set<Node>): Promise<void> {
+    const { store, engines } = this.options;
+    const known = { findings, attempts: new Map() };
+    const verdicts = decide(store.view, { image, need: ONLY_MANAGERS, known, cached: engines.cached(image) }, 0);
+    for (const node of nodes) {
+      const copy = verdicts.get(node.id)?.copy;
+      if (copy) await this.#attempt(node, nodes, () => this.#copy(copy));
     }
   }
 
-  /** After a failure, the node is left out of `managers` until the next run. */
-  async #attempt(node: Node, managers: Set<Node>, work: () => Promise<void>): Promise<void> {
+  /** Tries each worker that has an image of that name. Returns false if there is none. */
+  async #regain(image: string, ofManagers: Map<string, Finding>, nodes: Set<Node>): Promise<boolean> {
+    const offers = [...(await this.#ask(image, nodes, (node) => !isTrusted(node)))].filter(([, one]) => isFound(one));
+    for (const offer of offers) {
+      if (this.options.engines.cached(image).builds.length > 0) break;
+      await this.#supply(image, new Map([...ofManagers, offer]), new Set(nodes));
+    }
+    return offers.length > 0;
+  }
+
+  #record(lost: readonly string[], { isCertain }: { isCertain: boolean }): Promise<void> {
+    return this.options.store.update((view) => {
+      const cluster = view.cluster();
+      const lost_images = lost
+        .filter((image) => isCertain || cluster?.lost_images.includes(image))
+        .slice(0, limits.image_contents_max);
+      if (!cluster || sameMessage(lost_images, cluster.lost_images)) return [];
+      return [{ action: 'update', kind: 'cluster', object: { ...cluster, lost_images } }];
+    });
+  }
+
+  /** After a failure, the node is left out of `nodes` until the next run. */
+  async #attempt(node: Node, nodes: Set<Node>, work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
       this.jobs.signal.throwIfAborted();
       const facts = { node: nodeName(node), reason: messageOf(error) };
       this.options.log.warn(facts, 'a manager may lack the images of kept revisions');
-      managers.delete(node);
-      this.markAfter(ALL, LATER);
+      nodes.delete(node);
     }
   }
 
@@ -83,7 +141,7 @@ export class RevisionCopier extends KeyedLoop<Options> {
     const { engines, measured } = this.options;
     const disk = measured.ofNode(copy.to)?.engine_disk;
     // Somebody may have removed these images to make room.
-    if (disk && isNearlyFull(disk)) return this.markAfter(ALL, LATER);
-    await this.jobs.inTime(limits.image_copy_ms, (signal) => engines.copy(copy, signal));
+    if (disk && isNearlyFull(disk)) this.#suppliesAll = true;
+    else await this.jobs.inTime(limits.image_copy_ms, (signal) => engines.copy(copy, signal));
   }
 }

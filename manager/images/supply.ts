@@ -13,11 +13,13 @@ import type { Log } from '../../lib/log.js';
 import { builtStackOf, checkBuiltName } from '../../model/image/built.js';
 import type { ImageName } from '../../model/image/layers.js';
 import { fullName } from '../../model/image/reference.js';
+import type { ImageCatalog } from './catalog.js';
 import type { LayerStore, StoredLayer } from './layer-store.js';
 import { NodeImages, type Reach } from './node-images.js';
 
 export interface SupplyOptions extends Reach {
   layers: LayerStore;
+  catalog: ImageCatalog;
   /** Of this manager. */
   nodeId: string;
   log: Log;
@@ -56,8 +58,14 @@ export class LayerSupply {
 
   /** Reads an image from a manager's engine, and stores those of its layers that are `wanted`. Throws LAYERS_NO_ROOM. */
   async fetch(source: NodeImages, imageId: string, stack: string, wanted: readonly string[]): Promise<void> {
+    const config = await this.read(source, imageId, stack, wanted);
+    if (config !== undefined) this.#remember(imageId, config);
+  }
+
+  /** The same from any node. Layers are stored under their true digests. Returns the configuration, unchecked. */
+  async read(source: NodeImages, image: string, stack: string, wanted: readonly string[]): Promise<string | undefined> {
     const readOther = contentReader();
-    const [saved] = await readImageArchive(await source.save(imageId), async (file) => {
+    const [saved] = await readImageArchive(await source.save(image), async (file) => {
       const [kind, content] = await kindOf(file);
       if (kind === 'other') return readOther({ ...file, content });
       const [, hex] = /^blobs\/sha256\/(.*)/.exec(file.name) ?? [];
@@ -67,12 +75,12 @@ export class LayerSupply {
       await this.options.layers.add(stack, gzipped, (id) => wanted.includes(id));
       return {};
     });
-    if (saved?.config.text !== undefined) this.#remember(imageId, saved.config.text);
+    return saved?.config.text;
   }
 
   /**
-   * Returns the image from the store. Its names are checked against digests that this manager has computed itself.
-   * Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
+   * Returns the image from the store, and enters it in the catalog. Its names are checked against digests that this
+   * manager has computed itself. Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
     const ids = layersIn(config);
@@ -86,7 +94,9 @@ export class LayerSupply {
     const digests = (): string[] => (proven ??= provenDigests({ names: [], config: { text: config }, layers }));
     for (const { name, variants = null } of names) checkBuiltName(name, { digests, variants, isTrusted });
     const image = { names: names.map(({ name }) => fullName(name)), config, layers };
-    for (const id of idsOf(image)) this.#remember(id, config);
+    const imageIds = idsOf(image);
+    for (const id of imageIds) this.#remember(id, config);
+    for (const { name } of names) this.options.catalog.add({ name, config, ids: imageIds });
     return image;
   }
 

@@ -14,7 +14,7 @@ import { draftOf, type Draft } from '../store/draft.js';
 import type { ClusterState, Group } from './cluster-state.js';
 import type { NodeInfo } from './node-info.js';
 import { Demands } from './demands.js';
-import { isImageUnchecked } from './filters/images.js';
+import { hasImage, isImageUnchecked } from './filters/images.js';
 import { KeptRoom } from './kept-room.js';
 import { Predecessors } from './predecessors.js';
 import { avoiding, candidates, labelReaders, treeOf, type Candidates, type Tree } from './spread.js';
@@ -330,7 +330,8 @@ class Pass {
     const terms = localVolumes(task.spec).length > 0 ? this.#termsOf(task) : undefined;
     const writes = terms?.writes(info.id, this.#timestamp);
     const expected = writes && terms?.expectedOn(info.id, writes);
-    const to = { ...task, node_id: info.id, assigned_generic_resources, ...expected, status };
+    const expects_image = hasImage(info.node, task);
+    const to = { ...task, node_id: info.id, assigned_generic_resources, expects_image, ...expected, status };
     this.#state.reserve(to);
     if (terms || bindsOf(task).length > 0) this.#draft.tasks.put(to);
     this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claim(writes) }) });

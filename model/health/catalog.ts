@@ -25,6 +25,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   drain_blocked: 'a task stays on a drained node, since it can run on no other',
   memory_full: `a node uses more than ${percent(FULL)} of its memory`,
   certificate_overdue: 'a node has not renewed its certificate in time',
+  image_missing: 'a node lacks the image of a service that never pulls it, and no manager can supply it',
   out_of_memory: 'the kernel has killed a task that ran out of memory',
   oom_kills: 'the kernel has killed a process of a task for lack of memory, and the task has survived',
   crash_loop: `${LOOP_MIN} tasks in a row have failed, each within ${formatSpan(SHORT_LIFE)} of its start`,

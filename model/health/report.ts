@@ -9,6 +9,7 @@ import { MONITORING_LEVEL } from '../features/table.js';
 import { STACK_LABEL } from '../labels.js';
 import { isJob } from '../service/mode.js';
 import { anonymousVolumeNotes } from './anonymous-volumes.js';
+import { lostRevisionNotes } from './images.js';
 import { trace, troublesOf, type Trouble } from './causes.js';
 import { encryptionNotes } from './encryption.js';
 import { loneTrouble } from './lone-trouble.js';
@@ -49,6 +50,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
         ? [
             ...recentOutage(facts),
             ...anonymousVolumeNotes(facts),
+            ...lostRevisionNotes(facts),
             ...encryptionNotes(view.cluster(), [...view.nodes.values()]),
             ...notesOf(facts),
           ]

@@ -13,6 +13,7 @@ import { backupRule, type BackupState } from './backups.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
 import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
 import { drainBlocked } from './drains.js';
+import { imageMissing } from './images.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
 import { certificateOverdue, managerUnreachable, memoryFull, nodeDown, nodeUnreachable } from './nodes.js';
 import { problemKeyOf } from './occasions.js';
@@ -54,6 +55,7 @@ const NODE_RULES = [
 ] as const satisfies readonly Rule<Node>[];
 
 const SERVICE_RULES = [
+  { code: 'image_missing', topic: 'image', severity: 'warning', waits: 4, find: imageMissing },
   { code: 'out_of_memory', topic: 'failures', severity: 'critical', waits: 1, find: outOfMemory },
   { code: 'crash_loop', topic: 'failures', severity: 'critical', waits: 1, find: crashLoop },
   { code: 'job_failed', topic: 'failures', severity: 'warning', waits: 1, find: jobFailed },

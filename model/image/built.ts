@@ -36,6 +36,14 @@ const TAG_LENGTH = 20;
 export const contentTag = (digest: string): string => digest.slice(0, TAG_LENGTH);
 export const isContentTag = (tag: string): boolean => tag.length === TAG_LENGTH && /^[0-9a-f]+$/.test(tag);
 
+/** Whether the name alone tells the image from any other. */
+export const isNamedByContent = (image: string): boolean =>
+  builtStackOf(image) !== undefined && isContentTag(image.split(':')[1] ?? '');
+
+/** The command that brings back an image which is never pulled. */
+export const commandToSupply = (image: string): string =>
+  builtStackOf(image) === undefined ? 'swarm image push' : 'swarm stack deploy --build';
+
 /** The tag of an image for several platforms. `variants`: the name that each has by itself, separated by commas. */
 export const multiTag = (variants: string): string =>
   `multi-${contentTag(createHash('sha256').update(variants).digest('hex'))}`;

@@ -17,6 +17,10 @@ export const images: Filter = (task) => {
   };
 };
 
+/** Whether the node had the task's image when it was last asked. */
+export const hasImage = (node: Node, { spec: { container_spec } }: Task): boolean =>
+  container_spec.never_pull && recordOf(node, container_spec.image)?.presence === 'present';
+
 /**
  * Whether the nodes are about to be asked for the task's image for the first time. A refusal during that moment would
  * make an update go on as if there were no room for the task.

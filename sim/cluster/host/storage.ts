@@ -23,6 +23,7 @@ export class RaftFolder {
       raftLog: () => process.reach(this.log),
       history: (name) => this.#histories[name],
       layersFolder: '',
+      catalogFolder: '',
       filesetsFolder: '',
     };
   }

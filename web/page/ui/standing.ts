@@ -26,6 +26,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   certificate_overdue: 'Certificate overdue',
   proxy_failed: 'Proxy failed',
   proxy_outdated: 'Proxy outdated',
+  image_missing: 'Image missing',
   out_of_memory: 'Out of memory',
   oom_kills: 'OOM kills',
   crash_loop: 'Crashing',
