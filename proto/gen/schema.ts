@@ -1112,32 +1112,6 @@ export const schema: object = {
         }
        }
       },
-      "NodeImage": {
-       "fields": {
-        "name": {
-         "type": "string",
-         "id": 1
-        },
-        "obstacle": {
-         "type": "string",
-         "id": 2
-        },
-        "presence": {
-         "type": "Presence",
-         "id": 3
-        }
-       },
-       "nested": {
-        "Presence": {
-         "values": {
-          "undetermined": 0,
-          "present": 1,
-          "arriving": 2,
-          "unobtainable": 3
-         }
-        }
-       }
-      },
       "AttachedContainer": {
        "fields": {
         "network_id": {
@@ -4180,6 +4154,32 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 2
+        }
+       }
+      },
+      "NodeImage": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "obstacle": {
+         "type": "string",
+         "id": 2
+        },
+        "presence": {
+         "type": "Presence",
+         "id": 3
+        }
+       },
+       "nested": {
+        "Presence": {
+         "values": {
+          "undetermined": 0,
+          "present": 1,
+          "arriving": 2,
+          "unobtainable": 3
+         }
         }
        }
       },

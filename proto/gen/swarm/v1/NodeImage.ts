@@ -1,7 +1,7 @@
-// Original file: proto/objects.proto
+// Original file: proto/image.proto
 
 
-// Original file: proto/objects.proto
+// Original file: proto/image.proto
 
 export const _swarm_v1_NodeImage_Presence = {
   undetermined: 'undetermined',
