@@ -65,6 +65,21 @@ export const MISHAPS: Record<string, Mishap> = {
     title: /^node h2 is down/,
     follow: /If it is gone for good.*/,
   },
+  'a drain finds no other node for pinned services': {
+    strike: async (shop) => {
+      await shop.swarm('swarm node update --availability drain h3');
+      await shop.pass(30_000);
+      shop.assertWhole('app:2');
+    },
+    title: /^node h3 cannot be drained/,
+  },
+  'the kernel kills a child process': {
+    strike: (shop) => shop.running('mail').forEach(({ host, id }) => host.engine.oomKill(id)),
+    title: /^processes of shop_mail run out of memory/,
+    isOfRelease: true, // the new image may need more memory
+    follow: /reserve memory/,
+    byHand: command('swarm service update --detach --reserve-memory 16m shop_mail'),
+  },
   'a task ends on a paused node': {
     strike: (shop) => shop.swarm('swarm node update --availability pause h3').then(() => killMail(shop, 0)),
     title: /^node h3 is paused/,
