@@ -21,7 +21,7 @@ const shop = (db: object = {}, volumes: StackFile['volumes'] = { db: BACKED_UP.p
 });
 
 test('the guide upgrades PostgreSQL from 15 to 18', async (t) => {
-  const cluster = await clusterWith(t, [postgresImage(15), postgresImage(18)], () => Cluster.up(t, 2));
+  const cluster = await clusterWith(t, [postgresImage(15), postgresImage(18)], () => Cluster.up(t, 1));
   if (!cluster) return;
   const [user, chapter] = [new GuideReader(t, cluster), chapters(t)];
   const sql = (statements: string) => user.sql('shop_db', statements, 'shop');
