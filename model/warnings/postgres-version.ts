@@ -15,7 +15,7 @@ export function postgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec):
   if (from === 'floating' || to === 'floating')
     return [
       `${spec.name}: ${withoutDigest((to === 'floating' ? next : old).image)} names no major version of PostgreSQL, so the new image may not read the data in ${data}. ` +
-        `Use a tag with the version that "swarm exec ${spec.name} postgres --version" prints`,
+        'Use a tag with the major version that runs now, which the file PG_VERSION in its data names',
     ];
   if (from === to) return [];
   const path = postgresVolumeOf(to);
