@@ -3,9 +3,8 @@ import type { Command } from 'commander';
 import { must } from '../lib/assert.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import type { Random } from '../lib/random.js';
-import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
-import type * as Clients from './clients.js';
+import type * as Clients from './cluster-client.js';
 import type { Finding } from '../host/check.js';
 import type { Patience } from './connect.js';
 import { Endpoint } from './endpoint/endpoint.js';
@@ -80,7 +79,7 @@ export class App {
   #target: Target | undefined;
   #endpoint: Endpoint | undefined;
   #clients: typeof Clients | undefined;
-  #control: ControlClient | undefined;
+  #cluster: Clients.ClusterClient | undefined;
   #local: LocalNodeClient | undefined;
 
   constructor(io: Io) {
@@ -100,8 +99,9 @@ export class App {
   get host(): string {
     return this.endpoint.addr;
   }
-  get control(): ControlClient {
-    return (this.#control ??= this.#connections.connectControl(this.endpoint, this.io));
+  get cluster(): Clients.ClusterClient {
+    const { clusterClient, connectControl } = this.#connections;
+    return (this.#cluster ??= clusterClient(connectControl(this.endpoint, this.io)));
   }
   /** The node of the daemon, wherever that runs. */
   get local(): LocalNodeClient {
@@ -121,12 +121,12 @@ export class App {
   /** Converts a handler into a function that commander can call. */
   action<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
     return this.direct<Options>(async (...call) => {
-      this.#clients = await import('./clients.js');
+      this.#clients = await import('./cluster-client.js');
       return handler(...call);
     });
   }
   /**
-   * Like `action`, for handlers that use neither `control` nor `local`. They start sooner, because no client is loaded.
+   * Like `action`, for handlers that use neither `cluster` nor `local`. They start sooner, because no client is loaded.
    */
   direct<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
     return async (...args) => {
@@ -137,7 +137,7 @@ export class App {
   }
 
   close(): void {
-    this.#control?.close();
+    this.#cluster?.close();
     this.#local?.close();
     this.#endpoint?.close();
   }

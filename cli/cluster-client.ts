@@ -1,23 +1,27 @@
-/** `ClusterApi` over the control socket, as far as the code in model/, stackfiles/deploy/ and web/ needs it. */
+/** The client of the cluster: `ClusterApi` over the control socket. */
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import { must } from '../lib/assert.js';
 import { limits } from '../lib/limits.js';
+import type { Listing } from '../lib/listing.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import type { ClusterAccess } from '../model/cluster-access.js';
 import {
   methodsFrom,
+  type AnswerOf,
   type Call,
-  type ClusterApi,
   type ClusterMethod,
+  type ClusterMethods,
   type RequestTo,
   type Sink,
 } from '../model/cluster-api.js';
 import { makeGrant } from '../proto/access-objects.js';
-import { makeSilence } from '../proto/alert-objects.js';
+import { makeAlertChannel, makeSilence } from '../proto/alert-objects.js';
+import type { ControlCalls } from '../proto/gen/calls.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import { fieldsOf } from '../proto/messages.js';
 import { makeDnsZone } from '../proto/dns-objects.js';
 import {
+  makeBackupTarget,
   makeCluster,
   makeConfig,
   makeNetwork,
@@ -27,13 +31,43 @@ import {
   makeVolume,
 } from '../proto/objects.js';
 import type { CallName } from '../proto/rpc/calls.js';
-import type { UnaryMethod } from '../proto/rpc/client.js';
+import type { RequestOf, UnaryMethod } from '../proto/rpc/client.js';
+import type { ListMethod } from '../proto/rpc/lists.js';
 import type { Context } from '../stackfiles/deploy/context.js';
-import type { PageMethod } from '../web/server/backend.js';
 import type { App } from './app.js';
 import { unary, type CallOptions } from './call.js';
 import { streamError } from './clients.js';
-import { WITH_TEST } from './commands/alert/channels.js';
+
+// `App` loads all clients with one import, since each is a file of the bundle that a command must read.
+export { connectControl, connectNode } from './clients.js';
+
+type StreamName = { [Name in CallName]: ControlCalls[Name]['isStream'] extends true ? Name : never }[CallName];
+type Collected<Lists> = { [Field in keyof Lists]: Lists[Field] extends Listing<infer Item> ? Item[] : never };
+
+/** A manager may produce a list lazily, and leave out default values. A client receives arrays, and every field. */
+type Received<Name extends CallName> = Name extends ListMethod
+  ? Collected<AnswerOf<Uncapitalize<Name>>>
+  : Name extends StreamName | 'VerifyNetworks'
+    ? ControlCalls[Name]['answer']
+    : AnswerOf<Uncapitalize<Name>>;
+
+/** A command may pass options, which override `OPTIONS`. Code that also runs in a manager passes its `Call`. */
+type UnaryMethods = {
+  [Name in Exclude<CallName, StreamName> as Uncapitalize<Name>]: (
+    request: RequestOf<ControlClient, Name>,
+    options?: CallOptions<Received<Name>> | Call,
+  ) => Promise<Received<Name>>;
+};
+
+export interface ClusterClient extends UnaryMethods, Pick<ClusterMethods, Uncapitalize<StreamName>> {
+  /** Reads a stream without a sink. Ends without an error when `signal` is aborted. */
+  stream<Name extends StreamName>(
+    name: Name,
+    request: Parameters<ControlClient[Name]>[0],
+    signal?: AbortSignal,
+  ): AsyncIterable<Received<Name>>;
+  close(): void;
+}
 
 /** A registry or a backup target may be far away, and the engine may first try other addresses of it. */
 const FAR = { timeoutMs: 60_000 };
@@ -43,13 +77,15 @@ const TO_ALL_MANAGERS = {
   readsOnly: true,
   notice: 'Waiting until the managers have the project files.',
 };
-
-type ClientMethod =
-  PageMethod | 'findHostPaths' | 'findProjectVolumes' | Extract<ClusterMethod, `${string}Dns${string}`>;
+const WITH_TEST = {
+  timeoutMs: 3 * limits.channel_attempt_ms,
+  notice: 'Waiting for the receiver to take the test message.',
+  shownBy: 'swarm alert ls',
+};
 
 type OptionsFor<Method extends ClusterMethod> = (request: RequestTo<Method>) => CallOptions<unknown>;
 
-/** For the calls that take long, and for those that `unary` cannot look up. The others need no row. */
+/** Defaults for calls that take long, and for changes that `unary` cannot look up. */
 const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
   deployStack: ({ stack }) => ({ shownBy: `swarm stack history ${shellQuote(stack)}` }),
   resolveImage: () => FAR,
@@ -58,6 +94,7 @@ const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
   previewFileset: () => FAR,
   promote: () => ({ shownBy: 'swarm service ls' }),
   moveVolume: () => ({ shownBy: 'swarm volume ls' }),
+  verifyNetworks: () => ({ timeoutMs: 90_000 }), // every node reads back the state of its kernel
   listBackups: () => FAR,
   addAlertChannel: () => WITH_TEST,
   testAlertChannel: () => WITH_TEST,
@@ -76,6 +113,8 @@ const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
  * have always been complete, and completing them again would take half the time of a short command.
  */
 const COMPLETE: Partial<Record<string, (message: object) => object>> = {
+  AlertChannel: makeAlertChannel,
+  BackupTarget: makeBackupTarget,
   Cluster: makeCluster,
   Config: makeConfig,
   DnsZone: makeDnsZone,
@@ -88,10 +127,10 @@ const COMPLETE: Partial<Record<string, (message: object) => object>> = {
   Volume: makeVolume,
 };
 
-/** Returns what a command gives to these libraries. Ctrl-C interrupts their waits. */
-export function contextOf({ control, io }: App): Context & ClusterAccess<ClientMethod> {
+/** Returns what a command gives to the code in model/ and stackfiles/deploy/. Ctrl-C interrupts their waits. */
+export function contextOf({ cluster, io }: App): Context & ClusterAccess<ClusterMethod> {
   return {
-    cluster: clusterClient(control),
+    cluster,
     call: { caller: { kind: 'local' }, signal: new AbortController().signal },
     clock: io.clock,
     random: io.random,
@@ -100,12 +139,13 @@ export function contextOf({ control, io }: App): Context & ClusterAccess<ClientM
 }
 
 /** Each method retries as `unary` does, and finds out in the same way whether a change without an answer was made. */
-export function clusterClient(control: ControlClient): Pick<ClusterApi, ClientMethod> {
-  return methodsFrom(({ name, method, responseType, isStream }) => async (request, call, sink) => {
+export function clusterClient(control: ControlClient): ClusterClient {
+  const methods = methodsFrom(({ name, method, responseType, isStream }) => async (request, call, sink) => {
     if (isStream) return pipe(control, name, request, call, must(sink, 'a sink'));
-    const options = (OPTIONS[method] as OptionsFor<ClusterMethod> | undefined)?.(request);
+    const options = { ...(OPTIONS[method] as OptionsFor<ClusterMethod> | undefined)?.(request), ...call };
     return completed(responseType, await unary(control, name as UnaryMethod<ControlClient>, request, options));
   });
+  return { ...methods, stream: iterate.bind(undefined, control), close: () => control.close() } as ClusterClient;
 }
 
 /** Completes the stored objects in an answer: the answer itself, or its fields. */
@@ -120,6 +160,28 @@ function completed(type: string, answer: object): object {
   return Object.fromEntries(fields);
 }
 
+const open = (control: ControlClient, name: CallName, request: object): ClientReadableStream<unknown> =>
+  (control[name] as (request: object) => ClientReadableStream<unknown>).call(control, request);
+
+async function* iterate(
+  control: ControlClient,
+  name: StreamName,
+  request: object,
+  signal?: AbortSignal,
+): AsyncIterable<unknown> {
+  if (signal?.aborted) return;
+  const stream = open(control, name, request);
+  const cancel = (): void => stream.cancel();
+  signal?.addEventListener('abort', cancel);
+  try {
+    yield* stream;
+  } catch (error) {
+    if (!signal?.aborted) throw streamError(control, `Control.${name}`, error as Error);
+  } finally {
+    signal?.removeEventListener('abort', cancel);
+  }
+}
+
 /** Resolves when the stream is complete, or the call is cancelled. A watch is never complete. */
 function pipe(
   control: ControlClient,
@@ -128,7 +190,7 @@ function pipe(
   { signal }: Call,
   sink: Sink<unknown>,
 ): Promise<void> {
-  const stream = (control[name] as (request: object) => ClientReadableStream<unknown>).call(control, request);
+  const stream = open(control, name, request);
   return new Promise((resolve, reject) => {
     const finish = (settle: () => void): void => {
       signal.removeEventListener('abort', end);

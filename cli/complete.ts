@@ -4,10 +4,8 @@
 import { Command } from 'commander';
 import { SwarmError } from '../lib/errors.js';
 import type { ServiceSpec } from '../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeVolume, storedNode } from '../proto/objects.js';
 import { taskName } from '../model/task/name.js';
 import type { App } from './app.js';
-import { unary } from './call.js';
 import { Contexts, LOCAL_CONTEXT } from './endpoint/contexts.js';
 import type { TargetFlags } from './endpoint/target.js';
 import { nodeName } from '../model/node/name.js';
@@ -109,31 +107,31 @@ const isOffered = (name: string): boolean => !/^-|^$|\p{Cc}/u.test(name);
 
 async function namesOf(app: App, kind: Kind): Promise<string[]> {
   if (kind === 'context') return [LOCAL_CONTEXT, ...new Contexts(app.io.env).names()];
-  const { control } = app;
+  const { cluster } = app;
   const services = async (): Promise<ServiceSpec[]> =>
-    (await unary(control, 'ListServices', {}, SOON)).services.flatMap(({ service }) => service?.spec ?? []);
+    (await cluster.listServices({}, SOON)).services.map(({ service }) => service.spec);
   switch (kind) {
     case 'service':
       return (await services()).map(({ name }) => name);
     case 'stack':
       return (await services()).flatMap(({ labels }) => labels[STACK_LABEL] ?? []);
     case 'task':
-      return (await unary(control, 'ListTasks', {}, SOON)).tasks.map(taskName);
+      return (await cluster.listTasks({}, SOON)).tasks.map(taskName);
     case 'node':
-      return (await unary(control, 'ListNodes', {}, SOON)).nodes.map((node) => nodeName(storedNode(node)));
+      return (await cluster.listNodes({}, SOON)).nodes.map(nodeName);
     case 'network':
-      return named((await unary(control, 'ListNetworks', {}, SOON)).networks);
+      return named((await cluster.listNetworks({}, SOON)).networks);
     case 'secret':
-      return named((await unary(control, 'ListSecrets', {}, SOON)).secrets);
+      return named((await cluster.listSecrets({}, SOON)).secrets);
     case 'config':
-      return named((await unary(control, 'ListConfigs', {}, SOON)).configs);
+      return named((await cluster.listConfigs({}, SOON)).configs);
     case 'volume':
-      return (await unary(control, 'ListVolumes', {}, SOON)).volumes.map(({ name }) => name);
+      return (await cluster.listVolumes({}, SOON)).volumes.map(({ name }) => name);
     case 'copy': {
-      const { volumes } = await unary(control, 'ListVolumes', {}, SOON);
-      const { nodes } = await unary(control, 'ListNodes', {}, SOON);
-      const names = new Map(nodes.map((node) => [node.id, nodeName(storedNode(node))]));
-      return volumes.flatMap((volume) => copiesOf(makeVolume(volume))).map((copy) => copyRef(copy, names));
+      const { volumes } = await cluster.listVolumes({}, SOON);
+      const { nodes } = await cluster.listNodes({}, SOON);
+      const names = new Map(nodes.map((node) => [node.id, nodeName(node)]));
+      return volumes.flatMap(copiesOf).map((copy) => copyRef(copy, names));
     }
   }
 }

@@ -165,6 +165,7 @@ interface Answers {
   PrepareRunResponse: { task: Task; read_only: string[]; writers: string[] };
   DeployStackResponse: { revision: StackRevision | null };
   Grants: { grants: Grant[] };
+  ListAlertChannelsResponse: { channels: AlertChannel[]; waiting: Record<string, number> };
   ListBackupTargetsResponse: { targets: BackupTarget[] };
   ListRoutesResponse: RouteList;
   ListServiceRevisionsResponse: { revisions: ServiceRevision[] };

@@ -145,7 +145,6 @@ export function makeIssuer(input: IssuerInput): Issuer {
 /** Messages from a manager's store are complete. Completing them again would take half the time of a short command. */
 export const storedService = (message: ServiceMessage | null): Service => must(message, 'a service') as Service;
 export const storedTask = (message: TaskMessage | null): Task => must(message, 'a task') as Task;
-export const storedVolume = (message: VolumeMessage | null): Volume => must(message, 'a volume') as Volume;
 export const storedNode = (message: NodeMessage | null): Node => must(message, 'a node') as Node;
 
 /** Whether two messages mean the same. Both must be complete (created here, or decoded). */

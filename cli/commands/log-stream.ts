@@ -5,7 +5,6 @@ import type { LogOptionsInput } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { ServiceLogsRequestInput } from '../../proto/gen/swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponse } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
 import type { App } from '../app.js';
-import { streamError } from '../clients.js';
 import { waitingFor } from '../progress/waiting.js';
 
 /** Together longer than an election. */
@@ -14,32 +13,26 @@ const PAUSE: Millis = 1_000;
 /** A task that has been quiet for longer has no lines under way. */
 const RECENT: Millis = 60_000;
 
-/** Ends when `signal` is aborted. Throws as `streamError` says. */
+/** Ends when `signal` is aborted. */
 export async function* logStream(
-  { control, endpoint, io }: App,
+  { cluster, endpoint, io }: App,
   request: ServiceLogsRequestInput & { options: LogOptionsInput },
   signal: AbortSignal,
 ): AsyncIterable<ServiceLogsResponse> {
   const mayContinue = request.options.follow === true && endpoint.hasOthers;
   const position = new LogPosition(request.options, io.clock);
   for (let tries = 1; !signal.aborted; tries++) {
-    const call = control.ServiceLogs({ ...request, options: position.resume() });
-    const cancel = (): void => call.cancel();
-    signal.addEventListener('abort', cancel);
+    const responses = cluster.stream('ServiceLogs', { ...request, options: position.resume() }, signal);
     const openedAt = io.clock.monotonic();
     try {
-      for await (const response of call as AsyncIterable<ServiceLogsResponse>) {
+      for await (const response of responses) {
         tries = 1;
         yield mayContinue ? { ...response, lines: position.pass(response.lines) } : response;
       }
       return;
     } catch (error) {
-      if (signal.aborted) return;
       if (io.clock.monotonic() - openedAt > RECENT) tries = 1;
-      const cause = streamError(control, 'Control.ServiceLogs', error as Error);
-      if (!mayContinue || waitingFor(cause) === undefined || tries >= TRIES_MAX) throw cause;
-    } finally {
-      signal.removeEventListener('abort', cancel);
+      if (!mayContinue || waitingFor(error) === undefined || tries >= TRIES_MAX) throw error;
     }
     if (tries > 1) await sleep(io.clock, PAUSE);
   }

@@ -1,9 +1,7 @@
 import type { Command } from 'commander';
-import type { GetRequest } from '../../proto/gen/swarm/v1/GetRequest.js';
-import { makeNetwork, storedNode, storedService, storedTask } from '../../proto/objects.js';
-import type { Network, Node, Service, Task } from '../../proto/types.js';
+import { makeNetwork } from '../../proto/objects.js';
+import type { Network, Service, Task } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { unary } from '../call.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import { collect } from '../flags/define.js';
 import { parseFilters } from '../flags/pairs.js';
@@ -67,30 +65,22 @@ export function addInspectOptions(command: Command, pretty = true, example = '{{
   return pretty ? command.option('--pretty', 'Print the information in a human friendly format') : command;
 }
 
-export const getNode = async ({ control }: App, ref: string): Promise<Node> =>
-  storedNode(await unary(control, 'GetNode', { ref }));
-export const getTask = async ({ control }: App, ref: string): Promise<Task> =>
-  storedTask(await unary(control, 'GetTask', { ref }));
-export async function getService({ control }: App, ref: GetRequest['ref']): Promise<Service> {
-  return storedService(await unary(control, 'GetService', { ref }));
+export async function getNetwork({ cluster }: App, ref: string): Promise<Network> {
+  return makeNetwork((await cluster.getNetwork({ ref })).network ?? {});
+}
+export async function listNetworks({ cluster }: App): Promise<Network[]> {
+  return (await cluster.listNetworks({})).networks;
 }
 
-export async function getNetwork({ control }: App, ref: string): Promise<Network> {
-  return makeNetwork((await unary(control, 'GetNetwork', { ref })).network ?? {});
-}
-export async function listNetworks({ control }: App): Promise<Network[]> {
-  return (await unary(control, 'ListNetworks', {})).networks.map(makeNetwork);
-}
-
-export async function listTasks({ control }: App, request: ReturnType<typeof listRequest>): Promise<Task[]> {
-  return (await unary(control, 'ListTasks', request)).tasks.map(storedTask);
+export async function listTasks({ cluster }: App, request: ReturnType<typeof listRequest>): Promise<Task[]> {
+  return (await cluster.listTasks(request)).tasks;
 }
 
 /** Returns the names of nodes by id, or none if `resolve` is false. */
-export async function nodeNames({ control }: App, resolve: boolean): Promise<ReadonlyMap<string, string>> {
+export async function nodeNames({ cluster }: App, resolve: boolean): Promise<ReadonlyMap<string, string>> {
   if (!resolve) return new Map();
-  const { nodes } = await unary(control, 'ListNodes', {});
-  return new Map(nodes.map((node) => [node.id, nodeName(storedNode(node))]));
+  const { nodes } = await cluster.listNodes({});
+  return new Map(nodes.map((node) => [node.id, nodeName(node)]));
 }
 
 /**

@@ -3,7 +3,6 @@ import { pausedLines } from '../../model/convergence/paused.js';
 import { dependentsFirst } from '../../model/stack/dependency-order.js';
 import type { Service } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { unary } from '../call.js';
 import type { ExitCode } from '../exit-codes.js';
 import { asLines } from '../render/visible.js';
 import { converge, type WaitFlags } from './await-services.js';
@@ -23,7 +22,7 @@ export const startServices: Switch = async (app, services, hint, flags) => {
 };
 
 async function request(app: App, services: readonly Service[], stopped: boolean, shownBy: string): Promise<void> {
-  await unary(app.control, 'SetStopped', { refs: services.map(({ id }) => id), stopped }, { shownBy });
+  await app.cluster.setStopped({ refs: services.map(({ id }) => id), stopped }, { shownBy });
   app.io.out(asLines(services.map(({ spec }) => spec.name)));
 }
 

@@ -3,10 +3,8 @@ import { Readable } from 'node:stream';
 import { hostOf, type Host } from '../../engine/images/answers.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { storedNode } from '../../proto/objects.js';
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { unary } from '../call.js';
 import { findNode } from '../commands/node/self.js';
 import { forEach } from '../commands/shared.js';
 import { nodeName } from '../../model/node/name.js';
@@ -30,8 +28,7 @@ export const spotOf = (node: Node): NodeSpot => ({
 
 const byName = (a: Node, b: Node): number => naturalOrder(nodeName(a), nodeName(b));
 
-export const listNodes = async ({ control }: App): Promise<Node[]> =>
-  (await unary(control, 'ListNodes', {})).nodes.map(storedNode).sort(byName);
+export const listNodes = async ({ cluster }: App): Promise<Node[]> => (await cluster.listNodes({})).nodes.sort(byName);
 
 /** Returns all nodes that are ready, or those in `refs` that are ready. Warns about the others. Throws NOT_FOUND. */
 export async function findNodes(app: App, refs: readonly string[] = []): Promise<NodeSpot[]> {

@@ -6,7 +6,6 @@ import { taskName } from '../../model/task/name.js';
 import { isAtLeast } from '../../model/task/state.js';
 import type { Task } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { unary } from '../call.js';
 
 /** A usual start takes less, and needs no word. */
 const QUIET_MS: Millis = 2_000;
@@ -67,8 +66,8 @@ export class Run {
   }
 
   #end(): Promise<void> {
-    const { control, io } = this.#app;
-    return (this.#ending ??= unary(control, 'EndRun', { id: this.#task.id }, { readsOnly: true }).then(
+    const { cluster, io } = this.#app;
+    return (this.#ending ??= cluster.endRun({ id: this.#task.id }, { readsOnly: true }).then(
       () => undefined,
       (error: unknown) => io.err(`Warning: ${messageOf(error)}. The swarm removes the task within a minute.\n`),
     ));
@@ -93,7 +92,7 @@ export class Run {
   async #ask(): Promise<void> {
     const request = { id: this.#task.id, seen: this.#task.version.index, start: this.#wantsStart };
     const options = { readsOnly: true, notice: '', timeoutMs: 3 * limits.run_renewal_ms };
-    const task = (await unary(this.#app.control, 'FollowRun', request, options)) as Task;
+    const task = await this.#app.cluster.followRun(request, options);
     if (task.version.index > this.#task.version.index) this.#learn(task);
   }
 

@@ -5,7 +5,6 @@ import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { nodeName } from '../../model/node/name.js';
 import type { Node, NodeRole } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { getNode } from '../commands/shared.js';
 import type { Host } from './host.js';
 import type { Hosts } from './hosts.js';
 import { rememberAddress } from './label.js';
@@ -98,7 +97,7 @@ export async function addNode(app: App, host: Host, { role, token, manager, flag
 /** Throws NODE_NOT_READY. */
 export async function untilReady(app: App, host: Host, id: string): Promise<Node> {
   let node: Node | undefined;
-  const why = await untilWell(app.io.clock, async () => troubleSeen((node = await getNode(app, id))), {
+  const why = await untilWell(app.io.clock, async () => troubleSeen((node = await app.cluster.getNode({ ref: id }))), {
     timeout: READY_MS,
   });
   if (why !== undefined) throw swarmError('NODE_NOT_READY', { host: host.name, why });

@@ -1,7 +1,5 @@
 import type { Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
-import { unary } from '../call.js';
-import { getNode } from '../commands/shared.js';
 import { SSH_LABEL } from './address.js';
 import { untilWell } from './wait.js';
 
@@ -10,9 +8,9 @@ const TRIES_MS: Millis = 15_000;
 /** Stores the address of a node in its label, or warns. A new node changes with each report, so this may take tries. */
 export async function rememberAddress(app: App, id: string, address: string): Promise<void> {
   const label = async (): Promise<undefined> => {
-    const { version, spec } = await getNode(app, id);
+    const { version, spec } = await app.cluster.getNode({ ref: id });
     const labels = { ...spec.labels, [SSH_LABEL]: address };
-    await unary(app.control, 'UpdateNode', { ref: id, version: version.index, spec: { ...spec, labels } });
+    await app.cluster.updateNode({ ref: id, version: version.index, spec: { ...spec, labels } });
   };
   const why = await untilWell(app.io.clock, label, { timeout: TRIES_MS });
   if (why !== undefined) app.io.err(`Warning: the node did not get the label ${SSH_LABEL}=${address}: ${why}\n`);

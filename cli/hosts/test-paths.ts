@@ -5,7 +5,6 @@ import { brokenPathsOf, explainPaths } from '../../model/network/paths.js';
 import { nodeName } from '../../model/node/name.js';
 import type { Node } from '../../proto/types.js';
 import type { App } from '../app.js';
-import { unary } from '../call.js';
 import { viewOf } from './view.js';
 
 const TIMEOUT_MS = 90_000;
@@ -17,12 +16,12 @@ export async function testPaths(app: App, nodes: readonly Node[]): Promise<void>
   for (const line of lines.flat()) app.io.err(`${line}.\n`);
 }
 
-async function resultsOf({ control }: App, node: Node): Promise<string[]> {
+async function resultsOf({ cluster }: App, node: Node): Promise<string[]> {
   const notTested = (why: string): string[] => [`Warning: the paths of ${nodeName(node)} were not tested: ${why}`];
   try {
-    const { paths, untested } = await unary(control, 'TestPaths', { node_id: node.id }, { timeoutMs: TIMEOUT_MS });
+    const { paths, untested } = await cluster.testPaths({ node_id: node.id }, { timeoutMs: TIMEOUT_MS });
     if (untested !== '') return notTested(untested);
-    const nodes = new Map((await viewOf(control, unary)).nodes.map((each) => [each.id, each]));
+    const nodes = new Map((await viewOf(cluster)).nodes.map((each) => [each.id, each]));
     const failed = new Set(paths.filter(({ carried, mtu }) => carried < mtu).map(({ node_id }) => node_id));
     const reached = [...nodes.values()].filter(
       ({ id }) => !failed.has(id) && paths.some(({ node_id }) => node_id === id),

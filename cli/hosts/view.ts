@@ -1,8 +1,7 @@
 /** What the managers know of the nodes. */
 import type { Millis } from '../../lib/clock.js';
-import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
+import type { Node as NodeMessage } from '../../proto/gen/swarm/v1/Node.js';
 import { storedNode } from '../../proto/objects.js';
-import type { unary } from '../../proto/rpc/client.js';
 import type { Node } from '../../proto/types.js';
 
 export interface SwarmView {
@@ -15,11 +14,16 @@ export interface SwarmView {
 /** A manager may be restarting, and another one can be asked. */
 export const ANSWER_MS: Millis = 10_000;
 
-export async function viewOf(control: ControlClient, call: typeof unary): Promise<SwarmView> {
+type Read<Response> = (request: object, options: { timeoutMs: Millis }) => Promise<Response>;
+
+export async function viewOf(cluster: {
+  listNodes: Read<{ nodes: NodeMessage[] }>;
+  getCluster: Read<{ feature_level: number }>;
+}): Promise<SwarmView> {
   const options = { timeoutMs: ANSWER_MS };
-  const nodes = (await call(control, 'ListNodes', {}, options)).nodes.map(storedNode);
+  const nodes = (await cluster.listNodes({}, options)).nodes.map(storedNode);
   for (const { certificate } of nodes) certificate.certificate = Buffer.alloc(0);
-  return { nodes, level: (await call(control, 'GetCluster', {}, options)).feature_level };
+  return { nodes, level: (await cluster.getCluster({}, options)).feature_level };
 }
 
 export const managersOf = ({ nodes }: SwarmView): Node[] => nodes.filter(({ manager_status }) => manager_status);

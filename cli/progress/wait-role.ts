@@ -3,7 +3,6 @@
  * sufficient: the queried manager may be the one that loses its role, or its leader may change meanwhile.
  */
 import { hasCode } from '../../lib/errors.js';
-import { storedNode } from '../../proto/objects.js';
 import type { Node, NodeRole } from '../../proto/types.js';
 import type { App } from '../app.js';
 import { unary } from '../call.js';
@@ -26,7 +25,7 @@ export function waitForRole(app: App, ref: string, id: string, role: NodeRole): 
 /** Returns undefined if nothing is left. */
 async function whatIsLeft(app: App, id: string, role: NodeRole): Promise<string | undefined> {
   try {
-    return stageOf(storedNode(await unary(app.control, 'GetNode', { ref: id })), role);
+    return stageOf(await app.cluster.getNode({ ref: id }), role);
   } catch (error) {
     if (role === 'worker' && (hasCode(error, 'NOT_A_MANAGER') || hasCode(error, 'MANAGER_EXPELLED'))) {
       // When this host is demoted, its manager stops answering. Its daemon knows the rest.

@@ -9,7 +9,6 @@ import { knownFeatures } from '../../model/features/features.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
 import type { AddAlertChannelRequest } from '../../proto/gen/swarm/v1/AddAlertChannelRequest.js';
 import type { AddAlertChannelResponse } from '../../proto/gen/swarm/v1/AddAlertChannelResponse.js';
-import type { ListAlertChannelsResponse } from '../../proto/gen/swarm/v1/ListAlertChannelsResponse.js';
 import type { AlertChannel } from '../../proto/types.js';
 import { isSigningSecret, newSigningSecret } from '../channels/kinds/webhook.js';
 import { testMessage } from '../channels/messages.js';
@@ -37,7 +36,7 @@ export class AlertChannelApi {
     this.#options = options;
   }
 
-  list(): ListAlertChannelsResponse {
+  list(): { channels: AlertChannel[]; waiting: Record<string, number> } {
     const { view } = this.#options.store;
     const channels = [...view.alertChannels.values()].map(shownChannel);
     return { channels, waiting: Object.fromEntries(channels.map(({ id }) => [id, queueOf(view, id).length])) };

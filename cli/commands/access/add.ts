@@ -3,7 +3,6 @@ import { millisToNanos } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { encodeCredentials } from '../../../model/access/credentials.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
-import { unary } from '../../call.js';
 import { parseSpan } from '../../flags/units.js';
 import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
@@ -36,13 +35,13 @@ Examples:
     )
     .action(
       app.action<Options>(async ([name = ''], options) => {
-        const { io, control } = app;
+        const { io, cluster } = app;
         const rights = rightsOf(options);
         const lifetime = millisToNanos(parseSpan('--expires', options.expires));
         const { addresses, warning } = await whereServed(app);
         const keys = await generateKeys();
         const request = { grant: { name, ...rights, lifetime }, csr: Buffer.from(await createRequest(keys)) };
-        const { grant, certificate, root } = await unary(control, 'AddCertificate', request, SHOWN_BY).catch(tooOld);
+        const { grant, certificate, root } = await cluster.addCertificate(request, SHOWN_BY).catch(tooOld);
         const files = {
           ca: root.toString(),
           cert: certificate.toString(),
@@ -51,7 +50,7 @@ Examples:
         const folder = options.out === undefined ? undefined : resolve(io.cwd, options.out);
         if (folder !== undefined)
           await writeCertificate(folder, files).catch(async (error: unknown) => {
-            await unary(control, 'RevokeGrants', { ref: grant?.id ?? '', with_certificates: true }, SHOWN_BY);
+            await cluster.revokeGrants({ ref: grant.id, with_certificates: true }, SHOWN_BY);
             throw error;
           });
         const hosts = addresses.map((address) => `tcp://${address}`);

@@ -1,9 +1,7 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { humanDuration, naturalOrder } from '../../../lib/human.js';
 import { roleOf } from '../../../model/access/roles.js';
-import { makeGrant } from '../../../proto/access-objects.js';
 import type { Grant } from '../../../proto/types.js';
-import { unary } from '../../call.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
@@ -38,7 +36,7 @@ export const addCommand: AddCommand = (command, app) => {
     )
     .action(
       app.action<ListOptions>(async (_, options) => {
-        const grants = (await unary(app.control, 'ListGrants', { with_certificates: true })).grants.map(makeGrant);
+        const { grants } = await app.cluster.listGrants({ with_certificates: true });
         grants.sort((a, b) => naturalOrder(a.name, b.name) || parseTime(a.created_at) - parseTime(b.created_at));
         app.io.out(exact(renderList(grants, columnsAt(app.io.clock.now()), listFormat(options))));
       }),

@@ -1,4 +1,3 @@
-import { unary } from '../../call.js';
 import { forEach, type AddCommand } from '../shared.js';
 import { KINDS, SHOWN_BY } from './ls.js';
 
@@ -12,7 +11,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action((refs) =>
         forEach(app, refs, async (ref) => {
-          const { grants } = await unary(app.control, 'RevokeGrants', { ref, with_certificates: true }, SHOWN_BY);
+          const { grants } = await app.cluster.revokeGrants({ ref, with_certificates: true }, SHOWN_BY);
           for (const { id, name, credential } of grants)
             app.io.out(`The ${KINDS[credential]} ${id} of ${name} has ended.\n`);
         }),

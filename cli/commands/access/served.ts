@@ -1,6 +1,5 @@
 /** Where the managers serve their API over the network. */
 import { servedAt } from '../../../model/node/served-at.js';
-import { storedNode } from '../../../proto/objects.js';
 import { formatAddr, parseAddr } from '../../../proto/rpc/address.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -18,7 +17,7 @@ export interface Served {
 
 export async function whereServed(app: App): Promise<Served> {
   const { node_id: here, advertise_addr: own } = await unary(app.local, 'GetStatus', {});
-  const nodes = (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode);
+  const { nodes } = await app.cluster.listNodes({});
   // Credentials last longer than a manager is down.
   const [up, down] = [nodes.filter(isReady), nodes.filter((node) => !isReady(node)).map(asIfReady)];
   const [first, ...others] = servedAt([...up, ...down], 'docker_api', here).map(formatAddr);

@@ -1,9 +1,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { makeAlertChannel } from '../../../proto/alert-objects.js';
 import type { Io } from '../../app.js';
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
-import { WITH_TEST } from './channels.js';
 
 interface Options {
   name?: string;
@@ -46,7 +44,7 @@ Examples:
         const url = await urlOf(io, given, urlFile);
         const [signing_secret, ca_certificate] = [textOf(io, secretFile), textOf(io, caFile)];
         const request = { url, name, kind, signing_secret, ca_certificate };
-        const answer = await unary(app.control, 'AddAlertChannel', request, WITH_TEST);
+        const answer = await app.cluster.addAlertChannel(request);
         const { spec } = makeAlertChannel(answer.channel ?? {});
         io.out(`${spec.name}\n`);
         io.err(

@@ -1,7 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
-import { unary } from '../../call.js';
 import { forEach, type AddCommand } from '../shared.js';
-import { listChannels, WITH_TEST } from './channels.js';
+import { listChannels } from './channels.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('[channel...]', 'default: all').action(
@@ -9,7 +8,7 @@ export const addCommand: AddCommand = (command, app) => {
       const refs = named.length > 0 ? named : (await listChannels(app)).map(({ spec }) => spec.name);
       if (refs.length === 0) throw swarmError('USAGE', { why: 'there is no channel. Add one with "swarm alert add"' });
       return forEach(app, refs, async (ref) => {
-        await unary(app.control, 'TestAlertChannel', { ref }, WITH_TEST);
+        await app.cluster.testAlertChannel({ ref });
         app.io.out(`${ref}: delivered\n`);
       });
     }),

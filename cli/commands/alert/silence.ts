@@ -1,10 +1,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { silencedText } from '../../../model/health/muting.js';
-import { unary } from '../../call.js';
 import { parseDuration } from '../../flags/units.js';
 import type { AddCommand } from '../shared.js';
-
-export const SHOWN_BY = { shownBy: 'swarm alert silences' };
 
 /** An empty operand is more likely a variable that is not set than a wish to silence everything. */
 export function targetOf([target]: readonly string[]): string {
@@ -32,7 +29,7 @@ Example:
       app.action<{ for: string; comment?: string }>(async (operands, { for: span, comment = '' }) => {
         const duration = parseDuration('--for', span);
         const request = { target: targetOf(operands), duration, comment: comment.trim() };
-        const silence = await unary(app.control, 'SetSilence', request, SHOWN_BY);
+        const silence = await app.cluster.setSilence(request);
         app.io.out(`No alerts about ${silencedText(silence)} until ${silence.until}.\n`);
       }),
     );

@@ -1,6 +1,5 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import type { Silence } from '../../../proto/gen/swarm/v1/Silence.js';
-import { unary } from '../../call.js';
 import { humanDuration, naturalOrder } from '../../../lib/human.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
@@ -22,7 +21,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('-q, --quiet', 'Only display IDs')
     .action(
       app.action<ListOptions>(async (_, options) => {
-        const { silences } = await unary(app.control, 'ListSilences', {});
+        const { silences } = await app.cluster.listSilences({});
         silences.sort((a, b) => naturalOrder(a.id, b.id));
         app.io.out(exact(renderList(silences, columnsAt(app.io.clock.now()), listFormat(options))));
       }),

@@ -1,7 +1,6 @@
 import { silencedText } from '../../../model/health/muting.js';
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
-import { SHOWN_BY, targetOf } from './silence.js';
+import { targetOf } from './silence.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -9,7 +8,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nWithout a name, it ends the silence of the whole cluster. Other silences stay.')
     .action(
       app.action(async (operands) => {
-        const silence = await unary(app.control, 'EndSilence', { target: targetOf(operands) }, SHOWN_BY);
+        const silence = await app.cluster.endSilence({ target: targetOf(operands) });
         app.io.out(`The silence of ${silencedText(silence)} has ended.\n`);
       }),
     );

@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import { DAY, rfc3339 } from '../../../lib/clock.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
-import { unary } from '../../call.js';
 import { parseCount } from '../../flags/units.js';
 import { exact } from '../../render/visible.js';
 import { dockerContextCommand, writeCertificate } from '../access/certificate-files.js';
@@ -28,9 +27,7 @@ export const addCommand: AddCommand = (command, app) => {
       app.action<Options>(async ([name = ''], { out = name, days }) => {
         const lifetime = parseCount('--days', days);
         const keys = await generateKeys();
-        const { certificate, root } = await unary(
-          app.control,
-          'IssueApiCertificate',
+        const { certificate, root } = await app.cluster.issueApiCertificate(
           { name, csr: Buffer.from(await createRequest(keys)), days: lifetime },
           { shownBy: 'swarm api cert' },
         );

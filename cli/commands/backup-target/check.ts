@@ -1,4 +1,3 @@
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 import { addNodeOption, printWarnings, THROUGH_NODE } from './options.js';
 
@@ -9,7 +8,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<{ node?: string; init?: boolean }>(async ([ref = ''], { node = '', init = false }) => {
         const options = { ...THROUGH_NODE, readsOnly: !init, shownBy: 'swarm volume target ls' };
-        const answer = await unary(app.control, 'CheckBackupTarget', { ref, node, init }, options);
+        const answer = await app.cluster.checkBackupTarget({ ref, node, init }, options);
         printWarnings(app.io, answer);
         app.io.out(`${ref}: ${answer.node} can read and write it\n`);
       }),

@@ -1,7 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { parseAddress } from '../../../model/volume/repository.js';
 import type { Io } from '../../app.js';
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 import {
   addTargetOptions,
@@ -38,7 +37,7 @@ Examples:
         credentials.password ||= await askPassword(io);
         const request = { spec: { ...settings, name, address, credentials }, node: options.node ?? '' };
         const shownBy = 'swarm volume target ls';
-        printWarnings(io, await unary(app.control, 'CreateBackupTarget', request, { ...THROUGH_NODE, shownBy }));
+        printWarnings(io, await app.cluster.createBackupTarget(request, { ...THROUGH_NODE, shownBy }));
         io.out(`${name}\n`);
         io.err('Keep the address and the password outside this swarm. Without them, nobody can read the backups.\n');
       }),

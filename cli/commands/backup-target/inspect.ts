@@ -1,4 +1,3 @@
-import { unary } from '../../call.js';
 import { renderInspect } from '../../render/inspect.js';
 import { exact } from '../../render/visible.js';
 import { addInspectOptions, forEach, type AddCommand } from '../shared.js';
@@ -8,7 +7,7 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<{ format?: string }>(async (refs, { format = '' }) => {
       const found: object[] = [];
       const code = await forEach(app, refs, async (ref) => {
-        found.push(await unary(app.control, 'GetBackupTarget', { ref }));
+        found.push(await app.cluster.getBackupTarget({ ref }));
       });
       app.io.out(exact(renderInspect(found, format)));
       return code;

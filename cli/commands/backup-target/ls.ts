@@ -1,7 +1,5 @@
-import { makeBackupTarget } from '../../../proto/objects.js';
 import type { BackupTarget } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { naturalOrder } from '../../../lib/human.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
@@ -25,7 +23,7 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-export async function listTargets({ control }: App): Promise<BackupTarget[]> {
-  const { targets } = await unary(control, 'ListBackupTargets', {});
-  return targets.map(makeBackupTarget).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+export async function listTargets({ cluster }: App): Promise<BackupTarget[]> {
+  const { targets } = await cluster.listBackupTargets({});
+  return targets.sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
 }

@@ -1,4 +1,3 @@
-import { unary } from '../../call.js';
 import { forEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -8,7 +7,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action((refs) =>
         forEach(app, refs, async (ref) => {
-          await unary(app.control, 'RemoveBackupTarget', { ref }, { shownBy: 'swarm volume target ls' });
+          await app.cluster.removeBackupTarget({ ref }, { shownBy: 'swarm volume target ls' });
           app.io.out(`${ref}\n`);
         }),
       ),

@@ -1,6 +1,4 @@
 import { parseAddress } from '../../../model/volume/repository.js';
-import { makeBackupTarget } from '../../../proto/objects.js';
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 import {
   addTargetOptions,
@@ -30,14 +28,14 @@ them with "restic key add".`,
     )
     .action(
       app.action<Options>(async ([ref = ''], options) => {
-        const { io, control } = app;
-        const { id, version, spec: old } = makeBackupTarget(await unary(control, 'GetBackupTarget', { ref }));
+        const { io, cluster } = app;
+        const { id, version, spec: old } = await cluster.getBackupTarget({ ref });
         const address = options.address === undefined ? old.address : parseAddress(options.address).text;
         const credentials = await credentialsOf(io, options, options.fromEnv ? environmentFor(io, address) : {});
         const spec = { ...old, ...settingsOf(io, options), address, credentials };
         const request = { ref: id, version: version.index, spec, node: options.node ?? '' };
         const shownBy = `swarm volume target inspect ${old.name}`;
-        printWarnings(io, await unary(control, 'UpdateBackupTarget', request, { ...THROUGH_NODE, shownBy }));
+        printWarnings(io, await cluster.updateBackupTarget(request, { ...THROUGH_NODE, shownBy }));
         io.out(`${ref}\n`);
       }),
     );

@@ -6,7 +6,6 @@ import { isTerminal, isWanted } from '../../../model/task/state.js';
 import type { PrepareRunRequestInput } from '../../../proto/gen/swarm/v1/PrepareRunRequest.js';
 import type { Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { NodeEngine } from '../../containers/engine.js';
 import { joinStreams } from '../../containers/join.js';
 import { findPlace } from '../../containers/place.js';
@@ -99,11 +98,11 @@ function commandIn(words: string[], flags: readonly Option[]): string[] {
 
 async function create(app: App, request: PrepareRunRequestInput): Promise<Task> {
   // A task whose answer was lost never starts, so the call may be repeated.
-  const { task, read_only, writers } = await unary(app.control, 'PrepareRun', request, { readsOnly: true }).catch(
-    (error: unknown) => {
+  const { task, read_only, writers } = await app.cluster
+    .prepareRun(request, { readsOnly: true })
+    .catch((error: unknown) => {
       throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('RUN_TOO_NEW', {}, { cause: error }) : error;
-    },
-  );
+    });
   if (read_only.length > 0)
     app.io.err(
       `Read-only, since ${writers.join(', ')} may write there: ${read_only.map(shellQuote).join(' ')}. ` +

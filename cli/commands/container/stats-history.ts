@@ -2,7 +2,6 @@
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { parsePeriod, zoneOf } from '../../flags/period.js';
 import { parseWord } from '../../flags/units.js';
 import { chartPoints } from '../../render/usage/chart.js';
@@ -26,7 +25,7 @@ export async function showHistory(app: App, refs: readonly string[], options: Hi
   const format = parseWord('--format', options.format || 'table', ['table', 'json']);
   const request = { ref: refOf(refs, options), ...timesOf(app, options) };
   if (format === 'json')
-    return io.out(exact(usageJson(await unary(app.control, 'GetUsage', { ...request, points: JSON_POINTS }))));
+    return io.out(exact(usageJson(await app.cluster.getUsage({ ...request, points: JSON_POINTS }))));
 
   const size = io.terminalSize && (await io.terminal()).size();
   const screen = {
@@ -35,9 +34,9 @@ export async function showHistory(app: App, refs: readonly string[], options: Hi
   };
   if (request.ref === '') {
     const summary = { ...request, points: summaryPoints(screen.width), measures: [...SUMMARY_MEASURES] };
-    return io.out(renderSummary(await unary(app.control, 'GetUsage', summary), screen));
+    return io.out(renderSummary(await app.cluster.getUsage(summary), screen));
   }
-  io.out(renderCharts(await unary(app.control, 'GetUsage', { ...request, points: chartPoints(screen.width) }), screen));
+  io.out(renderCharts(await app.cluster.getUsage({ ...request, points: chartPoints(screen.width) }), screen));
 }
 
 function refOf(refs: readonly string[], { node }: HistoryOptions): string {

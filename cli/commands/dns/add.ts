@@ -2,7 +2,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { zoneOf } from '../../../model/dns/names.js';
 import { makeDnsZone } from '../../../proto/dns-objects.js';
 import type { DnsZone } from '../../../proto/types.js';
-import { contextOf } from '../../cluster-client.js';
 import { addFlags, applyFlags } from '../../flags/define.js';
 import { zoneNotes } from '../../render/dns.js';
 import type { AddCommand } from '../shared.js';
@@ -47,12 +46,11 @@ Examples:
         };
         applyFlags(command, FLAGS, draft);
         draft.spec.access.secret = await readCredential(draft);
-        const { cluster, call } = contextOf(app);
-        const { id, spec } = await cluster.addDnsZone({ spec: draft.spec }, call);
+        const { id, spec } = await app.cluster.addDnsZone({ spec: draft.spec });
         io.out(`${spec.name}\n`);
         io.err('The credential can read and write the zone.\n');
 
-        const { routes } = await cluster.listRoutes({}, call);
+        const { routes } = await app.cluster.listRoutes({});
         const hosts = [...spec.names, ...(spec.keeps === 'routes' ? routes.map(({ route }) => route.host) : [])];
         const isAwaited = ({ status, ...zone }: DnsZone, all: DnsZone[]): boolean =>
           zone.id === id && !status.failure && !status.names.length && hosts.some((one) => zoneOf(one, all)?.id === id);

@@ -1,4 +1,3 @@
-import { contextOf } from '../../cluster-client.js';
 import { nameColumns, nameRows, zoneNotes } from '../../render/dns.js';
 import { renderList } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
@@ -11,8 +10,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<ListOptions>(async (_, options) => {
         const { io } = app;
-        const { cluster, call } = contextOf(app);
-        const listed = await cluster.listDnsZones({}, call);
+        const listed = await app.cluster.listDnsZones({});
         io.out(exact(renderList(nameRows(listed.zones), nameColumns, listFormat(options))));
         if (!isForPeople(options)) return;
         if (listed.zones.length === 0) io.err('The swarm has no zone. Add one with "swarm dns add".\n');

@@ -1,12 +1,10 @@
-import { contextOf } from '../../cluster-client.js';
 import { forEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<zone...>').action(
     app.action((refs) =>
       forEach(app, refs, async (ref) => {
-        const { cluster, call } = contextOf(app);
-        await cluster.removeDnsZone({ ref }, call);
+        await app.cluster.removeDnsZone({ ref });
         app.io.out(`${ref}\n`);
         app.io.err('Its records stay as they are, also when a node dies.\n');
       }),

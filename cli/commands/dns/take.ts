@@ -2,7 +2,6 @@ import { swarmError } from '../../../lib/errors.js';
 import { zoneOf } from '../../../model/dns/names.js';
 import { normalHost } from '../../../model/route/syntax.js';
 import type { App } from '../../app.js';
-import { contextOf } from '../../cluster-client.js';
 import { takeoverPlan } from '../../render/dns.js';
 import { confirm, forEach, type AddCommand } from '../shared.js';
 import { zonesWhen, type Zones } from './zones.js';
@@ -30,14 +29,13 @@ stay. This also allows a name that only the role deploy asks for.`,
 
 async function take(app: App, name: string, { dryRun, yes }: Options): Promise<void> {
   const { io } = app;
-  const { cluster, call } = contextOf(app);
-  const planned = await cluster.takeDnsName({ name, plan: '' }, call);
+  const planned = await app.cluster.takeDnsName({ name, plan: '' });
   if (planned.remove.length + planned.add.length === 0) return io.err(`The swarm already keeps ${name}.\n`);
   io.out(takeoverPlan(planned));
   if (dryRun) return;
   if (!yes && !(await confirm(app, `Take over ${name}?`)))
     throw swarmError('DNS_NOT_TAKEN', { name, why: 'it was not confirmed. Answer "y", or give --yes' });
-  await cluster.takeDnsName({ name, plan: planned.plan }, call);
+  await app.cluster.takeDnsName({ name, plan: planned.plan });
 
   const stateIn = ({ zones }: Zones) => {
     const zone = zoneOf(name, zones);

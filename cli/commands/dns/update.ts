@@ -1,5 +1,4 @@
 import { swarmError } from '../../../lib/errors.js';
-import { contextOf } from '../../cluster-client.js';
 import { addFlags, applyFlags, isAnyGiven } from '../../flags/define.js';
 import type { AddCommand } from '../shared.js';
 import { adding, readCredential, removing, ZONE_FLAGS, type Draft } from './options.js';
@@ -17,12 +16,11 @@ export const addCommand: AddCommand = (command, app) => {
     app.action(async ([ref = '']) => {
       const { io } = app;
       if (!isAnyGiven(command, FLAGS)) throw swarmError('USAGE', { why: 'give a flag that says what to change' });
-      const { cluster, call } = contextOf(app);
-      const { id, version, spec } = await cluster.getDnsZone({ ref }, call);
+      const { id, version, spec } = await app.cluster.getDnsZone({ ref });
       const draft: Draft = { io, spec };
       applyFlags(command, FLAGS, draft);
       if (draft.credentialFile !== undefined) spec.access.secret = await readCredential(draft);
-      await cluster.updateDnsZone({ ref: id, version: version.index, spec }, call);
+      await app.cluster.updateDnsZone({ ref: id, version: version.index, spec });
       io.out(`${spec.name}\n`);
     }),
   );

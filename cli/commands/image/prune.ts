@@ -3,7 +3,6 @@ import type { Spot } from '../../../engine/places.js';
 import { swarmError } from '../../../lib/errors.js';
 import { BUILT_LABEL } from '../../../model/image/built.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
 import { contextOf } from '../../cluster-client.js';
 import { isAbsent, NodeEngine } from '../../containers/engine.js';
@@ -111,8 +110,8 @@ async function idsOn(engine: NodeEngine, node: Spot, images: readonly string[]):
  * Returns the images that no node can pull again: those of services with --pull never, before and after their last
  * update.
  */
-async function unpulled({ control }: App): Promise<Set<string>> {
-  const { services } = await unary(control, 'ListServices', {});
+async function unpulled({ cluster }: App): Promise<Set<string>> {
+  const { services } = await cluster.listServices({});
   const specs = services.flatMap(({ service }) => [service?.spec, service?.previous_spec]);
   const containers = specs.flatMap((spec) => spec?.task_template?.container_spec ?? []);
   return new Set(containers.filter(({ never_pull }) => never_pull).map(({ image }) => image));

@@ -5,7 +5,6 @@ import { someOf } from '../../../lib/some-of.js';
 import { SERVICE_NAME_LABEL } from '../../../engine/labels.js';
 import type { Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { asLines } from '../../render/visible.js';
 import { confirm } from '../shared.js';
@@ -25,11 +24,9 @@ export async function purgeLogs(
     return exitCodes.failed;
   }
   const timeoutMs = 2 * limits.log_purge_wait_ms;
-  const { pending } = await unary(app.control, 'PurgeLogs', { service_names: names }, { timeoutMs }).catch(
-    (error: unknown) => {
-      throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('NO_KEPT_LOGS', { what: '--purge' }) : error;
-    },
-  );
+  const { pending } = await app.cluster.purgeLogs({ service_names: names }, { timeoutMs }).catch((error: unknown) => {
+    throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('NO_KEPT_LOGS', { what: '--purge' }) : error;
+  });
   const withContainers = new Set(tasks.filter((task) => task.status.container_status).map((task) => task.service_name));
   io.out(
     asLines([

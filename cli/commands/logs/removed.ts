@@ -3,13 +3,10 @@ import { DAY, parseTime } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
 import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
-import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { App } from '../../app.js';
-import { streamError } from '../../clients.js';
 import { zoneOf } from '../../flags/period.js';
 import { localTime } from '../../render/timeline.js';
 import { asLines } from '../../render/visible.js';
-import { searchStream } from './search.js';
 
 export interface RemovedService {
   id: string;
@@ -28,16 +25,14 @@ const REMOVED_MAX = 1000;
 const NO_TIMELINE = ['UNIMPLEMENTED', 'ROLE_REFUSED', 'NOT_A_MANAGER', 'HISTORY_UNAVAILABLE'] as const;
 
 /** Returns the latest first. */
-export async function removedServices({ control }: App): Promise<RemovedService[]> {
+export async function removedServices({ cluster }: App): Promise<RemovedService[]> {
   const found: RemovedService[] = [];
-  const call: AsyncIterable<TimelineResponse> = control.Timeline({ types: ['service.removed'], limit: REMOVED_MAX });
   try {
-    for await (const { entries } of call)
+    for await (const { entries } of cluster.stream('Timeline', { types: ['service.removed'], limit: REMOVED_MAX }))
       for (const { subject, service, stack, time } of entries)
         if (subject) found.push({ id: subject.id, name: service, stack, time }); // a gap has no subject
   } catch (error) {
-    const cause = streamError(control, 'Control.Timeline', error as Error);
-    if (!NO_TIMELINE.some((code) => hasCode(cause, code))) throw cause;
+    if (!NO_TIMELINE.some((code) => hasCode(error, code))) throw error;
   }
   return found.reverse();
 }
@@ -48,7 +43,7 @@ export async function anyOrigin(app: App, scope: LogScope): Promise<LogOrigin | 
   const origins: LogOrigin[] = [];
   const lacking: string[] = [];
   try {
-    for await (const response of searchStream(app, request)) {
+    for await (const response of app.cluster.stream('SearchLogs', request)) {
       origins.push(...response.origins);
       lacking.push(...response.missing.map(({ message }) => message));
     }

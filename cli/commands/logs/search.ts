@@ -5,34 +5,13 @@ import type { Stamp } from '../../../lib/log-stamp.js';
 import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
 import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
 import type { LogScope } from '../../../proto/gen/swarm/v1/LogScope.js';
-import type { SearchLogsRequestInput } from '../../../proto/gen/swarm/v1/SearchLogsRequest.js';
 import type { SearchLogsResponse } from '../../../proto/gen/swarm/v1/SearchLogsResponse.js';
 import type { App } from '../../app.js';
-import { streamError } from '../../clients.js';
 import { zoneOf } from '../../flags/period.js';
 import { localTime } from '../../render/timeline.js';
 import { asLines } from '../../render/visible.js';
 import type { LogQuery } from './flags.js';
 import type { Printer } from './printer.js';
-
-/** Ends when `signal` is aborted. Throws as `streamError` says: UNIMPLEMENTED if the manager is too old. */
-export async function* searchStream(
-  { control }: App,
-  request: SearchLogsRequestInput,
-  signal?: AbortSignal,
-): AsyncGenerator<SearchLogsResponse> {
-  if (signal?.aborted) return;
-  const call = control.SearchLogs(request);
-  const cancel = (): void => call.cancel();
-  signal?.addEventListener('abort', cancel);
-  try {
-    yield* call as AsyncIterable<SearchLogsResponse>;
-  } catch (error) {
-    if (!signal?.aborted) throw streamError(control, 'Control.SearchLogs', error as Error);
-  } finally {
-    signal?.removeEventListener('abort', cancel);
-  }
-}
 
 /** It can search again and again, and prints each line and each remark once. */
 export class KeptLines {
@@ -68,7 +47,7 @@ export class KeptLines {
       if (tail !== 0) await this.#printer.print(lines); // with 0, only the position counts
     };
     const newestFirst: LogLine[][] = [];
-    for await (const response of searchStream(this.#app, request, signal)) {
+    for await (const response of this.#app.cluster.stream('SearchLogs', request, signal)) {
       this.#printer.learn(response.origins);
       this.#remark(response);
       if (isTail) newestFirst.push(response.lines);

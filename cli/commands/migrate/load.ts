@@ -1,10 +1,8 @@
 import { Option } from 'commander';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { storedNode, storedService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { decodeSwarm } from '../../migrate/docker-swarm.js';
 import { networkDetails } from '../../migrate/networks.js';
@@ -81,36 +79,35 @@ const cellsOf = ({ kind, name, details }: Step): string[] => [kind, name, detail
 
 /** Returns the steps in an order in which each one finds what it needs. */
 function stepsOf(app: App, plan: MigrationPlan, options: Options): Step[] {
-  const { control } = app;
+  const { cluster } = app;
   return [
     ...(plan.oldIngress ? [plan.oldIngress] : []).map(({ id, spec: { name } }): Step => {
-      const run = () => unary(control, 'RemoveNetwork', { ref: id }).then(() => id);
+      const run = () => cluster.removeNetwork({ ref: id }).then(() => id);
       return { kind: 'removal', name, details: 'the ingress network of "swarm init", which is replaced', run };
     }),
     ...plan.networks.map((spec): Step => {
       const details = networkDetails(spec);
-      const run = async () => (await unary(control, 'CreateNetwork', { spec })).id;
+      const run = async () => (await cluster.createNetwork({ spec })).id;
       return { kind: 'network', name: spec.name, details, run };
     }),
     ...plan.secrets.map((spec): Step => {
-      const run = async () => (await unary(control, 'CreateSecret', { spec })).id;
+      const run = async () => (await cluster.createSecret({ spec })).id;
       return { kind: 'secret', name: spec.name, details: '', run };
     }),
     ...plan.configs.map((spec): Step => {
-      const run = async () => (await unary(control, 'CreateConfig', { spec })).id;
+      const run = async () => (await cluster.createConfig({ spec })).id;
       return { kind: 'config', name: spec.name, details: '', run };
     }),
     ...plan.labels.map(({ node, labels }): Step => {
       const details = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
       const spec = { ...node.spec, labels: { ...node.spec.labels, ...labels } };
-      const run = async () =>
-        (await unary(control, 'UpdateNode', { ref: node.id, version: node.version.index, spec })).id;
+      const run = async () => (await cluster.updateNode({ ref: node.id, version: node.version.index, spec })).id;
       return { kind: 'labels', name: nodeName(node), details: details.join(', '), run };
     }),
     ...plan.services.map(({ spec, host }): Step => {
       const { image } = spec.task_template.container_spec;
       const details = host === undefined ? image : `${image}, on ${host} with its data`;
-      const run = async () => (await unary(control, 'CreateService', { spec: await completed(app, spec, options) })).id;
+      const run = async () => (await cluster.createService({ spec: await completed(app, spec, options) })).id;
       return { kind: 'service', name: spec.name, details, run };
     }),
   ];
@@ -145,21 +142,21 @@ async function perform(app: App, steps: readonly Step[], flags: WaitFlags): Prom
 }
 
 async function lookAround(app: App): Promise<Here> {
-  const { control } = app;
+  const { cluster } = app;
   const [{ nodes }, networks, { secrets }, { configs }, { services }] = await Promise.all([
-    unary(control, 'ListNodes', {}),
+    cluster.listNodes({}),
     listNetworks(app),
-    unary(control, 'ListSecrets', {}),
-    unary(control, 'ListConfigs', {}),
-    unary(control, 'ListServices', {}),
+    cluster.listSecrets({}),
+    cluster.listConfigs({}),
+    cluster.listServices({}),
   ]);
   const names = (all: readonly { spec: { name: string } | null }[]): Set<string> =>
     new Set(all.map(({ spec }) => spec?.name ?? ''));
-  const stored = services.map(({ service }) => storedService(service));
+  const stored = services.map(({ service }) => service);
   const ingress = networks.find(({ spec }) => spec.ingress && !spec.extension);
   const isInUse = stored.some(({ spec }) => spec.endpoint_spec?.ports.some((port) => port.publish_mode === 'ingress'));
   return {
-    nodes: nodes.map(storedNode),
+    nodes,
     ingress: ingress && { network: ingress, isInUse },
     networks: names(networks),
     secrets: names(secrets),

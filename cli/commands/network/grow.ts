@@ -1,5 +1,4 @@
 import { swarmError } from '../../../lib/errors.js';
-import { unary } from '../../call.js';
 import { collect } from '../../flags/define.js';
 import { ipamConfigs } from '../../flags/ipam.js';
 import { getNetwork, listNetworks, type AddCommand } from '../shared.js';
@@ -25,7 +24,7 @@ export const addCommand: AddCommand = (command, app) => {
       if (!spec.ingress) throw swarmError('CANNOT_GROW', { name: spec.name });
       const networks = await listNetworks(app);
       const name = freeName(new Set(networks.map((network) => network.spec.name.toLowerCase())));
-      await unary(app.control, 'CreateNetwork', { spec: { name, ingress: true, extension: true, ipam } });
+      await app.cluster.createNetwork({ spec: { name, ingress: true, extension: true, ipam } });
       app.io.out(`${name}\n`);
     }),
   );

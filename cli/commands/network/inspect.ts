@@ -1,9 +1,7 @@
 import { Option } from 'commander';
 import type { GetNetworkResponse } from '../../../proto/gen/swarm/v1/GetNetworkResponse.js';
-import { storedNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { renderApiObjects } from '../../render/inspect.js';
 import { describeNetwork } from '../../../model/json/network.js';
 import { exact } from '../../render/visible.js';
@@ -17,7 +15,7 @@ export const addCommand: AddCommand = (command, app) => {
       app.action<{ format?: string; verbose?: boolean }>(async (refs, { format, verbose = false }) => {
         const found: GetNetworkResponse[] = [];
         const code = await forEach(app, refs, async (ref) => {
-          found.push(await unary(app.control, 'GetNetwork', { ref }));
+          found.push(await app.cluster.getNetwork({ ref }));
         });
         const nodes = found.length > 0 ? await allNodes(app) : [];
         const shown = await Promise.all(
@@ -29,8 +27,8 @@ export const addCommand: AddCommand = (command, app) => {
     );
 };
 
-async function allNodes({ control }: App): Promise<Node[]> {
-  return (await unary(control, 'ListNodes', {})).nodes.map(storedNode);
+async function allNodes({ cluster }: App): Promise<Node[]> {
+  return (await cluster.listNodes({})).nodes;
 }
 
 async function tasksOf(app: App, { services }: GetNetworkResponse) {

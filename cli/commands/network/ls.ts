@@ -1,5 +1,3 @@
-import { makeNetwork } from '../../../proto/objects.js';
-import { unary } from '../../call.js';
 import { naturalOrder } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { networkColumns } from '../../render/network.js';
@@ -14,8 +12,8 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--no-trunc', 'Do not truncate the output')
     .action(
       app.action<ListOptions & { trunc: boolean }>(async (_, options) => {
-        const { networks } = await unary(app.control, 'ListNetworks', listRequest(options));
-        const rows = networks.map(makeNetwork).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+        const { networks } = await app.cluster.listNetworks(listRequest(options));
+        const rows = networks.sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
         app.io.out(
           exact(renderList(rows, networkColumns(options.trunc), listFormat(options), ({ spec }) => spec.labels)),
         );

@@ -4,7 +4,6 @@ import { hasCode, swarmError } from '../../../lib/errors.js';
 import { parseWrittenTime } from '../../../lib/moment.js';
 import type { Network } from '../../../proto/types.js';
 import { parseDuration } from '../../../lib/units.js';
-import { unary } from '../../call.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
 import { naturalOrder } from '../../../lib/human.js';
@@ -32,7 +31,7 @@ export const addCommand: AddCommand = (command, app) => {
   /** The managers decide whether a network is unused, at the moment of its removal. */
   async function removeUnused(id: string): Promise<boolean> {
     try {
-      await unary(app.control, 'RemoveNetwork', { ref: id });
+      await app.cluster.removeNetwork({ ref: id });
       return true;
     } catch (error) {
       if (hasCode(error, 'IN_USE') || hasCode(error, 'NOT_FOUND')) return false;

@@ -1,6 +1,5 @@
 import { Option } from 'commander';
 import { hasCode } from '../../../lib/errors.js';
-import { unary } from '../../call.js';
 import { confirm, forEach, getNetwork, type AddCommand } from '../shared.js';
 
 const INGRESS_WARNING =
@@ -16,7 +15,7 @@ export const addCommand: AddCommand = (command, app) => {
         try {
           const { id, spec } = await getNetwork(app, ref);
           if (spec.ingress && !spec.extension && !(await confirm(app, INGRESS_WARNING))) return;
-          await unary(app.control, 'RemoveNetwork', { ref: id });
+          await app.cluster.removeNetwork({ ref: id });
           if (spec.extension) app.io.err(EXTENSION_NOTE);
         } catch (error) {
           if (force && hasCode(error, 'NOT_FOUND')) return;

@@ -1,12 +1,8 @@
-import { unary } from '../../call.js';
 import { exitCodes } from '../../exit-codes.js';
 import { naturalOrder } from '../../../lib/human.js';
 import { isAsItShouldBe, renderVerdicts } from '../../render/network-verify.js';
 import { asAsked } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
-
-/** Every node reads back the state of its kernel, which takes a while. */
-export const VERIFY_TIMEOUT_MS = 90_000;
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -21,7 +17,7 @@ does not answer.`,
     )
     .action(
       app.action<{ format?: string }>(async (_, { format }) => {
-        const { nodes } = await unary(app.control, 'VerifyNetworks', {}, { timeoutMs: VERIFY_TIMEOUT_MS });
+        const { nodes } = await app.cluster.verifyNetworks({});
         nodes.sort((a, b) => naturalOrder(a.hostname, b.hostname));
         app.io.out(asAsked(renderVerdicts(nodes, format ?? ''), format));
         return nodes.every(isAsItShouldBe) ? exitCodes.done : exitCodes.failed;

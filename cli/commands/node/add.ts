@@ -3,11 +3,9 @@ import { Command, Option } from 'commander';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { nodeName } from '../../../model/node/name.js';
-import { makeCluster } from '../../../proto/objects.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
 import type { Node, NodeRole } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { addNode, buildOf, installOn, nodeOn, packageOf, untilReady } from '../../hosts/add-node.js';
 import type { Host } from '../../hosts/host.js';
 import { Hosts } from '../../hosts/hosts.js';
@@ -58,10 +56,10 @@ export const addCommand: AddCommand = (command, app) => {
 };
 
 async function add(app: App, hosts: Hosts, addresses: string[], options: Options, flags: string[]): Promise<void> {
-  const { io, control } = app;
+  const { io } = app;
   const given = options.package === undefined ? undefined : await readPackage(io, options.package);
-  const cluster = makeCluster(await unary(control, 'GetCluster', {}));
-  const view = await viewOf(control, unary);
+  const cluster = await app.cluster.getCluster({});
+  const view = await viewOf(app.cluster);
   const strangers: Host[] = [];
   const members: Node[] = [];
   // All hosts are checked before one changes: two managers are worse than one or three. ssh may ask at each login.

@@ -5,7 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import { NodeEngine } from '../../containers/engine.js';
 import { spotOf } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
-import { confirm, getNode, type AddCommand } from '../shared.js';
+import { confirm, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -26,7 +26,7 @@ Example: swarm node clear-logs worker-2 shop_web`,
     )
     .action(
       app.action<{ force?: boolean }>(async ([ref = '', ...services], { force = false }) => {
-        const node = ref === 'self' ? undefined : spotOf(await getNode(app, ref));
+        const node = ref === 'self' ? undefined : spotOf(await app.cluster.getNode({ ref }));
         const where = node?.name ?? 'this node';
         const whose = services.length > 0 ? services.join(', ') : 'all services';
         const warning = `WARNING! This will empty the logs of ${whose} on ${where}.\nAre you sure you want to continue?`;

@@ -2,10 +2,8 @@ import type { Command } from 'commander';
 import { nanosToMillis, parseTime, rfc3339, type Millis, type Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
-import { storedNode } from '../../../proto/objects.js';
 import type { NodeSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
 import { drainLines, leftOn } from '../../../model/convergence/drain.js';
@@ -83,21 +81,21 @@ interface Drain {
 export async function awaitDrain(app: App, { ref, id, time, before }: Drain): Promise<ExitCode> {
   const { clock } = app.io;
   const names = await nodeNames(app, true);
-  const until = parseTime(storedNode(await unary(app.control, 'GetNode', { ref: id })).spec.drain_deadline);
+  const until = parseTime((await app.cluster.getNode({ ref: id })).spec.drain_deadline);
   const rest = time === undefined ? until - clock.now() : nanosToMillis(time);
   const watch = new DrainWatch(before);
   let left = before;
   const grace = graceOf(left.map(({ spec }) => spec));
   const deadline = Number.isNaN(rest) ? Infinity : clock.monotonic() + Math.max(0, rest) + grace + STOP_MS;
   const look = async (): Promise<Look> => {
-    const node = storedNode(await unary(app.control, 'GetNode', { ref: id }));
+    const node = await app.cluster.getNode({ ref: id });
     left = await tasksLeftOn(app, id);
     if (node.spec.availability !== 'drain')
       throw swarmError('DRAIN_ENDED', { ref, why: 'it is no longer drained', left: left.length });
     if (node.status.state === 'down') throw swarmError('DRAIN_ENDED', { ref, why: 'it is down', left: left.length });
     const tasks = await tasksOf(app, [...watch.serviceIds, ...left.map(({ service_id }) => service_id)]);
     const needsImages = tasks.some(({ spec, status }) => spec.container_spec.never_pull && status.state === 'pending');
-    const nodes = needsImages ? (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode) : [];
+    const nodes = needsImages ? (await app.cluster.listNodes({})).nodes : [];
     const verdict = watch.judge(node, tasks, nodes, clock.monotonic());
     if (verdict.is === 'blocked')
       throw swarmError('DRAIN_BLOCKED', {

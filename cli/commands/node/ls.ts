@@ -1,6 +1,5 @@
 import { nodeReason } from '../../../model/reasons.js';
 import { proxyNotice, proxyTrouble } from '../../../model/route/proxy-trouble.js';
-import { storedNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
@@ -16,9 +15,9 @@ import { nodeName } from '../../../model/node/name.js';
 export const addCommand: AddCommand = (command, app) => {
   addListOptions(command).action(
     app.action<ListOptions>(async (_, options) => {
-      const { nodes } = await unary(app.control, 'ListNodes', listRequest(options));
+      const { nodes } = await app.cluster.listNodes(listRequest(options));
       const { node_id } = await unary(app.local, 'GetStatus', {});
-      const rows = nodes.map(storedNode).sort((a, b) => naturalOrder(nodeName(a), nodeName(b)));
+      const rows = nodes.sort((a, b) => naturalOrder(nodeName(a), nodeName(b)));
       const shape = listFormat(options);
       app.io.out(exact(renderList(rows, nodeColumns(node_id), shape)));
       if (shape.quiet || !['', 'table'].includes(shape.format)) return;
@@ -40,7 +39,7 @@ export const addCommand: AddCommand = (command, app) => {
 
 /** No authority sends a mail before a certificate expires, and this is the list that people look at most. */
 async function warnOfCertificates(app: App): Promise<void> {
-  const { routes } = await unary(app.control, 'ListRoutes', {}).catch((error: unknown) => {
+  const { routes } = await app.cluster.listRoutes({}).catch((error: unknown) => {
     if (!(error instanceof SwarmError)) throw error;
     return { routes: [] }; // a worker may be allowed to list nodes, but never routes
   });

@@ -6,7 +6,6 @@ import { someOf } from '../../../lib/some-of.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { collect } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
@@ -62,11 +61,11 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
   const [named, skipped] = [await idsOf(app, refs), await idsOf(app, options.skip)];
   const nodes = first.nodes.filter(({ id }) => (options.all ?? named.includes(id)) && !skipped.includes(id));
   if (nodes.length === 0) throw swarmError('USAGE', { why: '--skip leaves no node to reboot' });
-  const ask = (request: Partial<PlanRebootRequest>) => unary(app.control, 'PlanReboot', request, { readsOnly: true });
+  const ask = (request: Partial<PlanRebootRequest>) => app.cluster.planReboot(request, { readsOnly: true });
 
   return Hosts.during(app, async (pool) => {
     const { hosts, visits, view } = await visitNodes(app, pool, nodes, surveyOf);
-    const { unlock_key: unlockKey } = await unary(app.control, 'GetUnlockKey', {});
+    const { unlock_key: unlockKey } = await app.cluster.getUnlockKey({});
     const plan = planReboots({ view: await view(), visits, own: pool.own, hasAutolock: unlockKey !== '' });
     if (plan.obstacles.length > 0)
       throw swarmError('REBOOT_REFUSED', { lines: plan.obstacles.map((each) => `\n${each}`).join('') });

@@ -1,12 +1,11 @@
 import { hasCode } from '../../../lib/errors.js';
-import { unary } from '../../call.js';
 import { foldersOfRemoved } from '../../../model/warnings/data-left.js';
 import { removalWarnings, rescueAdvice } from '../../../model/warnings/node-removal.js';
 import { volumeFacts } from '../../../model/warnings/volume-facts.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
-import { forEach, getNode, type AddCommand } from '../shared.js';
+import { forEach, type AddCommand } from '../shared.js';
 import { nodeName } from '../../../model/node/name.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -21,9 +20,9 @@ export const addCommand: AddCommand = (command, app) => {
         /** What --force would cost. It follows the errors. */
         const ofRefused: string[] = [];
         const code = await forEach(app, refs, async (ref) => {
-          const before = await getNode(app, ref);
+          const before = await app.cluster.getNode({ ref });
           const { warnings, rescue } = await dataOf(app, before);
-          await unary(app.control, 'RemoveNode', { ref, force }).catch((error: unknown) => {
+          await app.cluster.removeNode({ ref, force }).catch((error: unknown) => {
             isUp ||= hasCode(error, 'NODE_NOT_DOWN');
             if (hasCode(error, 'NODE_NOT_DOWN') || hasCode(error, 'NODE_IS_MANAGER'))
               ofRefused.push(...warnings, ...rescue);

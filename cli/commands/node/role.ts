@@ -9,7 +9,7 @@ import { contextOf } from '../../cluster-client.js';
 import { sameSpec } from '../../outcome.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { waitForRole } from '../../progress/wait-role.js';
-import { forEach, getNode, type AddCommand } from '../shared.js';
+import { forEach, type AddCommand } from '../shared.js';
 import { findNode } from './self.js';
 
 export interface RoleOptions {
@@ -38,14 +38,11 @@ export async function updateNode(
   // before the update, because tasks leave as soon as it is stored
   for (const warning of await dataLeftBehind(contextOf(app), node, spec)) app.io.err(`Warning: ${warning}\n`);
   const request = { ref: node.id, version: node.version.index, spec, force };
-  if (drainTime === undefined) await unary(app.control, 'UpdateNode', request);
+  if (drainTime === undefined) await app.cluster.updateNode(request);
   else
-    await unary(
-      app.control,
-      'UpdateNode',
+    await app.cluster.updateNode(
       { ...request, drain_time: drainTime },
-      // The managers compute the deadline by their own clock.
-      { isMade: (now) => sameSpec('UpdateNode', { ...spec, drain_deadline: now.spec?.drain_deadline }, now.spec) },
+      { isMade: (now) => sameSpec('UpdateNode', { ...spec, drain_deadline: now.spec.drain_deadline }, now.spec) },
     );
 }
 
@@ -62,7 +59,7 @@ export async function awaitRole(
   if (end === 'done') return exitCodes.done;
   if (end === 'late') {
     // a demotion needs only the others
-    const { state } = role === 'manager' ? (await getNode(app, id)).status : { state: 'ready' };
+    const { state } = role === 'manager' ? (await app.cluster.getNode({ ref: id })).status : { state: 'ready' };
     throw state === 'ready'
       ? swarmError('ROLE_PENDING', { ref, role })
       : swarmError('ROLE_AWAITS_NODE', { ref, role, state });
@@ -89,7 +86,7 @@ function addRoleCommand(command: Command, app: App, role: NodeRole, said: (ref: 
       const inTurn = role === 'worker' && ids.size > 1 ? await withSelfLast(app, ids) : [...ids.keys()];
       const failed = await forEach(app, inTurn, async (ref) => {
         if (code === exitCodes.interrupted) return;
-        const node = await getNode(app, ids.get(ref) ?? ref);
+        const node = await app.cluster.getNode({ ref: ids.get(ref) ?? ref });
         const { spec } = node;
         if (spec.role === role && !spec.former_manager) return app.io.out(`Node ${ref} is already a ${role}.\n`);
         await updateNode(app, node, { ...spec, role, former_manager: false }, options);

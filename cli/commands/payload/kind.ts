@@ -1,8 +1,6 @@
 /** Secrets and configs share their commands: both are data under a name, and cannot be changed. */
-import { makeConfig, makeSecret } from '../../../proto/objects.js';
 import type { Config, Secret } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import type { listRequest } from '../shared.js';
 
 export type Payload = Secret | Config;
@@ -25,18 +23,18 @@ export interface PayloadKind {
 
 const secretKind: PayloadKind = {
   word: 'secret',
-  create: async ({ control }, spec) => makeSecret(await unary(control, 'CreateSecret', { spec })),
-  list: async ({ control }, request) => (await unary(control, 'ListSecrets', request)).secrets.map(makeSecret),
-  get: async ({ control }, ref) => makeSecret(await unary(control, 'GetSecret', { ref })),
-  remove: ({ control }, ref) => unary(control, 'RemoveSecret', { ref }),
+  create: ({ cluster }, spec) => cluster.createSecret({ spec }),
+  list: async ({ cluster }, request) => (await cluster.listSecrets(request)).secrets,
+  get: ({ cluster }, ref) => cluster.getSecret({ ref }),
+  remove: ({ cluster }, ref) => cluster.removeSecret({ ref }),
 };
 
 const configKind: PayloadKind = {
   word: 'config',
-  create: async ({ control }, spec) => makeConfig(await unary(control, 'CreateConfig', { spec })),
-  list: async ({ control }, request) => (await unary(control, 'ListConfigs', request)).configs.map(makeConfig),
-  get: async ({ control }, ref) => makeConfig(await unary(control, 'GetConfig', { ref })),
-  remove: ({ control }, ref) => unary(control, 'RemoveConfig', { ref }),
+  create: ({ cluster }, spec) => cluster.createConfig({ spec }),
+  list: async ({ cluster }, request) => (await cluster.listConfigs(request)).configs,
+  get: ({ cluster }, ref) => cluster.getConfig({ ref }),
+  remove: ({ cluster }, ref) => cluster.removeConfig({ ref }),
 };
 
 export const payloadKinds = { secret: secretKind, config: configKind } as const;

@@ -1,5 +1,4 @@
 import { swarmError } from '../../../lib/errors.js';
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -14,7 +13,7 @@ Examples:
   );
   command.action(
     app.action(async () => {
-      const { internal_root: root } = await unary(app.control, 'ListRoutes', {});
+      const { internal_root: root } = await app.cluster.listRoutes({});
       if (root === '') throw swarmError('NO_INTERNAL_ROOT', {});
       app.io.out(`${root.trimEnd()}\n`);
     }),

@@ -1,4 +1,3 @@
-import { contextOf } from '../../cluster-client.js';
 import { renderList } from '../../render/list.js';
 import { closedNotes, maintenanceNotes, proxyNotes, routeColumns } from '../../render/route.js';
 import { exact } from '../../render/visible.js';
@@ -11,8 +10,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<ListOptions>(async (_, options) => {
         const { io } = app;
-        const { cluster, call } = contextOf(app);
-        const list = await cluster.listRoutes({}, call);
+        const list = await app.cluster.listRoutes({});
         const { routes, proxies, maintenance } = list;
         const now = io.clock.now();
         io.out(exact(renderList(routes, routeColumns(list, now), listFormat(options))));

@@ -6,8 +6,6 @@ import { checkLevel } from '../../../model/route/available.js';
 import { maintenancePage } from '../../../model/route/maintenance.js';
 import { normalHost } from '../../../model/route/syntax.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
-import { contextOf } from '../../cluster-client.js';
 import { closedNotes, proxyNotes } from '../../render/route.js';
 import { asLines } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
@@ -35,13 +33,12 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', HELP)
     .action(
       app.action<Flags>(async ([state, ...written], flags) => {
-        const { cluster, call } = contextOf(app);
         const [on, hosts] = [state === 'on', [...new Set(written.map(hostIn))]];
         const page = on ? await pageOf(app, flags) : '';
-        checkLevel(await cluster.getCluster({}, call), { name: 'maintenance pages', level: ROUTE_RULES_LEVEL });
-        await unary(app.control, 'SetMaintenance', { hosts, on, page });
+        checkLevel(await app.cluster.getCluster({}), { name: 'maintenance pages', level: ROUTE_RULES_LEVEL });
+        await app.cluster.setMaintenance({ hosts, on, page });
         app.io.out(asLines(hosts.map((host) => `${host} is ${on ? 'in' : 'not in'} maintenance`)));
-        const { routes, proxies } = await cluster.listRoutes({}, call);
+        const { routes, proxies } = await app.cluster.listRoutes({});
         const services = new Set(routes.filter(({ route }) => hosts.includes(route.host)).map((one) => one.service_id));
         const notes = [...closedNotes(routes.filter((one) => services.has(one.service_id))), ...proxyNotes(proxies)];
         if (notes.length > 0) app.io.err(asLines(notes));

@@ -74,7 +74,7 @@ Examples:
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await defaultName(context, image); // warnings need it before the service is created
       const send = (): Promise<Service> =>
-        isNamed ? context.cluster.createService({ spec }, context.call) : createWithDefaultName(context, spec);
+        isNamed ? app.cluster.createService({ spec }) : createWithDefaultName(context, spec);
       return submit(app, { draft, send }, options);
     }),
   );

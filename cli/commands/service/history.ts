@@ -1,7 +1,5 @@
-import { makeServiceRevision } from '../../../proto/objects.js';
 import type { ServiceRevision } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { renderList } from '../../render/list.js';
 import { revisionColumns } from '../../render/service-history.js';
 import { exact } from '../../render/visible.js';
@@ -44,6 +42,6 @@ Examples:
 };
 
 /** Returns the oldest first. Throws FEATURE_UNAVAILABLE or UNIMPLEMENTED if the cluster keeps no revisions. */
-export async function listRevisions({ control }: App, ref: string): Promise<ServiceRevision[]> {
-  return (await unary(control, 'ListServiceRevisions', { ref })).revisions.map(makeServiceRevision);
+export async function listRevisions({ cluster }: App, ref: string): Promise<ServiceRevision[]> {
+  return (await cluster.listServiceRevisions({ ref })).revisions;
 }

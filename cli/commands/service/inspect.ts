@@ -5,7 +5,7 @@ import { renderInspect } from '../../render/inspect.js';
 import { withDefaults, type ShownService } from '../../../model/json/service-defaults.js';
 import { renderServicePretty } from '../../render/service-pretty.js';
 import { exact } from '../../render/visible.js';
-import { addInspectOptions, forEach, getService, listNetworks, type AddCommand } from '../shared.js';
+import { addInspectOptions, forEach, listNetworks, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service...>', 'names, ids or beginnings of ids');
@@ -13,7 +13,7 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<{ format?: string; pretty?: boolean }>(async (refs, { format, pretty }) => {
       const services: ShownService[] = [];
       const code = await forEach(app, refs, async (ref) => {
-        services.push(withDefaults(withWindow(await getService(app, ref))));
+        services.push(withDefaults(withWindow(await app.cluster.getService({ ref }))));
       });
       if (!pretty) app.io.out(exact(renderInspect(services, format ?? '')));
       else {

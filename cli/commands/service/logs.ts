@@ -10,7 +10,7 @@ import { printLogs } from '../logs/print.js';
 import type { LogSource } from '../logs/printer.js';
 import { purgeLogs } from '../logs/purge.js';
 import { anyOrigin, removedHint, removedServices, scopeOf } from '../logs/removed.js';
-import { getService, getTask, listRequest, listTasks, type AddCommand } from '../shared.js';
+import { listRequest, listTasks, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   const called = command.parent?.name() === 'service' ? 'swarm service logs' : 'swarm logs';
@@ -62,9 +62,9 @@ async function findTarget(app: App, ref: string, asked: Asked): Promise<Target> 
     if (!hasCode(error, 'NOT_FOUND')) throw error;
     errors.push(error);
   };
-  const service = await getService(app, ref).catch(absent);
+  const service = await app.cluster.getService({ ref }).catch(absent);
   if (service) return ofService(app, service);
-  const task = await getTask(app, ref).catch(absent);
+  const task = await app.cluster.getTask({ ref }).catch(absent);
   return task ? ofTask(task, ref) : findRemoved(app, ref, asked, errors);
 }
 

@@ -1,8 +1,6 @@
 import { isPutOff, isUpdatePaused } from '../../../model/service/update-state.js';
 import { isWanted } from '../../../model/task/state.js';
-import { storedService } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { naturalOrder } from '../../../lib/human.js';
 import { renderList } from '../../render/list.js';
 import { runningImageLines, serviceColumns, type ServiceRow } from '../../render/service.js';
@@ -39,9 +37,9 @@ export async function noteServices(app: App, rows: readonly ServiceRow[], option
 
 /** Returns services with their counts, sorted by name. */
 export async function serviceRows(app: App, request: ReturnType<typeof listRequest>): Promise<ServiceRow[]> {
-  const { services } = await unary(app.control, 'ListServices', request);
+  const { services } = await app.cluster.listServices(request);
   const rows = services.map(({ service, running_tasks, desired_tasks, completed_tasks }) => ({
-    service: storedService(service),
+    service,
     running: running_tasks,
     desired: desired_tasks,
     completed: completed_tasks,

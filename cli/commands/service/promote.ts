@@ -1,10 +1,9 @@
 import type { Promotion } from '../../../proto/gen/swarm/v1/Promotion.js';
 import type { Service } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { parseCount } from '../../flags/units.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
-import { getService, type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 
 type Meant = Pick<Promotion, 'revision' | 'stack_revision'>;
 
@@ -12,7 +11,7 @@ type Meant = Pick<Promotion, 'revision' | 'stack_revision'>;
 export async function promote(app: App, services: readonly Service[], meant: Meant | undefined): Promise<void> {
   const promotions = services.map(({ id, version }) => ({ ref: id, ...(meant ?? { version: version.index }) }));
   const shownBy = `swarm service ps ${services.map(({ spec }) => spec.name).join(' ')}`;
-  await unary(app.control, 'Promote', { promotions }, { shownBy });
+  await app.cluster.promote({ promotions }, { shownBy });
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -32,7 +31,7 @@ Examples:
   command.action(
     app.action<WaitFlags & { revision?: string }>(async ([ref = ''], flags) => {
       const meant = flags.revision === undefined ? undefined : { revision: parseCount('--revision', flags.revision) };
-      const service = await getService(app, ref);
+      const service = await app.cluster.getService({ ref });
       await promote(app, [service], meant);
       app.io.out(`${ref}\n`);
       const { id, spec } = service;

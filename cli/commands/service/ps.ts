@@ -10,7 +10,6 @@ import { asLines, exact } from '../../render/visible.js';
 import {
   addListOptions,
   forEach,
-  getService,
   listFormat,
   listRequest,
   listTasks,
@@ -38,7 +37,7 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<PsOptions>(async (refs, options) => {
       const services: Service[] = [];
       const code = await forEach(app, refs, async (ref) => {
-        services.push(await getService(app, ref));
+        services.push(await app.cluster.getService({ ref }));
       });
       if (services.length > 0) {
         await printTasksOf(app, services, options);

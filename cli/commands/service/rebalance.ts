@@ -1,9 +1,7 @@
 import { Option } from 'commander';
-import { storedService } from '../../../proto/objects.js';
 import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import { isUpdating } from '../../../model/service/update-state.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { poll } from '../../progress/poll.js';
 import { seeMoves, type MovesSeen } from '../../../model/convergence/moves.js';
@@ -11,7 +9,7 @@ import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { tasksOf } from '../tasks-of.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
-import { getService, nodeNames, type AddCommand } from '../shared.js';
+import { nodeNames, type AddCommand } from '../shared.js';
 
 interface Options extends WaitFlags {
   plan?: boolean;
@@ -33,12 +31,7 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<Options>(async (services, options) => {
       const plan_only = options.plan === true;
       const shownBy = `swarm service ps ${services.join(' ') || 'SERVICE'}`;
-      const { moves } = await unary(
-        app.control,
-        'Rebalance',
-        { services, plan_only },
-        { readsOnly: plan_only, shownBy },
-      );
+      const { moves } = await app.cluster.rebalance({ services, plan_only }, { readsOnly: plan_only, shownBy });
       const names = await nodeNames(app, true);
       if (moves.length === 0) app.io.err(`Nothing to move: ${await whyNothing(app, services)}.\n`);
       else app.io.out(exact(renderList(moves, columnsOf(names), { format: options.format ?? '', quiet: false })));
@@ -52,8 +45,8 @@ export const addCommand: AddCommand = (command, app) => {
 async function whyNothing(app: App, refs: readonly string[]): Promise<string> {
   const services =
     refs.length > 0
-      ? await Promise.all(refs.map((ref) => getService(app, ref)))
-      : (await unary(app.control, 'ListServices', {})).services.map(({ service }) => storedService(service));
+      ? await Promise.all(refs.map((ref) => app.cluster.getService({ ref })))
+      : (await app.cluster.listServices({})).services.map(({ service }) => service);
   const updating = services.filter((service) => service.spec.mode.replicated && isUpdating(service));
   if (updating.length === 0) return 'the tasks are already spread as evenly as possible';
   const names = updating.map(({ spec }) => spec.name).join(', ');

@@ -11,7 +11,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { rollbackLines } from '../../render/service-history.js';
 import { asLines } from '../../render/visible.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
-import { getService, listNetworks, type AddCommand } from '../shared.js';
+import { listNetworks, type AddCommand } from '../shared.js';
 
 interface Options extends WaitFlags {
   to?: string;
@@ -37,7 +37,7 @@ Examples:
 /** Restores an earlier specification, and waits until its tasks run. Throws NO_PREVIOUS_SPEC. */
 export async function rollBack(app: App, ref: string, options: Options): Promise<ExitCode> {
   const number = options.to === undefined ? undefined : revisionNumber(options.to);
-  const service = await getService(app, ref);
+  const service = await app.cluster.getService({ ref });
   const { id, spec } = service;
   const context = contextOf(app);
   const history = await historyForRollback(context, service, number);

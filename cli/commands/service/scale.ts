@@ -9,7 +9,7 @@ import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { splitPair } from '../../flags/pairs.js';
 import { converge, type WaitFlags } from '../await-services.js';
-import { forEach, getService, type AddCommand } from '../shared.js';
+import { forEach, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service=replicas...>').addHelpText('after', '\nExample:\n  swarm service scale web=5 worker=2');
@@ -63,7 +63,7 @@ function rightForm(operands: readonly string[]): string {
 async function inOrder(app: App, wanted: readonly Wish[]): Promise<readonly Wish[]> {
   const stopping = wanted.filter(({ replicas }) => Number(replicas) === 0);
   if (stopping.length < 2) return wanted;
-  const found = await Promise.allSettled(stopping.map(({ ref }) => getService(app, ref)));
+  const found = await Promise.allSettled(stopping.map(({ ref }) => app.cluster.getService({ ref })));
   const ordered = dependentsFirst(
     found.flatMap((each, at) => {
       const wish = stopping[at];
@@ -79,7 +79,7 @@ async function scale(app: App, ref: string, replicas: string): Promise<{ id: str
   if (!/^\d+$/.test(replicas) || !Number.isSafeInteger(count)) {
     throw swarmError('USAGE', { why: `invalid replicas value ${replicas}: a whole number, zero or more` });
   }
-  const service = await getService(app, ref);
+  const service = await app.cluster.getService({ ref });
   const spec = scaled(service.spec, count);
   await changeService(contextOf(app), service, spec);
   for (const text of scaledVolumeWarnings(spec, service.spec)) app.io.err(`Warning: ${text}\n`);

@@ -1,5 +1,5 @@
 import { addWaitOptions, type WaitFlags } from '../await-services.js';
-import { getService, type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 import { startServices, stopServices, type Switch } from '../stop-start.js';
 
 const commandFor =
@@ -8,7 +8,7 @@ const commandFor =
     command.argument('<service...>', 'names, ids or beginnings of ids').addHelpText('after', help);
     addWaitOptions(command).action(
       app.action<WaitFlags>(async (refs, flags) => {
-        const found = await Promise.all(refs.map((ref) => getService(app, ref)));
+        const found = await Promise.all(refs.map((ref) => app.cluster.getService({ ref })));
         const services = [...new Map(found.map((service) => [service.id, service])).values()];
         return change(app, services, `swarm service ps ${services.map(({ spec }) => spec.name).join(' ')}`, flags);
       }),

@@ -32,7 +32,7 @@ export async function submit(
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
   spec.routes = withAllRoutes(spec).routes;
   const context = contextOf(app);
-  if (spec.routes.length > 0) checkRoutesAvailable(await context.cluster.getCluster({}, context.call), spec.routes);
+  if (spec.routes.length > 0) checkRoutesAvailable(await app.cluster.getCluster({}), spec.routes);
   await resolveReferences(app, spec);
   await resolveNetworks(app, draft);
   const unresolved = await prepareImage(app, spec, flags);

@@ -24,7 +24,7 @@ import { addImageOptions, type ImageFlags } from './prepare.js';
 import { rollBack } from './rollback.js';
 import { submit } from './submit.js';
 import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
-import { getService, type AddCommand } from '../shared.js';
+import type { AddCommand } from '../shared.js';
 
 const image = text<Draft>('--image <string>', 'Image of the service', (draft, value) => {
   container(draft).image = withTag(value);
@@ -93,7 +93,7 @@ Examples:
 async function update(app: App, command: Command, ref: string, options: Options): Promise<ExitCode> {
   checkHealthFlags((flag) => isGiven(command, flag));
   checkReadyFlags((flag) => isGiven(command, flag));
-  const service = await getService(app, ref);
+  const service = await app.cluster.getService({ ref });
   const draft = startDraft(makeServiceSpec(service.spec), app.io, service.endpoint?.ports);
   applyFlags(command, updateFlags, draft);
   if (isGiven(command, replicas)) checkAutoscaled(draft.spec);

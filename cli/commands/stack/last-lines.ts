@@ -1,16 +1,15 @@
 /** Shows why tasks have failed a deploy. Often nobody can ask later: a rollback removes them, and CI has only this. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
+import { collect } from '../../../lib/listing.js';
+import { inTime } from '../../../lib/within.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { isOneOffJob } from '../../../model/service/mode.js';
 import { taskName } from '../../../model/task/name.js';
 import { runsUnready } from '../../../model/task/readiness.js';
 import { isAtLeast } from '../../../model/task/state.js';
-import type { ServiceLogsResponse } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
-import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { ServiceSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { streamError } from '../../clients.js';
 import { asLines } from '../../render/visible.js';
 import { listRequest, listTasks } from '../shared.js';
 
@@ -65,34 +64,25 @@ function culpritOf(tasks: readonly Task[], spec: ServiceSpec, { since, blamed }:
 async function fromTask(app: App, spec: ServiceSpec, failure: Failure): Promise<Lines | undefined> {
   const task = culpritOf(await listTasks(app, listRequest({}, { name: [spec.name] })), spec, failure);
   if (!task) return undefined;
-  const call = app.control.ServiceLogs({ ref: task.id, options: { tail: LINES, stdout: true, stderr: true } });
-  const responses = await readAll<ServiceLogsResponse>(app, 'Control.ServiceLogs', call);
+  const request = { ref: task.id, options: { tail: LINES, stdout: true, stderr: true } };
+  const responses = await readAll(app, (signal) => app.cluster.stream('ServiceLogs', request, signal));
   const lines = responses.flatMap((response) => response.lines.map(({ data }) => data.toString().trimEnd()));
   return lines.length > 0 ? { name: taskName(task), lines } : undefined;
 }
 
 /** The rollback of a new service removes its tasks at once. */
 async function fromTimeline(app: App, { name }: ServiceSpec, { since }: Failure): Promise<Lines | undefined> {
-  const call = app.control.Timeline({ since: rfc3339(since), subjects: [name], types: ['task.last_lines'] });
-  const responses = await readAll<TimelineResponse>(app, 'Control.Timeline', call);
+  const request = { since: rfc3339(since), subjects: [name], types: ['task.last_lines'] };
+  const responses = await readAll(app, (signal) => app.cluster.stream('Timeline', request, signal));
   const entry = responses.flatMap(({ entries }) => entries).findLast(({ service }) => service === name);
   if (!entry?.subject) return undefined;
   return { name: entry.subject.name, lines: entry.log_lines.slice(-LINES).map((line) => line.trimEnd()) };
 }
 
-async function readAll<Response>(
-  { control, io }: App,
-  method: string,
-  call: AsyncIterable<Response> & { cancel(): void },
-): Promise<Response[]> {
-  const forget = io.clock.after(TIMEOUT_MS, () => call.cancel());
-  const responses: Response[] = [];
-  try {
-    for await (const response of call) responses.push(response);
-  } catch (error) {
-    throw streamError(control, method, error as Error);
-  } finally {
-    forget();
-  }
-  return responses;
+/** Returns nothing after a timeout, since the last lines would be missing. */
+function readAll<Response>({ io }: App, open: (signal: AbortSignal) => AsyncIterable<Response>): Promise<Response[]> {
+  return inTime(io.clock, { ms: TIMEOUT_MS }, async (signal) => {
+    const responses = await collect(open(signal));
+    return signal.aborted ? [] : responses;
+  });
 }

@@ -2,13 +2,11 @@ import { Option } from 'commander';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { makeConfig, makeNetwork, makeSecret } from '../../../proto/objects.js';
 import type { Service } from '../../../proto/types.js';
 import { waitForDependents } from '../../../stackfiles/deploy/dependents.js';
 import { waitForEnd } from '../../../stackfiles/deploy/wait.js';
 import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -23,10 +21,10 @@ interface Removal {
   name: string;
 }
 const METHODS = {
-  service: 'RemoveService',
-  secret: 'RemoveSecret',
-  config: 'RemoveConfig',
-  network: 'RemoveNetwork',
+  service: 'removeService',
+  secret: 'removeSecret',
+  config: 'removeConfig',
+  network: 'removeNetwork',
 } as const;
 
 /** How often to retry the removal of a network. Tasks are in it until they have stopped. */
@@ -82,32 +80,28 @@ async function everythingOf(app: App, stack: string): Promise<{ services: Servic
   const request = listRequest({}, { label: [`${STACK_LABEL}=${stack}`] });
   const [services, { secrets }, { configs }, { networks }] = await Promise.all([
     stackServices(app, stack),
-    unary(app.control, 'ListSecrets', request),
-    unary(app.control, 'ListConfigs', request),
-    unary(app.control, 'ListNetworks', request),
+    app.cluster.listSecrets(request),
+    app.cluster.listConfigs(request),
+    app.cluster.listNetworks(request),
   ]);
   const removal =
     (kind: Removal['kind']) =>
     ({ id, spec: { name } }: { id: string; spec: { name: string } }): Removal => ({ kind, id, name });
   return {
     services: dependentsFirst(services),
-    rest: [
-      ...secrets.map(makeSecret).map(removal('secret')),
-      ...configs.map(makeConfig).map(removal('config')),
-      ...networks.map(makeNetwork).map(removal('network')),
-    ],
+    rest: [...secrets.map(removal('secret')), ...configs.map(removal('config')), ...networks.map(removal('network'))],
   };
 }
 
 /**
  * Removes one object. If that fails, for example because another stack uses it, reports the error and returns false.
  */
-async function remove({ control, io }: App, { kind, id, name }: Removal, graceMs: Millis): Promise<boolean> {
+async function remove({ cluster, io }: App, { kind, id, name }: Removal, graceMs: Millis): Promise<boolean> {
   io.out(`Removing ${kind} ${name}\n`);
   let tries = kind === 'network' ? Math.ceil((limits.stop_wait_ms + graceMs) / RETRY_MS) : 1;
   for (;;) {
     try {
-      await unary(control, METHODS[kind], { ref: id });
+      await cluster[METHODS[kind]]({ ref: id });
       return true;
     } catch (error) {
       if (hasCode(error, 'NOT_FOUND')) return true; // another user was faster

@@ -1,9 +1,7 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
-import { makeCluster, storedNode } from '../../../proto/objects.js';
 import type { Cluster } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { collect } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
@@ -56,15 +54,15 @@ function checkFlags({ rotate, caCert, caKey, certExpiry, externalCa }: CaFlags):
 
 /** Prints the root that join tokens name, and on stderr the progress of a rotation. */
 async function show(app: App): Promise<void> {
-  const cluster = await clusterOf(app);
+  const cluster = await app.cluster.getCluster({});
   app.io.out(cluster.root_ca.certificate);
   if (cluster.root_ca.rotation) app.io.err(`${(await look(app)).lines.join('\n')}\n`);
 }
 
-async function rotate({ io, control }: App, { caCert, caKey, certExpiry, externalCa }: CaFlags): Promise<void> {
+async function rotate({ io, cluster }: App, { caCert, caKey, certExpiry, externalCa }: CaFlags): Promise<void> {
   const read = (path: string | undefined): Buffer => Buffer.from(path === undefined ? '' : io.readFile(path));
   const rotate_root = { certificate: read(caCert), key: read(caKey) };
-  const { version, spec, root_ca } = makeCluster(await unary(control, 'GetCluster', {}));
+  const { version, spec, root_ca } = await cluster.getCluster({});
   if (certExpiry !== undefined) spec.node_cert_expiry = parseDuration('--cert-expiry', certExpiry);
   if (externalCa) {
     const root = rotate_root.certificate;
@@ -74,11 +72,9 @@ async function rotate({ io, control }: App, { caCert, caKey, certExpiry, externa
   const targetOf = (cluster: Pick<Cluster, 'root_ca'>): string =>
     (cluster.root_ca.rotation ?? cluster.root_ca).certificate.toString('base64');
   const before = targetOf({ root_ca });
-  await unary(
-    control,
-    'UpdateCluster',
+  await cluster.updateCluster(
     { version: version.index, spec, rotate_root },
-    { isMade: (now) => targetOf(makeCluster(now)) !== before, shownBy: 'swarm ca' },
+    { isMade: (now) => targetOf(now) !== before, shownBy: 'swarm ca' },
   );
 }
 
@@ -89,7 +85,7 @@ async function converge(app: App, flags: WaitFlags): Promise<ExitCode> {
     return exitCodes.interrupted;
   }
   if (!flags.quiet) {
-    app.io.out((await clusterOf(app)).root_ca.certificate);
+    app.io.out((await app.cluster.getCluster({})).root_ca.certificate);
     app.io.err(
       'The join tokens have changed: "swarm join-token worker" and "swarm join-token manager" show them. Certificates of "swarm api cert" are revoked. Make a new backup: older ones have the old root.\n',
     );
@@ -98,8 +94,6 @@ async function converge(app: App, flags: WaitFlags): Promise<ExitCode> {
 }
 
 async function look(app: App): Promise<Look> {
-  const { nodes } = await unary(app.control, 'ListNodes', {});
-  return rotationLook(await clusterOf(app), nodes.map(storedNode));
+  const { nodes } = await app.cluster.listNodes({});
+  return rotationLook(await app.cluster.getCluster({}), nodes);
 }
-
-const clusterOf = async ({ control }: App): Promise<Cluster> => makeCluster(await unary(control, 'GetCluster', {}));

@@ -3,7 +3,6 @@ import { hasCode, messageOf } from '../../../lib/errors.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { encryptionStateOf, isBehindNat, isEncrypted, wireguardPortOf } from '../../../model/network/encryption.js';
 import { doubtLine } from '../../../model/volume/doubts.js';
-import { storedNode, storedTask } from '../../../proto/objects.js';
 import { unary } from '../../call.js';
 import type { App } from '../../app.js';
 import { isProblem, type Finding } from '../../../host/check.js';
@@ -14,7 +13,6 @@ import { exitCodes } from '../../exit-codes.js';
 import { swarmThere } from '../../remote/swarm-there.js';
 import { renderFindings } from '../../render/findings.js';
 import { problemLine } from '../../render/volume-backups.js';
-import { VERIFY_TIMEOUT_MS } from '../network/verify.js';
 import type { AddCommand } from '../shared.js';
 import { readBackupStates } from '../volume/backups.js';
 import { machineFor } from './machine.js';
@@ -112,13 +110,13 @@ async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
     return others.map((manager) => ({ name: manager, manager }));
   }
   const [{ nodes }, cluster, inUse] = await Promise.all([
-    unary(app.control, 'ListNodes', {}),
-    unary(app.control, 'GetCluster', {}),
+    app.cluster.listNodes({}),
+    app.cluster.getCluster({}),
     nodesInUse(app),
   ]);
   const port = cluster.data_path_port || DATA_PORT;
   const networksOf = networksFinder(app);
-  const others = nodes.map(storedNode).filter(({ id }) => id !== status.node_id);
+  const others = nodes.filter(({ id }) => id !== status.node_id);
   return others.map((node) => {
     const host = node.description?.data_path_addr || node.status.addr;
     const isInTunnel = encryptionStateOf(node) === 'ready';
@@ -139,13 +137,13 @@ async function peersOf(app: App, status: LocalStatus): Promise<Peer[]> {
  * Returns the nodes that run tasks in encrypted networks, and those that run tasks in other networks. Returns undefined
  * if no network is encrypted.
  */
-async function nodesInUse({ control }: App): Promise<{ encrypted: Set<string>; open: Set<string> } | undefined> {
-  const { networks } = await unary(control, 'ListNetworks', {});
+async function nodesInUse({ cluster }: App): Promise<{ encrypted: Set<string>; open: Set<string> } | undefined> {
+  const { networks } = await cluster.listNetworks({});
   const encrypted = networks.filter(({ spec }) => isEncrypted({ options: spec?.driver_config?.options ?? {} }));
   if (encrypted.length === 0) return undefined;
   const ids = new Set(encrypted.map(({ id }) => id));
-  const { tasks } = await unary(control, 'ListTasks', {});
-  const running = tasks.map(storedTask).filter(({ status }) => status.state === 'running');
+  const { tasks } = await cluster.listTasks({});
+  const running = tasks.filter(({ status }) => status.state === 'running');
   const nodesOf = (isMeant: (networkId: string) => boolean): Set<string> =>
     new Set(
       running
@@ -156,12 +154,12 @@ async function nodesInUse({ control }: App): Promise<{ encrypted: Set<string>; o
 }
 
 /** Asks the managers once for all nodes, and only if a check needs the answer. */
-function networksFinder({ control }: App): (nodeId: string) => Promise<NetworksThere> {
+function networksFinder({ cluster }: App): (nodeId: string) => Promise<NetworksThere> {
   let asked: Promise<(nodeId: string) => NetworksThere> | undefined;
   const unknown = (err: string): NetworksThere => ({ facts: 0, missing: [], err });
   const ask = async (): Promise<(nodeId: string) => NetworksThere> => {
     try {
-      const { nodes } = await unary(control, 'VerifyNetworks', {}, { timeoutMs: VERIFY_TIMEOUT_MS });
+      const { nodes } = await cluster.verifyNetworks({});
       return (id) => nodes.find(({ node_id }) => node_id === id) ?? unknown('it has just joined or left');
     } catch (error) {
       return () => unknown(messageOf(error));

@@ -70,7 +70,7 @@ async function follow(app: App, { filter = [], format = '', ...times }: Options)
   const { since, until } = parsePeriod(app.io, times);
   // On a host without a manager, the stream would stay open and empty. GetCluster fails there with the reason.
   const { manager } = await unary(app.local, 'GetStatus', {});
-  if (!manager) await unary(app.control, 'GetCluster', {});
+  if (!manager) await app.cluster.getCluster({});
   const answer = await new NodeEngine(app).streamOfSwarm('/events', {
     filters,
     since: since || undefined,

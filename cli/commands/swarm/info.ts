@@ -44,10 +44,10 @@ interface ClusterFacts {
 /**
  * Returns what only managers know. Returns undefined if the manager has no quorum, which the line `Quorum` reports.
  */
-async function factsOf({ control }: App, { manager }: LocalStatus): Promise<ClusterFacts | undefined> {
+async function factsOf(app: App, { manager }: LocalStatus): Promise<ClusterFacts | undefined> {
   if (!manager?.quorum) return undefined;
   try {
-    const cluster = await unary(control, 'GetCluster', {});
+    const cluster = await app.cluster.getCluster({});
     const { pools, prefix } = poolsOf(cluster);
     const { data_path_port, feature_level } = cluster;
     return {
@@ -55,9 +55,9 @@ async function factsOf({ control }: App, { manager }: LocalStatus): Promise<Clus
       subnet_size: prefix,
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
-      encryption: modeOf(cluster.spec?.network_encryption),
-      on_loss: cluster.spec?.on_loss ?? 'inherit',
-      keep_logs: keptText(cluster.spec?.log_retention, feature_level),
+      encryption: modeOf(cluster.spec.network_encryption),
+      on_loss: cluster.spec.on_loss ?? 'inherit',
+      keep_logs: keptText(cluster.spec.log_retention, feature_level),
     };
   } catch (error) {
     // The quorum was lost between the two requests. The other facts are still shown.

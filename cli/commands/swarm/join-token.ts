@@ -1,6 +1,4 @@
 import { Argument } from 'commander';
-import { makeCluster } from '../../../proto/objects.js';
-import { unary } from '../../call.js';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
 import { joinInstructions } from './options.js';
@@ -14,7 +12,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<{ quiet?: boolean; rotate?: boolean }>(async ([operand], { quiet, rotate }) => {
         const role = operand === 'manager' ? 'manager' : 'worker';
-        let cluster = makeCluster(await unary(app.control, 'GetCluster', {}));
+        let cluster = await app.cluster.getCluster({});
         if (rotate) {
           const { version, spec, root_ca: before } = cluster;
           const request = { version: version.index, spec, [`rotate_${role}_token`]: true };
@@ -23,7 +21,7 @@ export const addCommand: AddCommand = (command, app) => {
             isMade: (now: { root_ca: { [key in typeof key]: string } | null }) => now.root_ca?.[key] !== before[key],
             shownBy: `swarm join-token ${role}`,
           };
-          cluster = makeCluster(await unary(app.control, 'UpdateCluster', request, options));
+          cluster = await app.cluster.updateCluster(request, options);
           if (!quiet) app.io.out(`Successfully rotated ${role} join token.\n\n`);
         }
         const token = joinTokenOf(cluster, role);

@@ -57,7 +57,7 @@ async function healthOf(app: App): Promise<Health> {
     return alone(`No manager runs here. To see the whole cluster, run "swarm status" on a manager${where}`);
   }
   try {
-    const health = await unary(app.control, 'GetHealth', {});
+    const health = await app.cluster.getHealth({});
     // Without a majority, this node's own trouble is only a result of that.
     return health.is_own_copy ? health : { ...health, troubles: [...health.troubles, ...troubles] };
   } catch (error) {

@@ -1,5 +1,5 @@
 import { DAY, parseTime, rfc3339 } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -10,8 +10,6 @@ import type { EntryType, TimelineEntry } from '../../../model/timeline/types.js'
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
 import type { App, Io } from '../../app.js';
-import { unary } from '../../call.js';
-import { streamError } from '../../clients.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parsePeriod, TIMES_HELP, zoneOf } from '../../flags/period.js';
 import { parseWord } from '../../flags/units.js';
@@ -94,18 +92,11 @@ function periodOf(io: Io, options: Options): { since: string; until: string } {
 }
 
 /** Ends without an error when `signal` is aborted. */
-async function* read({ control }: App, request: Request, signal?: AbortSignal): AsyncGenerator<TimelineResponse> {
-  const call = control.Timeline(request);
-  const cancel = (): void => call.cancel();
-  signal?.addEventListener('abort', cancel);
+async function* read({ cluster }: App, request: Request, signal?: AbortSignal): AsyncGenerator<TimelineResponse> {
   try {
-    yield* call as AsyncIterable<TimelineResponse>;
-  } catch (error) {
-    if (signal?.aborted) return;
-    const cause = streamError(control, 'Control.Timeline', error as Error);
-    throw cause.code === 'UNIMPLEMENTED' ? swarmError('NO_TIMELINE', {}, { cause }) : cause;
-  } finally {
-    signal?.removeEventListener('abort', cancel);
+    yield* cluster.stream('Timeline', request, signal);
+  } catch (cause) {
+    throw hasCode(cause, 'UNIMPLEMENTED') ? swarmError('NO_TIMELINE', {}, { cause }) : cause;
   }
 }
 
@@ -155,7 +146,7 @@ async function remark(app: App, shown: Shown): Promise<void> {
   if (!hasMajority) {
     say('Warning: this manager has no contact with a majority of the managers. Its copy may lack the latest entries.');
   } else {
-    const { feature_level: level = 0 } = await unary(app.control, 'GetCluster', {});
+    const { feature_level: level = 0 } = await app.cluster.getCluster({});
     if (level < MONITORING_LEVEL)
       say(
         `Warning: the swarm has feature level ${level}, so the timeline has no authors, deploys, last log lines or exec. Upgrade swarm-ts on all managers, which "swarm node ls" lists.`,
@@ -187,7 +178,7 @@ async function checkExists(app: App, ref: string, hasMajority: boolean): Promise
   for await (const { entries } of read(app, { types: NAMING }))
     for (const { stack, service, node } of entries) names.add(stack).add(service).add(node);
   if (hasMajority) {
-    const { services } = await unary(app.control, 'ListServices', listRequest({}));
+    const { services } = await app.cluster.listServices(listRequest({}));
     for (const { service } of services)
       names.add(service?.spec?.name ?? '').add(service?.spec?.labels[STACK_LABEL] ?? '');
     for (const name of (await nodeNames(app, true)).values()) names.add(name);

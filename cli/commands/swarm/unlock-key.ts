@@ -1,6 +1,4 @@
 import { swarmError } from '../../../lib/errors.js';
-import { makeCluster } from '../../../proto/objects.js';
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -10,13 +8,13 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action<{ quiet?: boolean; rotate?: boolean }>(async (_, { quiet, rotate }) => {
         if (rotate) {
-          const { spec, version } = makeCluster(await unary(app.control, 'GetCluster', {}));
+          const { spec, version } = await app.cluster.getCluster({});
           const request = { version: version.index, spec, rotate_unlock_key: true };
           // A cluster does not show its key, so only the user can tell whether it has changed.
-          await unary(app.control, 'UpdateCluster', request, { isMade: () => false, shownBy: 'swarm unlock-key' });
+          await app.cluster.updateCluster(request, { isMade: () => false, shownBy: 'swarm unlock-key' });
           if (!quiet) app.io.out('Successfully rotated manager unlock key.\n\n');
         }
-        const { unlock_key: key } = await unary(app.control, 'GetUnlockKey', {});
+        const { unlock_key: key } = await app.cluster.getUnlockKey({});
         if (key === '') throw swarmError('NO_UNLOCK_KEY', {});
         app.io.out(quiet ? `${key}\n` : unlockInstructions(key));
       }),

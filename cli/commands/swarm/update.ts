@@ -5,10 +5,8 @@ import { checkAlertDelay } from '../../../model/health/times.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
 import { checkRoutesAvailable } from '../../../model/route/available.js';
 import { runsCommands } from '../../../model/volume/methods/table.js';
-import { makeCluster, storedNode } from '../../../proto/objects.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { addFlags, applyFlags, collect, isAnyGiven, text, withoutDefaults } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
 import { routeSettingFlags } from '../../flags/route-settings.js';
@@ -68,7 +66,7 @@ export const addCommand: AddCommand = (command, app) => {
         return app.io.out(command.helpInformation());
       const typed = acmeEabKey === '-' ? await app.io.readSecret('Key of the external account: ') : undefined;
       const readFile = (path: string): string => (path === '-' && typed !== undefined ? typed : app.io.readFile(path));
-      const cluster = makeCluster(await unary(app.control, 'GetCluster', {}));
+      const cluster = await app.cluster.getCluster({});
       if (isOfRoutes) checkRoutesAvailable(cluster);
       const locked = cluster.spec.encryption_config?.auto_lock_managers === true;
       const wasOff = cluster.spec.exec_off;
@@ -83,7 +81,7 @@ export const addCommand: AddCommand = (command, app) => {
         default_addr_pool: pools ?? cluster.default_addr_pool,
         subnet_size: size === undefined ? cluster.subnet_size : parseMaskLength(size),
       };
-      await unary(app.control, 'UpdateCluster', {
+      await app.cluster.updateCluster({
         version: cluster.version.index,
         spec: cluster.spec,
         ...(isOfPools && { address_pools }),
@@ -93,7 +91,7 @@ export const addCommand: AddCommand = (command, app) => {
       if (command.getOptionValueSource('encryption') === 'cli') await warnOfUnableNodes(app, cluster);
       if (cluster.spec.exec_off && !wasOff) await warnOfBackups(app);
       if (locked || cluster.spec.encryption_config?.auto_lock_managers !== true) return;
-      const { unlock_key: key } = await unary(app.control, 'GetUnlockKey', {});
+      const { unlock_key: key } = await app.cluster.getUnlockKey({});
       app.io.out(unlockInstructions(key));
     }),
   );
@@ -105,8 +103,8 @@ function warnOfMissingContact(app: App, { acme }: ClusterSpec): void {
 }
 
 async function warnOfUnableNodes(app: App, cluster: Cluster): Promise<void> {
-  const { nodes } = await unary(app.control, 'ListNodes', {});
-  app.io.err(asLines(unableNodes(cluster, nodes.map(storedNode)).map((text) => `Warning: ${text}`)));
+  const { nodes } = await app.cluster.listNodes({});
+  app.io.err(asLines(unableNodes(cluster, nodes).map((text) => `Warning: ${text}`)));
 }
 
 async function warnOfBackups(app: App): Promise<void> {

@@ -6,7 +6,6 @@ import { ensureFolder } from '../../../lib/files.js';
 import { decodeBackup } from '../../../proto/backup-file.js';
 import type { App, Io } from '../../app.js';
 import { fetchBackup } from '../../backup-files.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { collect } from '../../flags/define.js';
 import { parseDuration } from '../../flags/units.js';
@@ -80,7 +79,7 @@ async function upgrade(app: App, file: string | undefined, options: Options): Pr
         io.err('Nothing was changed. To upgrade without the question, add --yes.\n');
         return exitCodes.failed;
       }
-      const { unlock_key: unlockKey } = await unary(app.control, 'GetUnlockKey', {});
+      const { unlock_key: unlockKey } = await app.cluster.getUnlockKey({});
       await saveBackup(app, backup);
       const say = (line: string): void => io.err(`${line}\n`);
       await carryOut({ plan, archive, hosts, view, unlockKey, timeout, clock: io.clock, say });

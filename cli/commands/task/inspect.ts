@@ -2,7 +2,7 @@ import type { Task } from '../../../proto/types.js';
 import { renderInspect } from '../../render/inspect.js';
 import { withAttachments } from '../../../model/json/task.js';
 import { exact } from '../../render/visible.js';
-import { addInspectOptions, forEach, getTask, listNetworks, type AddCommand } from '../shared.js';
+import { addInspectOptions, forEach, listNetworks, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<task...>', 'names, ids or beginnings of ids');
@@ -10,7 +10,7 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<{ format?: string }>(async (refs, { format }) => {
       const tasks: Task[] = [];
       const code = await forEach(app, refs, async (ref) => {
-        tasks.push(await getTask(app, ref));
+        tasks.push(await app.cluster.getTask({ ref }));
       });
       const networks = tasks.some((task) => task.networks.length > 0) ? await listNetworks(app) : [];
       app.io.out(

@@ -1,5 +1,4 @@
 import { makeTask } from '../../../proto/objects.js';
-import { unary } from '../../call.js';
 import { asAsked } from '../../render/visible.js';
 import { renderWhy } from '../../render/why.js';
 import { nodeNames, type AddCommand } from '../shared.js';
@@ -20,7 +19,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nExample:\n  swarm task why web.1')
     .action(
       app.action<Options>(async ([ref = ''], { format, resolve }) => {
-        const answer = await unary(app.control, 'ExplainTask', { ref });
+        const answer = await app.cluster.explainTask({ ref });
         const task = makeTask(answer.task ?? {});
         const nodes = await nodeNames(app, resolve);
         app.io.out(asAsked(renderWhy({ ...answer, task }, nodes, format ?? ''), format));

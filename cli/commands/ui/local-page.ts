@@ -11,7 +11,6 @@ import { LOOPBACK } from '../../../web/server/http/guards.js';
 import { PageServer } from '../../../web/server/http/page-server.js';
 import type { App, Io } from '../../app.js';
 import { authorOf, userOf } from '../../author.js';
-import { unary } from '../../call.js';
 import { connectControl } from '../../clients.js';
 import { clusterClient } from '../../cluster-client.js';
 import { dockerClient } from '../../containers/engine.js';
@@ -26,12 +25,12 @@ export async function serveLocally(
   const { io, endpoint } = app;
   const [files] = await Promise.all([Files.load(), checkManager(app)]);
   // The page itself shows when the daemon is slow. Notices about each call would fill the terminal.
-  const control = connectControl(endpoint, { ...io, err: () => undefined });
+  const cluster = clusterClient(connectControl(endpoint, { ...io, err: () => undefined }));
   const docker = dockerClient(endpoint, { keepAlive: false });
   const log = createLog('error', { write: (line) => io.err(line) });
   const signIns = new LocalSignIns(io);
   const { clock, random, version } = io;
-  const backend = { cluster: clusterClient(control), docker, localSignIns: signIns, clock, random, log };
+  const backend = { cluster, docker, localSignIns: signIns, clock, random, log };
   const page = new PageServer({
     backend,
     signIns,
@@ -61,13 +60,13 @@ export async function serveLocally(
   } finally {
     page.close();
     await front.close();
-    control.close();
+    cluster.close();
   }
 }
 
 /** Throws why the daemon has no manager, or DAEMON_TOO_OLD. Unlike most calls, this one needs no majority. */
-async function checkManager({ control, io }: App): Promise<void> {
-  const { is_own_copy } = await unary(control, 'GetHealth', {}).catch((error: unknown) => {
+async function checkManager({ cluster, io }: App): Promise<void> {
+  const { is_own_copy } = await cluster.getHealth({}).catch((error: unknown) => {
     throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('PAGE_DAEMON_TOO_OLD', {}, { cause: error }) : error;
   });
   if (is_own_copy) io.err("Warning: the managers have no majority. The web UI shows this manager's own copy.\n");

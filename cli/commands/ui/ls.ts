@@ -1,7 +1,6 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { humanDuration, naturalOrder } from '../../../lib/human.js';
 import type { Grant } from '../../../proto/gen/swarm/v1/Grant.js';
-import { unary } from '../../call.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
 import { listFormat, type AddCommand, type ListOptions } from '../shared.js';
@@ -26,7 +25,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText('after', '\nThe sign-ins of a running "swarm ui" are not listed: they end with that command.')
     .action(
       app.action<ListOptions>(async (_, options) => {
-        const { grants } = await unary(app.control, 'ListGrants', {});
+        const { grants } = await app.cluster.listGrants({});
         grants.sort((a, b) => naturalOrder(a.name, b.name) || parseTime(a.created_at) - parseTime(b.created_at));
         app.io.out(exact(renderList(grants, columnsAt(app.io.clock.now()), listFormat(options))));
       }),

@@ -1,4 +1,3 @@
-import { unary } from '../../call.js';
 import { forEach, type AddCommand } from '../shared.js';
 import { SHOWN_BY } from './ls.js';
 
@@ -9,7 +8,7 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action((refs) =>
         forEach(app, refs, async (ref) => {
-          const { grants } = await unary(app.control, 'RevokeGrants', { ref }, SHOWN_BY);
+          const { grants } = await app.cluster.revokeGrants({ ref }, SHOWN_BY);
           for (const { id, name, credential } of grants)
             app.io.out(`The ${credential === 'link' ? 'link' : 'sign-in'} ${id} of ${name} has ended.\n`);
         }),

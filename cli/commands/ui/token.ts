@@ -2,7 +2,6 @@ import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { linkTo, pageOrigins } from '../../../model/access/page-address.js';
 import { USUAL_PAGE_FLAG } from '../../../model/access/page-flags.js';
-import { storedNode } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { howToAddFlag } from '../../daemon.js';
@@ -35,11 +34,11 @@ Example:
     )
     .action(
       app.action<Options>(async ([name = ''], options) => {
-        const { io, control } = app;
+        const { io, cluster } = app;
         const rights = rightsOf(options);
         const lifetime = millisToNanos(parseSpan('--expires', options.expires));
         const origin = options.url === undefined ? await servedOrigin(app) : parseOrigin(options.url);
-        const { token } = await unary(control, 'AddGrant', { name, ...rights, lifetime }, SHOWN_BY);
+        const { token } = await cluster.addGrant({ name, ...rights, lifetime }, SHOWN_BY);
         const link = linkTo(origin, token);
         if (io.hasColours) io.err(exact(`${qrCode(link)}\n`));
         io.out(`${link}\n`);
@@ -52,10 +51,10 @@ Example:
 };
 
 /** Prefers this host. Throws PAGE_NOT_SERVED. */
-async function servedOrigin({ control, local, io, host }: App): Promise<string> {
-  const { nodes } = await unary(control, 'ListNodes', {});
+async function servedOrigin({ cluster, local, io, host }: App): Promise<string> {
+  const { nodes } = await cluster.listNodes({});
   const { node_id: here } = await unary(local, 'GetStatus', {});
-  const [origin] = pageOrigins(nodes.map(storedNode), here);
+  const [origin] = pageOrigins(nodes, here);
   if (origin === undefined) throw swarmError('PAGE_NOT_SERVED', { remedy: howToAddFlag(io, host, USUAL_PAGE_FLAG) });
   return origin;
 }

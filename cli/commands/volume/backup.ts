@@ -1,5 +1,4 @@
 import { swarmError } from '../../../lib/errors.js';
-import { unary } from '../../call.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, follow, type FollowFlags } from './follow.js';
 
@@ -19,7 +18,7 @@ A backup that is empty, or below a quarter of the last good one, is stored as su
     .action(
       app.action<FollowFlags & { accept?: boolean }>(async ([ref = ''], flags) => {
         const { accept = false } = flags;
-        const volume = await unary(app.control, 'BackupVolume', { ref, accept }, { shownBy: 'swarm volume backups' });
+        const volume = await app.cluster.backupVolume({ ref, accept }, { shownBy: 'swarm volume backups' });
         if (accept && !(volume.operation ?? volume.history.at(-1))?.accept)
           throw swarmError('BACKUP_NOT_ACCEPTED', { name: ref });
         return follow(app, [{ volume, ref }], flags);

@@ -1,8 +1,6 @@
 import { nodeName } from '../../../model/node/name.js';
 import { doubtLine, type Doubt } from '../../../model/volume/doubts.js';
-import { storedNode, storedVolume } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import {
   backupStates,
@@ -40,11 +38,10 @@ export const addCommand: AddCommand = (command, app) => {
 
 /** `doubts`: about the data of all volumes, also of those without backups. */
 export async function readBackupStates(app: App): Promise<{ states: BackupState[]; doubts: Doubt[] }> {
-  const [{ volumes }, targets] = await Promise.all([unary(app.control, 'ListVolumes', {}), listTargets(app)]);
-  const all = volumes.map(storedVolume);
+  const [{ volumes: all }, targets] = await Promise.all([app.cluster.listVolumes({}), listTargets(app)]);
   // Only the advice for a suspect backup names nodes.
   const needsNames = all.some(({ backup_status }) => backup_status.suspect);
-  const nodes = needsNames ? (await unary(app.control, 'ListNodes', {})).nodes.map(storedNode) : [];
+  const nodes = needsNames ? (await app.cluster.listNodes({})).nodes : [];
   const names = new Map(nodes.map((node) => [node.id, nodeName(node)]));
   return { states: backupStates(all, targets, names, app.io.clock.now()), doubts: await doubtsAbout(app, all, all) };
 }
@@ -59,7 +56,7 @@ async function showStates(app: App, format: string): Promise<void> {
 
 async function showStored(app: App, wish: Required<Options> & { ref: string }): Promise<ExitCode> {
   const { ref, target, cluster: cluster_id, format } = wish;
-  const { repositories } = await unary(app.control, 'ListBackups', { ref, target, cluster_id }, THROUGH_NODE);
+  const { repositories } = await app.cluster.listBackups({ ref, target, cluster_id }, THROUGH_NODE);
   const isOwn = ref !== '' && target + cluster_id === '' && repositories.length === 1;
   app.io.out(exact(renderSnapshots(repositories, { format, withOrigin: !isOwn }, app.io.clock.now())));
   if (format === '') app.io.out(asLines(spanLines(repositories, !isOwn)));

@@ -1,4 +1,3 @@
-import { unary } from '../../call.js';
 import { forEach, type AddCommand } from '../shared.js';
 
 export const addVolumeCancel: AddCommand = (command, app) => {
@@ -8,7 +7,7 @@ export const addVolumeCancel: AddCommand = (command, app) => {
     .action(
       app.action((refs) =>
         forEach(app, refs, async (ref) => {
-          await unary(app.control, 'CancelVolumeOperation', { ref }, { shownBy: 'swarm volume ls' });
+          await app.cluster.cancelVolumeOperation({ ref }, { shownBy: 'swarm volume ls' });
           app.io.out(`${ref}\n`);
         }),
       ),

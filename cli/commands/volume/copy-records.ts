@@ -1,7 +1,6 @@
 /** What `swarm volume cp` has to do with the managers' records of volumes. */
 import { hasCode, messageOf, SwarmError } from '../../../lib/errors.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import type { NodeVolume } from '../../containers/volume.js';
 import { copiesOf, copyRef, volumeRef } from '../../../model/volume/refs.js';
 import { nodeNames } from '../shared.js';
@@ -24,7 +23,7 @@ export async function noteCopy(
   source: NodeVolume | undefined,
 ): Promise<string[]> {
   try {
-    await unary(app.control, 'NoteVolumeCopy', { node: node.nodeId, name }, { shownBy: 'swarm volume ls' });
+    await app.cluster.noteVolumeCopy({ node: node.nodeId, name }, { shownBy: 'swarm volume ls' });
     const all = await listVolumes(app);
     const { volume, state } =
       all.flatMap(copiesOf).find((one) => one.nodeId === node.nodeId && one.name === name) ?? {};

@@ -5,11 +5,8 @@ import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { exactRef } from '../../../model/volume/names.js';
 import { suspectAdvice } from '../../../model/volume/suspect.js';
-import type { Volume as VolumeAnswer } from '../../../proto/gen/swarm/v1/Volume.js';
-import { storedVolume } from '../../../proto/objects.js';
 import type { BackupStatus, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { poll, type Look } from '../../progress/poll.js';
 import { operationEnding, operationLine } from '../../../model/volume/operation-words.js';
@@ -22,7 +19,7 @@ export interface FollowFlags {
 
 export interface Started {
   /** The answer to the request that has stored the operation. */
-  volume: VolumeAnswer;
+  volume: Volume;
   /** How the user names the volume. */
   ref: string;
 }
@@ -35,7 +32,7 @@ export const addFollowOptions = (command: Command): Command =>
 /** Shows progress until the operations have ended, and then their results. After Ctrl-C, they continue. */
 export async function follow(app: App, started: readonly Started[], flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
-  const followed = started.map(({ volume, ref }) => new Followed(storedVolume(volume), ref));
+  const followed = started.map(({ volume, ref }) => new Followed(volume, ref));
   const look = async (): Promise<Look> => {
     for (const one of followed) await one.refresh(app);
     const running = followed.filter(({ isRunning }) => isRunning);
@@ -79,9 +76,7 @@ class Followed {
 
   async refresh(app: App): Promise<void> {
     if (!this.isRunning) return;
-    const { operation, history, backup_status } = storedVolume(
-      await unary(app.control, 'GetVolume', { ref: exactRef(this.#volume) }),
-    );
+    const { operation, history, backup_status } = await app.cluster.getVolume({ ref: exactRef(this.#volume) });
     const found = [operation, ...history].find((each) => each?.id === this.operation.id);
     if (!found) throw swarmError('VOLUME_RESULT_GONE', { kind: this.operation.kind, name: this.ref });
     this.operation = found;

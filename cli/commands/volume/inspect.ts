@@ -4,7 +4,7 @@ import { renderInspect } from '../../render/inspect.js';
 import { asAsked, asLines } from '../../render/visible.js';
 import { renderVolumePretty } from '../../render/volume-records.js';
 import { addInspectOptions, forEach, nodeNames, type AddCommand } from '../shared.js';
-import { doubtsAbout, getVolume, VOLUME_REF } from './records.js';
+import { doubtsAbout, VOLUME_REF } from './records.js';
 
 export const addVolumeInspect: AddCommand = (command, app) => {
   addInspectOptions(command.argument('<volume...>', VOLUME_REF), true, '{{.NodeID}}')
@@ -12,7 +12,7 @@ export const addVolumeInspect: AddCommand = (command, app) => {
     .action(
       app.action<{ format?: string; pretty?: boolean }>(async (refs, { format = '', pretty = false }) => {
         const found: Volume[] = [];
-        const code = await forEach(app, refs, async (ref) => void found.push(await getVolume(app, ref)));
+        const code = await forEach(app, refs, async (ref) => void found.push(await app.cluster.getVolume({ ref })));
         const names = await nodeNames(app, pretty);
         if (pretty) for (const volume of found) app.io.out(renderVolumePretty(volume, names, app.io.clock.now()));
         else app.io.out(asAsked(renderInspect(found, format), format));

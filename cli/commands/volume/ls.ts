@@ -1,9 +1,7 @@
 import type { EngineVolume } from '../../../engine/archives/volume-folder.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { storedNode } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { NodeEngine } from '../../containers/engine.js';
 import { findNodes, onEach } from '../../containers/node-engines.js';
 import type { ExitCode } from '../../exit-codes.js';
@@ -71,14 +69,14 @@ async function list(app: App, { node: refs = [], all, format = '' }: Options): P
 async function readStored(app: App): Promise<Omit<Listing, 'answers' | 'anonymous'>> {
   const [tasks, { nodes }, { services }, records] = await Promise.all([
     listTasks(app, { filters: { 'desired-state': { values: ['running'] } } }),
-    unary(app.control, 'ListNodes', {}),
-    unary(app.control, 'ListServices', {}),
+    app.cluster.listNodes({}),
+    app.cluster.listServices({}),
     listVolumes(app),
   ]);
   return {
     tasks,
     records,
-    nodes: new Map(nodes.map((node) => [node.id, storedNode(node)])),
+    nodes: new Map(nodes.map((node) => [node.id, node])),
     services: new Set(services.flatMap(({ service }) => service?.spec?.name ?? [])),
   };
 }
@@ -102,9 +100,9 @@ async function askNodes(app: App, refs: readonly string[], withSizes: boolean) {
 }
 
 /** The list is useful without the sizes, which an old or slow node does not tell. */
-async function measure({ control }: App, nodeId: string): Promise<[string, NodeVolumes['bytes']]> {
+async function measure({ cluster }: App, nodeId: string): Promise<[string, NodeVolumes['bytes']]> {
   try {
-    const { bytes } = await unary(control, 'MeasureVolumes', { ref: nodeId }, { timeoutMs: limits.volume_survey_ms });
+    const { bytes } = await cluster.measureVolumes({ ref: nodeId }, { timeoutMs: limits.volume_survey_ms });
     return [nodeId, new Map(Object.entries(bytes))];
   } catch (error) {
     if (error instanceof SwarmError) return [nodeId, new Map()];
@@ -113,9 +111,9 @@ async function measure({ control }: App, nodeId: string): Promise<[string, NodeV
 }
 
 /** An older manager does not know them. */
-async function anonymousVolumes({ control }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
+async function anonymousVolumes({ cluster }: App, node_ids: string[]): Promise<AnonymousVolume[]> {
   try {
-    return (await unary(control, 'ListAnonymousVolumes', { node_ids })).volumes;
+    return (await cluster.listAnonymousVolumes({ node_ids })).volumes;
   } catch (error) {
     if (error instanceof SwarmError) return [];
     throw error;

@@ -1,6 +1,5 @@
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { warningsAboutMoves } from '../../../model/warnings/volume-move.js';
-import { unary } from '../../call.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
@@ -34,7 +33,7 @@ Example:
       const request = { ref, node: node === undefined ? '' : (await findNode(app, node)).id, max_pause };
       for (const warning of await warningsAboutMoves(contextOf(app), [request])) app.io.err(`Warning: ${warning}\n`);
       try {
-        const volume = await unary(app.control, 'MoveVolume', request, { shownBy: 'swarm volume ls' });
+        const volume = await app.cluster.moveVolume(request);
         return await follow(app, [{ volume, ref }], flags);
       } catch (error) {
         if (!hasCode(error, 'MOVE_NEEDLESS')) throw error;

@@ -6,9 +6,7 @@ import { taskName } from '../../../model/task/name.js';
 import { doubtLine } from '../../../model/volume/doubts.js';
 import { volumeFacts } from '../../../model/warnings/volume-facts.js';
 import { unchosenWarnings } from '../../../model/warnings/volumes.js';
-import { storedService } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { contextOf } from '../../cluster-client.js';
 import { naturalOrder } from '../../../lib/human.js';
 import type { ServiceRow } from '../../render/service.js';
@@ -49,7 +47,7 @@ async function waitingLines(app: App, rows: readonly ServiceRow[]): Promise<stri
 export async function warnOfUnchosen(app: App): Promise<void> {
   const facts = await volumeFacts(contextOf(app));
   if (facts?.cluster.spec.on_loss !== 'inherit' || facts.volumes.length === 0) return;
-  const { services } = await unary(app.control, 'ListServices', {});
-  const specs = services.map(({ service }) => storedService(service).spec);
+  const { services } = await app.cluster.listServices({});
+  const specs = services.map(({ service }) => service.spec);
   app.io.err(asLines(unchosenWarnings(specs, facts).map((text) => `Warning: ${text}`)));
 }

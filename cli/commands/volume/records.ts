@@ -1,28 +1,23 @@
 /** Reads the managers' records of volumes. */
 import { hasCode } from '../../../lib/errors.js';
 import { doubtKinds, doubtsOf, doubtView, type Doubt } from '../../../model/volume/doubts.js';
-import { makeVolume, storedNode } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 
 export const VOLUME_REF = 'its name, or NODE:VOLUME if several nodes have separate data under the name';
-
-export const getVolume = async ({ control }: App, ref: string): Promise<Volume> =>
-  makeVolume(await unary(control, 'GetVolume', { ref }));
 
 /** Returns what is uncertain about these volumes. `all`: the records of the cluster, if the caller has them. */
 export async function doubtsAbout(app: App, volumes: readonly Volume[], all?: readonly Volume[]): Promise<Doubt[]> {
   if (volumes.every((volume) => doubtKinds(volume).length === 0)) return [];
-  const { nodes } = await unary(app.control, 'ListNodes', {});
-  const view = doubtView(all ?? (await listVolumes(app)), nodes.map(storedNode));
+  const { nodes } = await app.cluster.listNodes({});
+  const view = doubtView(all ?? (await listVolumes(app)), nodes);
   return volumes.flatMap((volume) => doubtsOf(volume, view));
 }
 
 /** An older manager has no records. */
-export async function listVolumes({ control }: App): Promise<Volume[]> {
+export async function listVolumes({ cluster }: App): Promise<Volume[]> {
   try {
-    return (await unary(control, 'ListVolumes', {})).volumes.map(makeVolume);
+    return (await cluster.listVolumes({})).volumes;
   } catch (error) {
     if (hasCode(error, 'UNIMPLEMENTED')) return [];
     throw error;

@@ -5,9 +5,8 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { offsetText } from '../../../lib/time-zone.js';
 import { MOMENTS_LEVEL, VERIFIED_LEVEL } from '../../../model/features/table.js';
 import { checkLevel } from '../../../model/route/available.js';
-import type { Volume } from '../../../proto/gen/swarm/v1/Volume.js';
+import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { parseMoment, TIMES_HELP, zoneOf } from '../../flags/period.js';
 import { localTime } from '../../render/timeline.js';
 import { confirm, type AddCommand } from '../shared.js';
@@ -73,11 +72,11 @@ Examples:
         const { at, before_revision } = await momentFor(app, options);
         const { allowPartial: allow_partial = false } = options;
         if (allow_partial)
-          checkLevel(await unary(app.control, 'GetCluster', {}), { name: '--allow-partial', level: VERIFIED_LEVEL });
+          checkLevel(await app.cluster.getCluster({}), { name: '--allow-partial', level: VERIFIED_LEVEL });
         const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at, allow_partial };
         const call = { ...THROUGH_NODE, shownBy: `swarm volume inspect ${shellQuote(ref)}` };
         const request = (replace: boolean): Promise<Volume> =>
-          unary(app.control, 'RestoreVolume', { ref, node, backup, test, replace, before_revision }, call);
+          app.cluster.restoreVolume({ ref, node, backup, test, replace, before_revision }, call);
         const volume = await request(options.replace ?? false).catch(async (error: unknown) => {
           if (!hasCode(error, 'RESTORE_REPLACES')) throw error;
           if (await confirm(app, `Warning: ${messageOf(error)}. Continue?`)) return request(true);
@@ -95,7 +94,7 @@ async function momentFor(app: App, options: Options): Promise<{ at: string; befo
   const at = options.at === undefined ? undefined : pastMoment(app, options.at);
   // An older manager would ignore both, and restore the last backup.
   if (at !== undefined || before_revision > 0)
-    checkLevel(await unary(app.control, 'GetCluster', {}), { name: 'point-in-time recovery', level: MOMENTS_LEVEL });
+    checkLevel(await app.cluster.getCluster({}), { name: 'point-in-time recovery', level: MOMENTS_LEVEL });
   if (at === undefined) return { at: '', before_revision };
   if (!options.quiet) io.err(`Going back to ${withZone(app, at)}.\n`);
   return { at: rfc3339(at), before_revision };

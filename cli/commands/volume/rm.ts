@@ -2,13 +2,12 @@ import { checkVolumeName } from '../../../engine/archives/volume-name.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import type { ExitCode } from '../../exit-codes.js';
 import { asLines } from '../../render/visible.js';
 import { copiesOf, copyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
 import { forEach, nodeNames, type AddCommand } from '../shared.js';
-import { doubtsAbout, getVolume, listVolumes } from './records.js';
+import { doubtsAbout, listVolumes } from './records.js';
 
 interface Options {
   stale?: boolean;
@@ -58,7 +57,8 @@ function targetOf(ref: string): Target {
 }
 
 async function staleCopies(app: App, refs: readonly string[]): Promise<Target[]> {
-  const volumes = refs.length > 0 ? await Promise.all(refs.map((ref) => getVolume(app, ref))) : await listVolumes(app);
+  const volumes =
+    refs.length > 0 ? await Promise.all(refs.map((ref) => app.cluster.getVolume({ ref }))) : await listVolumes(app);
   const stale = volumes.flatMap(copiesOf).filter(({ state }) => state === 'stale');
   if (stale.length === 0) app.io.err('There is no stale copy.\n');
   const split = (await doubtsAbout(app, volumes)).filter(({ kind }) => kind === 'split');
@@ -71,7 +71,7 @@ function remove(app: App, targets: readonly Target[], force: boolean): Promise<E
   const options = { shownBy: 'swarm volume ls', timeoutMs: limits.volume_removal_ms };
   return forEach(app, targets, async ({ node, name, shown }) => {
     const copy = { node: (await findNode(app, node)).id, name };
-    await unary(app.control, 'RemoveVolumeCopy', { copy, force }, options);
+    await app.cluster.removeVolumeCopy({ copy, force }, options);
     app.io.out(asLines([shown]));
   });
 }

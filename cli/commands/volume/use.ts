@@ -1,15 +1,13 @@
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { someOf } from '../../../lib/some-of.js';
-import { makeVolume } from '../../../proto/objects.js';
 import type { App } from '../../app.js';
-import { unary } from '../../call.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { asLines } from '../../render/visible.js';
 import { copiesOf, copyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
 import { confirm, nodeNames, type AddCommand } from '../shared.js';
-import { getVolume, VOLUME_REF } from './records.js';
+import { VOLUME_REF } from './records.js';
 
 interface Options {
   empty?: boolean;
@@ -40,7 +38,7 @@ const spreadNote = (services: readonly string[]): string =>
   `Replicas of ${someOf(services)} on other nodes go on with their own copies, until the volume has "x-shared: true".`;
 
 async function agreesToEmpty(app: App, ref: string): Promise<boolean> {
-  const { name } = await getVolume(app, ref);
+  const { name } = await app.cluster.getVolume({ ref });
   return confirm(app, `The services of ${name} will start without their data. Continue?`);
 }
 
@@ -52,9 +50,7 @@ async function use(app: App, ref: string, node: string | undefined, { empty, for
     app.io.err('Nothing has changed. In a script, add --force.\n');
     return exitCodes.failed;
   }
-  const volume = makeVolume(
-    await unary(app.control, 'UseVolume', { ref, node: nodeId }, { shownBy: 'swarm volume ls' }),
-  );
+  const volume = await app.cluster.useVolume({ ref, node: nodeId }, { shownBy: 'swarm volume ls' });
   const { name, spread_services: spread } = volume;
   const names = await nodeNames(app, true);
   const stale = copiesOf(volume).flatMap((copy) => (copy.state === 'stale' ? [copyRef(copy, names)] : []));

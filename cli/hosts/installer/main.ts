@@ -54,7 +54,10 @@ async function unlock(socket: string, { unlockKey }: Restart): Promise<void> {
 
 function view(socket: string): Promise<SwarmView> {
   const client = connect<ControlClient>(Control, { unix: socketPath(socket) });
-  return viewOf(client, unary).finally(() => client.close());
+  return viewOf({
+    listNodes: (...call) => unary(client, 'ListNodes', ...call),
+    getCluster: (...call) => unary(client, 'GetCluster', ...call),
+  }).finally(() => client.close());
 }
 
 // A request that has begun is carried out, also without its command: a host must not be left without a daemon.

@@ -22,8 +22,8 @@ export async function firstView(app: App, { dryRun }: { dryRun?: boolean }): Pro
   const unlocks = state === 'locked' && !dryRun;
   if (unlocks) await unlock(app);
   if (unlocks || manager?.quorum === false)
-    await untilWell(app.io.clock, async () => void (await viewOf(app.control, unary)), { timeout: ELECTION_MS });
-  return viewOf(app.control, unary);
+    await untilWell(app.io.clock, async () => void (await viewOf(app.cluster)), { timeout: ELECTION_MS });
+  return viewOf(app.cluster);
 }
 
 /** Throws NOT_FOUND and AMBIGUOUS. */
@@ -57,7 +57,7 @@ export async function visitNodes<Survey>(
     }
   }
   const managers = nodes.flatMap(({ id, manager_status }) => (manager_status && hosts.get(id)) ?? []);
-  const view = firstOf([() => viewOf(app.control, unary), ...managers.map((host) => () => host.view())]);
+  const view = firstOf([() => viewOf(app.cluster), ...managers.map((host) => () => host.view())]);
   return { hosts, visits, view };
 }
 
