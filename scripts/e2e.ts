@@ -31,9 +31,9 @@ interface Options extends Selection {
 export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> {
   const files = compiledFiles('.e2e.js', selection);
   if (files.length === 0) throw new Error(`no end-to-end test matches ${selection.words?.join(' ')}`);
+  const inCi = process.env['CI'] === 'true';
   const problem = labProblem();
   if (problem !== undefined) {
-    const inCi = process.env['CI'] === 'true';
     console.log(`${inCi ? 'FAILED' : 'SKIPPED'}: ${files.length} files of end-to-end tests: ${problem}`);
     return { passed: 0, failed: inCi ? files.length : 0, skipped: inCi ? 0 : files.length };
   }
@@ -41,7 +41,7 @@ export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> 
   const rounds = Array.from({ length: times }, () => files).flat();
   const yieldAgain = takeTurns();
   const run = { files: rounds, perCore: FILES_PER_CORE, verbose: true, journal: selection.journal };
-  const tally = await runTests({ ...run, record: new TimeRecord(CHECKOUT) }).finally(yieldAgain);
+  const tally = await runTests({ ...run, skipsFail: inCi, record: new TimeRecord(CHECKOUT) }).finally(yieldAgain);
   await Lab.sweep(console.log); // cleans up after files that were killed
   return tally;
 }

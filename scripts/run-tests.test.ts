@@ -13,7 +13,7 @@ interface Prepared {
   program: string;
 }
 
-function prepare(t: TestContext, files: Record<string, string>): Prepared {
+function prepare(t: TestContext, files: Record<string, string>, skipsFail = false): Prepared {
   const dir = mkdtempSync(join(tmpdir(), 'swarm-run-tests-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const paths = Object.entries(files).map(([name, text]) => {
@@ -29,7 +29,7 @@ function prepare(t: TestContext, files: Record<string, string>): Prepared {
     `import { Journal, TimeRecord } from "${import.meta.resolve('./test-record.js')}";`,
     `const record = new TimeRecord(import.meta.dirname);`,
     `const journal = Journal[process.argv[2] ?? 'begin'](import.meta.dirname + '/journal');`,
-    `console.log(JSON.stringify(await runTests({ ${options}, record, journal })));`,
+    `console.log(JSON.stringify(await runTests({ ${options}, skipsFail: ${skipsFail}, record, journal })));`,
   ];
   writeFileSync(program, lines.join('\n'));
   return { dir, program };
@@ -43,6 +43,13 @@ function run({ program }: Prepared, journal: 'begin' | 'resume' = 'begin'): { ou
 }
 
 const runTestsOn = (t: TestContext, files: Record<string, string>) => run(prepare(t, files));
+
+test('run-tests: where every test must run, a skipped one fails with its reason', (t) => {
+  const files = { 'old.mjs': "test('upgrade', (t) => t.skip('this clone lacks a commit'));" };
+  const { output, tally } = run(prepare(t, files, true));
+  assert.deepEqual(tally, { passed: 0, failed: 1, skipped: 0 });
+  assert.match(output, /✖ .*old\.mjs: upgrade\n.*was skipped: this clone lacks a commit/);
+});
 
 test('run-tests: counts passed, failed and skipped tests, and prints only those that did not pass', (t) => {
   const { output, tally } = runTestsOn(t, {

@@ -25,6 +25,8 @@ export interface TestRun {
   record: TimeRecord;
   /** Gets the files that pass. Those that it already has are left out. */
   journal?: Journal | undefined;
+  /** Whether a skipped test fails the run. */
+  skipsFail?: boolean;
 }
 
 /** A measurement reads the state of every process, which takes some hundredths of a second. */
@@ -38,7 +40,7 @@ const nameOf = (path: string): string =>
     .replace(/\.js$/, '.ts');
 
 /** Runs test files, and prints each failed test with its place and reason. */
-export async function runTests({ files: all, perCore, verbose, record, journal }: TestRun): Promise<Tally> {
+export async function runTests({ files: all, perCore, verbose, record, journal, skipsFail }: TestRun): Promise<Tally> {
   const tally = { passed: 0, failed: 0, skipped: 0 };
   const files = all
     .filter((path) => !journal?.hasPassed(nameOf(path)))
@@ -47,6 +49,7 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
   if (files.length === 0) return tally;
   const progress = new Progress(files.length, verbose);
   const failures: string[] = [];
+  const skips: { path: string; name: string; reason: string }[] = [];
   const note = (path: string, told: Told): void => {
     const where = `${nameOf(path)}: `;
     switch (told.type) {
@@ -57,7 +60,7 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
         if (verbose) console.log(`✔ ${told.name} (${told.seconds.toFixed(1)} s)`);
         return;
       case 'skipped':
-        tally.skipped += 1;
+        skips.push({ path, ...told });
         console.log(`- ${where}${told.name}: skipped${told.reason && `, ${told.reason}`}`);
         return;
       case 'warned':
@@ -78,6 +81,11 @@ export async function runTests({ files: all, perCore, verbose, record, journal }
     record.add(nameOf(path), times);
     journal?.add(nameOf(path));
   });
+  // A failure skips the rest of its scenario, and reporting those tests too would bury it.
+  if (!skipsFail || tally.failed > 0) tally.skipped = skips.length;
+  else
+    for (const { path, name, reason } of skips)
+      note(path, { type: 'failed', name, reason: `it must run, but was skipped: ${reason}` });
   progress.printSlowest();
   // The end of a long output is what people read, and often all that CI keeps.
   if (failures.length > 0 && files.length > 1) console.log(`\nFailed:\n\n${failures.join('\n')}`);
