@@ -55,7 +55,7 @@ async function objectsOf({ manager: { api } }: TestHost): Promise<OldState['obje
   };
 }
 
-for (const commit of ['7fda28f', '446f7d0f', '4d6771e6']) {
+for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd']) {
   test(`the state of ${commit} opens with all that it had, and takes a change`, async (t) => {
     const { host, state } = await open(t, commit);
     const { api } = host.manager;

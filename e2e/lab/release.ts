@@ -16,7 +16,8 @@ export async function releaseOf(commit: string): Promise<string> {
       throw new SoftwareUnavailable(`this clone lacks commit ${commit}: fetch it with "git fetch --unshallow"`);
     const [archive, source] = [join(draft, 'source.tar'), join(draft, 'source')];
     await must(['git', 'archive', '--prefix', 'source/', '--output', archive, commit], { cwd: CHECKOUT });
-    await must(['tar', '-xf', archive], { cwd: draft });
+    const unused = ['*.test.ts', '*.e2e.ts', 'source/sim', 'source/bench', 'source/e2e/scenarios'];
+    await must(['tar', '-xf', archive, ...unused.map((pattern) => `--exclude=${pattern}`)], { cwd: draft });
     symlinkSync(join(CHECKOUT, 'node_modules'), join(source, 'node_modules'));
     // Its types were checked when it was released, and that is most of the work of a build.
     await must(['sed', '-i', 's/"compilerOptions": {/& "noCheck": true,/', 'tsconfig.json'], { cwd: source });

@@ -12,13 +12,13 @@ import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 
-const LAST = { commit: '4d6771e6', version: '0.8.2' };
+const LAST = { commit: '38317acd', version: '0.12.3' };
 const NODES = ['h1', 'h2'];
 const LAPTOP = 'h3';
 /** Enough for a busy machine. */
 const UPGRADE = ['swarm', '-H', 'ssh://root@h1', 'upgrade', '--yes', '--timeout', '5m'];
 
-test('upgrade: a laptop upgrades a cluster of the last release, whose containers run on', async (t) => {
+test('upgrade: a laptop upgrades a cluster of a recent release, whose containers run on', async (t) => {
   const old = await available(t, packageOf(LAST.commit));
   if (old === undefined) return;
   const build = await ownBuild();
