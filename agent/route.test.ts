@@ -3,6 +3,7 @@ import test from 'node:test';
 import { Backoff } from '../lib/backoff.js';
 import { swarmError } from '../lib/errors.js';
 import { SeededRandom } from '../lib/random.js';
+import { assertEvery } from '../lib/testing/every.js';
 import { Route, type Ended } from './route.js';
 
 const dead = (addr: string): Ended => ({
@@ -76,9 +77,7 @@ test('route: sessions that end as soon as they begin do not prevent pauses', () 
 test('route: pauses grow to a limit, and are short again after a session', () => {
   const route = fresh();
   const pauses = Array.from({ length: 24 }, () => route.next([])).map((step) => ('pause' in step ? step.pause : NaN));
-  assert.ok(
-    pauses.every((pause, i) => pause >= Math.min(2_500, 100 * 2 ** i) && pause <= Math.min(5_000, 200 * 2 ** i)),
-  );
+  assertEvery(pauses, (pause, i) => pause >= Math.min(2_500, 100 * 2 ** i) && pause <= Math.min(5_000, 200 * 2 ** i));
   route.next(['a']);
   route.ended(lostAfter(5_000));
   assert.ok(!('pause' in route.next(['a'])));

@@ -6,6 +6,7 @@ import { limits } from '../lib/limits.js';
 import { START_PERIOD_ADVICE } from '../model/task/never-healthy.js';
 import { silentLog } from '../lib/log.js';
 import { SeededRandom } from '../lib/random.js';
+import { assertEvery } from '../lib/testing/every.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { MountInput } from '../proto/gen/swarm/v1/Mount.js';
 import type { Task } from '../proto/types.js';
@@ -263,7 +264,7 @@ test('worker: limits the number of starts that the engine gets at once', async (
   const tasks = Array.from({ length: 60 }, (_, slot) => assignedTask(`t${slot}`, { slot }));
   worker.assign(full(tasks));
   await clock.advance(10_000);
-  assert.ok(tasks.every((task) => statuses.last(task.id)?.state === 'running'));
+  assertEvery(tasks, (task) => statuses.last(task.id)?.state === 'running');
   const most = (call: 'create' | 'start') => engine.busy.get(call)?.most ?? 0;
   assert.ok(Math.max(most('create'), most('start')) <= limits.task_starts_concurrent_max);
   assert.ok(most('create') > 1);

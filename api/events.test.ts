@@ -7,6 +7,7 @@ import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog } from '../lib/log.js';
+import { assertEvery } from '../lib/testing/every.js';
 import type { Visit, VisitInput } from '../proto/gen/swarm/v1/Visit.js';
 import type { WatchEventInput } from '../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeSecret, makeService } from '../proto/objects.js';
@@ -188,7 +189,7 @@ test('both sources form one stream: past events in order and without duplicates,
   const ended = once(early.response, 'end');
   for (const response of live) response.end();
   await ended;
-  assert.ok(seen.every(({ url }) => url.startsWith('/v1.41/') || url === '/networks'));
+  assertEvery(seen, ({ url }) => url.startsWith('/v1.41/') || url === '/networks');
 });
 
 test('changes during an interrupted watch become events when the watch resumes', async (t) => {

@@ -7,6 +7,7 @@ import test from 'node:test';
 import { must } from '../lib/assert.js';
 import { SystemClock, type Cancel, type Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
+import { assertEvery } from '../lib/testing/every.js';
 import { ask, stage } from './testing/api.js';
 
 const json = { 'Content-Type': 'application/json' };
@@ -224,7 +225,7 @@ test('an ordinary request that offers HTTP/2 is answered in HTTP/1.1, by the eng
     body,
   });
   assert.equal(loaded.text, '2000000');
-  assert.ok(seen.every(({ rawHeaders }) => !rawHeaders.join().toLowerCase().includes('upgrade')));
+  assertEvery(seen, ({ rawHeaders }) => !rawHeaders.join().toLowerCase().includes('upgrade'));
 });
 
 test('when a client disconnects, its stream from the engine is closed', async (t) => {

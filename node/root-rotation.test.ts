@@ -5,6 +5,7 @@ import test, { type TestContext } from 'node:test';
 import { must } from '../lib/assert.js';
 import { SystemClock } from '../lib/clock.js';
 import { SystemRandom } from '../lib/random.js';
+import { assertEvery } from '../lib/testing/every.js';
 import { freePort } from '../lib/testing/free-port.js';
 import { createRoot } from '../manager/ca/issue.js';
 import { startCfssl } from '../manager/testing/ca.js';
@@ -180,7 +181,8 @@ test('root: an external CA signs instead of the managers, until they get a root 
   await rotate(first, { certificate }, spec);
   await isOver(first, own.digest);
   const ids = await Promise.all([first, second, worker].map(async (host) => (await host.status()).node_id));
-  assert.ok(cfssl.asked.length >= 3 && cfssl.asked.every((line) => ids.some((id) => line === `node by ${id}`)));
+  assert.ok(cfssl.asked.length >= 3);
+  assertEvery(cfssl.asked, (line) => ids.some((id) => line === `node by ${id}`));
   const { digest } = (await clusterOf(first)).root_ca;
   assert.equal(digest, rootDigest(external.certificatePem));
   const late = await (await Host.make(t)).start();

@@ -1,4 +1,5 @@
 import { generatedDocs } from './docs/generated.js';
+import { checkAssertions } from './tidy/assertions.js';
 import { checkCalls } from './tidy/calls.js';
 import { checkGeneratedDocs, checkGeneratedTypes } from './tidy/generated.js';
 import { checkNamedFiles } from './tidy/named-files.js';
@@ -23,6 +24,7 @@ const checks = [
   checkImports,
   checkShape,
   checkCalls,
+  checkAssertions,
   checkMessages,
   checkUnfinished,
   checkPages,

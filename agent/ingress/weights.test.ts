@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { assertEvery } from '../../lib/testing/every.js';
 import { weigh } from './weights.js';
 
 function weights(stable: number, canaries: number, percent?: number, sticky = false): number[] {
@@ -17,7 +18,8 @@ test('proxy weights: the share of canaries is exact, within HAProxy’s limit', 
       for (let percent = 0; percent <= 100; percent++) {
         const all = weights(stable, canaries, percent, percent % 2 === 0);
         assert.equal(100 * sum(all.slice(stable)), percent * sum(all), `${stable} ${canaries} ${percent}`);
-        assert.ok(sum(all) > 0 && all.every((weight) => Number.isInteger(weight) && weight <= 256));
+        assert.ok(sum(all) > 0);
+        assertEvery(all, (weight) => Number.isInteger(weight) && weight <= 256);
       }
 });
 

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { Agent } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
+import { assertEvery } from '../../lib/testing/every.js';
 import { PROXY_IMAGE } from '../../model/route/settings.js';
 import { parseRoute } from '../../model/route/syntax.js';
 import { until } from '../lab/run.js';
@@ -151,7 +152,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
       it.tasks('app', 'a', ['b', { port: 8080 }]);
       await it.tell();
       const places = await Promise.all([1, 2, 3, 4].map(() => visitor.seen(URL)));
-      assert.ok(places.every(({ task, port }) => port === (task === 'a' ? 8082 : 8080)));
+      assertEvery(places, ({ task, port }) => port === (task === 'a' ? 8082 : 8080));
       await restartAgent();
       for (const [image, why] of [
         ['busybox', /"haproxy": executable file not found/],

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { AlertWorld } from '../testing/alerts.js';
@@ -291,7 +292,7 @@ test('incidents, notices and texts are bounded', async () => {
   await world.clock.advance(5 * MINUTE);
   assert.equal(world.notices.length, 2 * limits.incidents_max + 1);
   assert.equal(world.store.view.notices.size, limits.notices_max);
-  assert.ok(world.notices.every(({ text }) => Buffer.byteLength(text) <= 1_000));
+  assertEvery(world.notices, ({ text }) => Buffer.byteLength(text) <= 1_000);
   assert.match(
     world.notices.find(({ rule }) => rule === 'node_down')!.text,
     /\n- and \d+ more: see "swarm status"\nCheck/,

@@ -5,6 +5,7 @@ import { SimClock } from '../../lib/clock.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { connectionsMax } from '../../lib/open-files.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { EngineLogLine } from '../../engine/streams/logs.js';
 import type { LogOptions } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { ServiceLogsResponseInput } from '../../proto/gen/swarm/v1/ServiceLogsResponse.js';
@@ -293,7 +294,7 @@ test('logs: read-only clients have their own number of requests', async () => {
   const admins = Array.from({ length: limits.log_readers_max }, () => read(web, follow));
   await settle();
   assert.match(String(refused.outcome), /log requests of read-only clients is limited/);
-  assert.ok([...readers, ...admins].every(({ outcome }) => outcome === 'reads'));
+  assertEvery([...readers, ...admins], ({ outcome }) => outcome === 'reads');
 });
 
 test('logs: read-only clients have a limited number of connections to tasks, and get them back', async () => {

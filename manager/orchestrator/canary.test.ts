@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE, rfc3339 } from '../../lib/clock.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task } from '../../proto/types.js';
@@ -111,7 +112,7 @@ test('during a hold, each task returns in its own version: after a lost node, a 
     await pass(w, MINUTE);
     assert.equal(picture(w), 'v1 v1 v1 v2* v2*', `after event ${i}`);
   }
-  assert.ok(w.wanted('web').every(({ node_id }) => node_id === 'n3'));
+  assertEvery(w.wanted('web'), ({ node_id }) => node_id === 'n3');
   assert.deepEqual(w.service('web').update_status?.canary, { phase: 'holding', since });
 });
 

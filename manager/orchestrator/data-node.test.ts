@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeTask } from '../../proto/objects.js';
 import { dataNodeOf } from './data-node.js';
@@ -77,7 +78,7 @@ test('data: a service that is scaled to 0 and back, or down and up, finds its da
   assert.equal(w.wanted('db').length, 3);
   await w.removeService('db');
   await w.decide();
-  assert.ok(w.tasks('db').every(({ desired_state }) => desired_state === 'remove'));
+  assertEvery(w.tasks('db'), ({ desired_state }) => desired_state === 'remove');
 });
 
 test('data: a version that ended at once on another node has left no data there', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { ServiceDependencyInput } from '../../proto/gen/swarm/v1/ServiceDependency.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskState } from '../../proto/types.js';
@@ -250,7 +251,7 @@ test('a job waits too', async () => {
   assert.deepEqual(states(w), ['new']);
   await w.addService('db', {});
   await w.settle();
-  assert.ok(w.tasks('web').every((task) => task.desired_state === 'complete'));
+  assertEvery(w.tasks('web'), (task) => task.desired_state === 'complete');
 });
 
 test('a service that is scaled to 0 together with its dependents runs until they have stopped', async () => {

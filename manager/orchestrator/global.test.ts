@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { assertEvery } from '../../lib/testing/every.js';
 import { World } from '../testing/orchestrator.js';
 
 async function world(constraints: string[] = []): Promise<World> {
@@ -20,7 +21,7 @@ test('one task on each node, placed when it is created, without a slot', async (
   await w.addNode('n3');
   await w.decide();
   assert.deepEqual(places(w), ['n1', 'n2', 'n3']);
-  assert.ok(w.tasks('web').every((task) => task.slot === 0 && task.status.state === 'pending'));
+  assertEvery(w.tasks('web'), (task) => task.slot === 0 && task.status.state === 'pending');
   await w.settle();
   assert.equal((await w.decide()).changed, false);
 });
@@ -90,10 +91,7 @@ test('a paused or silent node keeps its task and gets no new one', async () => {
   await w.setService('web', { task_template: { container_spec: { image: 'new' } } });
   await w.settle();
   assert.deepEqual(places(w), ['n1', 'n2']);
-  assert.ok(
-    w.wanted('web').every((task) => task.spec.container_spec.image === ''),
-    'nor is it updated',
-  );
+  assertEvery(w.wanted('web'), (task) => task.spec.container_spec.image === '', 'nor is it updated');
 });
 
 test('a failed task is replaced on its node', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { currentIteration } from '../../model/service/job-runs.js';
 import { World } from '../testing/orchestrator.js';
@@ -212,7 +213,7 @@ test('a removed job loses all its tasks, done or not', async () => {
   }
   await w.removeService('job');
   await w.decide();
-  assert.ok(w.tasks('job').every((task) => task.desired_state === 'remove'));
+  assertEvery(w.tasks('job'), (task) => task.desired_state === 'remove');
 });
 
 test('a new run waits a while for a node that may still be at work for the earlier run', async () => {

@@ -6,6 +6,7 @@ import test from 'node:test';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { makeCluster } from '../../proto/objects.js';
 import { Allocator } from '../allocator/allocator.js';
 import { holdsAddresses } from '../../model/network/needs.js';
@@ -117,7 +118,7 @@ test('tasks follow when nodes join, drain, go down and are removed', async () =>
   await live(w, 15_000);
   assert.deepEqual(places('agent'), ['n2', 'n3']);
   assert.ok(!places('web').includes('n1'));
-  assert.ok(w.wanted('web').every((task) => task.status.state === 'running'));
+  assertEvery(w.wanted('web'), (task) => task.status.state === 'running');
 
   await w.setNode('n2', { status: { state: 'down' } });
   await live(w, 1_000);

@@ -189,8 +189,9 @@ test('with stop first, a slot never has two tasks wanted running, whatever happe
             const old = [...w.store.view.tasks.bySlot('s', task.slot)].filter(
               (t) => t !== task && t.status.state === 'running',
             );
-            assert.ok(
-              old.every((t) => !isWanted(t)),
+            assert.deepEqual(
+              old.filter(isWanted),
+              [],
               'a successor is started only when its predecessor has been told to stop',
             );
           }

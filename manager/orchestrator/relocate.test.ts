@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parseTime, rfc3339 } from '../../lib/clock.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task } from '../../proto/types.js';
 import { fitsOn } from '../scheduler/place.js';
@@ -295,7 +296,7 @@ test('tasks that do not serve yet, and those of global services, are removed fro
   await drain(w);
   await decideAll(w);
   assert.equal(w.wanted('agent').filter((t) => t.node_id === 'n1').length, 0);
-  assert.ok(w.wanted('slow').every((t) => t.node_id === ''));
+  assertEvery(w.wanted('slow'), (t) => t.node_id === '');
 });
 
 test('pausing a node stops and moves no task', async () => {
@@ -316,7 +317,7 @@ test('an update during a drain, and a drain during an update, both complete', as
     await w.settle();
     assert.equal(least, 4);
     assert.deepEqual([serving(w).length, on(w, 'n1').length], [4, 0]);
-    assert.ok(serving(w).every((t) => t.spec.container_spec.image === 'v2'));
+    assertEvery(serving(w), (t) => t.spec.container_spec.image === 'v2');
     assert.equal(w.service('web').update_status?.state, 'completed');
   }
 });
@@ -378,7 +379,7 @@ test('tasks that are asked to move go to the requested node', async () => {
   await ask(w, 'n3');
   assert.deepEqual(await extremes(w, (w) => serving(w).length), [2, 2]);
   assert.deepEqual([on(w, 'n3').length, serving(w).length], [2, 2]);
-  assert.ok(w.wanted('web').every((t) => t.relocation === null));
+  assertEvery(w.wanted('web'), (t) => t.relocation === null);
 });
 
 for (const [why, spoil] of [
@@ -398,7 +399,7 @@ for (const [why, spoil] of [
     await spoil(w);
     await w.settle();
     assert.equal(serving(w).length, 2);
-    assert.ok(w.wanted('web').every((t) => t.relocation === null));
+    assertEvery(w.wanted('web'), (t) => t.relocation === null);
     assert.ok(before.some((id) => w.wanted('web').some((t) => t.id === id)));
   });
 }

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { Task, TaskState, TaskStatus } from '../../proto/types.js';
 import { StatusWriter } from '../dispatcher/status-writer.js';
 import { fitsPlacement } from '../../model/service/placement.js';
@@ -316,12 +317,9 @@ for (const [what, change] of [
     const [{ id }] = w.tasks('web') as [Task];
     await change(w);
     await w.settle();
-    assert.ok(w.wanted('web').every((task) => task.id !== id));
+    assertEvery(w.wanted('web'), (task) => task.id !== id);
     assert.equal(w.wanted('web').length, 1, 'and has a successor');
-    assert.ok(
-      w.tasks('web').every(({ status }) => status.err !== STRANDED),
-      'that it could run nowhere else is over',
-    );
+    assertEvery(w.tasks('web'), ({ status }) => status.err !== STRANDED, 'that it could run nowhere else is over');
   });
 }
 
@@ -376,7 +374,7 @@ test('an update begins with a task whose node is down', async () => {
   await w.settle();
   const wanted = w.wanted('web');
   assert.ok(wanted.some((task) => task.id === seen.id) && wanted.length === 2);
-  assert.ok(wanted.every((task) => task.node_id !== 'n1'));
+  assertEvery(wanted, (task) => task.node_id !== 'n1');
 });
 
 test('a node that stops meeting the constraints loses its task', async () => {

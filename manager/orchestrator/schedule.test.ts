@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Service } from '../../proto/types.js';
 import { ServiceApi } from '../control/services.js';
@@ -46,7 +47,7 @@ test('schedule: a job runs when it is due, once each time, and not when it is cr
     assert.equal(runs(w), i + 1);
     assert.deepEqual(status(w), [`2026-12-22T${time}:00.000Z`, '']);
   }
-  assert.ok(w.tasks('job').every((task) => task.status.state === 'complete'));
+  assertEvery(w.tasks('job'), (task) => task.status.state === 'complete');
 });
 
 test('schedule: a run that is not over prevents the next one, which does not run later', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../lib/clock.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { ServiceDependency } from '../../proto/types.js';
 import { taskCounts } from '../../model/service/task-counts.js';
@@ -222,7 +223,7 @@ test('stack: after a deploy while it was stopped, the old version does not run b
     ALL.map((id) => running(w, id).length),
     [1, 0, 2, 3],
   );
-  assert.ok(w.wanted('web').every(({ spec }) => spec.container_spec.image === 'v2'));
+  assertEvery(w.wanted('web'), ({ spec }) => spec.container_spec.image === 'v2');
 });
 
 test('start: if the update waits for a migration that has failed, the stable version returns', async () => {

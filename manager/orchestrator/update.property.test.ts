@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { rfc3339 } from '../../lib/clock.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { Task } from '../../proto/types.js';
 import { World } from '../testing/orchestrator.js';
@@ -97,9 +98,9 @@ test('updates, newer updates, drains and moves together: never too few tasks ser
         assert.equal(serving(w).length, replicas);
         assert.equal(w.wanted('s').length, replicas);
         const drained = NODES.filter((id) => w.store.view.nodes.get(id)?.spec.availability === 'drain');
-        assert.ok(serving(w).every((task) => !drained.includes(task.node_id) && task.relocation === null));
+        assertEvery(serving(w), (task) => !drained.includes(task.node_id) && task.relocation === null);
         const now = w.service('s').spec.task_template.container_spec.image;
-        assert.ok(serving(w).every((task) => image(task) === now));
+        assertEvery(serving(w), (task) => image(task) === now);
         assert.ok(['none', 'completed'].includes(w.service('s').update_status?.state ?? 'none'));
       },
     ),
@@ -143,7 +144,7 @@ test('an update whose tasks fail stops after its failure ratio and one batch', a
           for (const task of runsFirst ? serving(w) : []) if (image(task) === 'bad') await w.report(task, 'failed');
         }
         assert.equal(state(), failure_action === 'pause' ? 'paused' : 'rollback_completed');
-        if (failure_action === 'rollback') assert.ok(serving(w).every((task) => image(task) === 'a'));
+        if (failure_action === 'rollback') assertEvery(serving(w), (task) => image(task) === 'a');
       },
     ),
     { numRuns: 90, seed: 12 },

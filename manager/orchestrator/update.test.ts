@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { millisToNanos } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { makeTask } from '../../proto/objects.js';
 import { StatusWriter } from '../dispatcher/status-writer.js';
 import { fitsOn } from '../scheduler/place.js';
@@ -406,7 +407,7 @@ test('a good image repairs a service whose move has failed', async () => {
   await setImage(w, 'v2');
   await w.settle();
   assert.equal(runningOf(w, 'v2'), 2);
-  assert.ok(w.wanted('web').every((task) => task.node_id !== home));
+  assertEvery(w.wanted('web'), (task) => task.node_id !== home);
 });
 
 test('a newer version takes the place of the task that serves, not of the version between, which never ran', async () => {

@@ -5,6 +5,7 @@ import { must } from '../../lib/assert.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import type { Task } from '../../proto/types.js';
 import { Orchestrator } from '../orchestrator/orchestrator.js';
 import { World } from '../testing/orchestrator.js';
@@ -30,7 +31,7 @@ test('a plan changes nothing; a rebalance carries out the same moves without mis
   const w = await world(4);
   const planned = await rebalance(w, { ...request, plan_only: true });
   assert.equal(planned.moves.length, 2);
-  assert.ok(w.wanted('web').every((task) => task.relocation === null));
+  assertEvery(w.wanted('web'), (task) => task.relocation === null);
   assert.deepEqual(await rebalance(w, request), planned);
   assert.deepEqual(await rebalance(w, request), { moves: [] }, 'while it is under way');
   let least = 4;

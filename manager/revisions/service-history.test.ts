@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { limits } from '../../lib/limits.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { HistoryWorld, image, imageOf, replicas } from '../testing/history.js';
 
 test('each new version gets a revision with its cause and author, in the same commit', async (t) => {
@@ -38,5 +39,5 @@ test('a service of the largest size can be updated and rolled back', async (t) =
   await w.change({ ...large('bad2'), ...replicas(1) });
   await w.run(3);
   assert.deepEqual(w.outcomes, ['v1 untried', 'bad2 failed', 'v1 untried']);
-  assert.ok(w.history.every(({ spec }) => spec.task_template.container_spec.env.length === env.length));
+  assertEvery(w.history, ({ spec }) => spec.task_template.container_spec.env.length === env.length);
 });

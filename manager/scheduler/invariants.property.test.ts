@@ -121,7 +121,10 @@ function assertWithinBounds(node: Node, there: readonly Task[]): void {
   }
   const names = there.flatMap((t) => t.assigned_generic_resources.flatMap((r) => r.named_resource_spec?.value ?? []));
   assert.equal(new Set(names).size, names.length, 'a named resource has one task');
-  assert.ok(names.every((name) => offered.get('gpu')?.names?.includes(name)));
+  assert.deepEqual(
+    names.filter((name) => !offered.get('gpu')?.names?.includes(name)),
+    [],
+  );
   const ports = there.flatMap((t) => t.ports.map((p) => p.published_port));
   assert.equal(new Set(ports).size, ports.length, 'a port has one task');
   assert.ok(there.length === 0 || node.spec.availability === 'active', 'a drained node gets nothing');

@@ -1,7 +1,7 @@
-import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
+import { assertEvery } from '../../lib/testing/every.js';
 import { makeNode } from '../../proto/objects.js';
 import { frozen } from './frozen.js';
 
@@ -10,5 +10,5 @@ test('stored objects share their hidden class, also those that were made by a sp
   const haveSameClass = runInThisContext('(a, b) => %HaveSameMap(a, b)') as (a: unknown, b: unknown) => boolean;
   const node = makeNode({});
   const nodes = Array.from({ length: 100 }, (_, i) => frozen({ ...node, id: `n${i}` }));
-  assert.ok(nodes.every((one) => Object.isFrozen(one.spec) && haveSameClass(one, nodes[0])));
+  assertEvery(nodes, (one) => Object.isFrozen(one.spec) && haveSameClass(one, nodes[0]));
 });

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { makeCluster, makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
 import { MemoryStore } from './memory-store.js';
@@ -226,7 +227,7 @@ test('the log contains what a task was created from only once, and followers tha
   const update = (object: Task) => leader.update(() => [{ action: 'update', kind: 'task', object }]);
   const now = () => leader.view.tasks.get('t1')!;
   await update({ ...now(), node_id: 'n1', status: { ...now().status, state: 'assigned' } });
-  assert.ok(log.slice(1).every((bytes) => !Buffer.from(bytes).includes(image)));
+  assertEvery(log.slice(1), (bytes) => !Buffer.from(bytes).includes(image));
   // A task that was created from something else is written completely.
   await update({ ...now(), spec: { ...now().spec, force_update: 1 } });
   assert.ok(Buffer.from(log.at(-1)!).includes(image));

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { sleep } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { VOLUMES_LEVEL } from '../../model/features/table.js';
 import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
@@ -169,7 +170,7 @@ test('move: after a failure or a cancel at any step, the old copy is true and fr
       const adopted = step === 'h2 staging-adopt' ? '; stale on h2' : '';
       assert.deepEqual([world.store.records(), world.store.volume().hold], [[`data on h1 for db${adopted}`], null]);
       assert.equal(world.isRunning, at < FIRST_IN_PAUSE, step);
-      assert.ok(CLEAN_UP.every((call) => world.calls.includes(call)));
+      assertEvery(CLEAN_UP, (call) => world.calls.includes(call));
       assert.match(await world.move(), /^succeeded/);
       assert.deepEqual(world.store.records(), ['data on h2 for db; stale on h1']);
     }

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { sleep } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { stale, withFilledCopy } from '../../model/volume/copies.js';
 import { VolumeStore } from '../testing/volumes.js';
 import { ended, updated, withOperation } from './operation.js';
@@ -129,5 +130,5 @@ test('operations: only a few run at once, and the others follow', async () => {
     await world.putVolume({ id: `v${n}`, name: `v${n}`, operation: { id: `o${n}`, progress: {} } });
   await world.clock.advance(4000);
   assert.equal(most, limits.volume_operations_max);
-  assert.ok([...world.view.volumes.values()].every(({ history }) => history.length === 1));
+  assertEvery([...world.view.volumes.values()], ({ history }) => history.length === 1);
 });

@@ -12,6 +12,7 @@ import { parseTime, SimClock, SystemClock, type Clock, type Millis } from '../..
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom, SystemRandom } from '../../lib/random.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { renewOwnCertificate } from '../../manager/ca/node-ca.js';
 import { forge, startCa, type TestCa } from '../../manager/testing/ca.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
@@ -72,7 +73,7 @@ async function start(t: TestContext, caClock?: Clock): Promise<Fixture> {
 test('the renewal point lies between 50 % and 80 % of the lifetime, evenly distributed', () => {
   const random = new SeededRandom(1);
   const points = Array.from({ length: 1000 }, () => renewalPoint({ notBefore: 1000, notAfter: 2000 }, random));
-  assert.ok(points.every((point) => point >= 1500 && point < 1800));
+  assertEvery(points, (point) => point >= 1500 && point < 1800);
   assert.ok(Math.min(...points) < 1510 && Math.max(...points) > 1790);
 });
 

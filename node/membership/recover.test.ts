@@ -7,6 +7,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { must } from '../../lib/assert.js';
+import { assertEvery } from '../../lib/testing/every.js';
 import { freePort } from '../../lib/testing/free-port.js';
 import { backup, containers, Host, restore, tasksIn, until, web, unary } from '../testing/hosts.js';
 
@@ -85,7 +86,10 @@ test('recovery: two of three managers are lost; the third continues alone with t
     roles.filter(([self]) => self),
     [[true, 'manager', true]],
   );
-  assert.ok(roles.filter(([self]) => !self).every(([, role, status]) => role === 'worker' && status === false));
+  assertEvery(
+    roles.filter(([self]) => !self),
+    ([, role, status]) => role === 'worker' && status === false,
+  );
   // The managers can be a group again.
   await survivor.setRole((await first.status()).node_id, 'manager');
   await until('there are two managers', async () => (await first.status()).manager?.voter === true);

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { loadImage } from '../../images/load.js';
 import { resticImage } from '../../images/restic.js';
 import { until } from '../../lab/run.js';
@@ -108,7 +109,7 @@ test('replicas that share a volume', async (t) => {
     await load.answers(50);
     const counted = await load.stop();
     assert.equal(counted.failed, 0, describe(counted));
-    assert.ok((await replicasOn('h3')).every((id) => !before.includes(id)));
+    assertEvery(await replicasOn('h3'), (id) => !before.includes(id));
   });
 
   await chapter('a drain takes the volume and both replicas along', async () => {

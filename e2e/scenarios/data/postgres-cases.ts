@@ -112,7 +112,10 @@ export async function losses(t: TestContext, version: PostgresVersion): Promise<
         const tasks = cluster.tasks('shop_db').filter(({ node_id }) => node_id === id);
         return status.state === 'ready' && tasks.every(({ status }) => status.state !== 'running');
       });
-      assert.ok((await cluster.containers(home, 'shop_db')).every(({ running }) => !running));
+      assert.deepEqual(
+        (await cluster.containers(home, 'shop_db')).filter(({ running }) => running),
+        [],
+      );
       assert.match(await cluster.swarm('volume', 'ls', '--node', home), new RegExp(`^${home} +shop_db .*split`, 'm'));
       const kept = await shop.sqlOn(home, 'shop_db', 'SELECT id FROM orders');
       assert.deepEqual(

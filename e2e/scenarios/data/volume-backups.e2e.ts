@@ -245,7 +245,10 @@ test('volume backups: PostgreSQL under writes survives broken runs, and the loss
       );
       return status.state === 'ready' && tasks.every(({ status }) => status.state !== 'running');
     });
-    assert.ok((await cluster.containers(HOME)).every(({ running }) => !running));
+    assert.deepEqual(
+      (await cluster.containers(HOME)).filter(({ running }) => running),
+      [],
+    );
     assert.deepEqual(await Promise.all(METHODS.map((method) => shop.container(method))), before);
     const listed = await cluster.swarm('volume', 'ls', '--node', HOME);
     for (const method of METHODS) assert.match(listed, new RegExp(`^h4 +shop_${method} .*split`, 'm'));

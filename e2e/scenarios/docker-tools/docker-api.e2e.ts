@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { Endpoint } from '../../docker-api/endpoint.js';
 import { useButtons } from '../../docker-api/panel.js';
 import { replay, SEQUENCES } from '../../docker-api/sequences.js';
@@ -247,10 +248,7 @@ test("docker api: the docker command and other clients see the swarm and the hos
     assert.equal(new Set(events.split('\n')).size, all.length, 'nothing is told twice');
     const ofTools = all.filter(({ Type, Actor }) => Type === 'network' && Actor.Attributes.name === 'tools');
     assert.ok(ofTools.length > 2);
-    assert.ok(
-      ofTools.every(({ Actor }) => Actor.Attributes.type !== 'bridge'),
-      JSON.stringify(ofTools),
-    );
+    assertEvery(ofTools, ({ Actor }) => Actor.Attributes.type !== 'bridge');
   });
 
   await chapter('clients of every age find the version that they speak', async () => {

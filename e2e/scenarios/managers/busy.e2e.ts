@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import test from 'node:test';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { keepBusy } from '../../lab/busy.js';
 import { loadProbeImage } from '../../load/probe-image.js';
 import { chapters } from '../chapters.js';
@@ -41,7 +42,7 @@ test('busy: while other processes keep all cores busy, everything works, only mo
       const version = `VERSION=v${round}`;
       await cluster.swarm('service', 'update', '--update-order', 'start-first', '--env-add', version, 'web');
       const tasks = cluster.running('web');
-      assert.ok(tasks.every(({ spec }) => spec.container_spec?.env.includes(version)));
+      assertEvery(tasks, ({ spec }) => spec.container_spec?.env.includes(version));
     });
     if (MINUTES === 0) return;
     await during('scale up and down', async () => {
@@ -52,7 +53,7 @@ test('busy: while other processes keep all cores busy, everything works, only mo
     });
     await during('drain', async () => {
       await cluster.swarm('node', 'update', '--availability', 'drain', '--wait', 'h4');
-      assert.ok(cluster.running('web').every(({ node_id }) => node_id !== cluster.node('h4').id));
+      assertEvery(cluster.running('web'), ({ node_id }) => node_id !== cluster.node('h4').id);
       await cluster.swarm('node', 'update', '--availability', 'active', 'h4');
     });
   }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { until } from '../../lab/run.js';
 import { Load, PATIENT } from '../../load/load.js';
 import { loadProbeImage } from '../../load/probe-image.js';
@@ -66,7 +67,7 @@ test('ingress: a full network grows while its published ports serve', async (t) 
       await inForce();
     });
     assert.equal(cluster.tasks('web').length, 5);
-    assert.ok(first.every((id) => servers().includes(id)));
+    assertEvery(first, (id) => servers().includes(id));
     assert.doesNotMatch((await cluster.trySwarm('status')).stdout, /full/);
   });
   await chapter('old and new nodes lead clients to old and new tasks', async () => {

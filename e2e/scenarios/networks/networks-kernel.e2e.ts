@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { until } from '../../lab/run.js';
 import { Lab } from '../../lab/lab.js';
 import { nodeIdOf } from '../../networks/host-networks.js';
@@ -146,10 +147,7 @@ test('networks: a client that is sent to a container which has just ended retrie
   );
   await Promise.all(['h1', 'h3'].map((host) => stage.node(host).update({ remove_endpoints: keys })));
   const answers = await Promise.all(clients.map((client) => client.next()));
-  assert.ok(
-    answers.every((line) => line.startsWith('t1 ')),
-    answers.join('; '),
-  );
+  assertEvery(answers, (line) => line.startsWith('t1 '));
   for (const client of clients) client.end();
   await stage.tellAll();
   for (const { host } of stage.nodes) assert.deepEqual(await stage.difference(host), { missing: [], surplus: [] });

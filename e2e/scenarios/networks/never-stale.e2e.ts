@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import type { Task } from '../../../proto/types.js';
 import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
@@ -86,7 +87,7 @@ test('never stale: a task that does not serve is removed from all names and maps
     const old = new Set((await web.truth()).split(' '));
     await cluster.swarm('service', 'update', '--force', '--update-parallelism', '4', 'web');
     await web.settled(others);
-    assert.ok((await web.truth()).split(' ').every((each) => !old.has(each)));
+    assertEvery((await web.truth()).split(' '), (each) => !old.has(each));
     await cluster.lab.heal(host);
     await web.settled(alone);
     await web.inForce();

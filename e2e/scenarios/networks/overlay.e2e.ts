@@ -1,6 +1,7 @@
 // Tier: rest
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { until } from '../../lab/run.js';
 import { loadProbeImage } from '../../load/probe-image.js';
 import { chapters } from '../chapters.js';
@@ -56,7 +57,7 @@ test('overlay: tasks on four hosts find each other by name in all their networks
   const [first] = web;
   assert.ok(first);
   const addresses = await Promise.all(web.map((task) => addressIn(cluster, task, 'front')));
-  assert.ok(addresses.every((address) => address.startsWith('10.90.0.')));
+  assertEvery(addresses, (address) => address.startsWith('10.90.0.'));
   const chapter = chapters(t);
 
   await chapter('names are those of the networks that a task is in', async () => {

@@ -1,6 +1,7 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { Cluster } from '../cluster.js';
 
 const LOOP = ['busybox', 'sh', '-c', 'trap "exit 0" TERM; sleep 1; touch /tmp/ready; sleep 100000 & wait'];
@@ -29,7 +30,7 @@ test('health: an update continues only when the new task is healthy, and is roll
     most = Math.max(most, cluster.tasks('web').filter(({ desired_state }) => desired_state === 'running').length);
   });
   await cluster.swarm('service', 'update', '--env-add', 'VERSION=2', '--update-monitor', '1s', 'web');
-  assert.ok(cluster.running('web').every(({ id }) => !first.has(id)));
+  assertEvery(cluster.running('web'), ({ id }) => !first.has(id));
   assert.deepEqual([fewest, most], [3, 4], 'one more at a time, and never one less');
 
   const second = cluster

@@ -1,6 +1,7 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { Cluster } from '../cluster.js';
 
 const LOOP = ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'];
@@ -67,7 +68,7 @@ test('service: a broken version stops one task, is not used again, and makes no 
   assert.match(told, /rolled back/);
   const now = cluster.running('web');
   assert.deepEqual([now.length, now.filter(({ id }) => good.includes(id)).length], [2, 1]);
-  assert.ok(now.every(({ spec }) => spec.container_spec.args.join() === LOOP.join()));
+  assertEvery(now, ({ spec }) => spec.container_spec.args.join() === LOOP.join());
 
   const crash = ['--restart-delay', '100ms', 'busybox', 'sh', '-c', 'exit 9'];
   const created = await cluster.trySwarm('service', 'create', '--name', 'broken', ...crash);

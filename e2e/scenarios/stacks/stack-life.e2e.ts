@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 import { stories } from '../stories.js';
@@ -105,7 +106,7 @@ story('stack: a plan shows what would change, restart and not fit, and changes n
   await cluster.swarm('stack', 'deploy', '-c', file('    environment: {COLOUR: green}'), 'shop');
   const running = cluster.running('shop_web');
   assert.equal(running.length, 3, 'the file says nothing of replicas, so the live scale stays');
-  assert.ok(running.every(({ spec }) => spec.container_spec.env.includes('COLOUR=green')));
+  assertEvery(running, ({ spec }) => spec.container_spec.env.includes('COLOUR=green'));
 });
 
 story(

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { volumeBackupProblems } from '../../../model/volume/backup-health.js';
 import { fingerprintText } from '../../../model/volume/wal.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
@@ -185,7 +186,7 @@ test('archive: a label sends the receiver away, and its successor claims nothing
   });
   await shop.world.pass(3 * MINUTE);
   const ships = nodes.calls.filter(({ name, node }) => name === 'archive-ship' && node === 'h2');
-  assert.ok(ships.length > 0 && ships.every(({ request }) => 'until' in request && request.until === ''));
+  assertEvery(ships, ({ request }) => 'until' in request && request.until === '');
   assert.notEqual(shop.status.stored_until, '');
 });
 

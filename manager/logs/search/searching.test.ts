@@ -3,6 +3,7 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { SimClock, sleep } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { KEPT_LOGS_LEVEL } from '../../../model/features/table.js';
 import { encodeAnswer } from '../../../model/logs/calls.js';
 import type { LogFilter } from '../../../proto/gen/swarm/v1/LogFilter.js';
@@ -132,7 +133,7 @@ test('search: the manager searches the containers of an older node, and says so'
   assert.deepEqual([lines, missing], ['x0 a2 X3', '']);
   assert.match(notes, /older version .* on h2/);
   assert.equal((await search({ filter, newest_first: true })).lines, 'X3 a2 x0');
-  assert.ok(calls.every(({ node }) => node === 'h1'));
+  assertEvery(calls, ({ node }) => node === 'h1');
 });
 
 test('search: a pattern that would hold the manager ends with a message, and a wrong one reaches no node', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { ROUTES_LEVEL } from '../../../model/features/table.js';
 import { PROXY_LABEL } from '../../../model/route/settings.js';
 import type { NetworkChanges } from '../../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -107,7 +108,7 @@ test('routes: a further route restarts no task, and a moved port does so while o
   assert.deepEqual(targets(), ['v1:80', 'v1:80']);
   await pass(w, MINUTE);
   assert.deepEqual(targets(), ['v1:0', 'v1:0']);
-  assert.ok(before.every((id) => !n1().targets.has(id)));
+  assertEvery(before, (id) => !n1().targets.has(id));
 });
 
 test('routes: a port that was added without a restart is not taken for a moved one later', async () => {

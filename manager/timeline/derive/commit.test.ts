@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339, SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { assertEvery } from '../../../lib/testing/every.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
@@ -311,7 +312,7 @@ test('entries: a large change is cut, and says so', async () => {
   await put('service', makeService({ id: 's', spec: { name: 'web', task_template: { container_spec: { env } } } }));
   assert.equal(all[0]?.differences.length, limits.timeline_differences_max);
   assert.ok(Number(all[0].facts['more_differences']) >= 50);
-  assert.ok(all[0].differences.every(({ new: value = '' }) => value.length <= limits.timeline_text_bytes_max));
+  assertEvery(all[0].differences, ({ new: value = '' }) => value.length <= limits.timeline_text_bytes_max);
 });
 
 test('entries: while there may be older managers, the log gets no author and no note', async () => {

@@ -12,7 +12,10 @@ test('a form may have a choice', () => {
 
 test('cookies contain the voter and the choice, and other values are ignored', () => {
   const set = cookiesFor(VOTER, 'b');
-  assert.ok(set.every((cookie) => cookie.endsWith('; HttpOnly; SameSite=Lax')));
+  assert.deepEqual(
+    set.map((cookie) => cookie.endsWith('; HttpOnly; SameSite=Lax')),
+    [true, true],
+  );
   assert.deepEqual(cookiesOf(set.map((cookie) => cookie.split(';')[0]).join('; ')), { voter: VOTER, choice: 'b' });
   assert.deepEqual(cookiesOf(undefined), {});
   assert.deepEqual(cookiesOf("voter=' OR 1=1; choice=c; other"), {});
