@@ -20,8 +20,7 @@ import { connectionsMax } from '../lib/open-files.js';
 import type { HostPort } from '../proto/rpc/address.js';
 import type { Caller } from '../proto/rpc/caller.js';
 import { Connections } from '../proto/rpc/connections.js';
-import { callOf } from './call.js';
-import type { ClusterApi, ClusterReads } from '../model/cluster-api.js';
+import type { Call, ClusterApi, ClusterReads } from '../model/cluster-api.js';
 import { EngineEvents } from './engine-events.js';
 import { NodeRouter, type LocalAnswer } from './node-router.js';
 import { directWay, EngineProxy } from '../engine/proxy/proxy.js';
@@ -313,4 +312,27 @@ function refuseOtherSites({ headers }: IncomingMessage): void {
   const isWebSocket = origin !== undefined && /^websocket$/i.test(upgrade);
   if (site === 'cross-site' || site === 'same-site' || isWebSocket)
     throw swarmError('WEB_PAGE_REFUSED', { origin: (origin ?? site).slice(0, 200) });
+}
+
+/**
+ * Returns the call of a client of this API. Its signal is created when it is first needed: most calls never need it,
+ * and it would take a fifth of the time of a short answer.
+ */
+function callOf(client: ServerResponse | Duplex, caller: Caller): Call {
+  let signal: AbortSignal | undefined;
+  return {
+    caller,
+    get signal() {
+      return (signal ??= untilGone(client));
+    },
+    author: caller.kind === 'user' ? `${caller.holder.name} (Docker API)` : 'Docker API',
+  };
+}
+
+function untilGone(client: ServerResponse | Duplex): AbortSignal {
+  const gone = new AbortController();
+  const abort = (): void => gone.abort(swarmError('CANCELLED', { why: 'the client has gone' }));
+  if (client.destroyed) abort();
+  else client.on('close', abort);
+  return gone.signal;
 }

@@ -2,18 +2,18 @@
  * The loop that talks to HAProxy. It finds the workers, puts the records in force, reloads, and takes the counts. All of
  * that takes turns, since a master answers nobody while it reloads.
  */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { DAY, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import { Turns } from '../../lib/turns.js';
 import type { Counted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
+import { generateKeys, privateKeyToPem, SIGNATURE_ALGORITHM, X509CertificateGenerator } from '../../proto/x509.js';
 import type { Commands } from '../network/commands.js';
 import { abortConnections } from './abort.js';
 import { Configuration } from './configuration.js';
 import type { Processes } from './containers.js';
-import { fallbackPem } from './fallback-certificate.js';
 import type { ProxyFolder } from './folder.js';
 import { WORKER_SOCKET } from './paths.js';
 import type { ProxyEvents } from './proxy.js';
@@ -191,4 +191,17 @@ export class Steering implements Processes {
       this.#isLoading = false;
     }
   }
+}
+
+/** Returns a certificate and its key that stand for no site. With it, health checks and answers to unknown names work. */
+async function fallbackPem(now: Millis): Promise<string> {
+  const keys = await generateKeys();
+  const certificate = await X509CertificateGenerator.createSelfSigned({
+    name: [{ CN: ['no-certificate.invalid'] }],
+    notBefore: new Date(now - DAY),
+    notAfter: new Date(now + 3_650 * DAY),
+    signingAlgorithm: SIGNATURE_ALGORITHM,
+    keys,
+  });
+  return `${certificate.toString('pem')}\n${await privateKeyToPem(keys.privateKey)}`;
 }

@@ -19,7 +19,6 @@ import { taskReason } from '../../model/reasons.js';
 import { WriteWatch } from '../project/write-watch.js';
 import { Checker, type CheckerDeps } from '../ready/checker.js';
 import { FirstHealth } from '../ready/first-health.js';
-import { containerStatus } from './container-status.js';
 import {
   hasRemovablePolicy,
   isUncertain,
@@ -377,4 +376,23 @@ export class TaskRunner implements PodTask {
     this.#isAwaited = false;
     this.#deps.onStatus(this.#task.id, this.#status);
   }
+}
+
+/** Returns the part of a task's status that describes its container. `container`: as last inspected, if at all. */
+function containerStatus(
+  id: string | undefined,
+  container: Container | undefined,
+): Pick<TaskStatus, 'container_status' | 'port_status'> {
+  return {
+    container_status:
+      id === undefined ? null : { container_id: id, pid: container?.pid ?? 0, exit_code: container?.exitCode ?? 0 },
+    port_status: (container?.ports ?? []).map((port) => ({
+      name: '',
+      protocol: port.protocol,
+      target_port: port.targetPort,
+      published_port: port.publishedPort,
+      publish_mode: 'host',
+      host_ip: port.hostIp,
+    })),
+  };
 }

@@ -1,9 +1,11 @@
 /**
  * Keeps the anonymous volumes that tasks have written to for some days after their containers.
  *
- * Owns: the volumes that have a record (kept-file.ts). Never: removes another volume or one that a container uses, or
+ * Owns: the volumes that have a record (`pathOf`). Never: removes another volume or one that a container uses, or
  * keeps a container from being removed.
  */
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import type { DiskSpace } from '../../lib/disk.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
@@ -12,8 +14,8 @@ import type { Log } from '../../lib/log.js';
 import { isNearlyFull } from '../../model/usage/disks.js';
 import { isAnonymousName, isCacheIn, keptUntil, staying, type Kept } from '../../model/volume/anonymous.js';
 import type { VolumeEngine } from './engine.js';
-import { forgetKept, readKept, writeKept } from './kept-file.js';
 import { taskVolumes } from './task-volumes.js';
+import { unlessGone } from './tree.js';
 import { writtenIn } from './written.js';
 
 /** Half of the time for which a disk is nearly full before an alert. */
@@ -124,3 +126,20 @@ export class KeptVolumes {
     return all.length === 0;
   }
 }
+
+/**
+ * The file beside a volume's data folder that records whose anonymous volume it was. No container sees it, no copy of
+ * the volume gets it, and the engine deletes it with the volume. A volume without a valid one is never removed.
+ */
+const pathOf = (folder: string): string => join(dirname(folder), 'swarm-kept');
+
+async function readKept(folder: string): Promise<Kept | undefined> {
+  const text = await readFile(pathOf(folder), 'utf8').catch(unlessGone);
+  // A write that was interrupted has not reached the end of the line.
+  return text?.endsWith('\n') ? (JSON.parse(text) as Kept) : undefined;
+}
+
+const writeKept = (folder: string, kept: Kept): Promise<void> =>
+  writeFile(pathOf(folder), `${JSON.stringify(kept)}\n`, { flush: true });
+
+const forgetKept = (folder: string): Promise<void> => rm(pathOf(folder), { force: true });

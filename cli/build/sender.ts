@@ -4,6 +4,8 @@
  */
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
 import { GZIP } from '../../engine/archives/peek.js';
 import { EngineFailure } from '../../engine/client.js';
 import { must } from '../../lib/assert.js';
@@ -16,8 +18,10 @@ import type { NodeSpot } from '../containers/node-engines.js';
 import { NodeImages } from '../containers/node-images.js';
 import { UploadProgress } from '../progress/upload.js';
 import type { ExportedImage } from './exported-image.js';
-import { gzipped, type Piece } from './gzipped.js';
 import type { Spooled } from './spool.js';
+
+/** As many as Node.js has threads for. One alone would be slower than a fast network. */
+const AHEAD = 4;
 
 /** An image for one platform, and the nodes that lack it. */
 export interface Shipment {
@@ -130,4 +134,22 @@ async function* piecesOf(file: Spooled, progress: UploadProgress): AsyncGenerato
 
 async function* asItIs(file: Spooled): AsyncGenerator<Piece> {
   for await (const bytes of file.read()) yield { bytes, share: bytes.length };
+}
+
+const compress = promisify(gzip);
+
+/** A piece of a layer as it is sent, and how many of the layer's bytes it stands for. */
+interface Piece {
+  bytes: Buffer;
+  share: number;
+}
+
+/** Compresses the pieces side by side. Each becomes a member of one gzip file (RFC 1952, 2.2). */
+async function* gzipped(pieces: AsyncIterable<Buffer>): AsyncGenerator<Piece> {
+  const begun: Promise<Piece>[] = [];
+  for await (const piece of pieces) {
+    begun.push(compress(piece, { chunkSize: piece.length + 1024 }).then((bytes) => ({ bytes, share: piece.length })));
+    if (begun.length >= AHEAD) yield* begun.splice(0, 1);
+  }
+  yield* begun;
 }

@@ -12,7 +12,8 @@ import { tarEntries, type TarEntry } from '../archives/tar-entries.js';
 import { BLOCK, isHeader } from '../archives/tar-header.js';
 import { GZIP, peek } from '../archives/peek.js';
 import { readImageArchive, type SavedImage } from './archive.js';
-import { hasOneMeaning } from './one-meaning.js';
+
+const STRING = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
 
 /** What is left out. So a field that engines add in future counts as a change. */
 const OF_THE_BUILD = {
@@ -166,3 +167,17 @@ export async function filesDigest(layer: AsyncIterable<Buffer>): Promise<string>
   }
   return files.digest('hex');
 }
+
+/**
+ * Whether an engine reads the configuration of an image as we do.
+ *
+ * Of two keys with the same name, we take the last and Go merges them. Go also ignores their case. `structs`: the objects
+ * in `parsed` whose empty fields do not count for us, so that a second spelling could hide in one.
+ */
+function hasOneMeaning(text: string, parsed: unknown, structs: readonly object[]): boolean {
+  const isUnique = (keys: string[]): boolean =>
+    new Set(keys.map((key) => key.toUpperCase().toLowerCase())).size === keys.length;
+  return keysIn(text) === keysIn(JSON.stringify(parsed)) && structs.map(Object.keys).every(isUnique);
+}
+
+const keysIn = (json: string): number => [...json.matchAll(STRING)].filter(([, , colon]) => colon).length;

@@ -1,4 +1,10 @@
 /** The local control socket. Serves LocalNode always, and Control: that of the manager, or a refusal with advice. */
+import type {
+  ServerDuplexStream,
+  ServerWritableStream,
+  ServiceDefinition,
+  UntypedServiceImplementation,
+} from '@grpc/grpc-js';
 import type { Socket } from 'node:net';
 import { shareWithGroup } from '../../api/unix-socket.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
@@ -8,12 +14,12 @@ import { NODE_CALLS } from '../../model/access/table.js';
 import { Control, LocalNode } from '../../proto/load.js';
 import { formatAddr } from '../../proto/rpc/address.js';
 import type { Caller, Holder, Role } from '../../proto/rpc/caller.js';
+import { endWithError, unary } from '../../proto/rpc/handlers.js';
 import { RpcServer } from '../../proto/rpc/server.js';
 import type { Membership } from '../membership/membership.js';
 import { switched, type SwitchedHandlers } from './control-switch.js';
 import { localNodeHandlers, type LocalNodeApi } from './local-service.js';
 import type { DaemonOptions } from './options.js';
-import { refuseAll } from './refuse.js';
 
 const SOCKET_MODE = 0o660; // root and the socket's group, as Docker's
 const CLOSE_GRACE_MS = 500;
@@ -69,4 +75,17 @@ function refusalByRole(holder: Holder, method: string): SwarmError | undefined {
   const [service, name = ''] = method.split('.');
   if (service === 'Control') return undefined;
   return roleRefusal(holder, (NODE_CALLS as Partial<Record<string, Role>>)[name] ?? 'admin', `the call ${name}`);
+}
+
+/** Returns handlers for a service that this node cannot serve. Every call fails with the current result of `why`. */
+function refuseAll(definition: ServiceDefinition, why: () => SwarmError): UntypedServiceImplementation {
+  const handlers: UntypedServiceImplementation = {};
+  for (const [name, method] of Object.entries(definition)) {
+    handlers[name] = method.responseStream
+      ? (call: ServerWritableStream<object, object> | ServerDuplexStream<object, object>) => endWithError(call, why())
+      : unary(() => {
+          throw why();
+        });
+  }
+  return handlers;
 }

@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
 import { makePlan } from '../../../stackfiles/deploy/make-plan.js';
+import type { Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
@@ -11,8 +12,10 @@ import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { STACK_OPERAND } from './load.js';
 import { addPlanFormat, addPlanOptions, type PlanOptions } from './options.js';
 import { printPlan } from './plan.js';
-import { commitOf } from './release-name.js';
 import { readRequest } from './request.js';
+
+/** A deploy must not hang on a slow or odd repository. */
+const GIT_MS = 5_000;
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('[stack]', STACK_OPERAND);
@@ -64,3 +67,17 @@ Examples:
     }),
   );
 };
+
+/**
+ * Returns "a1b2c3d Fix the basket" for the git commit that `folder` is at, with "+" after the hash if tracked files
+ * differ from it. Returns "" without a repository, or without git.
+ */
+async function commitOf(io: Io, folder: string): Promise<string> {
+  const git = (...args: string[]) =>
+    io.runHelper('git', ['-C', folder, '--no-optional-locks', '-c', 'core.fsmonitor=false', ...args], '', GIT_MS);
+  const commit = await git('log', '-1', '--no-show-signature', '--encoding=UTF-8', '--format=%h %s');
+  if (commit.code !== 0) return '';
+  const changes = await git('status', '--porcelain', '--untracked-files=no');
+  const isChanged = changes.code === 0 && changes.output !== '';
+  return commit.output.replace(' ', isChanged ? '+ ' : ' ').trim();
+}

@@ -6,11 +6,10 @@ import { nodeName } from '../../../model/node/name.js';
 import type { Installer } from '../installer/requests.js';
 import type { Release } from '../release.js';
 import { expected, oneByOne, patientView, PATIENCE_MS, STEADY_MS, type Round, type Work } from '../rolling/round.js';
-import type { SwarmView } from '../view.js';
+import { managersOf, type SwarmView } from '../view.js';
 import { untilWell } from '../wait.js';
 import { troubleWith } from '../well.js';
 import type { Plan, Step } from './plan.js';
-import { mayGoBack, mayGoBackUnseen } from './way-back.js';
 
 export interface Upgrade extends Round {
   plan: Plan;
@@ -147,3 +146,20 @@ To take the whole swarm back, restore the backup from before the upgrade: see "G
     this.#upgrade.say(`${nodeName(this.#step.node)}: ${text}`);
   }
 }
+
+/** The level that the swarm has, or is about to get: the lowest that its managers have reported. */
+function levelOf(view: SwarmView, target: Release, upgraded?: string): number {
+  // A manager of 0.1.0 passes on the version of a node, but not its level.
+  const levels = managersOf(view).map(({ id, description }) =>
+    id === upgraded || description?.swarm_version === target.build ? target.level : (description?.feature_level ?? 0),
+  );
+  return Math.max(view.level, Math.min(...levels));
+}
+
+/** Whether a node may be downgraded. A manager must never run below the swarm's feature level. */
+const mayGoBack = ({ node, from }: Step, target: Release, view: SwarmView): boolean =>
+  !node.manager_status || levelOf(view, target) <= from.level;
+
+/** For when no manager answers. `view` is from before the restart, and the node may have reported since. */
+const mayGoBackUnseen = ({ node, from }: Step, target: Release, view: SwarmView): boolean =>
+  !node.manager_status || levelOf(view, target, node.id) <= from.level;

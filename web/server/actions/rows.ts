@@ -6,8 +6,27 @@ import type { Action, ActionCalls, Outcome } from '../../protocol/actions.js';
 import { lasting, type Context } from '../context.js';
 import { query, type Rows, type Shape } from '../row.js';
 import { checkBasis } from './basis.js';
-import type { Kind, Prepared } from './kind.js';
-import { KINDS } from './table.js';
+import { channelKinds } from './channels.js';
+import type { Kind, Kinds, Prepared } from './kind.js';
+import { nodeKinds } from './nodes.js';
+import { promotionKinds } from './promotions.js';
+import { rollbackKinds } from './rollbacks.js';
+import { serviceKinds } from './services.js';
+import { signInKinds } from './sign-ins.js';
+import { silenceKinds } from './silences.js';
+import { volumeKinds } from './volumes.js';
+
+/** All kinds of action. The compiler demands an entry for each. */
+const KINDS: Kinds<Action['kind']> = {
+  ...serviceKinds,
+  ...rollbackKinds,
+  ...promotionKinds,
+  ...nodeKinds,
+  ...volumeKinds,
+  ...silenceKinds,
+  ...channelKinds,
+  ...signInKinds,
+};
 
 const kindOf = (name: Action['kind']): Kind<Action> => KINDS[name];
 const withKind = v.object({ kind: v.picklist(Object.keys(KINDS) as Action['kind'][]) });
