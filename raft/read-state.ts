@@ -22,7 +22,7 @@ export class Reads {
 }
 
 /** A round of heartbeats, with the reads that it will confirm. */
-export interface Round {
+export interface ReadRound {
   readonly number: number;
   /** In ticks since the leadership began. */
   readonly sentAt: number;
@@ -37,7 +37,7 @@ export class Rounds {
   /** The latest round. */
   number = 0;
   /** Rounds that no majority has replied to yet. */
-  open: Round[] = [];
+  open: ReadRound[] = [];
   /** Reads for the next round. */
   waiting = new Map<string, number>();
   /**

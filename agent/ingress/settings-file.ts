@@ -4,7 +4,7 @@ import { limits } from '../../lib/limits.js';
 import { HEALTH_PATH } from '../../model/route/settings.js';
 import { CERTIFICATES_FILE, inside, relayFile, REQUESTS_SOCKET, routesFile, WORKER_SOCKET } from './paths.js';
 import { REPORT_BYTES_MAX, REPORT_FORMAT } from './request-line.js';
-import { ANSWERS, CHALLENGE_PATH, SCHEMES, type Answer, type Scheme, type Settings } from './setup.js';
+import { ANSWERS, CHALLENGE_PATH, SCHEMES, type FixedResponse, type Scheme, type Settings } from './setup.js';
 
 export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
@@ -148,7 +148,7 @@ const fromOld = (scheme: Scheme, settings: Settings): string[] => [
 ];
 
 const BACKEND = 'var(txn.to),field(1,|)';
-const TO_DESTINATION = [`use_backend %[${BACKEND}]`, `default_backend ${'unknown' satisfies Answer}`];
+const TO_DESTINATION = [`use_backend %[${BACKEND}]`, `default_backend ${'unknown' satisfies FixedResponse}`];
 
 const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
   ...lookUp(scheme),
@@ -205,7 +205,7 @@ function behindBalancers(scheme: Scheme, networks: readonly string[]): string[] 
 
 /** A balancer that ends TLS itself would pass a redirect to a client that uses HTTPS already. */
 const AFTER_BALANCERS_TLS = [
-  `acl wants_tls ${BACKEND} -m str ${(['to_https', 'uncertified'] satisfies Answer[]).join(' ')}`,
+  `acl wants_tls ${BACKEND} -m str ${(['to_https', 'uncertified'] satisfies FixedResponse[]).join(' ')}`,
   'http-request unset-var(txn.to) if wants_tls { req.hdr(x-forwarded-proto,1) -m str -i https }',
   ...lookUp('https', UNLESS_FOUND),
 ];
@@ -216,7 +216,7 @@ export function text(status: number, line: string): string {
 
 const ARGUMENT = '%[var(txn.to),field(2,|)]';
 
-const ANSWER_RULES: Record<Answer, string[]> = {
+const ANSWER_RULES: Record<FixedResponse, string[]> = {
   unknown: [`http-request ${text(404, 'No site is served at this address.')}`],
   uncertified: [`http-request ${text(503, 'This site has no certificate yet. Try again in a minute.')}`],
   closed: [`http-request ${text(503, UNAVAILABLE)}`],

@@ -61,9 +61,9 @@ export const ANSWERS = [
   'closed',
   'maintenance',
 ] as const;
-export type Answer = (typeof ANSWERS)[number];
+export type FixedResponse = (typeof ANSWERS)[number];
 
-export const answer = (kind: Answer, argument?: string): string => (argument ? `${kind}|${argument}` : kind);
+export const answer = (kind: FixedResponse, argument?: string): string => (argument ? `${kind}|${argument}` : kind);
 export const isAnswer = (destination: string): boolean => ANSWERS.some((kind) => kind === backendIn(destination));
 export const backendIn = (destination: string): string => destination.split('|')[0] ?? '';
 

@@ -1,5 +1,5 @@
 /**
- * The lines that this node keeps: those on the disk (shelf.ts), and those that wait in memory for the next write.
+ * The lines that this node keeps: those on the disk (block-store.ts), and those that wait in memory for the next write.
  *
  * Owns: the database, and the rules in force. Never: writes lines while the disk is short of space. They wait then, and
  * a task with a whole block of them is not read further.
@@ -17,7 +17,7 @@ import { Block, encodeBlock, spanOf, weightOf, type Line, type Origin, type Piec
 import { gapOf, withGaps, type Gap } from './bounds.js';
 import { after, type Position } from './position.js';
 import { DEFAULT_RULES, isKept, keptFrom, withPurges } from './rules.js';
-import { Shelf, type Addition } from './shelf.js';
+import { BlockStore, type Addition } from './block-store.js';
 
 /** What a task has that is not on the disk yet. */
 interface Waiting {
@@ -36,7 +36,7 @@ export interface Found {
 }
 
 export class Archive {
-  readonly #store: HistoryStore<Shelf>;
+  readonly #store: HistoryStore<BlockStore>;
   readonly #clock: Clock;
   readonly #log: Log;
   /** By the id of the task. */
@@ -48,8 +48,8 @@ export class Archive {
   /** As the managers have last told them. Undefined: those on the disk hold. */
   #told: LogRules | undefined;
   #rules = DEFAULT_RULES;
-  /** The shelf and the rules that were last brought into agreement. */
-  #obeyed: { shelf: Shelf; rules: LogRules } | undefined;
+  /** The block store and the rules that were last brought into agreement. */
+  #obeyed: { store: BlockStore; rules: LogRules } | undefined;
   /** A write that is under way, or has failed and may still have reached the disk. */
   #attempt: { serial: number; confirm: () => void } | undefined;
   #isBlocked = false;
@@ -69,7 +69,7 @@ export class Archive {
       this.#told ??= this.#rules;
       this.addGap({ ...all, first: FIRST_STAMP, last: stampAt(this.#clock.now()), cause: 'lost' });
     };
-    this.#store = new HistoryStore({ openDb: options.openDb, load: (db) => Shelf.load(db), onLost });
+    this.#store = new HistoryStore({ openDb: options.openDb, load: (db) => BlockStore.load(db), onLost });
   }
 
   /** Complete once any call has used the disk. */
@@ -93,7 +93,7 @@ export class Archive {
 
   /** Returns where to continue in a task's log. Rejects with HISTORY_UNAVAILABLE. */
   positionOf(taskId: string): Promise<Position> {
-    return this.#use((shelf) => this.#waiting.get(taskId)?.position ?? shelf.positions.get(taskId) ?? {});
+    return this.#use((store) => this.#waiting.get(taskId)?.position ?? store.positions.get(taskId) ?? {});
   }
 
   /** `before`: the position before these lines. Returns the one after them. */
@@ -132,9 +132,9 @@ export class Archive {
 
   /** Returns the lines and gaps of this moment. */
   async find(isWanted: (of: Span & { origin: Origin }) => boolean): Promise<Found> {
-    const found = (shelf?: Shelf): Found => {
-      const pieces = shelf?.pieces(isWanted) ?? [];
-      const gaps = [...(shelf?.records.gaps ?? []), ...this.#gaps];
+    const found = (store?: BlockStore): Found => {
+      const pieces = store?.pieces(isWanted) ?? [];
+      const gaps = [...(store?.records.gaps ?? []), ...this.#gaps];
       for (const { origin, lines: growing } of this.#waiting.values()) {
         if (growing.length === 0) continue;
         const lines = [...growing];
@@ -157,38 +157,38 @@ export class Archive {
     await this.#store.db.close();
   }
 
-  /** Runs `work` on a shelf that agrees with the rules and with the lines that wait. */
-  #use<Result>(work: (shelf: Shelf) => Promise<Result> | Result): Promise<Result> {
-    return this.#store.use(async (shelf) => {
+  /** Runs `work` on a block store that agrees with the rules and with the lines that wait. */
+  #use<Result>(work: (store: BlockStore) => Promise<Result> | Result): Promise<Result> {
+    return this.#store.use(async (store) => {
       if (this.#isClosed) throw swarmError('HISTORY_UNAVAILABLE', { dir: 'logs', detail: 'swarmd stops' });
-      if (this.#attempt && shelf.records.serial > this.#attempt.serial) this.#attempt.confirm();
+      if (this.#attempt && store.records.serial > this.#attempt.serial) this.#attempt.confirm();
       this.#attempt = undefined;
-      while (this.#obeyed?.shelf !== shelf || this.#obeyed.rules !== this.#rules) await this.#enforce(shelf);
-      return work(shelf);
+      while (this.#obeyed?.store !== store || this.#obeyed.rules !== this.#rules) await this.#enforce(store);
+      return work(store);
     });
   }
 
-  async #enforce(shelf: Shelf): Promise<void> {
-    const stored = shelf.records.rules;
+  async #enforce(store: BlockStore): Promise<void> {
+    const stored = store.records.rules;
     const rules = { ...(this.#told ?? stored), purges: withPurges(stored.purges, this.#rules.purges) };
     this.#rules = rules;
     for (const [id, waiting] of this.#waiting) {
       if (isKept(rules, waiting.origin)) this.#take(waiting, this.#allowed(waiting));
       else this.#waiting.delete(id);
     }
-    await shelf.obey(rules, this.#origins());
-    await shelf.fit(rules);
-    await this.#expire(shelf);
-    this.#obeyed = { shelf, rules };
+    await store.obey(rules, this.#origins());
+    await store.fit(rules);
+    await this.#expire(store);
+    this.#obeyed = { store, rules };
   }
 
-  async #expire(shelf: Shelf): Promise<void> {
+  async #expire(store: BlockStore): Promise<void> {
     this.#cancelExpiry?.();
     this.#cancelExpiry = this.#clock.after(HOUR, () => void unlessUnavailable(this.#use((now) => this.#expire(now))));
     const read = new Set(this.#origins().map((origin) => origin.task_id));
     // Even a deletion is a write, and one that fails on a full disk costs the whole database.
     if (this.#store.db.room() > -limits.history_leaves_free_bytes / 2)
-      await shelf.expire(this.#rules, this.#clock.now(), (id) => read.has(id));
+      await store.expire(this.#rules, this.#clock.now(), (id) => read.has(id));
   }
 
   #writeSoon(): void {
@@ -201,12 +201,12 @@ export class Archive {
 
   async #write(isDue: (waiting: Waiting) => boolean): Promise<void> {
     const isWritten = await unlessUnavailable(
-      this.#use(async (shelf) => {
+      this.#use(async (store) => {
         const due = [...this.#waiting.values()].filter(isDue);
         if (due.length === 0 && this.#gaps.length === 0) return true;
         if (this.#store.db.room() <= 0) return false;
-        await this.#add(shelf, due);
-        await shelf.fit(this.#rules);
+        await this.#add(store, due);
+        await store.fit(this.#rules);
         return true;
       }),
     );
@@ -218,7 +218,7 @@ export class Archive {
     this.#writeSoon();
   }
 
-  async #add(shelf: Shelf, tasks: readonly Waiting[]): Promise<void> {
+  async #add(store: BlockStore, tasks: readonly Waiting[]): Promise<void> {
     const taken = tasks.map((waiting) => ({ waiting, count: waiting.lines.length, position: waiting.position }));
     const additions = tasks.map((waiting): Addition => ({ ...waiting, lines: this.#allowed(waiting) }));
     const gaps = this.#gaps;
@@ -229,8 +229,8 @@ export class Archive {
         if (waiting.lines.length === 0 && waiting.position === position) this.#waiting.delete(waiting.origin.task_id);
       }
     };
-    this.#attempt = { serial: shelf.records.serial, confirm };
-    await shelf.add(additions, gaps);
+    this.#attempt = { serial: store.records.serial, confirm };
+    await store.add(additions, gaps);
     this.#attempt = undefined;
     confirm();
   }

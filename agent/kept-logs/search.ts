@@ -46,7 +46,7 @@ async function hitsIn(block: Block, piece: Candidate, { matcher, request }: Sear
 }
 
 /** The responses to one search. It may get its pieces in several parts, whose times follow each other in its order. */
-export class Answer {
+export class SearchResults {
   readonly #search: Search;
   readonly #counts: number[];
   /** Lines so far, by the id of the task. */

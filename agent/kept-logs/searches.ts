@@ -15,7 +15,7 @@ import type { Origin, Span } from './block.js';
 import type { Followed, Follower } from './follower.js';
 import { threadMatcher, wordMatcher, type Matcher } from './matcher.js';
 import { horizonOf, isKept, keptFrom, later } from './rules.js';
-import { Answer, toldGap, type Candidate, type Search } from './search.js';
+import { SearchResults, toldGap, type Candidate, type Search } from './search.js';
 import { UnkeptLines } from './unkept.js';
 
 /** A task's container that exists. */
@@ -130,14 +130,14 @@ export class Searches {
       kept,
       unkept: wanted.filter(({ origin }) => !isKept(rules, origin)),
     };
-    const answer = new Answer(search);
+    const answer = new SearchResults(search);
     for (const part of request.newest_first ? [recent, old] : [old, recent]) yield* this.#part(search, part, answer);
   }
 
   async *#part(
     search: Search,
     { period, kept, unkept }: Part,
-    answer: Answer,
+    answer: SearchResults,
   ): AsyncGenerator<SearchLogsResponseInput> {
     const { archive, engine } = this.#deps;
     const engineLines = new UnkeptLines(engine, search);

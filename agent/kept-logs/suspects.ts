@@ -7,8 +7,10 @@ const SKIP: Millis = 20;
 
 /**
  * Returns a function that finds the first suspect line in each batch of a new stream; -1 if there is none. Lines that
- * are older than the stream are safe, since the engine opens all its files at the start. `isWatched`: the file can
- * clear a suspect at little cost, so every pause is one.
+ * are older than the stream are safe, since the engine opens all its files at the start.
+ *
+ * `isWatched`: the log file is readable, so a false alarm is cheap to rule out. Any time between two lines then counts
+ * as a possible gap.
  */
 export function suspectFinder(clock: Clock, isWatched: boolean): (lines: readonly Line[]) => number {
   const opened = clock.now();

@@ -9,7 +9,7 @@ import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import { pause } from '../pause.js';
-import { answered, readinessOf, READY, type Answer, type Readiness, type Verdict } from './readiness.js';
+import { answered, readinessOf, READY, type ProbeResult, type Readiness, type Verdict } from './readiness.js';
 
 /** What is checked. */
 export interface Target {
@@ -24,7 +24,7 @@ export interface Target {
  * Makes one check. It fails as soon as the signal is aborted, since its time is up. Resolves to undefined if the check
  * says nothing about the task, because the engine is away. Never rejects.
  */
-export type Probe = (signal: AbortSignal) => Promise<Answer | undefined>;
+export type Probe = (signal: AbortSignal) => Promise<ProbeResult | undefined>;
 export type Probes = (target: Target) => Probe;
 
 export interface CheckerDeps {

@@ -5,7 +5,7 @@ import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import { executeToEnd, signalCommand, type Exec, type ExecDeps } from '../exec/exec.js';
 import type { Probe, Target } from './checker.js';
-import type { Answer } from './readiness.js';
+import type { ProbeResult } from './readiness.js';
 
 /** A command that is late is killed. If it survives that, no other starts beside it. */
 export function commandProbe(deps: ExecDeps, { check: { command, timeout }, containerId }: Target): Probe {
@@ -16,7 +16,7 @@ export function commandProbe(deps: ExecDeps, { check: { command, timeout }, cont
     return signalCommand(pid, containerId, 'SIGKILL');
   };
   return async (signal) => {
-    let answer: Answer = 'passed';
+    let answer: ProbeResult = 'passed';
     const failure: Exec['failure'] = (code, said) => {
       answer = { how: `its command ended with ${code}`, said: cut(said, limits.ready_said_bytes_max) };
       return undefined;

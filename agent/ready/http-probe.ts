@@ -6,7 +6,7 @@ import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import { HIDDEN } from '../../model/access/open-keys.js';
 import type { Probe, Target } from './checker.js';
-import type { Answer } from './readiness.js';
+import type { ProbeResult } from './readiness.js';
 
 export const httpProbe =
   ({ check: { path, port, timeout }, addresses }: Target): Probe =>
@@ -35,7 +35,7 @@ function request(to: { host: string; port: number; path: string; signal: AbortSi
 /** Enough for the usual answer, so that the task seldom sees its client go away. */
 const BODY_BYTES_MAX = 16 * 1024;
 
-async function judge(response: IncomingMessage, asked: string, path: string): Promise<Answer> {
+async function judge(response: IncomingMessage, asked: string, path: string): Promise<ProbeResult> {
   const { statusCode: status = 0, headers } = response;
   const body = await beginningOf(response);
   if (status >= 200 && status < 300) return 'passed';

@@ -14,7 +14,7 @@ export interface Failure {
   how: string;
   said: string;
 }
-export type Answer = 'passed' | Failure;
+export type ProbeResult = 'passed' | Failure;
 
 export interface Verdict {
   isReady: boolean;
@@ -46,7 +46,7 @@ export function readinessOf(status: TaskStatus, now: Millis): Readiness {
 }
 
 /** `check`: with all its settings. */
-export function answered(before: Readiness, answer: Answer, check: ReadyCheck, now: Millis): Readiness {
+export function answered(before: Readiness, answer: ProbeResult, check: ReadyCheck, now: Millis): Readiness {
   if (answer !== 'passed') return (before.isReady ? failedWhileIn : failedWhileOut)(before, answer, check, now);
   if (before.isReady) return { ...before, failures: 0 };
   return now - before.since < before.rest ? before : { ...before, ...READY, since: now, failures: 0 };

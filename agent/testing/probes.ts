@@ -1,9 +1,9 @@
 import type { Probes, Target } from '../ready/checker.js';
-import type { Answer } from '../ready/readiness.js';
+import type { ProbeResult } from '../ready/readiness.js';
 
 /** Readiness checks that answer what a test says. `hangs`: no answer comes. Undefined: the engine is away. */
 export class FakeProbes {
-  answer: (target: Target) => Answer | 'hangs' | undefined = () => 'passed';
+  answer: (target: Target) => ProbeResult | 'hangs' | undefined = () => 'passed';
   /** One for each check so far. */
   readonly asked: Target[] = [];
 

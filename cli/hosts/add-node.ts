@@ -11,8 +11,8 @@ import { rememberAddress } from './label.js';
 import { ownPackage } from './packages.js';
 import { isOlder } from './release.js';
 import { managersOf, type SwarmView } from './view.js';
-import { untilWell } from './wait.js';
-import { troubleSeen } from './well.js';
+import { untilHealthy } from './wait.js';
+import { problemSeenByManagers } from './node-health.js';
 
 /** A new manager first receives the whole state. */
 const READY_MS: Millis = 120_000;
@@ -97,9 +97,13 @@ export async function addNode(app: App, host: Host, { role, token, manager, flag
 /** Throws NODE_NOT_READY. */
 export async function untilReady(app: App, host: Host, id: string): Promise<Node> {
   let node: Node | undefined;
-  const why = await untilWell(app.io.clock, async () => troubleSeen((node = await app.cluster.getNode({ ref: id }))), {
-    timeout: READY_MS,
-  });
+  const why = await untilHealthy(
+    app.io.clock,
+    async () => problemSeenByManagers((node = await app.cluster.getNode({ ref: id }))),
+    {
+      timeout: READY_MS,
+    },
+  );
   if (why !== undefined) throw swarmError('NODE_NOT_READY', { host: host.name, why });
   return must(node, 'a node that is ready');
 }

@@ -1,7 +1,7 @@
 import type { Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
 import { SSH_LABEL } from './address.js';
-import { untilWell } from './wait.js';
+import { untilHealthy } from './wait.js';
 
 const TRIES_MS: Millis = 15_000;
 
@@ -12,6 +12,6 @@ export async function rememberAddress(app: App, id: string, address: string): Pr
     const labels = { ...spec.labels, [SSH_LABEL]: address };
     await app.cluster.updateNode({ ref: id, version: version.index, spec: { ...spec, labels } });
   };
-  const why = await untilWell(app.io.clock, label, { timeout: TRIES_MS });
+  const why = await untilHealthy(app.io.clock, label, { timeout: TRIES_MS });
   if (why !== undefined) app.io.err(`Warning: the node did not get the label ${SSH_LABEL}=${address}: ${why}\n`);
 }

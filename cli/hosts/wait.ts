@@ -1,4 +1,4 @@
-/** Waits until something is well, and stays so. */
+/** Waits until something is healthy, and stays so. */
 import { sleep, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, SwarmError } from '../../lib/errors.js';
 
@@ -14,21 +14,21 @@ export interface Patience {
  * Calls `look` until it finds no trouble. Returns the last trouble if there still is one after the timeout. An expected
  * error counts as trouble, because daemons restart meanwhile.
  */
-export async function untilWell(
+export async function untilHealthy(
   clock: Clock,
   look: () => Promise<string | undefined>,
   { timeout, steady = 0 }: Patience,
 ): Promise<string | undefined> {
   const deadline = clock.monotonic() + timeout;
-  let wellSince: Millis | undefined;
+  let healthySince: Millis | undefined;
   for (;;) {
     const trouble = await look().catch((error: unknown) => {
       if (error instanceof SwarmError) return messageOf(error);
       throw error;
     });
     const now = clock.monotonic();
-    wellSince = trouble === undefined ? (wellSince ?? now) : undefined;
-    if (wellSince !== undefined && now - wellSince >= steady) return undefined;
+    healthySince = trouble === undefined ? (healthySince ?? now) : undefined;
+    if (healthySince !== undefined && now - healthySince >= steady) return undefined;
     if (trouble !== undefined && now >= deadline) return trouble;
     await sleep(clock, PAUSE_MS);
   }

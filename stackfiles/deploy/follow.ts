@@ -11,7 +11,7 @@ import { warningsIn, type Waited } from './wait.js';
 import { watchUntil } from './watch.js';
 
 /** How far a revision is. */
-export interface Standing {
+export interface DeployState {
   /** Undefined: the stack was removed, and its history with it. */
   revision: StackRevision | undefined;
   /** The revision that rolls it back after its failure. */
@@ -21,7 +21,7 @@ export interface Standing {
   verdicts: Verdict[];
 }
 
-export type FollowProgress = ({ type: 'standing' } & Standing) | { type: 'reconnecting'; obstacle: Obstacle };
+export type FollowProgress = ({ type: 'standing' } & DeployState) | { type: 'reconnecting'; obstacle: Obstacle };
 
 interface Following {
   revision: StackRevision;
@@ -39,9 +39,9 @@ export async function followRevision(
   context: Context<'watch'>,
   { revision: started, until, deployed = [] }: Following,
   report: (progress: FollowProgress) => void,
-): Promise<Waited & Standing> {
+): Promise<Waited & DeployState> {
   const { stack, number, created_at, timeout } = started;
-  let standing: Standing = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
+  let standing: DeployState = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
   let last = emptyObserved();
   let judging: { key: string; judge: Judge } | undefined;
   const judge = (seen: Observed): Millis | undefined => {

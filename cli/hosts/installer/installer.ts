@@ -12,7 +12,7 @@ import { pathsOf, type DaemonIo } from '../../system-service.js';
 import { archiveOf, filesIn, filesOf } from '../archive.js';
 import { PROGRAMS, type Release } from '../release.js';
 import type { Installer, Restart, Survey, Switch } from './requests.js';
-import { nodeOf, prefixOf, runtimeOf, Shelf, unpackedAt } from './shelf.js';
+import { nodeOf, prefixOf, runtimeOf, InstalledVersions, unpackedAt } from './versions.js';
 
 /** How the host's daemon is started. */
 interface Setup {
@@ -40,13 +40,13 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
   readonly #place: Place;
   readonly #note: Note | undefined;
   readonly #setup: Setup | undefined;
-  readonly #shelf: Shelf;
+  readonly #versions: InstalledVersions;
 
   private constructor(place: Place, note: Note | undefined, setup: Setup | undefined, prefix: string) {
     this.#place = place;
     this.#note = note;
     this.#setup = setup;
-    this.#shelf = new Shelf(prefix, place.io.runHelper);
+    this.#versions = new InstalledVersions(prefix, place.io.runHelper);
   }
 
   /** Looks at the host as it is now, for one request. */
@@ -64,7 +64,7 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
       builds: [...(await this.#folders()).keys()],
       hasIdentity: existsSync(join(stateDir, 'node.json')),
       ...(obstacle !== undefined && { obstacle }),
-      room: { programs: roomIn(this.#shelf.versions), state: roomIn(stateDir) },
+      room: { programs: roomIn(this.#versions.root), state: roomIn(stateDir) },
       ...(this.#note && { upgradingFrom: this.#note.from }),
     };
   }
@@ -76,8 +76,8 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
   async unpack(archive: string): Promise<string> {
     // After a restart, nothing tells any more where the old version was unpacked.
     const unpacked = unpackedAt(this.#setup?.program ?? '');
-    if (unpacked !== undefined) await this.#shelf.add(filesOf(unpacked), runtimeOf(unpacked));
-    return this.#shelf.add(await filesIn(Buffer.from(archive, 'base64'), 'this'), this.#place.runtime);
+    if (unpacked !== undefined) await this.#versions.add(filesOf(unpacked), runtimeOf(unpacked));
+    return this.#versions.add(await filesIn(Buffer.from(archive, 'base64'), 'this'), this.#place.runtime);
   }
 
   async switchTo({ from, to, mayGoBack, unlockKey }: Switch): Promise<string> {
@@ -101,8 +101,8 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
 
   async adopt(build: string): Promise<string> {
     await this.#folderOf(build);
-    await this.#shelf.install(build);
-    return this.#shelf.bin;
+    await this.#versions.install(build);
+    return this.#versions.bin;
   }
 
   finish(): Promise<void> {
@@ -124,12 +124,12 @@ export class HostInstaller implements Omit<Installer, 'status' | 'view' | 'unloc
   }
 
   #folders(): Promise<Map<string, string>> {
-    return this.#shelf.folders(unpackedAt(this.#setup?.program ?? ''));
+    return this.#versions.folders(unpackedAt(this.#setup?.program ?? ''));
   }
 
   async #folderOf(build: string): Promise<string> {
     const folder = (await this.#folders()).get(build);
-    if (folder === undefined) throw new Error(`the files of ${build} are not in ${this.#shelf.versions}`);
+    if (folder === undefined) throw new Error(`the files of ${build} are not in ${this.#versions.root}`);
     return folder;
   }
 }

@@ -1,11 +1,11 @@
 /** Shows the plans of hosts, asks, and carries them out side by side. */
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import type { App, Io } from '../../app.js';
 import { confirm } from '../../commands/shared.js';
 import { displayOf } from '../../progress/display.js';
 import { asLines } from '../../render/visible.js';
-import { inLanes } from './lanes.js';
 import { inWords, isNeeded } from './plan.js';
 import { carryOut } from './steps.js';
 import type { HostPlan } from './survey.js';
@@ -59,7 +59,7 @@ const agrees = async (app: App, question: string): Promise<boolean> =>
 async function sideBySide(io: Io, jobs: readonly Job[]): Promise<void> {
   const display = displayOf(io);
   const lines = new Map<Job, string>();
-  const failures = await inLanes(jobs, limits.hosts_at_once_max, async (job) => {
+  const failures = await mapConcurrently(jobs, limits.hosts_at_once_max, async (job) => {
     const { host, steps, install } = job;
     const say = (text: string): void => display.show([...lines.set(job, `${host.name}: ${text}`).values()]);
     try {

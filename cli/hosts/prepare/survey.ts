@@ -1,6 +1,7 @@
 /** Looks at hosts, and makes their plans. Changes nothing. */
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { someOf } from '../../../lib/some-of.js';
 import { isBehindNat } from '../../../model/network/encryption.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -13,7 +14,6 @@ import type { Hosts } from '../hosts.js';
 import { asRoot } from '../shell.js';
 import { FACTS_SCRIPT, factsOf, type Facts } from './facts.js';
 import { rangeOf, type Ports } from './firewalls.js';
-import { inLanes } from './lanes.js';
 import { addressesOfNewcomer, addressesOfNode, needsNat, type AddressChoice } from './peers.js';
 import { opening, planFor, type Peers, type Plan } from './plan.js';
 
@@ -56,21 +56,21 @@ export async function planGrowth(
   hosts: Hosts,
   { nodes, newcomers, manager, ports, choice, hasOwnEngine }: Growth,
 ): Promise<{ ofNewcomers: HostPlan<Host>[]; ofNodes: HostPlan[] }> {
-  const fresh = await inLanes(newcomers, limits.hosts_at_once_max, async (host) => {
+  const fresh = await mapConcurrently(newcomers, limits.hosts_at_once_max, async (host) => {
     const facts = await survey(host, manager);
     return { host, facts, addresses: addressesOfNewcomer(facts, manager, choice) };
   });
   const behindNat = fresh.filter(({ addresses }) => needsNat(addresses, manager));
   // An older or idle node does not list its addresses, so a second interface would look like NAT.
   const hasNodeBehindNat = nodes.some((node) => node.description?.encryption?.state === 'ready' && isBehindNat(node));
-  const ofNewcomers = await inLanes(fresh, limits.hosts_at_once_max, ({ host, facts }) => {
+  const ofNewcomers = await mapConcurrently(fresh, limits.hosts_at_once_max, ({ host, facts }) => {
     const others = fresh.filter((other) => other.host !== host).flatMap(({ addresses }) => addresses);
     const addresses = [...new Set([...nodes.flatMap(addressesOfNode), ...others])];
     const areBehindNat = hasNodeBehindNat || behindNat.some((other) => other.host !== host);
     return planOf(host, facts, hasOwnEngine, { addresses, ports, areBehindNat });
   });
 
-  const visits = await inLanes(nodes, limits.hosts_at_once_max, (node) => visit(app, hosts, node));
+  const visits = await mapConcurrently(nodes, limits.hosts_at_once_max, (node) => visit(app, hosts, node));
   const seen = visits.filter((each) => typeof each !== 'string');
   const unseen = visits.filter((each) => typeof each === 'string');
   const peers = {

@@ -8,11 +8,11 @@ import { nodeName } from '../../../model/node/name.js';
 import type { Node } from '../../../proto/types.js';
 import type { Installer } from '../installer/requests.js';
 import { majorityObstacle } from '../rolling/majority.js';
-import { expected, oneByOne, PATIENCE_MS, type Round, type Work } from '../rolling/round.js';
+import { expected, oneByOne, PATIENCE_MS, type RollingContext, type Work } from '../rolling/round.js';
 import type { Turn } from '../rolling/turns.js';
 import type { SwarmView } from '../view.js';
-import { untilWell } from '../wait.js';
-import { troubleWith } from '../well.js';
+import { untilHealthy } from '../wait.js';
+import { problemAfterRestart } from '../node-health.js';
 
 /** The managers give up this much later than the command, so that it cannot take their end for a success. */
 export const MARGIN_MS: Millis = 60_000;
@@ -22,7 +22,7 @@ export interface Rebootable extends Pick<Installer, 'status' | 'unlock'> {
   reboot(): Promise<void>;
 }
 
-export interface Reboots extends Round {
+export interface Reboots extends RollingContext {
   /** By node id. */
   hosts: ReadonlyMap<string, Rebootable>;
   /** Sets `Node.reboot` for a time, or gives it that time again. */
@@ -120,7 +120,7 @@ class NodeReboot implements Work {
     );
   }
 
-  /** Returns why the node is not well. */
+  /** Returns why the node is not healthy. */
   #awaitReturn(): Promise<string | undefined> {
     const { view, unlockKey, timeout } = this.#reboots;
     const look = async (): Promise<string | undefined> => {
@@ -132,7 +132,7 @@ class NodeReboot implements Work {
       }
       const node = this.#nodeIn(await view());
       if (!node) return 'it was removed from the swarm';
-      const trouble = troubleWith(status.version, status, node, this.#turn.node);
+      const trouble = problemAfterRestart(status.version, status, node, this.#turn.node);
       if (trouble !== undefined) return trouble;
       if (node.description?.boot_id === this.#bootId) return 'it has not rebooted';
       return node.reboot ? this.#awaited(node.reboot.waits_for || 'the leader has yet to see its return') : undefined;
@@ -150,7 +150,7 @@ class NodeReboot implements Work {
   /** Returns the trouble that is left when the time is over, or when the user interrupts. */
   async #until(look: () => Promise<string | undefined>, timeout: Millis): Promise<string | undefined> {
     const { clock, signal } = this.#reboots;
-    const trouble = await untilWell(clock, async () => (signal.aborted ? undefined : look()), { timeout });
+    const trouble = await untilHealthy(clock, async () => (signal.aborted ? undefined : look()), { timeout });
     return signal.aborted ? INTERRUPTED : trouble && `after ${formatSpan(timeout)}, ${trouble}`;
   }
 

@@ -6,7 +6,7 @@ import type { Node } from '../../../proto/types.js';
 import { renderTable } from '../../render/table.js';
 import { foundOn, pauseWarning, planTurns, roleOf, type Turn, type Turns, type Visit } from '../rolling/turns.js';
 import type { SwarmView } from '../view.js';
-import { troubleSeen, troubleTold } from '../well.js';
+import { problemSeenByManagers, problemReportedByNode } from '../node-health.js';
 
 export interface Survey {
   /** Whether systemd starts a swarmd at each boot. */
@@ -54,7 +54,9 @@ function turnOf(node: Node, { view, visits, own }: Findings): Turn | string | un
   const found = foundOn(node, visit);
   if (typeof found === 'string') return found;
   if (isBegun) return turn;
-  const trouble = found.status ? (troubleTold(found.status) ?? troubleSeen(node)) : 'its swarmd does not answer';
+  const trouble = found.status
+    ? (problemReportedByNode(found.status) ?? problemSeenByManagers(node))
+    : 'its swarmd does not answer';
   if (trouble !== undefined) return `${trouble}.`;
   if (Math.min(view.level, node.description?.feature_level ?? 0) >= REBOOT_LEVEL) return turn;
   return 'it or a manager runs a version that cannot prepare a reboot. Run "swarm upgrade" first.';

@@ -2,21 +2,21 @@
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { messageOf, SwarmError } from '../../../lib/errors.js';
 import type { SwarmView } from '../view.js';
-import { untilWell } from '../wait.js';
+import { untilHealthy } from '../wait.js';
 import { majorityObstacle } from './majority.js';
 import { inOrder, type Turn } from './turns.js';
 
-/** A daemon that ends soon after its start must not count as well. */
+/** A daemon that ends soon after its start must not count as healthy. */
 export const STEADY_MS: Millis = 3_000;
 /** Longer than an election. */
 export const PATIENCE_MS: Millis = 60_000;
 
-export interface Round {
+export interface RollingContext {
   /** Asks any manager that answers. */
   view: () => Promise<SwarmView>;
   /** "" without autolock. */
   unlockKey: string;
-  /** How long a node may take to be well. */
+  /** How long a node may take to be healthy. */
   timeout: Millis;
   clock: Clock;
   /** Receives a line of progress. */
@@ -24,7 +24,7 @@ export interface Round {
 }
 
 export interface Work {
-  /** Resolves when the node is well again. `view`: the swarm as it is before. */
+  /** Resolves when the node is healthy again. `view`: the swarm as it is before. */
   run(view: SwarmView): Promise<void>;
   /** Returns the error for a turn that cannot begin. */
   refused(why: string): SwarmError;
@@ -32,7 +32,7 @@ export interface Work {
 
 /** Ends with the first error. No turn begins that would cost the managers their majority. */
 export async function oneByOne<T extends Turn>(
-  round: Round,
+  round: RollingContext,
   turns: readonly T[],
   workOf: (turn: T, later: readonly T[]) => Work,
 ): Promise<void> {
@@ -50,9 +50,9 @@ export async function oneByOne<T extends Turn>(
 }
 
 /** Waits for an election. Returns undefined if no manager answers. */
-export async function patientView({ clock, view }: Round): Promise<SwarmView | undefined> {
+export async function patientView({ clock, view }: RollingContext): Promise<SwarmView | undefined> {
   let seen: SwarmView | undefined;
-  await untilWell(clock, async () => void (seen = await view()), { timeout: PATIENCE_MS });
+  await untilHealthy(clock, async () => void (seen = await view()), { timeout: PATIENCE_MS });
   return seen;
 }
 

@@ -9,7 +9,7 @@ import { unlock } from '../../commands/swarm/unlock.js';
 import type { Host } from '../host.js';
 import type { Hosts } from '../hosts.js';
 import { viewOf, type SwarmView } from '../view.js';
-import { untilWell } from '../wait.js';
+import { untilHealthy } from '../wait.js';
 import { expected } from './round.js';
 import type { Visit } from './turns.js';
 
@@ -22,7 +22,7 @@ export async function firstView(app: App, { dryRun }: { dryRun?: boolean }): Pro
   const unlocks = state === 'locked' && !dryRun;
   if (unlocks) await unlock(app);
   if (unlocks || manager?.quorum === false)
-    await untilWell(app.io.clock, async () => void (await viewOf(app.cluster)), { timeout: ELECTION_MS });
+    await untilHealthy(app.io.clock, async () => void (await viewOf(app.cluster)), { timeout: ELECTION_MS });
   return viewOf(app.cluster);
 }
 

@@ -5,13 +5,21 @@ import { hasCode, swarmError, type SwarmError } from '../../../lib/errors.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { Installer } from '../installer/requests.js';
 import type { Release } from '../release.js';
-import { expected, oneByOne, patientView, PATIENCE_MS, STEADY_MS, type Round, type Work } from '../rolling/round.js';
+import {
+  expected,
+  oneByOne,
+  patientView,
+  PATIENCE_MS,
+  STEADY_MS,
+  type RollingContext,
+  type Work,
+} from '../rolling/round.js';
 import { managersOf, type SwarmView } from '../view.js';
-import { untilWell } from '../wait.js';
-import { troubleWith } from '../well.js';
+import { untilHealthy } from '../wait.js';
+import { problemAfterRestart } from '../node-health.js';
 import type { Plan, Step } from './plan.js';
 
-export interface Upgrade extends Round {
+export interface Upgrade extends RollingContext {
   plan: Plan;
   /** The new package, in base64. */
   archive: string;
@@ -53,7 +61,7 @@ class NodeUpgrade implements Work {
     });
     try {
       if (needsRestart) await this.#restart(view);
-      const trouble = await this.#troubleWith(this.#target.build, this.#upgrade.timeout);
+      const trouble = await this.#problemAfterRestart(this.#target.build, this.#upgrade.timeout);
       if (trouble !== undefined)
         throw stopped(this.#step, `with ${this.#target.build}, ${trouble}`, await this.#undo(view));
       await this.#host.adopt(this.#target.build);
@@ -109,7 +117,7 @@ class NodeUpgrade implements Work {
       return this.#stay();
     }
     // A short timeout only distrusts the new version.
-    const trouble = await this.#troubleWith(from.build, Math.max(PATIENCE_MS, this.#upgrade.timeout));
+    const trouble = await this.#problemAfterRestart(from.build, Math.max(PATIENCE_MS, this.#upgrade.timeout));
     if (trouble !== undefined) return `It is back on ${from.build}, but ${trouble}. "swarm check" there shows more.`;
     return `It is back on ${from.build}, and well. Fix the cause, and run this command again to continue.`;
   }
@@ -128,18 +136,18 @@ While no manager answers, install that package there by hand, and run "swarm res
 To take the whole swarm back, restore the backup from before the upgrade: see "Going back" in docs/guides/upgrades.md.`;
   }
 
-  /** Waits until the node is well with a build. Returns why it is not. */
-  #troubleWith(build: string, timeout: Millis): Promise<string | undefined> {
+  /** Waits until the node is healthy with a build. Returns why it is not. */
+  #problemAfterRestart(build: string, timeout: Millis): Promise<string | undefined> {
     const { clock, view } = this.#upgrade;
     const before = this.#step.node;
     const look = async (): Promise<string | undefined> => {
       const status = await this.#host.status();
       if (!status) return 'its swarmd does not answer';
       const node = (await view()).nodes.find(({ id }) => id === before.id);
-      return node ? troubleWith(build, status, node, before) : 'it was removed from the swarm';
+      return node ? problemAfterRestart(build, status, node, before) : 'it was removed from the swarm';
     };
     this.#say('waiting until it is healthy');
-    return untilWell(clock, look, { timeout, steady: STEADY_MS });
+    return untilHealthy(clock, look, { timeout, steady: STEADY_MS });
   }
 
   #say(text: string): void {

@@ -7,7 +7,7 @@ import type { Survey } from '../installer/requests.js';
 import { isOlder, type Release } from '../release.js';
 import { foundOn, pauseWarning, planTurns, type Turn, type Turns, type Visit as VisitWith } from '../rolling/turns.js';
 import { managersOf, type SwarmView } from '../view.js';
-import { troubleSeen, troubleTold } from '../well.js';
+import { problemSeenByManagers, problemReportedByNode } from '../node-health.js';
 
 /** `runtime`: the Node.js that the host would get, in words. */
 type Found = Survey & { runtime?: string | undefined };
@@ -58,7 +58,9 @@ function stepFor(node: Node, visit: Visit, { view, target, bytes, visits }: Find
   const found = foundOn(node, visit);
   if (typeof found === 'string') return found;
   const { survey, status } = found;
-  const trouble = status ? (troubleTold(status) ?? troubleSeen(node)) : 'its swarmd does not answer';
+  const trouble = status
+    ? (problemReportedByNode(status) ?? problemSeenByManagers(node))
+    : 'its swarmd does not answer';
   const runs = status?.version ?? '';
   // The note on the host is outdated if somebody has since installed a third version by hand.
   const begunFrom = trouble !== undefined || runs === target.build ? survey.upgradingFrom : undefined;

@@ -19,7 +19,7 @@ import { Cluster } from '../cluster.js';
 const LAPTOP = 'h3';
 const NODE = process.versions.node;
 const OTHER = NODE.replace(/\d$/, (digit) => (digit === '9' ? '8' : '9'));
-const SHELF = '/usr/local/lib/swarm-ts';
+const VERSIONS_DIR = '/usr/local/lib/swarm-ts';
 const TOO_OLD = '#!/bin/sh\n[ "$1" = --version ] && echo v18.20.4\n';
 /** Enough for a busy machine. */
 const UPGRADE = ['upgrade', '--yes', '--timeout', '5m', '/run/p.tgz'];
@@ -54,7 +54,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
   /** Asks the kernel which program the daemon is, and that program for its version. */
   const daemonOf = (host: string): Promise<string> =>
     sh(host, `exe=/proc/$(pgrep -f 'node/main[.]js --state-dir')/exe; echo "$(readlink $exe) $($exe --version)"`);
-  const ours = (version: string, node: string): string => `${SHELF}/${version}/runtime/bin/node v${node}`;
+  const ours = (version: string, node: string): string => `${VERSIONS_DIR}/${version}/runtime/bin/node v${node}`;
   const chapter = chapters(t);
 
   await chapter('an upload that breaks installs nothing, and the next run installs all', async () => {
@@ -63,14 +63,14 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     const first = swarm(['init', '--yes']).then((result) => (early = result));
     await until('the upload has begun', async () => {
       assert.ifError(early?.stderr);
-      return (await sh('h1', `find ${SHELF} -name 'draft.*' -size +1 || true`)) !== '';
+      return (await sh('h1', `find ${VERSIONS_DIR} -name 'draft.*' -size +1 || true`)) !== '';
     });
     await sh(
       LAPTOP,
       `kill -9 $(ss -Htnp 'dport = :22' | sed -n 's/.*pid=\\([0-9]*\\).*/\\1/p'); tc qdisc del dev eth0 root`,
     );
     assert.match((await first).stderr, /connection to ssh:\/\/root@h1/);
-    await until('the host has removed the part', async () => (await sh('h1', `find ${SHELF} -type f`)) === '');
+    await until('the host has removed the part', async () => (await sh('h1', `find ${VERSIONS_DIR} -type f`)) === '');
 
     await succeeds(swarm(['init', '--yes']));
     assert.equal(await daemonOf('h1'), ours(build, NODE));
@@ -97,7 +97,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     await sh(LAPTOP, 'cat >/run/p.tgz', next.archive);
     const { stderr } = await swarm(UPGRADE, archive);
     assert.match(stderr, /It is back on .*, and well/);
-    assert.ok(stderr.includes(`broken in ${SHELF}/${next.build}/runtime/bin/node`), stderr);
+    assert.ok(stderr.includes(`broken in ${VERSIONS_DIR}/${next.build}/runtime/bin/node`), stderr);
     assert.equal(await daemonOf('h1'), ours(build, NODE));
   });
   await chapter('an upgrade replaces our Node.js, and none of a host', async () => {
@@ -111,7 +111,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     assert.ok((await sh('h1', 'swarm --version')).includes(next.build));
     assert.equal(await sh('h1', 'cat /usr/bin/node'), TOO_OLD.trim());
     assert.equal(await daemonOf('h2'), ofH2);
-    assert.equal(await sh('h2', `find ${SHELF} -name node -type f`), '');
+    assert.equal(await sh('h2', `find ${VERSIONS_DIR} -name node -type f`), '');
     assert.deepEqual(await containers(), atFirst);
   });
 });

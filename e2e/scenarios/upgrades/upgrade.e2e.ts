@@ -24,7 +24,7 @@ const MANAGERS = ['h1', 'h2', 'h3'];
 const WORKER = 'h4';
 const NODES = [...MANAGERS, WORKER];
 const LAPTOP = 'h5';
-const SHELF = '/usr/local/lib/swarm-ts';
+const VERSIONS_DIR = '/usr/local/lib/swarm-ts';
 const RATE = 50;
 /** Enough for a busy machine. */
 const PATIENT = ['--yes', '--timeout', '5m'];
@@ -100,9 +100,9 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     await cluster.swarm('node', 'update', '--label-add', 'swarm-ts.ssh=ssh://root@h4:23', WORKER);
     assert.match((await fromLaptop('upgrade', '--yes')).stderr, /cannot begin[^]*\nh4: [^]*refused[^]*--skip/);
     await cluster.swarm('node', 'update', '--label-rm', 'swarm-ts.ssh', WORKER);
-    await asRoot('h1', ['sh', '-c', `mkdir ${SHELF} && mount -t tmpfs -o size=1m tmpfs ${SHELF}`]);
+    await asRoot('h1', ['sh', '-c', `mkdir ${VERSIONS_DIR} && mount -t tmpfs -o size=1m tmpfs ${VERSIONS_DIR}`]);
     assert.match((await fromLaptop('upgrade', '--yes')).stderr, /cannot begin.*\nh1: only 1MiB are free/);
-    await asRoot('h1', ['umount', SHELF]);
+    await asRoot('h1', ['umount', VERSIONS_DIR]);
     assert.match(await upgradeTo(old), /before 0.7.0/);
     assert.deepEqual(
       await versions(),

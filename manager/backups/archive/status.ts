@@ -45,7 +45,7 @@ export const withSameChain = (before: Volume, moved: Volume): Volume =>
     ? withArchive(moved, { generation: moved.generation })
     : moved;
 
-/** Returns the fields after the receiver has left its node. The next one must not pass for having what this one had. */
+/** Clears the WAL position when the receiver leaves its node: the next receiver does not have that WAL. */
 export const receiverLeft = ({ node_id, left_nodes }: ArchiveStatus): Partial<ArchiveStatus> => ({
   node_id: '',
   received_until: '',

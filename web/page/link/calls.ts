@@ -44,7 +44,7 @@ export function follow<Name extends CallName>(
 }
 
 /** Neither is set while the first answer is awaited. With both, `data` is the last answer before the failure. */
-export interface Answer<Item> {
+export interface CallState<Item> {
   data?: Item;
   failure?: Failure;
 }
@@ -57,12 +57,12 @@ export function useAnswer<Name extends CallName>(
   name: Name,
   request: RequestOf<Name> | null,
   { keep = false } = {},
-): Answer<ItemOf<Name>> {
+): CallState<ItemOf<Name>> {
   const key = JSON.stringify([name, request]);
-  const [state, setState] = useState<{ key: string; answer: Answer<ItemOf<Name>> }>({ key, answer: {} });
+  const [state, setState] = useState<{ key: string; answer: CallState<ItemOf<Name>> }>({ key, answer: {} });
   useEffect(() => {
     if (request === null) return undefined;
-    let last: Answer<ItemOf<Name>> = {};
+    let last: CallState<ItemOf<Name>> = {};
     return follow(name, () => request, {
       onItem: (data) => setState({ key, answer: (last = { data }) }),
       onEnd: (failure) => failure && setState({ key, answer: { ...(failure.isPassing && last), failure } }),

@@ -18,14 +18,14 @@ export function takeLinkToken(): string | undefined {
 }
 
 /** `refused`: the server knows that the token is no good. `failed`: it cannot tell at present. */
-export type Answer = { is: 'accepted' } | { is: 'refused' | 'failed'; why: string };
+export type SignInResult = { is: 'accepted' } | { is: 'refused' | 'failed'; why: string };
 
-export const redeem = (linkToken: string): Promise<Answer> =>
+export const redeem = (linkToken: string): Promise<SignInResult> =>
   ask('POST', linkToken, async (response) => localStorage.setItem(KEY, ((await response.json()) as SignedIn).token));
 
-export const check = (token: string): Promise<Answer> => ask('GET', token);
+export const check = (token: string): Promise<SignInResult> => ask('GET', token);
 
-export async function signOut(token: string): Promise<Answer> {
+export async function signOut(token: string): Promise<SignInResult> {
   const answer = await ask('DELETE', token);
   if (answer.is !== 'failed') localStorage.removeItem(KEY);
   return answer;
@@ -33,7 +33,7 @@ export async function signOut(token: string): Promise<Answer> {
 
 const TIMEOUT_MS = 10_000;
 
-async function ask(method: string, token: string, read?: (response: Response) => Promise<void>): Promise<Answer> {
+async function ask(method: string, token: string, read?: (response: Response) => Promise<void>): Promise<SignInResult> {
   try {
     const headers = { authorization: `Bearer ${token}` };
     const response = await fetch(SIGN_IN_PATH, { method, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });

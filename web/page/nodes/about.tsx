@@ -3,7 +3,7 @@ import { Wrench } from 'lucide-preact';
 import type { NodeDetails, NodeVolume } from '../../protocol/nodes.js';
 import type { NodeSummary } from '../../protocol/picture.js';
 import { to } from '../address.js';
-import { useAnswer, type Answer } from '../link/calls.js';
+import { useAnswer, type CallState } from '../link/calls.js';
 import { Card, Facts } from '../ui/layout.js';
 import { Answered } from '../ui/states.js';
 import { Tag } from '../ui/status.js';
@@ -20,7 +20,7 @@ const tags = (texts: readonly string[]) =>
     </span>
   );
 
-export const About = ({ node, details }: { node: NodeSummary; details: Answer<NodeDetails> }) => (
+export const About = ({ node, details }: { node: NodeSummary; details: CallState<NodeDetails> }) => (
   <Card title="About">
     <Answered answer={details} lines={7}>
       {(known) => (

@@ -6,7 +6,7 @@ import type { ItemOf } from '../../protocol/calls.js';
 import type { Revision, ServiceChange } from '../../protocol/stacks.js';
 import { ActionButton } from '../actions/act.js';
 import { param, setParams } from '../address.js';
-import { useAnswer, type Answer } from '../link/calls.js';
+import { useAnswer, type CallState } from '../link/calls.js';
 import { Choice } from '../ui/button.js';
 import { Card } from '../ui/layout.js';
 import { Answered, Empty } from '../ui/states.js';
@@ -18,7 +18,7 @@ import { keyIn, originText, standingOfRevision } from './standing.js';
 const NAMED_MAX = 3;
 const VERBS = { update: 'changes', create: 'adds', remove: 'removes' } as const;
 
-export function Revisions({ stack, history }: { stack: string; history: Answer<ItemOf<'stack.revisions'>> }) {
+export function Revisions({ stack, history }: { stack: string; history: CallState<ItemOf<'stack.revisions'>> }) {
   const last = history.data?.revisions[0]?.number;
   const { data: changes } = useAnswer('stack.changes', last === undefined ? null : { stack, last }, { keep: true });
   return (

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Failure } from '../../protocol/messages.js';
 import type { Happening, StoryChange, StoryRequest } from '../../protocol/timeline.js';
-import { follow, type Answer } from '../link/calls.js';
+import { follow, type CallState } from '../link/calls.js';
 
 export interface Story extends Pick<StoryChange, 'cutAt' | 'command'> {
   /** The newest first. */
@@ -9,12 +9,12 @@ export interface Story extends Pick<StoryChange, 'cutAt' | 'command'> {
 }
 
 /** Follows the timeline. The answer to the last request stays until the new one is there, and is `isStale` meanwhile. */
-export function useStory(request: StoryRequest): Answer<Story> & { isStale: boolean } {
+export function useStory(request: StoryRequest): CallState<Story> & { isStale: boolean } {
   const key = JSON.stringify(request);
   const [state, setState] = useState<{ key: string; data?: Story; failure?: Failure }>({ key });
   useEffect(() => {
     const byId = new Map<string, Happening>();
-    let last: Answer<Story> = {};
+    let last: CallState<Story> = {};
     return follow('timeline.story', () => request, {
       onItem: ({ isWhole, put, remove, cutAt, command }) => {
         if (isWhole) byId.clear();

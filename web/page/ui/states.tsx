@@ -3,7 +3,7 @@ import './states.css';
 import { CircleAlert, SearchX, type LucideIcon } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import type { Failure } from '../../protocol/messages.js';
-import type { Answer } from '../link/calls.js';
+import type { CallState } from '../link/calls.js';
 import { Sentence } from './text.js';
 
 /** Say why there is nothing, and how to get something. */
@@ -37,7 +37,7 @@ export function Failed({ failure: { code, message, isPassing } }: { failure: Fai
 }
 
 interface AnsweredProps<Item> {
-  answer: Answer<Item>;
+  answer: CallState<Item>;
   /** The height of what is expected, in lines. */
   lines?: number;
   children: (data: Item) => ComponentChildren;

@@ -6,7 +6,7 @@ import type { Verdict } from '../../../model/convergence/observed.js';
 import { hindrances, overall } from '../../../model/convergence/words.js';
 import { concernsServices, isUnderWay, stateOf } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
-import { followRevision, type Standing } from '../../../stackfiles/deploy/follow.js';
+import { followRevision, type DeployState } from '../../../stackfiles/deploy/follow.js';
 import { readHistory, revisionNumbered } from '../../../stackfiles/deploy/history.js';
 import { WAITING_FOR } from '../../../stackfiles/deploy/obstacle.js';
 import type { Progress, Revision, ServiceProgress } from '../../protocol/stacks.js';
@@ -41,7 +41,7 @@ export async function sendProgress(
   channel: Channel<Progress>,
 ): Promise<void> {
   const revision = revisionNumbered((await readHistory(context, stack)).revisions, stack, number);
-  let standing: Standing = { revision, rollback: undefined, names: [], verdicts: [] };
+  let standing: DeployState = { revision, rollback: undefined, names: [], verdicts: [] };
   let obstacle = '';
   let isBehind = false;
   let cancel: Cancel | undefined;
@@ -67,7 +67,7 @@ export async function sendProgress(
   }
 }
 
-function progressOf(revision: StackRevision, { rollback, names, verdicts }: Standing) {
+function progressOf(revision: StackRevision, { rollback, names, verdicts }: DeployState) {
   const byName = new Map(names.map((name, index) => [name, verdicts[index]]));
   const services = revision.steps.map(({ service: name, removes }, index): ServiceProgress => {
     const verdict = removes ? undefined : byName.get(name);

@@ -63,7 +63,7 @@ function layout(): Layout<Head> {
   };
 }
 
-export class Shelf {
+export class BlockStore {
   readonly #db: HistoryDb;
   readonly #blocks: Segments<Head>;
   /** By the id of the task. */
@@ -75,15 +75,15 @@ export class Shelf {
     this.#blocks = blocks;
   }
 
-  static async load(db: HistoryDb): Promise<Shelf> {
-    const shelf = new Shelf(db, await Segments.load(db, layout()));
+  static async load(db: HistoryDb): Promise<BlockStore> {
+    const store = new BlockStore(db, await Segments.load(db, layout()));
     for await (const value of valuesUnder(db, POSITIONS, 500))
-      shelf.positions.set(...(decode(value) as [string, Position]));
-    for (const key of Object.keys(shelf.#records)) {
+      store.positions.set(...(decode(value) as [string, Position]));
+    for (const key of Object.keys(store.#records)) {
       const value = await db.get(key);
-      if (value) Object.assign(shelf.#records, { [key]: decode(value) });
+      if (value) Object.assign(store.#records, { [key]: decode(value) });
     }
-    return shelf;
+    return store;
   }
 
   get records(): Readonly<Records> {

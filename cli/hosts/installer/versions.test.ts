@@ -17,7 +17,7 @@ import type { DaemonIo } from '../../system-service.js';
 import { archiveOf, filesIn, filesOf, type Files } from '../archive.js';
 import { PROGRAMS } from '../release.js';
 import { fakeNode } from '../testing/fake-nodejs.js';
-import { prefixOf, Shelf } from './shelf.js';
+import { prefixOf, InstalledVersions } from './versions.js';
 
 /** Each program of these packages consists of what it prints. */
 const packageOf = (build: string): Files =>
@@ -31,50 +31,50 @@ const run: DaemonIo['runHelper'] = (program, [, main = '']) => {
 };
 
 function setUp(t: TestContext) {
-  const prefix = mkdtempSync(join(tmpdir(), 'shelf with space-'));
+  const prefix = mkdtempSync(join(tmpdir(), 'versions with space-'));
   t.after(() => rmSync(prefix, { recursive: true }));
-  const shelf = new Shelf(prefix, run);
-  const installed = (): string => readFileSync(join(shelf.bin, 'swarm'), 'utf8');
-  return { prefix, shelf, installed, kept: () => readdirSync(shelf.versions) };
+  const versions = new InstalledVersions(prefix, run);
+  const installed = (): string => readFileSync(join(versions.bin, 'swarm'), 'utf8');
+  return { prefix, versions, installed, kept: () => readdirSync(versions.root) };
 }
 
 test('a version lies beside the installed one until it is installed, and the one before it stays', async (t) => {
-  const { prefix, shelf, installed, kept } = setUp(t);
-  for (const build of ['0.1.0', '0.2.0']) await shelf.install(await shelf.add(packageOf(build)));
-  await shelf.add(packageOf('0.3.0+abc'));
+  const { prefix, versions, installed, kept } = setUp(t);
+  for (const build of ['0.1.0', '0.2.0']) await versions.install(await versions.add(packageOf(build)));
+  await versions.add(packageOf('0.3.0+abc'));
   assert.equal(installed(), '0.2.0');
-  await shelf.install('0.3.0+abc');
-  await shelf.install('0.3.0+abc');
+  await versions.install('0.3.0+abc');
+  await versions.install('0.3.0+abc');
   assert.equal(installed(), '0.3.0+abc');
   assert.deepEqual(kept(), ['0.2.0', '0.3.0+abc']);
-  assert.equal(prefixOf(join(shelf.versions, '0.2.0', PROGRAMS.swarmd)), prefix);
+  assert.equal(prefixOf(join(versions.root, '0.2.0', PROGRAMS.swarmd)), prefix);
 });
 
 test('the folder that npm has installed becomes the version before', async (t) => {
-  const { prefix, shelf, installed, kept } = setUp(t);
+  const { prefix, versions, installed, kept } = setUp(t);
   const ofNpm = join(prefix, 'lib/node_modules/swarm-ts');
   mkdirSync(join(ofNpm, '..'), { recursive: true });
-  renameSync(join(shelf.versions, await shelf.add(packageOf('0.1.0'))), ofNpm);
-  assert.deepEqual([...(await shelf.folders())], [['0.1.0', ofNpm]]);
-  await shelf.install(await shelf.add(packageOf('0.7.0')));
+  renameSync(join(versions.root, await versions.add(packageOf('0.1.0'))), ofNpm);
+  assert.deepEqual([...(await versions.folders())], [['0.1.0', ofNpm]]);
+  await versions.install(await versions.add(packageOf('0.7.0')));
   assert.equal(installed(), '0.7.0');
   assert.deepEqual(kept(), ['0.1.0', '0.7.0']);
-  assert.deepEqual(await filesIn(await archiveOf(filesOf(join(shelf.versions, '0.1.0'))), ''), packageOf('0.1.0'));
+  assert.deepEqual(await filesIn(await archiveOf(filesOf(join(versions.root, '0.1.0'))), ''), packageOf('0.1.0'));
 });
 
 test('a package that does not start, or whose version is a path, leaves nothing behind', async (t) => {
-  const { shelf, kept } = setUp(t);
-  await assert.rejects(shelf.add(packageOf('code\nSyntaxError: oh\n at x')), /does not start \(SyntaxError: oh\)/);
-  await assert.rejects(shelf.add(packageOf('1.0.0/../../x')), { code: 'PACKAGE_INVALID' });
+  const { versions, kept } = setUp(t);
+  await assert.rejects(versions.add(packageOf('code\nSyntaxError: oh\n at x')), /does not start \(SyntaxError: oh\)/);
+  await assert.rejects(versions.add(packageOf('1.0.0/../../x')), { code: 'PACKAGE_INVALID' });
   assert.deepEqual(kept(), []);
-  assert.ok(!existsSync(shelf.bin));
+  assert.ok(!existsSync(versions.bin));
 });
 
 test('another program of the same name is not replaced', async (t) => {
-  const { shelf, installed } = setUp(t);
-  mkdirSync(shelf.bin);
-  writeFileSync(join(shelf.bin, 'swarm'), 'other');
-  await assert.rejects(shelf.install(await shelf.add(packageOf('0.7.0'))), /bin\/swarm is another program/);
+  const { versions, installed } = setUp(t);
+  mkdirSync(versions.bin);
+  writeFileSync(join(versions.bin, 'swarm'), 'other');
+  await assert.rejects(versions.install(await versions.add(packageOf('0.7.0'))), /bin\/swarm is another program/);
   assert.equal(installed(), 'other');
 });
 
@@ -89,20 +89,20 @@ test('an archive is refused if it is cut off, is another package, or leads out o
 });
 
 test('each version keeps the Node.js that it came with, and its programs start with that', async (t) => {
-  const { prefix, shelf } = setUp(t);
+  const { prefix, versions } = setUp(t);
   const sent = join(prefix, 'sent');
   const add = (build: string, node: string): Promise<string> => {
     rmSync(sent, { force: true });
     writeFileSync(sent, fakeNode(node), { mode: 0o755 });
-    return shelf.add(packageOf(build), sent);
+    return versions.add(packageOf(build), sent);
   };
-  const nodes = (): string => ['swarm', 'swarmd'].map((name) => execFileSync(join(shelf.bin, name))).join('');
-  await shelf.install(await add('0.1.0', '22.0.0'));
+  const nodes = (): string => ['swarm', 'swarmd'].map((name) => execFileSync(join(versions.bin, name))).join('');
+  await versions.install(await add('0.1.0', '22.0.0'));
   await add('0.2.0', '24.0.0');
   assert.equal(nodes(), 'v22.0.0\nv22.0.0\n');
-  await shelf.install('0.2.0');
+  await versions.install('0.2.0');
   assert.equal(nodes(), 'v24.0.0\nv24.0.0\n');
-  await shelf.install('0.1.0');
+  await versions.install('0.1.0');
   assert.equal(nodes(), 'v22.0.0\nv22.0.0\n');
-  assert.deepEqual(filesOf(join(shelf.versions, '0.1.0')), packageOf('0.1.0'), 'other hosts get only the package');
+  assert.deepEqual(filesOf(join(versions.root, '0.1.0')), packageOf('0.1.0'), 'other hosts get only the package');
 });

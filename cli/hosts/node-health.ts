@@ -1,10 +1,10 @@
-/** The verdict whether a node is well. Pure. */
+/** Decides whether a node is healthy. Pure. */
 import { nodeReason } from '../../model/reasons.js';
 import type { LocalStatus } from '../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Node } from '../../proto/types.js';
 
 /** Returns what the managers find wrong with a node, or undefined if it does its work in its role. */
-export function troubleSeen({ spec, status, manager_status }: Node): string | undefined {
+export function problemSeenByManagers({ spec, status, manager_status }: Node): string | undefined {
   if (status.state !== 'ready')
     return `the managers see it as ${status.state}${status.message && ` (${status.message})`}`;
   const reason = nodeReason(status);
@@ -16,7 +16,7 @@ export function troubleSeen({ spec, status, manager_status }: Node): string | un
 }
 
 /** Returns what a node's own daemon finds wrong, or undefined. */
-export function troubleTold({ state, error, role, manager }: LocalStatus): string | undefined {
+export function problemReportedByNode({ state, error, role, manager }: LocalStatus): string | undefined {
   const reason = error && `: ${error}`;
   if (state === 'locked') return 'its manager is locked';
   if (state === 'error') return `its swarmd cannot take part in the swarm${reason}`;
@@ -28,12 +28,12 @@ export function troubleTold({ state, error, role, manager }: LocalStatus): strin
 }
 
 /**
- * Returns why a node is not well with a build after its restart, or undefined if it is. `before`: the node before the
+ * Returns why a node is not healthy with a build after its restart, or undefined if it is. `before`: the node before the
  * restart. Networks that did not work then are not held against the build.
  */
-export function troubleWith(build: string, status: LocalStatus, node: Node, before: Node): string | undefined {
+export function problemAfterRestart(build: string, status: LocalStatus, node: Node, before: Node): string | undefined {
   if (status.version !== build) return `it runs ${status.version}`;
-  const trouble = troubleTold(status) ?? troubleSeen(node);
+  const trouble = problemReportedByNode(status) ?? problemSeenByManagers(node);
   if (trouble !== undefined) return trouble;
   // Until then, what the managers say is about the daemon before the restart.
   if (node.description?.swarm_version !== build) return 'it has not reported to the managers';

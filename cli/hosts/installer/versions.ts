@@ -34,7 +34,7 @@ import { LAUNCHERS } from '../runtime/layout.js';
 /** For the trial of a package. A small and busy host is slow, but its package is not broken. */
 const START_TIMEOUT: Millis = 3 * MINUTE;
 
-/** Returns the prefix below which npm or a `Shelf` has put this main file, or undefined if neither has. */
+/** Returns the prefix below which npm or `InstalledVersions` has put this main file, or undefined if neither has. */
 export const prefixOf = (program: string): string | undefined =>
   /^(.*)\/lib\/(?:node_modules\/swarm-ts|swarm-ts\/[^/]+)\/dist\/bundle\/node\/main\.js$/.exec(program)?.[1];
 
@@ -50,22 +50,22 @@ export const runtimeOf = (folder: string): string | undefined => [join(folder, R
 /** Returns the Node.js that runs a version. */
 export const nodeOf = (folder: string): string => runtimeOf(folder) ?? process.execPath;
 
-export class Shelf {
+export class InstalledVersions {
   readonly bin: string;
-  readonly versions: string;
+  readonly root: string;
   readonly #installed: string;
   readonly #run: DaemonIo['runHelper'];
 
   constructor(prefix: string, run: DaemonIo['runHelper']) {
     this.bin = `${prefix}/bin`;
-    this.versions = `${prefix}/lib/swarm-ts`;
+    this.root = `${prefix}/lib/swarm-ts`;
     this.#installed = `${prefix}/lib/node_modules/swarm-ts`;
     this.#run = run;
   }
 
   /** Returns the folder of each build. `other`: a version that lies elsewhere. */
   async folders(other?: string): Promise<Map<string, string>> {
-    const folders = new Map(this.#kept().map((build) => [build, join(this.versions, build)]));
+    const folders = new Map(this.#kept().map((build) => [build, join(this.root, build)]));
     for (const folder of [isLink(this.#installed) ? undefined : this.#installed, other]) {
       if (folder === undefined) continue;
       const build = await this.#buildIn(folder);
@@ -76,7 +76,7 @@ export class Shelf {
 
   /** Adds a version, whole or not at all. `runtime`: its Node.js. Returns its build. Throws PACKAGE_INVALID. */
   async add(files: Files, runtime?: string): Promise<string> {
-    const draft = join(this.versions, '.draft');
+    const draft = join(this.root, '.draft');
     const placeOf = (path: string): string => {
       mkdirSync(dirname(join(draft, path)), { recursive: true });
       return join(draft, path);
@@ -108,12 +108,12 @@ export class Shelf {
     if (!isLink(this.#installed) && before !== undefined && !this.#kept().includes(before))
       this.#place(this.#installed, before);
     if (!isLink(this.#installed)) remove(this.#installed);
-    link(this.#installed, join(this.versions, build));
+    link(this.#installed, join(this.root, build));
     const hasRuntime = runtimeOf(this.#installed) !== undefined;
     for (const [name, main] of Object.entries(PROGRAMS))
       link(join(this.bin, name), join(this.#installed, hasRuntime ? `bin/${name}` : main));
     if (before === build) return;
-    for (const other of this.#kept()) if (other !== build && other !== before) remove(join(this.versions, other));
+    for (const other of this.#kept()) if (other !== build && other !== before) remove(join(this.root, other));
   }
 
   /** Returns undefined if no version there starts. */
@@ -124,13 +124,13 @@ export class Shelf {
   }
 
   #kept(): string[] {
-    return existsSync(this.versions) ? readdirSync(this.versions).filter(isBuild) : [];
+    return existsSync(this.root) ? readdirSync(this.root).filter(isBuild) : [];
   }
 
   #place(folder: string, build: string): void {
-    mkdirSync(this.versions, { recursive: true });
-    remove(join(this.versions, build));
-    renameSync(folder, join(this.versions, build));
+    mkdirSync(this.root, { recursive: true });
+    remove(join(this.root, build));
+    renameSync(folder, join(this.root, build));
   }
 
   /** Starts both programs of a package. swarmd loads its native code even for `--version`. */
