@@ -31,9 +31,9 @@ import { REPLACED, writeCheck } from './guards.js';
 const clock = new SystemClock();
 const random = new SystemRandom();
 const features = new Features([
-  { name: 'x-sticky', level: 1, marks: ['ServiceSpec.sticky'] },
-  { name: 'configs', level: 1, marks: ['Change.config'] },
-  { name: '--plan', level: 1, marks: ['RebalanceRequest.plan_only'] },
+  { name: 'x-sticky', level: 1, indicators: ['ServiceSpec.sticky'] },
+  { name: 'configs', level: 1, indicators: ['Change.config'] },
+  { name: '--plan', level: 1, indicators: ['RebalanceRequest.plan_only'] },
 ]);
 const plain = { name: 'web', task_template: { container_spec: { image: 'nginx' } } };
 const sticky = { ...plain, sticky: true };

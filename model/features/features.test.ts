@@ -5,12 +5,12 @@ import { makeServiceSpec } from '../../proto/objects.js';
 import { Features } from './features.js';
 
 const features = new Features([
-  { name: 'sticky', level: 1, marks: ['ServiceSpec.sticky'] },
-  { name: 'sctp', level: 3, marks: ['PortConfig.protocol=sctp'] },
-  { name: 'swap', level: 2, marks: ['ResourceRequirements.swap_bytes', 'ResourceRequirements.memory_swappiness'] },
-  { name: 'labels', level: 2, marks: ['ServiceSpec.labels'] },
-  { name: 'constraints', level: 2, marks: ['Placement.constraints'] },
-  { name: 'autoscale', level: 2, marks: ['ServiceSpec.autoscale'] },
+  { name: 'sticky', level: 1, indicators: ['ServiceSpec.sticky'] },
+  { name: 'sctp', level: 3, indicators: ['PortConfig.protocol=sctp'] },
+  { name: 'swap', level: 2, indicators: ['ResourceRequirements.swap_bytes', 'ResourceRequirements.memory_swappiness'] },
+  { name: 'labels', level: 2, indicators: ['ServiceSpec.labels'] },
+  { name: 'constraints', level: 2, indicators: ['Placement.constraints'] },
+  { name: 'autoscale', level: 2, indicators: ['ServiceSpec.autoscale'] },
 ]);
 const namesIn = (spec: ServiceSpecInput, level = 0): string[] =>
   features.above(level, 'CreateServiceRequest', { spec }).map(({ name }) => name);

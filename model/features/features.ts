@@ -3,14 +3,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { codec, fieldsOf } from '../../proto/messages.js';
 import { FEATURES, type Feature } from './table.js';
 
-/** A field that marks a feature, or leads to one that does. */
+/** A field that identifies a feature, or leads to one that does. */
 interface Step {
   field: string;
   type: string;
   isMap: boolean;
   /** What the field reads as if it is not set. */
   blank: unknown;
-  marks: { feature: Feature; value: string | undefined }[];
+  indicators: { feature: Feature; value: string | undefined }[];
 }
 
 export class Features {
@@ -36,7 +36,7 @@ export class Features {
   *#usedIn(type: string, message: object): Iterable<Feature> {
     for (const step of this.#stepsOf(type)) {
       const values = valuesOf(message, step);
-      for (const { feature, value } of step.marks)
+      for (const { feature, value } of step.indicators)
         if (value === undefined ? values.length > 0 : values.includes(value)) yield feature;
       for (const value of values) if (typeof value === 'object' && value) yield* this.#usedIn(step.type, value);
     }
@@ -51,17 +51,17 @@ export class Features {
         type: typeOf(type, definition.type),
         isMap: definition.keyType !== undefined,
         blank: Reflect.get(codec(type).canonical({}), field),
-        marks: this.#marksAt(`${type}.${field}`),
+        indicators: this.#indicatorsAt(`${type}.${field}`),
       }))
-      .filter((step) => step.marks.length > 0 || this.#stepsOf(step.type).length > 0);
+      .filter((step) => step.indicators.length > 0 || this.#stepsOf(step.type).length > 0);
     this.#steps.set(type, steps);
     return steps;
   }
 
-  #marksAt(path: string): Step['marks'] {
+  #indicatorsAt(path: string): Step['indicators'] {
     return this.#table.flatMap((feature) =>
-      feature.marks.flatMap((mark) => {
-        const [at, value] = mark.split('=');
+      feature.indicators.flatMap((indicator) => {
+        const [at, value] = indicator.split('=');
         return at === path ? [{ feature, value }] : [];
       }),
     );

@@ -13,40 +13,41 @@ import { FEATURES, type Feature } from './table.js';
 
 const FILE = join(import.meta.dirname, '../../../model/features/testdata/released.txt');
 
-/** Returns the marks of all kinds and specifications, except for those in `covered` and everything below them. */
-function marksBeside(covered: readonly string[]): string[] {
-  const marks = new Set<string>();
+/** Returns the indicators of all kinds and specifications, except for those in `covered` and everything below them. */
+function indicatorsBeside(covered: readonly string[]): string[] {
+  const indicators = new Set<string>();
   const fieldsIn = (message: string) =>
     Object.entries(fieldsOf(message)).filter(([field]) => !covered.includes(`${message}.${field}`));
   const addAll = (message: string): void => {
     for (const [field, { type }] of fieldsIn(message)) {
-      marks.add(`${message}.${field}`);
-      for (const word of wordsOf(message, type) ?? []) marks.add(`${message}.${field}=${word}`);
+      indicators.add(`${message}.${field}`);
+      for (const word of wordsOf(message, type) ?? []) indicators.add(`${message}.${field}=${word}`);
       addAll(typeOf(message, type));
     }
   };
   for (const [kind, { type }] of fieldsIn('Change')) {
-    marks.add(`Change.${kind}`);
+    indicators.add(`Change.${kind}`);
     addAll(fieldsOf(type)['spec']?.type ?? '');
   }
-  return [...marks].filter((mark) => !covered.includes(mark)).sort();
+  return [...indicators].filter((indicator) => !covered.includes(indicator)).sort();
 }
 
 interface Release {
   level: number;
-  marks: readonly string[];
+  indicators: readonly string[];
 }
 
 function released(): Release {
-  if (process.env['REWRITE'] === '1') writeFileSync(FILE, `level ${FEATURE_LEVEL}\n${marksBeside([]).join('\n')}\n`);
-  const [head = '', ...marks] = readFileSync(FILE, 'utf8').trimEnd().split('\n');
-  return { level: Number(head.replace('level ', '')), marks };
+  if (process.env['REWRITE'] === '1')
+    writeFileSync(FILE, `level ${FEATURE_LEVEL}\n${indicatorsBeside([]).join('\n')}\n`);
+  const [head = '', ...indicators] = readFileSync(FILE, 'utf8').trimEnd().split('\n');
+  return { level: Number(head.replace('level ', '')), indicators };
 }
 
 /** Returns what is new since the release, and has no row with a higher level than the release. */
 function withoutRow(table: readonly Feature[], release: Release): string[] {
-  const covered = table.filter(({ level }) => level > release.level).flatMap(({ marks }) => marks);
-  return marksBeside(covered).filter((mark) => !release.marks.includes(mark));
+  const covered = table.filter(({ level }) => level > release.level).flatMap(({ indicators }) => indicators);
+  return indicatorsBeside(covered).filter((indicator) => !release.indicators.includes(indicator));
 }
 
 test('feature table: every new kind, and every new field or value of a specification, has a row', () => {
@@ -57,14 +58,14 @@ test('feature table: every new kind, and every new field or value of a specifica
 });
 
 test('feature table: rows name what exists, and this version reports their level', () => {
-  for (const { name, level, marks } of FEATURES) {
+  for (const { name, level, indicators } of FEATURES) {
     assert.ok(level <= FEATURE_LEVEL, `${name}: raise FEATURE_LEVEL in lib/version.ts to ${level}`);
-    assert.ok(marks.length > 0, `${name} has no marks`);
-    for (const mark of marks) {
-      const [, message = '', field = '', word] = /^(.+)\.(\w+)(?:=(\w+))?$/.exec(mark) ?? [];
+    assert.ok(indicators.length > 0, `${name} has no indicators`);
+    for (const indicator of indicators) {
+      const [, message = '', field = '', word] = /^(.+)\.(\w+)(?:=(\w+))?$/.exec(indicator) ?? [];
       const type = fieldsOf(message)[field]?.type;
       const exists = type !== undefined && (word === undefined || wordsOf(message, type)?.includes(word));
-      assert.ok(exists, `${name}: the .proto files have no ${mark}`);
+      assert.ok(exists, `${name}: the .proto files have no ${indicator}`);
     }
   }
 });
@@ -75,11 +76,11 @@ test('feature table: a kind, a field and a value are noticed, and one row of the
     ['ServiceSpec.autoscale', /^(ServiceSpec\.autoscale|Autoscale\.)/],
     ['PortConfig.protocol=sctp', /=sctp$/],
   ] as const;
-  for (const [mark, added] of additions) {
-    const release = { level: 1, marks: marksBeside([]).filter((each) => !added.test(each)) };
-    const row = (level: number): Feature[] => [{ name: 'new', level, marks: [mark] }];
-    assert.ok(withoutRow([], release).includes(mark), mark);
-    assert.ok(withoutRow(row(1), release).includes(mark), `${mark} at the level of the release`);
+  for (const [indicator, added] of additions) {
+    const release = { level: 1, indicators: indicatorsBeside([]).filter((each) => !added.test(each)) };
+    const row = (level: number): Feature[] => [{ name: 'new', level, indicators: [indicator] }];
+    assert.ok(withoutRow([], release).includes(indicator), indicator);
+    assert.ok(withoutRow(row(1), release).includes(indicator), `${indicator} at the level of the release`);
     assert.deepEqual(withoutRow(row(2), release), []);
   }
 });

@@ -13,91 +13,121 @@ export interface Feature {
    * enumeration ("PortConfig.protocol=quic"), or a kind of object, which is a field of `Change` ("Change.route"). A
    * field stands for everything below it.
    */
-  readonly marks: readonly string[];
+  readonly indicators: readonly string[];
 }
 
 /** Level 1 is the first that nodes report. Its specifications and kinds of object are those of level 0. */
 export const FEATURES: readonly Feature[] = [
-  { name: 'the records of volumes', level: 2, marks: ['Change.volume'] },
-  { name: 'backup targets', level: 2, marks: ['Change.backup_target'] },
-  { name: 'x-on-loss and x-backup', level: 2, marks: ['ServiceSpec.volumes'] },
-  { name: 'the setting --on-loss', level: 2, marks: ['ClusterSpec.on_loss'] },
-  { name: 'the history of services and stacks', level: 3, marks: ['Change.service_revision', 'Change.stack_revision'] },
+  { name: 'the records of volumes', level: 2, indicators: ['Change.volume'] },
+  { name: 'backup targets', level: 2, indicators: ['Change.backup_target'] },
+  { name: 'x-on-loss and x-backup', level: 2, indicators: ['ServiceSpec.volumes'] },
+  { name: 'the setting --on-loss', level: 2, indicators: ['ClusterSpec.on_loss'] },
+  {
+    name: 'the history of services and stacks',
+    level: 3,
+    indicators: ['Change.service_revision', 'Change.stack_revision'],
+  },
   {
     name: 'the rollback to a revision',
     level: 3,
-    marks: ['UpdateServiceRequest.to_revision', 'Service.stack_revision'],
+    indicators: ['UpdateServiceRequest.to_revision', 'Service.stack_revision'],
   },
-  { name: 'stopped services', level: 3, marks: ['Service.stopped'] },
-  { name: 'x-ready', level: 3, marks: ['TaskSpec.ready'] },
-  { name: 'x-canary', level: 3, marks: ['ServiceSpec.canary'] },
-  { name: 'the timeline', level: 3, marks: ['Cluster.recovered_at'] },
-  { name: 'alerts', level: 3, marks: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'] },
-  { name: 'the setting --alert-delay', level: 3, marks: ['ClusterSpec.alert_delay'] },
-  { name: 'sign-ins to the web UI', level: 4, marks: ['Change.grant'] },
-  { name: 'a larger ingress network', level: 5, marks: ['NetworkSpec.extension'] },
+  { name: 'stopped services', level: 3, indicators: ['Service.stopped'] },
+  { name: 'x-ready', level: 3, indicators: ['TaskSpec.ready'] },
+  { name: 'x-canary', level: 3, indicators: ['ServiceSpec.canary'] },
+  { name: 'the timeline', level: 3, indicators: ['Cluster.recovered_at'] },
+  {
+    name: 'alerts',
+    level: 3,
+    indicators: ['Change.incident', 'Change.notice', 'Change.silence', 'Change.alert_channel'],
+  },
+  { name: 'the setting --alert-delay', level: 3, indicators: ['ClusterSpec.alert_delay'] },
+  { name: 'sign-ins to the web UI', level: 4, indicators: ['Change.grant'] },
+  { name: 'a larger ingress network', level: 5, indicators: ['NetworkSpec.extension'] },
   {
     name: 'certificates with a role, and the roles deploy and admin',
     level: 6,
-    marks: ['Grant.credential=certificate', 'Grant.role=deploy', 'Grant.role=admin', 'Grant.stacks', 'Grant.shared'],
+    indicators: [
+      'Grant.credential=certificate',
+      'Grant.role=deploy',
+      'Grant.role=admin',
+      'Grant.stacks',
+      'Grant.shared',
+    ],
   },
-  { name: 'routes (x-route)', level: 7, marks: ['ServiceSpec.routes', 'Change.certificate', 'Change.issuer'] },
-  { name: 'the settings of the proxy and of ACME', level: 7, marks: ['ClusterSpec.proxy', 'ClusterSpec.acme'] },
+  { name: 'routes (x-route)', level: 7, indicators: ['ServiceSpec.routes', 'Change.certificate', 'Change.issuer'] },
+  { name: 'the settings of the proxy and of ACME', level: 7, indicators: ['ClusterSpec.proxy', 'ClusterSpec.acme'] },
   {
     name: 'the acceptance of a smaller backup',
     level: 8,
-    marks: ['VolumeOperation.accept', 'BackupVolumeRequest.accept'],
+    indicators: ['VolumeOperation.accept', 'BackupVolumeRequest.accept'],
   },
-  { name: 'the record of outages', level: 9, marks: ['Cluster.last_outage'] },
-  { name: 'the record of who knows the password of a target', level: 9, marks: ['BackupTarget.password_known_to'] },
-  { name: 'the purge of logs', level: 9, marks: ['Cluster.log_purges'] },
-  { name: 'the timeout of a route', level: 9, marks: ['Route.idle_timeout'] },
-  { name: 'the settings for kept logs', level: 9, marks: ['ClusterSpec.log_retention', 'ServiceSpec.keep_logs_off'] },
-  { name: 'the request log of a route', level: 9, marks: ['Route.log_requests'] },
-  { name: 'swarm run', level: 9, marks: ['Task.run'] },
-  { name: '--rollback-within', level: 9, marks: ['DeployStackRequest.rollback_within'] },
+  { name: 'the record of outages', level: 9, indicators: ['Cluster.last_outage'] },
+  {
+    name: 'the record of who knows the password of a target',
+    level: 9,
+    indicators: ['BackupTarget.password_known_to'],
+  },
+  { name: 'the purge of logs', level: 9, indicators: ['Cluster.log_purges'] },
+  { name: 'the timeout of a route', level: 9, indicators: ['Route.idle_timeout'] },
+  {
+    name: 'the settings for kept logs',
+    level: 9,
+    indicators: ['ClusterSpec.log_retention', 'ServiceSpec.keep_logs_off'],
+  },
+  { name: 'the request log of a route', level: 9, indicators: ['Route.log_requests'] },
+  { name: 'swarm run', level: 9, indicators: ['Task.run'] },
+  { name: '--rollback-within', level: 9, indicators: ['DeployStackRequest.rollback_within'] },
   {
     name: 'the names and faults of releases',
     level: 9,
-    marks: ['name', 'answers_before', 'settled_at', 'fault', 'rollback_within'].map(
+    indicators: ['name', 'answers_before', 'settled_at', 'fault', 'rollback_within'].map(
       (field) => `StackRevision.${field}`,
     ),
   },
   {
-    // Tasks have no mark: they must still get to older nodes, which run them as they always did.
+    // Tasks have no indicator: they must still get to older nodes, which run them as they always did.
     name: 'the confinement of tasks',
     level: 9,
-    marks: ['Service.confinement', 'ServiceRevision.confinement', 'StackRevision.confinements'],
+    indicators: ['Service.confinement', 'ServiceRevision.confinement', 'StackRevision.confinements'],
   },
-  { name: 'swarm node reboot', level: 10, marks: ['Node.reboot', 'PlanRebootRequest.time'] },
-  { name: 'the rules of a route', level: 10, marks: ['Route.allow', 'Route.users', 'Route.rate', 'Route.strip_path'] },
-  { name: 'the retries of a route', level: 10, marks: ['Route.retry'] },
-  { name: 'maintenance pages', level: 10, marks: ['Cluster.maintenance'] },
-  { name: 'zones of DNS (swarm dns)', level: 10, marks: ['Change.dns_zone'] },
-  { name: 'point-in-time recovery', level: 11, marks: ['BackupChoice.at', 'RestoreVolumeRequest.before_revision'] },
+  { name: 'swarm node reboot', level: 10, indicators: ['Node.reboot', 'PlanRebootRequest.time'] },
+  {
+    name: 'the rules of a route',
+    level: 10,
+    indicators: ['Route.allow', 'Route.users', 'Route.rate', 'Route.strip_path'],
+  },
+  { name: 'the retries of a route', level: 10, indicators: ['Route.retry'] },
+  { name: 'maintenance pages', level: 10, indicators: ['Cluster.maintenance'] },
+  { name: 'zones of DNS (swarm dns)', level: 10, indicators: ['Change.dns_zone'] },
+  {
+    name: 'point-in-time recovery',
+    level: 11,
+    indicators: ['BackupChoice.at', 'RestoreVolumeRequest.before_revision'],
+  },
   {
     name: 'the backup method postgres',
     level: 11,
-    marks: ['BackupPolicy.method=postgres', 'BackupPolicy.max_log_size', 'BackupStatus.archive'],
+    indicators: ['BackupPolicy.method=postgres', 'BackupPolicy.max_log_size', 'BackupStatus.archive'],
   },
   {
     name: 'scheduled tests of restores',
     level: 11,
-    marks: [
+    indicators: [
       ...['BackupPolicy.test_schedule', 'BackupPolicy.test_query'],
       ...['BackupStatus.test_turn', 'BackupStatus.untested_since', 'BackupStatus.test_failure'],
     ],
   },
-  { name: 'network_mode: service', level: 12, marks: ['TaskSpec.network_owner'] },
-  { name: 'a change of the address pools', level: 12, marks: ['UpdateClusterRequest.address_pools'] },
-  { name: '--down-after', level: 12, marks: ['NodeSpec.down_after'] },
-  { name: 'x-shared', level: 12, marks: ['VolumePolicy.shared_by_tasks'] },
-  { name: 'the records of host paths', level: 12, marks: ['Node.host_paths'] },
-  { name: 'the setting --encryption', level: 12, marks: ['ClusterSpec.network_encryption'] },
-  { name: 'project files', level: 12, marks: ['ContainerSpec.project_mounts'] },
-  { name: '--allow-partial', level: 13, marks: ['BackupChoice.allow_partial'] },
-  { name: 'the record of unapproved hosts', level: 13, marks: ['Service.unapproved_hosts'] },
-  { name: 'the purposes of volumes', level: 13, marks: ['Volume.purposes'] },
+  { name: 'network_mode: service', level: 12, indicators: ['TaskSpec.network_owner'] },
+  { name: 'a change of the address pools', level: 12, indicators: ['UpdateClusterRequest.address_pools'] },
+  { name: '--down-after', level: 12, indicators: ['NodeSpec.down_after'] },
+  { name: 'x-shared', level: 12, indicators: ['VolumePolicy.shared_by_tasks'] },
+  { name: 'the records of host paths', level: 12, indicators: ['Node.host_paths'] },
+  { name: 'the setting --encryption', level: 12, indicators: ['ClusterSpec.network_encryption'] },
+  { name: 'project files', level: 12, indicators: ['ContainerSpec.project_mounts'] },
+  { name: '--allow-partial', level: 13, indicators: ['BackupChoice.allow_partial'] },
+  { name: 'the record of unapproved hosts', level: 13, indicators: ['Service.unapproved_hosts'] },
+  { name: 'the purposes of volumes', level: 13, indicators: ['Volume.purposes'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -142,7 +172,7 @@ export const HOST_PATHS_LEVEL = 12;
 export const ANONYMOUS_VOLUMES_LEVEL = 12;
 /** Nodes probe their paths to each other. */
 export const PATHS_LEVEL = 12;
-/** No field marks it. An older node would reject such a task, and an older manager would not keep it from that node. */
+/** No field indicates it. An older node would reject such a task, and an older manager would not keep it from that node. */
 export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ name }}")', level: 12 };
 /** From this level on, a deploy sends the files of its project along. */
 export const PROJECT_FILES_LEVEL = 12;

@@ -15,7 +15,7 @@ export function checkRoutesAvailable(cluster: Pick<Cluster, 'feature_level'>, ro
 
 export function checkLevel(
   { feature_level: level }: Pick<Cluster, 'feature_level'>,
-  feature: Omit<Feature, 'marks'>,
+  feature: Omit<Feature, 'indicators'>,
 ): void {
   if (level >= feature.level) return;
   const remedy = 'Upgrade swarm-ts on all managers, with "swarm upgrade"';

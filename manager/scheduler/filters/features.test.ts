@@ -8,8 +8,8 @@ import { featureLevel } from './features.js';
 
 const filter = featureLevel(
   new Features([
-    { name: 'read_only', level: 1, marks: ['ContainerSpec.read_only'] },
-    { name: 'sctp', level: 2, marks: ['PortConfig.protocol=sctp'] },
+    { name: 'read_only', level: 1, indicators: ['ContainerSpec.read_only'] },
+    { name: 'sctp', level: 2, indicators: ['PortConfig.protocol=sctp'] },
   ]),
 );
 const networks = { get: () => undefined, values: () => [] };
