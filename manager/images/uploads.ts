@@ -2,6 +2,7 @@
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { mapConcurrently } from '../../lib/map-concurrently.js';
 import { limitedHolder } from '../../model/access/roles.js';
 import type { Call, Holders, ImageUploads } from '../../model/cluster-api.js';
 import type { LayersLoad, LayersQuestion, NodeLoaded } from '../../model/image/layers.js';
@@ -55,12 +56,9 @@ export class LayerUploads implements ImageUploads {
     if (stacks.size !== 1)
       throw swarmError('BODY_UNREADABLE', { problem: 'an image needs at least one name, and all of one stack' });
     const image = this.#options.supply.assemble(names, config, { isTrusted: !limitedHolder(call.caller) });
-    const waiting = [...new Set(nodes)];
-    const work = async (): Promise<void> => {
-      for (let node = waiting.shift(); node !== undefined && !call.signal.aborted; node = waiting.shift())
-        onNode(await this.#loadInto(node, image, call));
-    };
-    await Promise.all(Array.from({ length: limits.image_copies_max }, work));
+    await mapConcurrently([...new Set(nodes)], limits.image_copies_max, async (node) => {
+      if (!call.signal.aborted) onNode(await this.#loadInto(node, image, call));
+    });
   }
 
   async #loadInto(node: string, image: StoredImage, { signal }: Call): Promise<NodeLoaded> {

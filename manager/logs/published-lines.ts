@@ -9,6 +9,7 @@ import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
+import { unlessAborted } from '../../lib/within.js';
 import type { LogOptions } from '../../proto/gen/swarm/v1/LogOptions.js';
 import type { LogPublication } from '../../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessageInput } from '../../proto/gen/swarm/v1/ManagerMessage.js';
@@ -68,10 +69,10 @@ export class PublishedLines implements TaskLines {
     try {
       if (!agents.sendTo(nodeId, { log_request: { subscription_id: id, task_ids: [taskId], options } }))
         throw away(store.view, nodeId, 'it runs an older version, and has no connection to this manager');
-      const answer = await whileWanted(answered, either);
+      const answer = await unlessAborted(answered, either);
       yield [];
       let next: IteratorResult<LogPublication> = { value: answer.first };
-      for (; !next.done; next = await whileWanted(answer.publications.next(), either)) {
+      for (; !next.done; next = await unlessAborted(answer.publications.next(), either)) {
         const { lines, err, ended_task_ids: ended } = checked(next.value, taskId);
         if (lines.length > 0) yield lines;
         if (err !== '') throw swarmError('ENGINE_REFUSED', { action: 'its node says', detail: cut(err, ERR_BYTES) });
@@ -117,15 +118,5 @@ function checked(publication: LogPublication, taskId: string): LogPublication {
     field: 'task_id',
     value: other.task_id,
     expected: 'the task that was asked for',
-  });
-}
-
-/** Rejects if `signal` is aborted before `work` is done. */
-function whileWanted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const stop = (): void => reject(signal.reason as Error);
-    if (signal.aborted) stop();
-    signal.addEventListener('abort', stop, { once: true });
-    work.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
   });
 }
