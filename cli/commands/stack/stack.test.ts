@@ -142,24 +142,24 @@ test('plan, deploy and service update warn of a task that would leave its local 
   const mounting = (image: string, volume: string) => `
 services: {db: {image: '${image}', volumes: ['${volume}:/data']}}
 volumes: {data: {}, other: {}, each: {name: 'node-{{.Task.Slot}}'}}`;
-  files['shop.yml'] = mounting('postgres:1', 'data');
+  files['shop.yml'] = mounting('db:1', 'data');
   await deploy();
   const [task = ''] = fake.tasks.keys();
   const moves = { name: 'shop_db', restarted_task_ids: [task], moved_task_ids: [task] };
   fake.previews = { services: [moves] };
   const warning = 'Warning: shop_db.1 moves away from host-1, but its local volume shop_data stays there\n';
   const update = ['service', 'update', '--detach', '--constraint-add', 'node.hostname==host-2', 'shop_db'];
-  files['shop.yml'] = mounting('postgres:2', 'data');
+  files['shop.yml'] = mounting('db:2', 'data');
   assert.ok((await stack('plan', '-c', 'shop.yml', 'shop')).out.endsWith(warning));
   assert.equal((await fake.swarm(update)).err, warning);
   fake.previews = { services: [{ ...moves, restarted_task_ids: [...fake.tasks.keys()], moved_task_ids: [] }] };
   assert.equal((await deploy()).err, '', 'it stays where it is');
   fake.previews = { services: [{ ...moves, restarted_task_ids: [...fake.tasks.keys()] }] };
-  files['shop.yml'] = mounting('postgres:3', 'data');
+  files['shop.yml'] = mounting('db:3', 'data');
   assert.equal((await deploy()).err, warning);
-  files['shop.yml'] = mounting('postgres:3', 'other');
+  files['shop.yml'] = mounting('db:3', 'other');
   assert.equal((await deploy()).err, '', 'it does not use that volume any more');
-  files['shop.yml'] = mounting('postgres:3', 'each');
+  files['shop.yml'] = mounting('db:3', 'each');
   await deploy();
   fake.previews = {
     services: [{ ...moves, restarted_task_ids: [...fake.tasks.keys()], moved_task_ids: [...fake.tasks.keys()] }],
