@@ -27,6 +27,7 @@ export function blameOf(lead: Traced, problems: readonly Traced[], facts: Facts)
   if (lead.rule.topic === 'lost') return ofLoss(lead, problems, facts);
   if (lead.external) return ofExternal(lead, lead.external, problems, facts);
   const { title, advice, subject, since, suspectsChange } = lead;
+  if (lead.clearsChange) return { title, advice, wayBack: null };
   // A service in a crash loop goes on to back off for a while after the cause has ended.
   if (facts.wasExplained?.(changeKeyOf(subject, facts))) return { title, advice, wayBack: null };
   const service = suspectsChange ? facts.view.services.get(subject.id) : undefined;

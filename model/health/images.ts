@@ -23,6 +23,8 @@ export function imageMissing({ service }: ServiceState, { view, now }: Facts): F
     title,
     text: `${title}: no manager can supply ${image}, so no task can start on ${someOf(lacking.map(nodeName).sort())}`,
     since: now,
+    // The deploy has sent a built image. The name of any other may be misspelled.
+    clearsChange: builtStackOf(image) !== undefined,
     advice:
       builtStackOf(image) === undefined
         ? `Use "swarm image push ${shellQuote(image)}" on a machine that has it`

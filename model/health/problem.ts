@@ -84,6 +84,8 @@ export interface Finding {
   advice: string;
   /** A change of the service can cause this. Unless it knows better, blame.ts adds the rollback to the advice. */
   suspectsChange?: boolean;
+  /** No change of its subject can have caused it, so none is named. */
+  clearsChange?: boolean;
   /** What remains to be said when it is over. */
   afterwards?: string;
 }
