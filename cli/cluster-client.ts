@@ -34,7 +34,6 @@ import type { CallName } from '../proto/rpc/calls.js';
 import type { RequestOf, UnaryMethod } from '../proto/rpc/client.js';
 import type { ListMethod } from '../proto/rpc/lists.js';
 import type { Context } from '../stackfiles/deploy/context.js';
-import type { App } from './app.js';
 import { unary, type CallOptions } from './call.js';
 import { streamError } from './clients.js';
 
@@ -127,8 +126,14 @@ const COMPLETE: Partial<Record<string, (message: object) => object>> = {
   Volume: makeVolume,
 };
 
+/** The part of `App` that a context needs. */
+interface AppParts {
+  cluster: ClusterClient;
+  io: Required<Pick<Context, 'clock' | 'random' | 'onInterrupt'>>;
+}
+
 /** Returns what a command gives to the code in model/ and stackfiles/deploy/. Ctrl-C interrupts their waits. */
-export function contextOf({ cluster, io }: App): Context & ClusterAccess<ClusterMethod> {
+export function contextOf({ cluster, io }: AppParts): Context & ClusterAccess<ClusterMethod> {
   return {
     cluster,
     call: { caller: { kind: 'local' }, signal: new AbortController().signal },

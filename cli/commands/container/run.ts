@@ -108,7 +108,7 @@ async function create(app: App, request: PrepareRunRequestInput): Promise<Task> 
       `Read-only, since ${writers.join(', ')} may write there: ${read_only.map(shellQuote).join(' ')}. ` +
         'To write, stop that first, or add "--volumes write" if two programs may share the data.\n',
     );
-  return task as Task;
+  return task;
 }
 
 const isOver = (task: Task): boolean => isTerminal(task.status.state) || !isWanted(task);
