@@ -7,7 +7,6 @@
  * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
  */
-import type { Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { STACK_LABEL } from '../../model/labels.js';

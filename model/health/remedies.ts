@@ -136,7 +136,8 @@ function recover(volume: Volume, { view, now }: Facts): string {
 }
 
 /** The next deploy would undo a change by hand. */
-const alsoInFile = ({ spec }: Service): string => (STACK_LABEL in spec.labels ? ' in the stack file, or for now' : '');
+const alsoInFile = ({ spec }: Service): string =>
+  STACK_LABEL in spec.labels ? ' in the stack file, or until the next deploy' : '';
 const activate = (node: Node, { nodes }: HealthView): string =>
   `"swarm node update --availability active ${nodeArgument(node, nodes)}"`;
 const refOf = (volume: Volume, view: HealthView): string =>

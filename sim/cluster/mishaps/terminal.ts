@@ -1,11 +1,10 @@
 /** Runs real `swarm` commands against a manager of a simulated cluster. */
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import type { sendUnaryData } from '@grpc/grpc-js';
 import { parseWords } from '../../../cli/flags/words.js';
 import { FakeSwarm, type Result } from '../../../cli/testing/fake-swarm.js';
 import { withFiles } from '../../../cli/testing/stack-files.js';
-import { SystemClock, type Millis } from '../../../lib/clock.js';
+import { nextTurn, SystemClock, type Millis } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
 import { SeededRandom } from '../../../lib/random.js';
 import { controlHandlers } from '../../../manager/control/grpc.js';
@@ -54,7 +53,7 @@ export async function openTerminal({ api }: Manager, pass: (ms: Millis) => Promi
     const state = { isOver: false };
     const end = (): void => void (state.isOver = true);
     running.then(end, end);
-    for (let waited = 0; !state.isOver; await setImmediate()) {
+    for (let waited = 0; !state.isOver; await nextTurn()) {
       if (calls.open === 0 && !calls.isNew) continue;
       calls.isNew = false;
       await pass(STEP);
