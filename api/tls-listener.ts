@@ -7,7 +7,7 @@ import { createServer, type Server, type ServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import type { TLSSocket } from 'node:tls';
-import { DAY, type Cancel, type Clock, type Millis } from '../lib/clock.js';
+import { DAY, isWithinLast, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
@@ -174,8 +174,9 @@ export class TlsListener {
     const before = this.#presented;
     const names = this.#names();
     const isKnownBy = (name: string): boolean => before?.names.includes(name) ?? false;
-    if (before?.root !== root || clock.monotonic() - before.at >= RENEW_EVERY || !names.every(isKnownBy)) {
-      this.#presented = { root: await this.#present(names), names, at: clock.monotonic() };
+    const now = clock.now();
+    if (before?.root !== root || !isWithinLast(RENEW_EVERY, before.at, now) || !names.every(isKnownBy)) {
+      this.#presented = { root: await this.#present(names), names, at: now };
       if (before && before.root !== root) this.#connections.destroyAll();
     }
     if (this.#server.listening || this.#isClosed) return;

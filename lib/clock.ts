@@ -43,6 +43,9 @@ export const atEndOfTurn = (fn: () => void): void => void setImmediate(fn);
 /** Lets other work run between the slices of a long one. */
 export const nextTurn = (): Promise<void> => new Promise((resolve) => atEndOfTurn(resolve));
 
+/** Whether `time` lies in the last `span`. It does not if the clock was set back to before it. */
+export const isWithinLast = (span: Millis, time: Millis, now: Millis): boolean => time <= now && now - time < span;
+
 /** Resolves after `ms`, or rejects with the signal's reason as soon as it is aborted. */
 export function sleep(clock: Clock, ms: Millis, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {

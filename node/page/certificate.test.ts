@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { createSecureContext } from 'node:tls';
-import { SimClock } from '../../lib/clock.js';
+import { DAY, SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import { standInCertificate, type KeyPair } from '../../manager/access/page-certificates.js';
 import { certificateFiles, swarmCertificate } from './certificate.js';
@@ -47,4 +47,15 @@ test("page certificate: the swarm's is renewed for a new name, a new root or its
   assert.equal(await look('a'), 'second');
   hasManager = false;
   assert.equal(await look('a'), undefined);
+});
+
+test('a certificate that was made while the clock was ahead is replaced', async () => {
+  const clock = new SimClock(DAY);
+  const renew = swarmCertificate(() => undefined, { clock, random: new SeededRandom(1) });
+  let made = 0;
+  for (const jump of [0, 0, -DAY / 8]) {
+    clock.adjust(jump);
+    await renew(['h1'], () => made++);
+  }
+  assert.equal(made, 2);
 });

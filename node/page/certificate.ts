@@ -1,6 +1,6 @@
 /** Where the certificate of `swarmd --ui` comes from. */
 import { readFile } from 'node:fs/promises';
-import { DAY, type Clock, type Millis } from '../../lib/clock.js';
+import { DAY, isWithinLast, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
 import { standInCertificate, type KeyPair, type PageCertificates } from '../../manager/access/page-certificates.js';
@@ -36,7 +36,7 @@ export function swarmCertificate(
   return async (names, use) => {
     const certificates = source();
     const [issuer, at, last] = [certificates?.issuer, surroundings.clock.now(), used];
-    const isRecent = last !== undefined && Math.abs(at - last.at) < RENEW_EVERY;
+    const isRecent = last !== undefined && isWithinLast(RENEW_EVERY, last.at, at);
     const fits = issuer === last?.issuer && names.every((name) => last?.names.includes(name));
     if (isRecent && (issuer === undefined || fits)) return;
     use(await (certificates && issuer ? certificates.issue(names) : standInCertificate(names, surroundings)));
