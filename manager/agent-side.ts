@@ -19,6 +19,7 @@ import { sessionHandler } from './sessions/service.js';
 import type { Store } from './store/types.js';
 import { AuditEvents } from './tunnels/audit-events.js';
 import { Tunnels } from './tunnels/tunnels.js';
+import { NodeClocks } from './usage/node-clocks.js';
 import { RecentUse } from './usage/recent-use.js';
 
 export interface AgentSide {
@@ -38,7 +39,7 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
   const { transport: dialer, advertiseAddr, clock, random, log } = options;
   const { raft, store, server, usage, leaderAddr, barrier } = foundation;
   const { identity } = dialer;
-  const recentUse = new RecentUse({ view: store.view, clock });
+  const recentUse = new RecentUse({ view: store.view, clock, clocks: new NodeClocks(identity.current.nodeId, clock) });
   recentUse.onMinute((minute) => void usage.record(minute));
   const agents = agentLinks({
     ...asLeader,

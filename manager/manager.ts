@@ -178,7 +178,7 @@ export class Manager {
 
     const hangUp = (nodeId: string): void => raftTransport.hangUp(nodeId);
     server.addService(Control.service, this.control);
-    server.addService(NodeCa.service, nodeCaHandlers(ca));
+    server.addService(NodeCa.service, nodeCaHandlers(ca, recentUse.clocks));
     server.addService(Membership.service, membershipHandlers({ ...asLeader, group: raft, dialer, hangUp }));
     server.addService(TimelineCopies.service, copyHandlers(timeline));
     server.addService(UsageCopies.service, usageHandlers(usage));

@@ -16,12 +16,13 @@ import type { Manager } from '../manager/manager.js';
 import { LiveIdentity, type Identity } from '../proto/rpc/identity.js';
 import { otherManagers } from './address/known-managers.js';
 import { DiskRoom } from './disk-room.js';
-import { expiryOf } from './identity/files.js';
+import { earlinessOf, expiryOf } from './identity/files.js';
 import { Renewal, throughManagers } from './identity/renewal.js';
 import { RootReconciler } from './identity/root-reconciler.js';
 import { IdentityStore } from './identity/store.js';
 import type { KeyFile } from './keys/key-file.js';
 import { AgentHost } from './member/agent-host.js';
+import { ClockCheck } from './member/clock-check.js';
 import { CopyGuard } from './member/copy-guard.js';
 import type { MemberDependencies } from './member/dependencies.js';
 import { ManagerHost, type ManagerOrigin } from './member/manager-host.js';
@@ -47,6 +48,7 @@ export class Member {
   readonly #file: NodeFile;
   readonly #managerHost: ManagerHost;
   readonly #agentHost: AgentHost;
+  readonly #clockCheck: ClockCheck;
   readonly #copy: CopyGuard;
   readonly #roles: RoleReconciler;
   readonly #parts: Required<Part>;
@@ -125,6 +127,12 @@ export class Member {
       log,
     });
     const agentHost = new AgentHost({ ...dependencies, identity, file, manager, copy, room, roles, roots, remote });
+    const clockCheck = new ClockCheck({
+      identity,
+      managers: () => otherManagers(file.state),
+      hasSession: () => agentHost.hasSession,
+      clock,
+    });
     identity.watch(() => {
       roles.certified();
       agentHost.agent.describe();
@@ -137,6 +145,7 @@ export class Member {
       agentHost,
       stoppedTogether([
         renewal,
+        clockCheck,
         room,
         roots,
         { stop: () => manager.cancelAdmission() },
@@ -151,6 +160,7 @@ export class Member {
     this.#file = file;
     this.#managerHost = manager;
     this.#agentHost = agentHost;
+    this.#clockCheck = clockCheck;
     this.#copy = copy;
     this.#roles = roles;
   }
@@ -168,6 +178,8 @@ export class Member {
   /** Why this node does not have its intended role yet, or undefined. */
   get error(): Error | undefined {
     if (this.isCopy) return this.#copy.reason;
+    const wrongClock = this.#clockCheck.error ?? earlinessOf(this.identity.current, this.#clock.now());
+    if (wrongClock) return wrongClock;
     if (this.#roles.error || this.state.role === 'manager') return this.#roles.error; // a manager signs for itself
     return expiryOf(this.identity.current, this.#clock.now());
   }

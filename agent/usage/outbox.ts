@@ -38,7 +38,7 @@ export class SampleOutbox {
     const sentUntil = this.#sentUntil;
     if (sentUntil === undefined || this.#line.isBehind) return;
     for (const one of this.#kept.filter((each) => each.at > sentUntil))
-      this.#line.send({ sample: { ...one.sample, age: this.#clock.monotonic() - one.at } });
+      this.#line.send({ sample: { ...one.sample, age: this.#clock.monotonic() - one.at, sent_at: this.#clock.now() } });
     this.#sentUntil = at;
   }
 }

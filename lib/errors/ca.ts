@@ -20,6 +20,7 @@ export const ca = {
   CSR_INVALID: row('invalid certificate request: {detail}', 'INVALID_ARGUMENT'),
   CERTIFICATE_MISSING: row('{method} needs a certificate of this cluster', 'UNAUTHENTICATED'),
   CERTIFICATE_REFUSED: row('the certificate was refused: {detail}', 'UNAUTHENTICATED'),
+  CLOCK_WRONG: row('{detail}. Correct the wrong clock, as with "timedatectl set-ntp true"', 'FAILED_PRECONDITION'),
   CERTIFICATE_EXPIRED: row(
     "this node's certificate expired at {at}. Check the clock. If it is right, leave the swarm and join again.",
     'FAILED_PRECONDITION',

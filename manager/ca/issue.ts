@@ -27,6 +27,8 @@ import {
 } from '../../proto/x509.js';
 
 const ROOT_LIFETIME: Millis = 20 * 365 * 24 * HOUR; // swarmkit's
+/** A root must outlast a wrong clock at its creation: it begins in 1970, and its lifetime not before this time. */
+const ROOT_AGES_FROM: Millis = Date.UTC(2026, 0);
 /** Certificates become valid before they are created, so that a node whose clock is behind can use its own at once. */
 const BACKDATE: Millis = HOUR;
 
@@ -48,8 +50,8 @@ export async function createRoot(clusterId: string, now: Millis, random: Random,
   const certificate = await X509CertificateGenerator.createSelfSigned({
     serialNumber: newSerial(random),
     name: [{ O: [clusterId] }, { CN: [name] }],
-    notBefore: new Date(now - BACKDATE),
-    notAfter: new Date(now + ROOT_LIFETIME),
+    notBefore: new Date(0),
+    notAfter: new Date(Math.max(now, ROOT_AGES_FROM) + ROOT_LIFETIME),
     signingAlgorithm: SIGNATURE_ALGORITHM,
     keys,
     extensions: [

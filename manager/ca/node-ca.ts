@@ -4,7 +4,7 @@
  * role: it issues certificates for the role that the store has (members/role.ts).
  */
 import { X509Certificate } from 'node:crypto';
-import { rfc3339, type Clock } from '../../lib/clock.js';
+import { parseTime, rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
@@ -25,6 +25,7 @@ import type { Cluster, Node, NodeRole } from '../../proto/types.js';
 import { checkMayManage } from '../features/levels.js';
 import { checkManagersMax, roleOf } from '../members/role.js';
 import type { Store, StoreView } from '../store/types.js';
+import type { NodeClocks } from '../usage/node-clocks.js';
 import { presentSigner, rootsOf, signerOf } from './cluster.js';
 import { checkCsrSize } from './issue.js';
 import { sign } from './sign.js';
@@ -41,19 +42,25 @@ interface Dependencies {
   barrier: () => Promise<void>;
 }
 
-export function nodeCaHandlers(dependencies: Dependencies): NodeCaHandlers {
-  const { store, barrier } = dependencies;
+export function nodeCaHandlers(dependencies: Dependencies, clocks?: NodeClocks): NodeCaHandlers {
+  const { store, clock, barrier } = dependencies;
   const joiners = new SingleFlight(barrier);
   return {
     GetRootCaCertificate: unary(async () => {
       if (!store.view.cluster()) await barrier(); // this manager has just joined
       return { certificate: clusterIn(store.view).root_ca.certificate };
     }),
+    CompareClocks: unary(({ time }, { caller }) => {
+      const nodeId = caller.kind === 'node' ? caller.nodeId : earlyOf(caller, store.view)?.nodeId;
+      if (nodeId !== undefined && store.view.nodes.get(nodeId)) clocks?.note(nodeId, time);
+      return { time: clock.now() };
+    }),
     IssueNodeCertificate: unary(async (request, call) => {
       if (request.token === '') {
-        const nodeId = nodeToRenew(call.caller);
+        const early = earlyOf(call.caller, store.view);
+        const nodeId = early?.nodeId ?? nodeToRenew(call.caller);
         await barrier();
-        return renewCertificate(dependencies, nodeId, request);
+        return early ? backdate(dependencies, early, request) : renewCertificate(dependencies, nodeId, request);
       }
       checkCheaply(request, store.view);
       // All waiting callers share a barrier, so wrong tokens cost the other managers almost nothing.
@@ -131,6 +138,35 @@ async function renewCertificate(dependencies: Dependencies, nodeId: string, requ
   return answer;
 }
 
+interface Early {
+  nodeId: string;
+  notAfter: Millis;
+}
+
+/**
+ * Returns the caller's certificate if it is not valid yet. To a manager whose clock is behind, an expired one looks the
+ * same. So it must also end after each time in the store.
+ */
+function earlyOf(caller: Caller, view: StoreView): Early | undefined {
+  const early = caller.kind === 'anonymous' ? caller.early : undefined;
+  if (!early) return undefined;
+  const stored = [clusterIn(view), ...view.nodes.values(), ...view.services.values()];
+  return stored.some(({ updated_at }) => parseTime(updated_at) > early.notAfter) ? undefined : early;
+}
+
+/**
+ * Replaces a certificate that is not valid yet. The clock may have been ahead then, or be behind now. So the new one
+ * keeps the end of the old one, and is not stored: demoted.ts relies on the order of the dates. Throws NODE_REMOVED.
+ */
+async function backdate(
+  dependencies: Dependencies,
+  { nodeId, notAfter }: Early,
+  request: Wish,
+): Promise<IssuedCertificate> {
+  const role = roleOf(nodeIn(dependencies.store.view, nodeId));
+  return (await certify(dependencies, request, nodeId, role, notAfter)).answer;
+}
+
 function nodeToRenew(caller: Caller): string {
   if (caller.kind === 'node') return caller.nodeId;
   throw (caller.kind === 'anonymous' ? caller.refused : undefined) ?? swarmError('TOKEN_INVALID', {});
@@ -144,12 +180,14 @@ async function certify(
   { csr, takes_chain }: Wish,
   nodeId: string,
   role: NodeRole,
+  end?: Millis,
 ): Promise<{ certificate: NodeCertificateInput; answer: IssuedCertificate }> {
   const cluster = clusterIn(store.view);
   const subject = { nodeId, clusterId: cluster.id, role };
   const signer = takes_chain ? signerOf(cluster) : presentSigner(cluster);
   const roots = takes_chain ? rootsOf(cluster) : signer.certificatePem;
-  const pem = await sign(cluster, signer, csr, subject, { now: clock.now(), random, identity: identity?.current });
+  const options = { now: clock.now(), notAfter: end, random, identity: identity?.current };
+  const pem = await sign(cluster, signer, csr, subject, options);
   const { notAfter } = readNodeCertificate(new X509Certificate(pem));
   const answer = {
     ...{ node_id: nodeId, role, cluster_id: cluster.id },

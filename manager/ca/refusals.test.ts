@@ -87,7 +87,7 @@ test('an expired certificate, and one that is not valid yet', async (t) => {
   const expired = await forge(ca.root, subject, { now: clock.now() - 2 * DAY, lifetime: DAY });
   await assert.rejects(getNode(as(ca, expired)), {
     code: 'CERTIFICATE_REFUSED',
-    message: /^the certificate was refused: expired at \d{4}-.*, the clock here says \d{4}-/,
+    message: /^the certificate was refused: expired at \d{4}-.*, the clock of \S+ says \d{4}-/,
   });
   const early = await forge(ca.root, subject, { now: clock.now() + DAY, lifetime: DAY });
   await assert.rejects(getNode(as(ca, early)), { code: 'CERTIFICATE_REFUSED', message: /not valid before/ });

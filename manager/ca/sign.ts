@@ -14,6 +14,8 @@ import { checkRequest, crossSign, issue, type Root, type Subject } from './issue
 
 export interface SignOptions {
   now: Millis;
+  /** Of the certificate, in place of the cluster's lifetime. An external CA decides by itself. */
+  notAfter?: Millis | undefined;
   random: Random;
   /** This manager's identity, for external CAs. Undefined if it has none yet. */
   identity: Identity | undefined;
@@ -25,10 +27,11 @@ export async function sign(
   signer: Signer,
   csr: Uint8Array,
   subject: Subject,
-  { now, random, identity }: SignOptions,
+  { now, notAfter, random, identity }: SignOptions,
 ): Promise<string> {
   const { urls } = signer;
-  if (urls.length === 0) return issue(signer, csr, subject, validityIn(cluster, now), random);
+  const validity = notAfter === undefined ? validityIn(cluster, now) : { now, lifetime: notAfter - now };
+  if (urls.length === 0) return issue(signer, csr, subject, validity, random);
   const key = await checkRequest(csr);
   const unit = ROLE_UNITS[subject.role];
   const request = {

@@ -29,6 +29,7 @@ import { crossSign, issue, type Root } from '../ca/issue.js';
 import { nodeCaHandlers } from '../ca/node-ca.js';
 import { wasDemoted } from '../ca/demoted.js';
 import { isReader } from '../../model/node/readers.js';
+import { NodeClocks } from '../usage/node-clocks.js';
 
 const random = new SystemRandom();
 
@@ -37,6 +38,7 @@ export interface TestCa {
   store: MemoryStore;
   root: Root;
   server: RpcServer;
+  clocks: NodeClocks;
   /** The first manager's identity. */
   identity: LiveIdentity;
   /** host:port */
@@ -62,9 +64,10 @@ export async function startCa(
     wasDemoted: (facts) => wasDemoted(store.view.nodes.get(facts.nodeId), facts),
     isReader: (id) => isReader(store.view.nodes.get(id)),
   });
-  server.addService(NodeCa.service, nodeCaHandlers({ store, clock, random, log: silentLog, barrier }));
+  const clocks = new NodeClocks('m1', clock);
+  server.addService(NodeCa.service, nodeCaHandlers({ store, clock, random, log: silentLog, barrier }, clocks));
   const addr = await server.listenTls('127.0.0.1:0', identity);
-  return { cluster, store, root: rootOf(cluster), server, identity, addr };
+  return { cluster, store, root: rootOf(cluster), server, clocks, identity, addr };
 }
 
 /** Creates an identity with any subject and validity, signed by `root`, even one that no cluster would issue. */

@@ -48,7 +48,7 @@ test("tunnels: the agent receives the manager's address, and the manager gives u
   await clock.advance(1_000);
   assert.deepEqual([sent, outcome.said], [['n1 n1 10.0.0.1:2377'], '']);
   await clock.advance(14_000);
-  assert.equal(outcome.said, 'cannot reach node h1: it has not answered in time; does it run an older version?');
+  assert.equal(outcome.said, 'cannot reach node h1: it has not answered in time. Run "swarm status" on that host');
   assert.equal(clock.next(), undefined, 'nothing goes on');
 });
 

@@ -103,7 +103,7 @@ export class Tunnels {
         settled.abort();
         finish();
       };
-      let last = this.#away(nodeId, 'it has not answered in time; does it run an older version?');
+      let last = this.#away(nodeId, 'it has not answered in time. Run "swarm status" on that host');
       const fail = (error: Error): void => settle(() => reject(error));
       const cancel = clock.after(OPEN_WITHIN, () => fail(last));
       signal.addEventListener('abort', () => fail(signal.reason as Error), { once: true, signal: settled.signal });

@@ -14,6 +14,7 @@ import type { Task } from '../../proto/types.js';
 import type { LeaderLoop, StoreView } from '../store/types.js';
 import { Frame } from './frame.js';
 import { MinuteSums, type Minute } from './minute.js';
+import type { NodeClocks } from './node-clocks.js';
 import { RecentRequests } from './recent-requests.js';
 
 const WINDOW: Millis = 15 * MINUTE;
@@ -36,13 +37,15 @@ interface Track {
 export class RecentUse implements LeaderLoop {
   readonly name = 'recent use';
   readonly requests: RecentRequests;
+  readonly clocks: NodeClocks | undefined;
   readonly #view: StoreView;
   readonly #clock: Clock;
   readonly #tracks = new Map<string, Track>();
   readonly #listeners = new Set<(minute: Minute) => void>();
   #term = new AbortController();
 
-  constructor({ view, clock }: { view: StoreView; clock: Clock }) {
+  constructor({ view, clock, clocks }: { view: StoreView; clock: Clock; clocks?: NodeClocks }) {
+    this.clocks = clocks;
     this.#view = view;
     this.#clock = clock;
     this.requests = new RecentRequests(view, clock);
@@ -64,7 +67,8 @@ export class RecentUse implements LeaderLoop {
   }
 
   /** Keeps a sample that has passed sample-check.ts, unless it has one of that period or a later one. */
-  take(nodeId: string, { age, host, tasks, requests }: Sample): void {
+  take(nodeId: string, { age, host, tasks, requests, sent_at = 0 }: Sample): void {
+    this.clocks?.note(nodeId, sent_at);
     if (age > WINDOW) return;
     const now = this.#clock.now();
     const at = now - age;

@@ -38,6 +38,7 @@ const anonymous = optional(fields<WrittenVolumes>({ volumes: list(volume, limits
 
 export const sample = fields<Sample>({
   age: anything,
+  sent_at: anything,
   host: optional(
     fields<HostSample>({ use, load: measure, memory_total: measure, engine_disk: disk, state_disk: disk, anonymous }),
   ),

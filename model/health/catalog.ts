@@ -12,6 +12,7 @@ import type { Times } from './times.js';
 type Group = keyof typeof RULES;
 
 const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
+  clock_wrong: 'the clock of a node differs from the others, or from the dates of their certificates',
   node_down: 'a node does not answer, unless it is a worker that is drained or has left',
   manager_unreachable: 'the other managers cannot reach a manager',
   path_broken: 'a node cannot reach the tasks of another node that is up, or loses large packets to them',

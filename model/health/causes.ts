@@ -7,6 +7,7 @@ import { STACK_LABEL } from '../labels.js';
 import { isUnderWay } from '../revision/stack-history.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { volumeNamesOf } from '../volume/names.js';
+import { isLockedOut } from './clocks.js';
 import { externalCauseOf, externalKeyOf, isStranded, type ExternalCause } from './external-cause.js';
 import { tasksLostWith } from './nodes.js';
 import { changeKeyOf, isOutcome } from './occasions.js';
@@ -162,8 +163,12 @@ class Tracer {
     const disk = problem.rule.code === 'manager_unreachable' ? this.#fullDiskOf(id) : undefined;
     if (disk) return disk;
     if (isLoss(problem)) {
+      const clock = this.#clockAgainst(id);
+      if (clock) return clock;
       const own = this.#lossOf(id) ?? problem;
-      const first = this.#losses.find(({ since }) => own.since - since <= TOGETHER);
+      const first = this.#losses.find(
+        ({ since, subject }) => own.since - since <= TOGETHER && !this.#clockAgainst(subject.id),
+      );
       return first === own ? undefined : first;
     }
     // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
@@ -190,6 +195,16 @@ class Tracer {
     return (
       this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service) ?? this.#strandedBefore(problem)
     );
+  }
+
+  /** Returns the wrong clock that locks a node out: its own, or this manager's. */
+  #clockAgainst(nodeId: string): Problem | undefined {
+    const { view, measured } = this.#facts;
+    const clock = [nodeId, measured.clocks?.ownId ?? '']
+      .flatMap((id) => this.#bySubject.get(keyOf({ kind: 'node', id })) ?? [])
+      .find(({ rule }) => rule.topic === 'clock');
+    const node = view.nodes.get(nodeId);
+    return clock && node && isLockedOut(node, this.#facts) ? clock : undefined;
   }
 
   #fullDiskOf(id: string): Problem | undefined {

@@ -87,9 +87,9 @@ export function memoryFull(node: Node, { measured, now }: Facts): Finding | unde
 }
 
 export function certificateOverdue(node: Node, { now }: Facts): Finding | undefined {
-  const { certificate } = node;
-  if (!certificate || certificate.certificate.length === 0 || node.status.state === 'down') return undefined;
-  const { due, end } = datesOf(certificate.certificate);
+  const dates = node.status.state === 'down' ? undefined : certificateDates(node);
+  if (!dates) return undefined;
+  const { due, end } = dates;
   // A node that is up after the end has another certificate: a manager without a majority signs one for itself.
   if (now < due || now >= end) return undefined;
   const title = `node ${nodeName(node)} has not renewed its certificate`;
@@ -102,15 +102,18 @@ export function certificateOverdue(node: Node, { now }: Facts): Finding | undefi
   };
 }
 
+type Dates = Record<'start' | 'due' | 'end', Millis>;
 /** Reading a certificate takes longer than all other rules about its node. */
-const knownDates = new WeakMap<Buffer, { due: Millis; end: Millis }>();
+const knownDates = new WeakMap<Buffer, Dates>();
 
-function datesOf(pem: Buffer): { due: Millis; end: Millis } {
+export function certificateDates({ certificate }: Node): Dates | undefined {
+  const pem = certificate?.certificate;
+  if (!pem?.length) return undefined;
   const known = knownDates.get(pem);
   if (known) return known;
   const { validFrom, validTo } = new X509Certificate(pem);
-  const end = Date.parse(validTo);
-  const dates = { due: end - CERTIFICATE_LEFT * (end - Date.parse(validFrom)), end };
+  const [start, end] = [Date.parse(validFrom), Date.parse(validTo)];
+  const dates = { start, due: end - CERTIFICATE_LEFT * (end - start), end };
   knownDates.set(pem, dates);
   return dates;
 }

@@ -48,6 +48,14 @@ export interface Measured {
   ofNode(nodeId: string): HostSample | undefined;
   /** The requests to a service's routes in the last minutes, the oldest first. */
   requestsOf(serviceId: string): readonly Period[];
+  clocks?: Clocks | undefined;
+}
+
+export interface Clocks {
+  /** The manager whose clock gives `Facts.now`. */
+  ownId: string;
+  /** What a node's clock says now. Undefined: it has not told that lately. */
+  timeOf(nodeId: string): Millis | undefined;
 }
 
 export const NOTHING_MEASURED: Measured = { ofNode: () => undefined, requestsOf: () => [] };

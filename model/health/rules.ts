@@ -10,6 +10,7 @@ import { nodeName } from '../node/name.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
 import { backupRule, type BackupState } from './backups.js';
+import { clockWrong } from './clocks.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
 import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
 import { drainBlocked } from './drains.js';
@@ -39,6 +40,7 @@ import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, too
 import { doubtRule, preciousSplit, shadowedVolume } from './volumes.js';
 
 const NODE_RULES = [
+  { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: clockWrong },
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
   { code: 'path_broken', topic: 'paths', severity: 'critical', waits: 1, find: pathBroken },

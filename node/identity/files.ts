@@ -5,10 +5,12 @@
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Cipher } from '../../lib/cipher.js';
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
+import { readingText, timeText } from '../../model/node/clock.js';
 import { readNodeCertificate } from '../../proto/rpc/certificate.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 import { certificatesIn, voucherOf } from '../../proto/rpc/roots.js';
@@ -61,6 +63,13 @@ export async function loadIdentity(stateDir: string, cipher?: Cipher): Promise<I
 export function expiryOf(identity: Identity, now: Millis): SwarmError | undefined {
   const { notAfter } = readNodeCertificate(new X509Certificate(identity.certificatePem));
   return now > notAfter ? swarmError('CERTIFICATE_EXPIRED', { at: rfc3339(notAfter) }) : undefined;
+}
+
+/** Returns an error if the certificate is not valid yet. */
+export function earlinessOf(identity: Identity, time: Millis): SwarmError | undefined {
+  const { notBefore } = readNodeCertificate(new X509Certificate(identity.certificatePem));
+  const detail = `${readingText({ host: hostname(), time })}, but its certificate is not valid before ${timeText(notBefore)}`;
+  return time < notBefore ? swarmError('CLOCK_WRONG', { detail }) : undefined;
 }
 
 function sealKey(keyPem: string, cipher: Cipher): string {

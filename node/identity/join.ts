@@ -3,12 +3,13 @@
  * the join token, and sends the secret in the token only to a manager with a certificate signed by that root.
  */
 import type { Clock } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
 import { parseJoinToken, rootDigest } from '../../proto/join-token.js';
 import { NodeCa } from '../../proto/load.js';
 import { connect, unary, type Target } from '../../proto/rpc/client.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 import type { Availability } from '../../proto/types.js';
+import { compareClocks } from './compare-clocks.js';
 import { requestIdentity } from './request.js';
 
 interface JoinOptions {
@@ -20,7 +21,7 @@ interface JoinOptions {
   signal?: AbortSignal;
 }
 
-/** Returns this host's identity without saving it. Throws TOKEN_FORMAT, TOKEN_INVALID, CA_MISMATCH, UNREACHABLE. */
+/** Returns this host's identity without saving it. Throws TOKEN_FORMAT, TOKEN_INVALID, CA_MISMATCH, CLOCK_WRONG, UNREACHABLE. */
 export async function join(options: JoinOptions): Promise<Identity> {
   const { remoteAddr, token, availability, clock } = options;
   const { digest } = parseJoinToken(token);
@@ -37,6 +38,10 @@ export async function join(options: JoinOptions): Promise<Identity> {
       { rootPem },
       clock,
     );
+  }).catch(async (error: unknown) => {
+    if (!hasCode(error, 'UNREACHABLE') && !hasCode(error, 'CERTIFICATE_REFUSED')) throw error;
+    const compared = await compareClocks({ addr: remoteAddr }, clock, options.signal);
+    throw typeof compared === 'string' ? error : compared;
   });
 }
 

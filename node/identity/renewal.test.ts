@@ -202,7 +202,7 @@ test('a manager tells a worker that its certificate has expired', async (t) => {
   const send = throughManagers(identity, () => [ca.addr]);
   await assert.rejects(send(Buffer.alloc(0)), {
     code: 'CERTIFICATE_REFUSED',
-    message: /expired at .*, the clock here says/,
+    message: /expired at .*, the clock of \S+ says/,
   });
 });
 

@@ -32,12 +32,14 @@ const PRECISION = 1_000_000;
  */
 const LOOK_EVERY_MS = 300_000;
 /**
- * After a start, a wrong clock is usually corrected within minutes. Until then, others may refuse what this node has
- * signed for itself.
+ * After a start or a jump, a wrong clock is usually corrected within minutes. Until then, others may refuse what this
+ * node has signed for itself.
  */
 const FIRST_LOOKS = { every: 10_000, within: 3_600_000 };
 /** If the wall clock and the monotonic clock differ by more than this, the wall clock was set. */
 const SET_BY_MS = 60_000;
+/** How long a certificate may be early before it is replaced, and the longest pause between attempts at that. */
+const EARLY_MS = 30_000;
 const RETRY = { first: 5_000, most: 300_000 };
 /** A running manager answers within this time, even if it must first wait for the end of an election. */
 const MANAGER_TIMEOUT_MS = 5_000;
@@ -101,24 +103,25 @@ export class Renewal {
     const { clock, random } = this.#options;
     const backoff = new Backoff({ ...RETRY, random });
     this.#plan();
-    const begun = clock.monotonic();
+    let begun = clock.monotonic();
     let ahead = clock.now() - begun;
     let earlySince: Millis | undefined;
     for (let wait = 0; await this.#waited(wait, stopping);) {
       const [now, at] = [clock.now(), clock.monotonic()];
       const wasSet = Math.abs(now - at - ahead) > SET_BY_MS;
       ahead = now - at;
-      // The certificate is not valid yet. Either a manager signed it for itself while its clock was ahead, or the clock
+      if (wasSet) begun = at;
+      // The certificate is not valid yet. Either a manager signed it while its clock was ahead, or the clock
       // is behind, as some are while their hosts start.
       const isEarly = now < this.#validFrom;
       earlySince = isEarly ? (earlySince ?? at) : undefined;
-      const isWrong = earlySince !== undefined && (wasSet || at - earlySince >= LOOK_EVERY_MS);
+      const isWrong = earlySince !== undefined && (wasSet || at - earlySince >= EARLY_MS);
       const isDue = now >= this.#due || isWrong;
       const isCurrent = !isDue || (await this.#tried(stopping));
       if (stopping.aborted) return;
       if (isCurrent) backoff.reset();
       const next = at - begun < FIRST_LOOKS.within ? FIRST_LOOKS.every : LOOK_EVERY_MS;
-      wait = isCurrent ? next : backoff.next();
+      wait = isCurrent ? next : Math.min(backoff.next(), isEarly ? EARLY_MS : Infinity);
     }
   }
 

@@ -51,6 +51,7 @@ interface Options extends MemberDependencies {
 export class AgentHost implements Part, AgentOwner {
   readonly agent: Agent;
   readonly #options: Options;
+  hasSession = false;
   #notice = '';
   #onAccepted!: () => void;
   /** Resolves when a manager has accepted this node for the first time. */
@@ -118,6 +119,7 @@ export class AgentHost implements Part, AgentOwner {
     const { notice, managers, mayRead } = update;
     if (notice !== '' && notice !== this.#notice) log.warn({}, `this node is ${notice}`);
     this.#notice = notice;
+    this.hasSession = true;
     if (managers.length > 0) this.#acceptedBy(managers);
     roles.told(update.role);
     remote.follow(update);
@@ -125,6 +127,7 @@ export class AgentHost implements Part, AgentOwner {
     roots.told(update.roots, update.rootsWithin);
   }
   onSessionEnded(): void {
+    this.hasSession = false;
     this.#options.remote.follow(undefined);
   }
   onCopied(reason: Error): void {

@@ -436,6 +436,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "SessionEnd": () => ({ code: "", text: "", manager: "" }),
   "InForceQuestion": () => ({ network_ids: [], task_ids: [], id: 0, index: 0 }),
   "InForceAnswer": () => ({ id: 0 }),
+  "ClockReading": () => ({ time: 0 }),
   "GetRootCaCertificateRequest": () => ({  }),
   "GetRootCaCertificateResponse": () => ({ certificate: Buffer.alloc(0) }),
   "IssueNodeCertificateRequest": () => ({ token: "", csr: Buffer.alloc(0), availability: "active", takes_chain: false }),

@@ -9468,6 +9468,13 @@ export const schema: object = {
        }
       },
       "Sample": {
+       "oneofs": {
+        "_sent_at": {
+         "oneof": [
+          "sent_at"
+         ]
+        }
+       },
        "fields": {
         "age": {
          "type": "uint32",
@@ -9486,6 +9493,13 @@ export const schema: object = {
          "rule": "repeated",
          "type": "RequestSample",
          "id": 4
+        },
+        "sent_at": {
+         "type": "double",
+         "id": 5,
+         "options": {
+          "proto3_optional": true
+         }
         }
        }
       },
@@ -10903,9 +10917,21 @@ export const schema: object = {
          "requestType": "GetRootCaCertificateRequest",
          "responseType": "GetRootCaCertificateResponse"
         },
+        "CompareClocks": {
+         "requestType": "ClockReading",
+         "responseType": "ClockReading"
+        },
         "IssueNodeCertificate": {
          "requestType": "IssueNodeCertificateRequest",
          "responseType": "IssueNodeCertificateResponse"
+        }
+       }
+      },
+      "ClockReading": {
+       "fields": {
+        "time": {
+         "type": "double",
+         "id": 1
         }
        }
       },

@@ -26,6 +26,6 @@ export type Caller =
   | { kind: 'node'; nodeId: string; clusterId: string; role: NodeRole }
   /**
    * A TLS client without a valid certificate. `refused`: why the one that it presented is not
-   * valid. Undefined: there was none.
+   * valid. Undefined: there was none. `early`: it is one of this cluster, and only not valid yet.
    */
-  | { kind: 'anonymous'; refused: SwarmError | undefined };
+  | { kind: 'anonymous'; refused: SwarmError | undefined; early?: { nodeId: string; notAfter: number } | undefined };

@@ -4,6 +4,7 @@
  * can name its reason, and is not just a broken handshake.
  */
 import type { X509Certificate } from 'node:crypto';
+import { hostname } from 'node:os';
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { NodeRole } from '../types.js';
@@ -36,6 +37,18 @@ function clusterIdOf(certificate: X509Certificate): string | undefined {
  */
 export function verifyNodeCertificate(
   certificate: X509Certificate,
+  trust: Trust,
+  now: Millis,
+  between: readonly X509Certificate[] = [],
+): ReturnType<typeof verifyOrigin> {
+  const facts = verifyOrigin(certificate, trust, now, between);
+  checkValidity(facts, now);
+  return facts;
+}
+
+/** The same without the certificate's own dates. */
+export function verifyOrigin(
+  certificate: X509Certificate,
   { rootPem, clusterId }: Trust,
   now: Millis,
   between: readonly X509Certificate[] = [],
@@ -45,7 +58,6 @@ export function verifyNodeCertificate(
   const facts = readNodeCertificate(certificate);
   if (clusterId !== undefined && facts.clusterId !== clusterId)
     throw refused(`issued for another cluster, ${facts.clusterId}`);
-  checkValidity(facts, now);
   return { ...facts, root };
 }
 
@@ -66,7 +78,7 @@ export function readNodeCertificate(certificate: X509Certificate): NodeCertifica
 
 /** Throws CERTIFICATE_REFUSED outside the validity period. */
 export function checkValidity(facts: { notBefore: Millis; notAfter: Millis }, now: Millis): void {
-  const clock = `the clock here says ${rfc3339(now)}`;
+  const clock = `the clock of ${hostname()} says ${rfc3339(now)}`;
   if (now > facts.notAfter) throw refused(`expired at ${rfc3339(facts.notAfter)}, ${clock}`);
   if (now < facts.notBefore) throw refused(`not valid before ${rfc3339(facts.notBefore)}, ${clock}`);
 }

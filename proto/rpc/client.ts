@@ -17,6 +17,7 @@ import { SystemClock, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
+import { anchorsOf } from './anchors.js';
 import { AUTHOR_KEY, authorHeader } from './author.js';
 import { readNodeCertificate, ROLE_UNITS } from './certificate.js';
 import { LEVEL_KEY } from './feature-level.js';
@@ -31,7 +32,7 @@ export type Target =
   /** A manager, for a node that has no certificate yet. Only the manager proves its identity. */
   | { addr: string; rootPem: string }
   /** Any server, without proof of its identity. Only for data that is verified by other means. */
-  | { addr: string; trust: 'nobody' };
+  | { addr: string; trust: 'nobody'; /** Whose certificate it presents. */ shows?: LiveIdentity | undefined };
 
 export interface ConnectOptions {
   /** Detects a lost peer, even while a stream is silent. `seldom`: for connections that every node has. */
@@ -198,13 +199,15 @@ function credentialsFor(target: Target): ChannelCredentials {
   }
   if ('rootPem' in target) {
     const { rootPem } = target;
-    return ChannelCredentials.createFromSecureContext(createSecureContext({ ca: rootPem, minVersion: 'TLSv1.3' }), {
-      checkServerIdentity: (_, certificate) => checkManager(certificate),
-    });
+    return ChannelCredentials.createFromSecureContext(
+      createSecureContext({ ca: anchorsOf(rootPem), minVersion: 'TLSv1.3' }),
+      {
+        checkServerIdentity: (_, certificate) => checkManager(certificate),
+      },
+    );
   }
-  return ChannelCredentials.createFromSecureContext(createSecureContext({ minVersion: 'TLSv1.3' }), {
-    rejectUnauthorized: false,
-  });
+  const context = target.shows ? liveContext(target.shows) : createSecureContext({ minVersion: 'TLSv1.3' });
+  return ChannelCredentials.createFromSecureContext(context, { rejectUnauthorized: false });
 }
 
 /**

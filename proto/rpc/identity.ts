@@ -1,6 +1,7 @@
 import type { SecureContextOptions } from 'node:tls';
 import type { Cancel } from '../../lib/clock.js';
 import type { NodeRole } from '../types.js';
+import { anchorsOf } from './anchors.js';
 
 /** The certificate and key that prove a node's identity, and the roots that it trusts (roots.ts). All PEM. */
 export interface Identity {
@@ -37,5 +38,10 @@ export class LiveIdentity {
 
 /** TLS settings of a node: its own certificate, and the roots that it trusts. */
 export function secureContext(identity: Identity): SecureContextOptions {
-  return { cert: identity.certificatePem, key: identity.keyPem, ca: identity.rootPem, minVersion: 'TLSv1.3' };
+  return {
+    cert: identity.certificatePem,
+    key: identity.keyPem,
+    ca: anchorsOf(identity.rootPem),
+    minVersion: 'TLSv1.3',
+  };
 }

@@ -158,6 +158,7 @@ const table: Record<string, Record<string, Row>> = {
     Replicate: acts(MANAGERS),
   },
   NodeCa: {
+    CompareClocks: reads(ANYONE), // a wrong clock makes a node's certificate invalid
     GetRootCaCertificate: reads(ANYONE), // callers only trust it if its digest is that in the join token
     IssueNodeCertificate: acts(ANYONE), // the handler requires a join token, or a certificate to renew
   },

@@ -6,7 +6,6 @@
 import { X509Certificate } from 'node:crypto';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { rootDigest } from '../join-token.js';
-import type { Identity } from './identity.js';
 
 /** What a node trusts. */
 export interface Trust {
@@ -65,7 +64,7 @@ export function voucherOf(
  * Returns digests of roots: the one that has signed a node's certificate ("" if the node does not trust it),
  * and those that the node trusts.
  */
-export function tlsInfoOf({ certificatePem, rootPem }: Pick<Identity, 'certificatePem' | 'rootPem'>): {
+export function tlsInfoOf({ certificatePem, rootPem }: Trust & { certificatePem: string }): {
   issuer: string;
   roots: string[];
 } {

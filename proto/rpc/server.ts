@@ -22,7 +22,7 @@ import { connectionsMax } from '../../lib/open-files.js';
 import { parseAddr } from './address.js';
 import { gate, type GateOptions } from './authorize.js';
 import type { Caller } from './caller.js';
-import { verifyNodeCertificate, type NodeCertificateFacts } from './certificate.js';
+import { verifyNodeCertificate, verifyOrigin, type NodeCertificateFacts } from './certificate.js';
 import type { LiveIdentity } from './identity.js';
 import { listenTls, listenUnix, type Connection, type Listener } from './listener.js';
 import { EvictingPool, SeldomLog } from './strangers.js';
@@ -163,13 +163,17 @@ export class RpcServer {
   }
 
   #acceptTls(connection: Connection, identity: LiveIdentity): void {
-    const anonymous = (refused: SwarmError | undefined): void =>
+    const anonymous = (refused: SwarmError | undefined, early?: NodeCertificateFacts): void =>
       connection.tunnel
         ? void connection.tunnel.destroy()
-        : this.#accept(connection, { kind: 'anonymous', refused }, this.#clock.now() + ANONYMOUS_LIFETIME_MS);
+        : this.#accept(connection, { kind: 'anonymous', refused, early }, this.#clock.now() + ANONYMOUS_LIFETIME_MS);
     if (!connection.certificate) return anonymous(undefined);
     const verified = this.#verified(connection.certificate, connection.between, identity);
-    if (verified instanceof SwarmError) return anonymous(verified);
+    if (verified instanceof SwarmError) {
+      const ours = this.#verified(connection.certificate, connection.between, identity, verifyOrigin);
+      const isEarly = !(ours instanceof SwarmError) && this.#clock.now() < ours.notBefore;
+      return anonymous(verified, isEarly ? ours : undefined);
+    }
     const { nodeId, clusterId, role, notAfter } = verified;
     const { certificate, between, tunnel } = connection;
     const isTrusted = (): boolean =>
@@ -194,9 +198,10 @@ export class RpcServer {
     certificate: X509Certificate,
     between: Connection['between'],
     identity: LiveIdentity,
+    verify = verifyNodeCertificate,
   ): ReturnType<typeof verifyNodeCertificate> | SwarmError {
     try {
-      return verifyNodeCertificate(certificate, identity.current, this.#clock.now(), between);
+      return verify(certificate, identity.current, this.#clock.now(), between);
     } catch (error) {
       if (error instanceof SwarmError) return error;
       throw error;

@@ -13,6 +13,7 @@ import type { Standing, Tone } from './tone.js';
 export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'critical' ? 'bad' : 'warn');
 
 export const WORDS_OF_RULES: Record<string, string> = {
+  clock_wrong: 'Clock wrong',
   node_down: 'Down',
   node_unreachable: 'Unreachable',
   manager_unreachable: 'Unreachable',

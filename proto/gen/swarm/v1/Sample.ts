@@ -9,6 +9,8 @@ export interface SampleInput {
   'host'?: (_swarm_v1_HostSampleInput | null);
   'tasks'?: (_swarm_v1_TaskSampleInput)[];
   'requests'?: (_swarm_v1_RequestSampleInput)[];
+  'sent_at'?: (number | string);
+  '_sent_at'?: "sent_at";
 }
 
 export interface Sample {
@@ -16,4 +18,5 @@ export interface Sample {
   'host': (_swarm_v1_HostSample | null);
   'tasks': (_swarm_v1_TaskSample)[];
   'requests': (_swarm_v1_RequestSample)[];
+  'sent_at'?: (number);
 }

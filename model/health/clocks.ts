@@ -1,0 +1,71 @@
+/** The rule about wrong clocks. They show in what nodes report, and in the certificates of nodes that are locked out. */
+import { HOUR, parseTime } from '../../lib/clock.js';
+import type { Node } from '../../proto/types.js';
+import { readingText, SET_CLOCK, SKEW_MAX, skewText, timeText, type Reading } from '../node/clock.js';
+import { nodeName } from '../node/name.js';
+import { certificateDates, isExcused } from './nodes.js';
+import type { Facts, Finding } from './problem.js';
+
+export function clockWrong(node: Node, facts: Facts): Finding | undefined {
+  const { view, now, measured } = facts;
+  const self = view.nodes.get(measured.clocks?.ownId ?? '');
+  if (!self) return undefined;
+  const own = { host: nodeName(self), time: now };
+  const found = { title: `the clock of ${nodeName(node)} seems wrong`, since: now, advice: SET_CLOCK };
+  if (node.id !== self.id) {
+    const reading = skewedReading(node, facts);
+    return reading && !witnessAgainstSelf(facts) ? { ...found, text: skewText(reading, own) } : undefined;
+  }
+  const witness = witnessAgainstSelf(facts);
+  if (witness) return { ...found, text: skewText(own, witness) };
+  const [why] = [...view.nodes.values()].flatMap((other) => whyOutOfDate(other, facts) ?? []);
+  const rejoin = 'If the clock is right, a worker whose certificate has expired must leave and join again';
+  return why === undefined
+    ? undefined
+    : { ...found, text: `${readingText(own)}, but ${why}`, advice: `${SET_CLOCK}. ${rejoin}` };
+}
+
+/** Whether a clock can be why the node is away. Certificates allow for an hour. */
+export function isLockedOut(node: Node, facts: Facts): boolean {
+  const reading = skewedReading(node, facts);
+  return (
+    (reading !== undefined && Math.abs(reading.time - facts.now) > HOUR) || whyOutOfDate(node, facts) !== undefined
+  );
+}
+
+function skewedReading(node: Node, { measured, now }: Facts): Reading | undefined {
+  const time = measured.clocks?.timeOf(node.id) ?? now;
+  return Math.abs(time - now) > SKEW_MAX ? { host: nodeName(node), time } : undefined;
+}
+
+const witnesses = new WeakMap<Facts, Reading | undefined>();
+
+/** Returns another node's reading, if most disagree with this manager, or its time is before the swarm was made. */
+function witnessAgainstSelf(facts: Facts): Reading | undefined {
+  if (witnesses.has(facts)) return witnesses.get(facts);
+  const { view, now, measured } = facts;
+  const heard = [...view.nodes.values()].filter(({ id }) => measured.clocks?.timeOf(id) !== undefined);
+  const skewed = heard.flatMap((node) => skewedReading(node, facts) ?? []);
+  const witness =
+    2 * skewed.length > heard.length ? skewed[0] : skewed.find(({ time }) => time > now && isBeforeSwarm(facts));
+  witnesses.set(facts, witness);
+  return witness;
+}
+
+const isBeforeSwarm = ({ view, now }: Facts): boolean => now < parseTime(view.cluster()?.created_at ?? '') - SKEW_MAX;
+
+/** A certificate that has expired while its node was down says nothing about a clock. */
+function whyOutOfDate(node: Node, facts: Facts): string | undefined {
+  const { status, id } = node;
+  const dates = status.state === 'down' && !isExcused(node) ? certificateDates(node) : undefined;
+  if (!dates) return undefined;
+  const certificate = `the certificate of ${nodeName(node)}`;
+  // A manager renews an expired one by itself, and cannot always store that.
+  if (!node.manager_status && Math.min(facts.now, parseTime(status.down_since)) > dates.end + HOUR)
+    return `${certificate} expired at ${timeText(dates.end)}`;
+  // The store keeps the early certificate of a node that has replaced it, and that node may just be dead.
+  const isAlive = facts.measured.clocks?.timeOf(id) !== undefined;
+  return facts.now < dates.start && (isAlive || isBeforeSwarm(facts))
+    ? `${certificate} is not valid before ${timeText(dates.start)}`
+    : undefined;
+}

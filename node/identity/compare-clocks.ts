@@ -1,0 +1,34 @@
+import { hostname } from 'node:os';
+import type { Clock } from '../../lib/clock.js';
+import { SwarmError, swarmError } from '../../lib/errors.js';
+import { SKEW_MAX, skewText } from '../../model/node/clock.js';
+import { NodeCa } from '../../proto/load.js';
+import { connect, unary } from '../../proto/rpc/client.js';
+import type { LiveIdentity } from '../../proto/rpc/identity.js';
+
+const TIMEOUT_MS = 3_000;
+
+/**
+ * Tells a manager this host's time, and gets its time. With a wrong clock, its certificate cannot be verified, so the
+ * answer is only good for a message. Returns CLOCK_WRONG if the two differ.
+ */
+export async function compareClocks(
+  { addr, shows }: { addr: string; shows?: LiveIdentity },
+  clock: Clock,
+  signal?: AbortSignal,
+): Promise<SwarmError | 'same' | 'unknown'> {
+  const client = connect(NodeCa, { addr, trust: 'nobody', shows });
+  try {
+    const options = { timeoutMs: TIMEOUT_MS, ...(signal && { signal }) };
+    const { time } = await unary(client, 'CompareClocks', { time: clock.now() }, options);
+    if (Number.isNaN(new Date(time).getTime())) return 'unknown';
+    if (Math.abs(time - clock.now()) <= SKEW_MAX) return 'same';
+    const detail = skewText({ host: hostname(), time: clock.now() }, { host: `the manager at ${addr}`, time });
+    return swarmError('CLOCK_WRONG', { detail });
+  } catch (error) {
+    if (error instanceof SwarmError) return 'unknown';
+    throw error;
+  } finally {
+    client.close();
+  }
+}

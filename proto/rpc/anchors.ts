@@ -1,0 +1,33 @@
+/**
+ * A root is trusted for its name and key, and RFC 5280 (6.1.1) gives its dates no meaning. OpenSSL checks them anyway,
+ * so a root that was made while a clock was ahead would lock every node out. Join tokens name the root by its digest,
+ * so it cannot be issued again. But OpenSSL does not verify the signature of a root that it is told to trust.
+ */
+import { X509Certificate } from 'node:crypto';
+import { parseTime, rfc3339 } from '../../lib/clock.js';
+import { certificatesIn } from './roots.js';
+
+/** The tags of UTCTime and GeneralizedTime in DER, with their lengths. */
+const TIMES = [
+  [0x17, 13],
+  [0x18, 15],
+] as const;
+
+/** Returns copies of the roots for the option `ca` of TLS. They are valid from 1970, and end when the roots do. */
+export const anchorsOf = (rootPem: string): string[] => certificatesIn(rootPem).map(backdated);
+
+function backdated(pem: string): string {
+  const root = new X509Certificate(pem);
+  const der = Buffer.from(root.raw);
+  for (const [tag, length] of TIMES) {
+    const encoded = (time: number): Buffer => {
+      const digits = `${rfc3339(time).replace(/\D/g, '').slice(0, 14)}Z`;
+      return Buffer.from([tag, length, ...Buffer.from(digits.slice(-length))]);
+    };
+    const at = der.indexOf(encoded(parseTime(root.validFrom)));
+    if (at < 0) continue;
+    encoded(0).copy(der, at);
+    return new X509Certificate(der).toString();
+  }
+  return pem;
+}
