@@ -1,7 +1,9 @@
 /** Over real TLS. OpenSSL reads the true time, so these tests begin where a wrong clock has left its certificates. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import test, { type TestContext } from 'node:test';
+import { connect as connectTls } from 'node:tls';
 import { DAY, SimClock, SystemClock, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
@@ -9,6 +11,7 @@ import { createRoot, type Root, type Subject } from '../../manager/ca/issue.js';
 import { forge, startCa } from '../../manager/testing/ca.js';
 import { Control } from '../../proto/load.js';
 import { makeNode } from '../../proto/objects.js';
+import { parseAddr } from '../../proto/rpc/address.js';
 import { readNodeCertificate } from '../../proto/rpc/certificate.js';
 import { connect, unary } from '../../proto/rpc/client.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
@@ -131,4 +134,15 @@ test('clocks: a root from the future is trusted, and all other dates still count
   await assert.rejects(reach(early, -100), /has expired/);
   await assert.rejects(reach(early, 5), /not yet valid/);
   await assert.rejects(reach(await rootBetween(NOW - 9 * DAY, NOW - DAY)), /has expired/);
+});
+
+test('clocks: an older node, which trusts the root as it is, accepts a manager that has the backdated copy', async (t) => {
+  const { ca, dated } = await start(t);
+  const root = await rootBetween(NOW - DAY, NOW + 7_000 * DAY);
+  const { current } = await dated(0, { root, nodeId: 'm1', role: 'manager' });
+  ca.identity.swap({ ...current, rootPem: root.certificatePem });
+  const socket = connectTls({ ...parseAddr(ca.addr), ca: root.certificatePem, servername: 'm1' });
+  await once(socket, 'secureConnect');
+  socket.destroy();
+  assert.ok(socket.authorized);
 });
