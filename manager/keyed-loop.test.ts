@@ -11,29 +11,29 @@ import type { Watches } from './store/watches.js';
 import { localStore } from './testing/store.js';
 
 interface Settings {
-  rest?: number;
-  width?: number;
+  debounce?: number;
+  concurrency?: number;
   clock?: SimClock;
   startDelay?: number;
 }
 
 function setUp(
   reconcile: (key: string, loop: KeyedLoop) => Promise<void>,
-  { rest, width = 1, clock = new SimClock(), startDelay = 0 }: Settings = {},
+  { debounce, concurrency = 1, clock = new SimClock(), startDelay = 0 }: Settings = {},
 ) {
   const store = localStore(clock);
   const fatal: unknown[] = [];
   class Loop extends KeyedLoop {
     readonly name = 'test';
-    protected override readonly rest = rest;
-    protected override readonly width = width;
+    protected override readonly debounce = debounce;
+    protected override readonly concurrency = concurrency;
     protected reconcile(key: string): Promise<void> {
       return reconcile(key, this);
     }
-    protected markAll(): void {
-      this.markEach(this.options.store.view.secrets.values(), ({ id }) => this.mark(id));
+    protected enqueueAll(): void {
+      this.enqueueEach(this.options.store.view.secrets.values(), ({ id }) => this.enqueue(id));
     }
-    protected readonly watches: Watches = { secret: ({ object }) => this.mark(object.id) };
+    protected readonly watches: Watches = { secret: ({ object }) => this.enqueue(object.id) };
   }
   const random = new SeededRandom(1);
   const onFatal = (error: unknown) => fatal.push(error);
@@ -41,7 +41,7 @@ function setUp(
   return { clock, store, loop, fatal };
 }
 
-test('keys run one after another in the order of their first mark', async () => {
+test('keys run one after another in the order of their first key', async () => {
   const seen: string[] = [];
   let running = 0;
   const { clock, loop } = setUp(async (key) => {
@@ -50,7 +50,7 @@ test('keys run one after another in the order of their first mark', async () => 
     seen.push(key);
     running--;
   });
-  for (const key of ['b', 'a', 'b', 'c', 'a']) loop.mark(key);
+  for (const key of ['b', 'a', 'b', 'c', 'a']) loop.enqueue(key);
   await clock.advance(0);
   assert.deepEqual(seen, [], 'nothing runs before start');
   loop.start();
@@ -78,28 +78,28 @@ test('it marks everything that is stored when it starts, and each change until i
   assert.deepEqual(seen, ['a', 'b', 'a', 'b', 'c']);
 });
 
-test('with a rest, the first mark waits for others; a stop ends the rest', async () => {
+test('with a debounce, the first key waits for others; a stop ends the debounce', async () => {
   const seen: string[] = [];
-  const { clock, loop } = setUp((key) => Promise.resolve(void seen.push(key)), { rest: 10 });
+  const { clock, loop } = setUp((key) => Promise.resolve(void seen.push(key)), { debounce: 10 });
   loop.start();
-  loop.mark('a');
+  loop.enqueue('a');
   await clock.advance(9);
-  loop.mark('b');
+  loop.enqueue('b');
   assert.deepEqual(seen, []);
   await clock.advance(1);
   assert.deepEqual(seen, ['a', 'b']);
-  loop.mark('c');
+  loop.enqueue('c');
   await loop.stop();
   assert.deepEqual([seen, clock.next()], [['a', 'b'], undefined]);
 });
 
-test('a key marked while it runs is run once more', async () => {
+test('a key enqueued while it runs is run once more', async () => {
   let runs = 0;
   const { clock, loop } = setUp(async (key, self) => {
-    if (++runs === 1) for (let i = 0; i < 3; i++) self.mark(key);
+    if (++runs === 1) for (let i = 0; i < 3; i++) self.enqueue(key);
   });
   loop.start();
-  loop.mark('a');
+  loop.enqueue('a');
   await clock.advance(0);
   assert.equal(runs, 2);
 });
@@ -111,22 +111,22 @@ test('a retryable error is retried, with growing pauses', async () => {
     if (at.length < 5) throw swarmError('UNREACHABLE', { addr: 'x', detail: 'y' });
   });
   loop.start();
-  loop.mark('a');
+  loop.enqueue('a');
   await clock.advance(60_000);
   assert.equal(at.length, 5);
   const waits = at.slice(1).map((t, i) => t - (at[i] ?? 0));
   assert.ok((waits[3] ?? 0) >= 400 && (waits[0] ?? 0) <= 100, `waits were ${waits.join(', ')}`);
 });
 
-test('a key that is marked while it runs and fails still waits, even if the outcome of its write is unknown', async () => {
+test('a key that is enqueued while it runs and fails still waits, even if the outcome of its write is unknown', async () => {
   let runs = 0;
   const { clock, loop, fatal } = setUp(async (key, self) => {
     runs++;
-    self.mark(key);
+    self.enqueue(key);
     throw runs % 2 ? swarmError('RAFT_NOT_LEADER', { hint: '' }) : swarmError('RAFT_OUTCOME_UNKNOWN', {});
   });
   loop.start();
-  loop.mark('a');
+  loop.enqueue('a');
   await clock.advance(10_000);
   assert.ok(runs > 3 && runs < 15, `it ran ${runs} times in 10 s`);
   assert.deepEqual(fatal, []);
@@ -139,12 +139,12 @@ test('another expected error waits for the next mark and stops no other key', as
     if (key === 'bad') throw swarmError('NOT_FOUND', { kind: 'service', ref: key });
   });
   loop.start();
-  loop.mark('bad');
-  loop.mark('good');
+  loop.enqueue('bad');
+  loop.enqueue('good');
   await clock.advance(60_000);
   assert.deepEqual(seen, ['bad', 'good']);
   assert.deepEqual(fatal, []);
-  loop.mark('bad');
+  loop.enqueue('bad');
   await clock.advance(0);
   assert.deepEqual(seen, ['bad', 'good', 'bad']);
 });
@@ -154,24 +154,24 @@ test('an unexpected error is fatal', async () => {
     throw new TypeError('x');
   });
   loop.start();
-  loop.mark('a');
+  loop.enqueue('a');
   await clock.advance(0);
   assert.equal(fatal.length, 1);
 });
 
-test('markAfter: the earliest time counts, and a run clears it', async () => {
+test('enqueueAfter: the earliest time counts, and a run clears it', async () => {
   const at: number[] = [];
   const { clock, loop } = setUp(async () => {
     at.push(clock.monotonic());
   });
   const start = clock.monotonic();
   loop.start();
-  loop.markAfter('a', 300);
-  loop.markAfter('a', 100);
-  loop.markAfter('a', 200);
+  loop.enqueueAfter('a', 300);
+  loop.enqueueAfter('a', 100);
+  loop.enqueueAfter('a', 200);
   await clock.advance(1000);
-  loop.markAfter('a', 500);
-  loop.mark('a');
+  loop.enqueueAfter('a', 500);
+  loop.enqueue('a');
   await clock.advance(1000);
   assert.deepEqual(
     at.map((t) => t - start),
@@ -187,9 +187,9 @@ test('stop waits for the running key; nothing runs after it', async () => {
     seen.push(key);
   });
   loop.start();
-  loop.mark('a');
-  loop.mark('b');
-  loop.markAfter('c', 10);
+  loop.enqueue('a');
+  loop.enqueue('b');
+  loop.enqueueAfter('c', 10);
   await clock.advance(0);
   let stopped = false;
   const stopping = loop.stop().then(() => (stopped = true));
@@ -197,7 +197,7 @@ test('stop waits for the running key; nothing runs after it', async () => {
   assert.equal(stopped, false);
   finish();
   await stopping;
-  loop.mark('d');
+  loop.enqueue('d');
   await clock.advance(100);
   assert.deepEqual(seen, ['a']);
 });
@@ -205,26 +205,26 @@ test('stop waits for the running key; nothing runs after it', async () => {
 test('other events run between keys that write nothing', async () => {
   let seen = '';
   const { clock, loop } = setUp((key) => Promise.resolve(void (seen += key)), { clock: new SlowClock() });
-  for (const key of 'ab') loop.mark(key);
+  for (const key of 'ab') loop.enqueue(key);
   loop.start();
   atEndOfTurn(() => atEndOfTurn(() => (seen += '|')));
   while (seen.length < 3) await clock.advance(0);
   assert.equal(seen, 'a|b');
 });
 
-test('keys run side by side up to the width, but none beside itself; a stop waits for all', async () => {
+test('keys run side by side up to the concurrency, but none beside itself; a stop waits for all', async () => {
   const begun: string[] = [];
   const ends = new Map<string, () => void>();
   const reconcile = (key: string): Promise<void> => new Promise((end) => ends.set(key, end) && begun.push(key));
-  const { clock, loop } = setUp(reconcile, { width: 2 });
+  const { clock, loop } = setUp(reconcile, { concurrency: 2 });
   const after = async (action: () => unknown): Promise<string> => {
     action();
     await clock.advance(0);
     return begun.join('');
   };
   loop.start();
-  assert.equal(await after(() => loop.mark('a')), 'a');
-  assert.equal(await after(() => ['a', 'b', 'c', 'd'].map((key) => loop.mark(key))), 'ab');
+  assert.equal(await after(() => loop.enqueue('a')), 'a');
+  assert.equal(await after(() => ['a', 'b', 'c', 'd'].map((key) => loop.enqueue(key))), 'ab');
   assert.equal(await after(() => ends.get('b')?.()), 'abc');
   assert.equal(await after(() => ends.get('a')?.()), 'abca');
   void loop.stop().then(() => begun.push('.'));
@@ -243,7 +243,7 @@ test('after each start, keys wait for the delay, and no change of that time is m
   await clock.advance(1);
   assert.deepEqual(seen, ['early']);
 
-  loop.mark('later');
+  loop.enqueue('later');
   await clock.advance(0);
   assert.deepEqual(seen, ['early', 'later']);
 

@@ -12,8 +12,8 @@ import { dispatch, type Watches } from './store/watches.js';
 
 const RETRY_FIRST_MS = 100;
 const RETRY_MOST_MS = 10_000;
-/** The `width` of a loop whose keys do not depend on each other. Raft stores their writes in one round. */
-export const SIDE_BY_SIDE = 16;
+/** The `concurrency` of a loop whose keys do not depend on each other. Raft stores their writes in one round. */
+export const CONCURRENT_KEYS = 16;
 
 /** The dependencies of every leader loop. */
 export interface LoopOptions {
@@ -29,11 +29,11 @@ export interface LoopOptions {
 
 /**
  * The base of the leader's loops. A loop has a queue of keys, such as ids of services, and calls `reconcile` for each
- * in the order they were marked. It never polls, and lets other events run after each slice of its work.
+ * in the order they were enqueued. It never polls, and lets other events run after each slice of its work.
  *
- * A key that is marked twice runs once, and a key that is marked while it runs runs again. After a retryable error, or
+ * A key that is enqueued twice runs once, and a key that is enqueued while it runs runs again. After a retryable error, or
  * a write with unknown outcome, the key runs again with growing pauses. Any other expected error is logged, and the key
- * waits for its next mark.
+ * waits until it is enqueued again.
  */
 export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> implements LeaderLoop {
   abstract readonly name: string;
@@ -41,16 +41,16 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   /** For slow work. Each start makes a new one, and `stop` aborts it. */
   protected jobs: SideJobs;
   /**
-   * While nothing runs, the first mark waits this long for others. Default: only until the caller has received its
+   * While nothing runs, the first key waits this long for others. Default: only until the caller has received its
    * answer.
    */
-  protected readonly rest: Millis | undefined;
+  protected readonly debounce: Millis | undefined;
   /** How many keys may run at once. The same key never runs twice at once. */
-  protected readonly width: number = 1;
+  protected readonly concurrency: number = 1;
   readonly #queue = new Set<string>();
   /** The keys that run. */
   readonly #active = new Set<string>();
-  /** What `markEach` has left to do. */
+  /** What `enqueueEach` has left to do. */
   #walks: Steps[] = [];
   readonly #timers = new Map<string, { at: Millis; cancel: Cancel }>();
   readonly #backoffs = new Map<string, Backoff>();
@@ -59,7 +59,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   #notBefore: Millis = 0;
   #unwatch: Cancel | undefined;
   #running: Promise<void> | undefined;
-  #endRest: () => void = () => undefined;
+  #endDebounce: () => void = () => undefined;
   /** Ends the wait for a key that can run. */
   #wake: () => void = () => undefined;
 
@@ -69,18 +69,18 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   }
   /** Brings the key's object to its wanted state. Decides by what is stored, not by what happened. */
   protected abstract reconcile(key: string): Promise<void>;
-  /** Marks every key that may need work: at the start, and after the whole store was replaced. */
-  protected abstract markAll(): void;
-  /** For each kind that matters: marks the keys that a change affects. */
+  /** Enqueues every key that may need work: at the start, and after the whole store was replaced. */
+  protected abstract enqueueAll(): void;
+  /** For each kind that matters: enqueues the keys that a change affects. */
   protected abstract readonly watches: Watches;
 
-  /** Runs the key soon. While the loop is not started, it only records the mark. */
-  mark(key: string): void {
+  /** Runs the key soon. While the loop is not started, it only keeps the key. */
+  enqueue(key: string): void {
     this.#queue.add(key);
     this.#pump();
   }
-  /** Marks the key after `ms`, or earlier if an earlier time was requested since the key last ran. */
-  markAfter(key: string, ms: Millis): void {
+  /** Enqueues the key after `ms`, or earlier if an earlier time was requested since the key last ran. */
+  enqueueAfter(key: string, ms: Millis): void {
     const { clock } = this.options;
     const at = clock.monotonic() + ms;
     const waiting = this.#timers.get(key);
@@ -88,13 +88,13 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     waiting?.cancel();
     const cancel = clock.after(ms, () => {
       this.#timers.delete(key);
-      this.mark(key);
+      this.enqueue(key);
     });
     this.#timers.set(key, { at, cancel });
   }
-  /** For many objects: calls `markOf` for each of them soon, in slices. An object may be out of date by then. */
-  protected markEach<T>(objects: Iterable<T>, markOf: (object: T) => void): void {
-    this.#walks.push(eachInSteps(objects, markOf));
+  /** For many objects: calls `enqueueFor` for each of them soon, in slices. An object may be out of date by then. */
+  protected enqueueEach<T>(objects: Iterable<T>, enqueueFor: (object: T) => void): void {
+    this.#walks.push(eachInSteps(objects, enqueueFor));
     this.#pump();
   }
   start(): void {
@@ -103,12 +103,12 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.jobs = new SideJobs(this.options);
     this.#notBefore = clock.monotonic() + (startDelay?.() ?? 0);
     this.#unwatch = store.watch((commit) => {
-      if (commit.reset) this.markAll();
+      if (commit.reset) this.enqueueAll();
       for (const event of commit.events) dispatch(this.watches, event);
     });
     this.#started = true;
     this.#pump();
-    this.markAll();
+    this.enqueueAll();
   }
   /** Resolves when nothing runs. Nothing runs again until the next `start`. */
   async stop(): Promise<void> {
@@ -118,7 +118,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     this.#queue.clear();
     this.#walks = [];
     this.#backoffs.clear();
-    this.#endRest();
+    this.#endDebounce();
     await Promise.all([this.jobs.stop(), this.#running]);
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
@@ -135,7 +135,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
       });
   }
   async #run(): Promise<void> {
-    await this.#rest();
+    await this.#debounce();
     const slicer = new Slicer(this.options.clock);
     for (;;) {
       if (slicer.isFull) await slicer.pause();
@@ -152,7 +152,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   }
   /** Returns whether there was a key that could begin. */
   #beginKey(): boolean {
-    if (this.#active.size >= this.width) return false;
+    if (this.#active.size >= this.concurrency) return false;
     for (const key of this.#queue) {
       if (this.#active.has(key)) continue;
       this.#queue.delete(key);
@@ -167,16 +167,16 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     }
     return false;
   }
-  async #rest(): Promise<void> {
+  async #debounce(): Promise<void> {
     const { clock } = this.options;
     // Lets pending promise callbacks run first, including those that answer callers.
     await new Promise((resolve) => process.nextTick(resolve));
     const early = this.#notBefore - clock.monotonic();
-    const rest = early > 0 ? Math.max(early, this.rest ?? 0) : this.rest;
-    if (rest === undefined || !this.#started) return;
+    const debounce = early > 0 ? Math.max(early, this.debounce ?? 0) : this.debounce;
+    if (debounce === undefined || !this.#started) return;
     return new Promise((resolve) => {
-      const cancel = clock.after(rest, resolve);
-      this.#endRest = () => {
+      const cancel = clock.after(debounce, resolve);
+      this.#endDebounce = () => {
         cancel();
         resolve();
       };
@@ -191,13 +191,13 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
     } catch (error) {
       if (!this.#started) return log.debug({ loop: name, key, err: error }, 'ended by the stop of its loop');
       if (!(error instanceof SwarmError)) return onFatal(error);
-      if (!isPassing(error)) return log.error({ loop: name, key, err: error }, 'failed; waits for the next change');
-      this.#queue.delete(key); // drops marks made meanwhile, or a failing key would run without a pause
+      if (!isTransient(error)) return log.error({ loop: name, key, err: error }, 'failed; waits for the next change');
+      this.#queue.delete(key); // even if it was enqueued meanwhile, or a failing key would run without a pause
       const wait = this.#backoffOf(key).next();
       // When a lead ends, a thousand keys may fail with this error. Raft has already logged it.
       const level = isAboutTheLead(error) ? 'debug' : 'warn';
       log[level]({ loop: name, key, err: error, wait_ms: wait }, 'failed; will be tried again');
-      this.markAfter(key, wait);
+      this.enqueueAfter(key, wait);
     }
   }
   #backoffOf(key: string): Backoff {
@@ -210,7 +210,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
 }
 
 /** Whether a retry may succeed. */
-export function isPassing(error: SwarmError): boolean {
+export function isTransient(error: SwarmError): boolean {
   return error.retryable || error.code === 'RAFT_OUTCOME_UNKNOWN';
 }
 

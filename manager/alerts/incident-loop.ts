@@ -19,7 +19,7 @@ import { keyOf, type Facts } from '../../model/health/problem.js';
 import { survey } from '../../model/health/rules.js';
 import { timesOf } from '../../model/health/times.js';
 import { clusterLevel } from '../features/levels.js';
-import { isPassing, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
+import { isTransient, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import type { StoreChange, StoreView } from '../store/types.js';
 import type { Watches } from '../store/watches.js';
 import { decide } from './incidents.js';
@@ -41,10 +41,10 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
     await super.stop();
     this.options.seen.forget();
   }
-  protected markAll(): void {
-    this.mark(KEY);
+  protected enqueueAll(): void {
+    this.enqueue(KEY);
   }
-  protected readonly watches: Watches = { cluster: () => this.mark(KEY) };
+  protected readonly watches: Watches = { cluster: () => this.enqueue(KEY) };
 
   protected async reconcile(): Promise<void> {
     const { store, clock, measured, seen } = this.options;
@@ -53,16 +53,16 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
     const { settle, delay } = times;
     const early = this.#leadsSince + settle - clock.monotonic();
     // Until then, it only looks for the ends of open incidents.
-    if (early > 0 && store.view.incidents.size === 0) return this.markAfter(KEY, early);
+    if (early > 0 && store.view.incidents.size === 0) return this.enqueueAfter(KEY, early);
     seen.countFrom(this.#leadsSince + settle);
-    this.markAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
+    this.enqueueAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
     const { sinceOf, wasExplained } = seen;
     const facts = { view: store.view, now: clock.now(), times, measured, sinceOf, wasExplained };
     try {
       const traced = await inSlices(this.#look(facts), clock);
       await store.update((view) => this.#decide(traced, { ...facts, view }));
     } catch (error) {
-      if (error instanceof SwarmError && isPassing(error)) throw error;
+      if (error instanceof SwarmError && isTransient(error)) throw error;
       // A rule that stumbles over a stored object would stop each leader in turn. No alert is worth that.
       this.options.log.error({ loop: this.name, err: error }, 'could not look for problems');
     }

@@ -39,9 +39,9 @@ export class OutageLoop extends KeyedLoop<LoopOptions & { contact: Pick<Contact,
     this.#leadsSince = this.options.clock.monotonic();
     super.start();
   }
-  protected markAll(): void {
+  protected enqueueAll(): void {
     for (const notice of this.options.store.view.notices.values()) this.#see(notice);
-    this.mark(KEY);
+    this.enqueue(KEY);
   }
   protected readonly watches: Watches = { notice: ({ object }) => this.#see(object) };
   #see({ rule, channel_ids, created_at }: Notice): void {
@@ -55,7 +55,7 @@ export class OutageLoop extends KeyedLoop<LoopOptions & { contact: Pick<Contact,
     contact.forget();
     if (store.view.cluster()?.last_outage?.is_told !== false) return;
     const early = this.#leadsSince + TELL_AFTER - clock.monotonic();
-    if (early > 0) return this.markAfter(KEY, early);
+    if (early > 0) return this.enqueueAfter(KEY, early);
     await store.update((view) => this.#telling(view));
   }
 

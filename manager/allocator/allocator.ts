@@ -17,7 +17,7 @@ import { newId } from '../../lib/id.js';
 import { inSlices } from '../../lib/slices.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
-import { isPassing, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
+import { isTransient, KeyedLoop, type LoopOptions } from '../keyed-loop.js';
 import { holdsAddresses, isUsable, usesMesh } from '../../model/network/needs.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { EventOf, StoreEvent } from '../store/types.js';
@@ -59,7 +59,7 @@ export class Allocator extends KeyedLoop {
       this.#agenda.addAll(due); // the loop runs again after a pause
       throw error;
     }
-    this.#markIfDue();
+    this.#enqueueIfDue();
   }
   /**
    * Returns how many changes were written. If the store refuses them, it tries them in halves, so that one object does
@@ -80,7 +80,7 @@ export class Allocator extends KeyedLoop {
       });
       return written;
     } catch (error) {
-      if (!(error instanceof SwarmError) || isPassing(error)) throw error;
+      if (!(error instanceof SwarmError) || isTransient(error)) throw error;
       const halves = halvesOf(due);
       if (halves) return (await this.#give(halves[0])) + (await this.#give(halves[1]));
       for (const kind of KINDS) for (const id of due[kind]) this.#agenda.wait(kind, id, [A_CHANGE]);
@@ -92,7 +92,7 @@ export class Allocator extends KeyedLoop {
     }
   }
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     const { view } = this.options.store;
     this.#table = new AddressTable(view);
     this.#agenda = new Agenda();
@@ -102,16 +102,16 @@ export class Allocator extends KeyedLoop {
       services: idsOf(view.services.values()),
       tasks: idsOf([...view.tasks.values()].filter(isWaiting)),
     });
-    this.mark(EVERYTHING);
+    this.enqueue(EVERYTHING);
   }
-  #markIfDue(): void {
-    if (!this.#agenda.isEmpty) this.mark(EVERYTHING);
+  #enqueueIfDue(): void {
+    if (!this.#agenda.isEmpty) this.enqueue(EVERYTHING);
   }
 
   protected readonly watches: Watches = {
     cluster: () => {
       this.#agenda.wake(SUBNETS); // it may have other pools
-      this.mark(EVERYTHING); // it may lack the mesh's network
+      this.enqueue(EVERYTHING); // it may lack the mesh's network
     },
     network: (event) => this.#take(event, () => this.#noteNetwork(event)),
     node: (event) => this.#take(event, () => this.#noteNode(event)),
@@ -124,7 +124,7 @@ export class Allocator extends KeyedLoop {
       if (this.#table.mesh.has(id)) this.#agenda.free(MESH);
     }
     note();
-    this.#markIfDue();
+    this.#enqueueIfDue();
   }
   #noteNetwork({ action, object: network }: EventOf<'network'>): void {
     const { view } = this.options.store;

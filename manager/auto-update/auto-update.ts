@@ -51,14 +51,14 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
   readonly name = 'auto-updater';
   readonly #checks = new TagChecks(this.options);
 
-  protected markAll(): void {
-    this.markEach(this.options.store.view.services.values(), (service) => this.#markService(service));
+  protected enqueueAll(): void {
+    this.enqueueEach(this.options.store.view.services.values(), (service) => this.#enqueueService(service));
   }
   protected readonly watches: Watches = {
-    service: (event) => (endsUpdate(event) ? this.markAll() : this.#markService(event.object)),
+    service: (event) => (endsUpdate(event) ? this.enqueueAll() : this.#enqueueService(event.object)),
   };
-  #markService({ id, spec }: Service): void {
-    if (spec.auto_update !== '') this.mark(id);
+  #enqueueService({ id, spec }: Service): void {
+    if (spec.auto_update !== '') this.enqueue(id);
   }
 
   protected async reconcile(id: string): Promise<void> {
@@ -73,14 +73,14 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     const retry = retry_at === '' ? Infinity : parseTime(retry_at);
     const turn = nextTurn(schedule, settled, now);
     const next = Math.min(turn.lookAgain ?? now, retry);
-    if (next > now) return this.markAfter(id, next - now);
+    if (next > now) return this.enqueueAfter(id, next - now);
     if (service.stopped) return this.#write(service, {}, now);
     const due = turn.lookAgain === undefined ? turn.due : settled;
     if (due === undefined) return this.#write(service, { problem: TOO_LATE }, now);
     // Other updates were in progress when the retry was due.
     if (isTooLate(due, now)) return this.#write(service, { problem }, due);
-    // Or earlier, when the end of that update marks all services.
-    if ([...store.view.services.values()].some((other) => holdsUp(other, now))) return this.markAfter(id, LOOK_AGAIN);
+    // Or earlier, when the end of that update enqueues all services.
+    if ([...store.view.services.values()].some((other) => holdsUp(other, now))) return this.enqueueAfter(id, LOOK_AGAIN);
     await this.#update(service, due, turn.lookAgain === undefined ? due : retry);
   }
 

@@ -65,14 +65,14 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     this.#lookedAt = -Infinity;
   }
 
-  protected markAll(): void {
-    this.markEach(this.options.store.view.services.values(), (service) => this.#markService(service));
+  protected enqueueAll(): void {
+    this.enqueueEach(this.options.store.view.services.values(), (service) => this.#enqueueService(service));
   }
-  protected readonly watches: Watches = { service: ({ object }) => this.#markService(object) };
-  #markService({ id, spec }: Service): void {
+  protected readonly watches: Watches = { service: ({ object }) => this.#enqueueService(object) };
+  #enqueueService({ id, spec }: Service): void {
     if (!spec.autoscale && !this.#recent.has(id)) return;
-    this.mark(id);
-    this.mark(LOOK);
+    this.enqueue(id);
+    this.enqueue(LOOK);
   }
 
   protected async reconcile(id: string): Promise<void> {
@@ -106,13 +106,13 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
     const { store, clock, cpuUse } = this.options;
     const now = clock.monotonic();
     const rest = this.#lookedAt + LOOK_EVERY - now;
-    if (rest > 0) return this.markAfter(LOOK, rest);
+    if (rest > 0) return this.enqueueAfter(LOOK, rest);
     const services = [...store.view.services.values()].filter(
       (service) => service.spec.autoscale && replicasOf(service) > 0,
     );
     if (services.length === 0) return; // the next such service marks this key
     this.#lookedAt = now;
-    this.markAfter(LOOK, LOOK_EVERY);
+    this.enqueueAfter(LOOK, LOOK_EVERY);
     const measured = services.map(({ id }) =>
       [...store.view.tasks.byService(id)].filter((task) => isMeasured(task, store.view, clock.now())),
     );
@@ -123,7 +123,7 @@ export class Autoscaler extends KeyedLoop<AutoscalerOptions> {
       if (load.measured > 0) this.#silent.delete(id);
       else if (tasks.length > 0) this.#silent.set(id, (this.#silent.get(id) ?? 0) + 1);
       this.#loads.set(id, load);
-      this.mark(id);
+      this.enqueue(id);
     }
   }
 

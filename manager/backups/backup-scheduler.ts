@@ -29,24 +29,24 @@ export class BackupScheduler extends KeyedLoop {
       const backup = followSchedule(context, volume);
       const { next, wait = Infinity } = backup.next ? backup : followTests(context, volume);
       const soonest = Math.min(wait, backup.wait ?? Infinity);
-      if (soonest !== Infinity) this.markAfter(id, soonest);
+      if (soonest !== Infinity) this.enqueueAfter(id, soonest);
       return next ? [updated(next)] : [];
     });
   }
-  protected markAll(): void {
-    this.#markWhere(() => true);
+  protected enqueueAll(): void {
+    this.#enqueueWhere(() => true);
   }
   protected readonly watches: Watches = {
     volume: (event) => {
-      if (isFollowed(event.object) || (event.action === 'update' && isFollowed(event.old))) this.mark(event.object.id);
+      if (isFollowed(event.object) || (event.action === 'update' && isFollowed(event.old))) this.enqueue(event.object.id);
     },
     node: (event) => {
       if (event.action === 'update' && event.old.status.state !== event.object.status.state)
-        this.#markWhere(({ node_id }) => node_id === event.object.id);
+        this.#enqueueWhere(({ node_id }) => node_id === event.object.id);
     },
   };
-  #markWhere(isMeant: (volume: Volume) => boolean): void {
+  #enqueueWhere(isMeant: (volume: Volume) => boolean): void {
     for (const volume of this.options.store.view.volumes.values())
-      if (isFollowed(volume) && isMeant(volume)) this.mark(volume.id);
+      if (isFollowed(volume) && isMeant(volume)) this.enqueue(volume.id);
   }
 }

@@ -41,20 +41,20 @@ export class LossRestorer extends KeyedLoop {
       return next && !sameMessage(volume, next) ? [updated(next)] : [];
     });
   }
-  protected markAll(): void {
-    for (const volume of this.options.store.view.volumes.values()) this.#markOf(volume);
+  protected enqueueAll(): void {
+    for (const volume of this.options.store.view.volumes.values()) this.#enqueueFor(volume);
   }
   protected readonly watches: Watches = {
-    volume: ({ action, object }) => action !== 'remove' && this.#markOf(object),
+    volume: ({ action, object }) => action !== 'remove' && this.#enqueueFor(object),
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
       const { view } = this.options.store;
       if (!isGone(view, event.object.id)) this.#goneSince.delete(event.object.id);
-      for (const volume of view.volumes.values()) if (volume.node_id === event.object.id) this.#markOf(volume);
+      for (const volume of view.volumes.values()) if (volume.node_id === event.object.id) this.#enqueueFor(volume);
     },
   };
-  #markOf({ id, policy, backup_status }: Volume): void {
-    if (policy.on_loss === 'restore' || backup_status.restore_failure !== '') this.mark(id);
+  #enqueueFor({ id, policy, backup_status }: Volume): void {
+    if (policy.on_loss === 'restore' || backup_status.restore_failure !== '') this.enqueue(id);
   }
 
   #decide(volume: Volume): Volume {
@@ -65,7 +65,7 @@ export class LossRestorer extends KeyedLoop {
     const patience = isLeftBehind(view, volume) ? 0 : this.#patienceWith(volume.node_id);
     if (volume.operation) return volume;
     const wait = Math.max(patience, nextTryAt(volume, now) - now);
-    this.markAfter(volume.id, wait > 0 ? wait : LOOK_AGAIN);
+    this.enqueueAfter(volume.id, wait > 0 ? wait : LOOK_AGAIN);
     if (wait > 0 || volume.survey !== 'done') return volume;
     return withAutomaticRestore({ view, now, newId: () => newId(random) }, volume);
   }

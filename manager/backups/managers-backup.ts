@@ -64,7 +64,7 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     const { failures = 0, at: retry = Infinity } = this.#retries.get(id) ?? {};
     const wait = waitFor(Math.min(turn, retry), now);
     if (wait === undefined) return;
-    if (wait > 0) return this.markAfter(id, wait);
+    if (wait > 0) return this.enqueueAfter(id, wait);
     try {
       await this.#backUp(target, now);
       this.#retries.delete(id);
@@ -79,11 +79,11 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
       await this.#note(id, (status) => ({ ...status, failure, last_turn: rfc3339(now) }));
     }
   }
-  protected markAll(): void {
+  protected enqueueAll(): void {
     for (const { id, spec } of this.options.store.view.backupTargets.values())
-      if (spec.managers_schedule !== '') this.markAfter(id, SETTLE);
+      if (spec.managers_schedule !== '') this.enqueueAfter(id, SETTLE);
   }
-  protected readonly watches: Watches = { backup_target: ({ object }) => this.mark(object.id) };
+  protected readonly watches: Watches = { backup_target: ({ object }) => this.enqueue(object.id) };
 
   async #backUp(target: BackupTarget, began: Millis): Promise<void> {
     const { store, clock, log, callNode, own } = this.options;

@@ -14,12 +14,12 @@ const KEY = 'root';
 export class RootRotationLoop extends KeyedLoop {
   readonly name = 'root-rotation';
 
-  protected markAll(): void {
-    this.mark(KEY);
+  protected enqueueAll(): void {
+    this.enqueue(KEY);
   }
-  protected readonly watches: Watches = { node: () => this.#markIfRotating(), cluster: () => this.#markIfRotating() };
-  #markIfRotating(): void {
-    if (this.options.store.view.cluster()?.root_ca.rotation) this.mark(KEY);
+  protected readonly watches: Watches = { node: () => this.#enqueueIfRotating(), cluster: () => this.#enqueueIfRotating() };
+  #enqueueIfRotating(): void {
+    if (this.options.store.view.cluster()?.root_ca.rotation) this.enqueue(KEY);
   }
   protected async reconcile(): Promise<void> {
     const { store, random, log } = this.options;

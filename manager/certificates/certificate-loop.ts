@@ -38,7 +38,7 @@ type Outcome = Writes & { pause?: Millis };
 export class CertificateLoop extends KeyedLoop<Options> {
   readonly name = 'certificates';
   /** Most hosts only wait for the network. The client sends one request at a time to the authority. */
-  protected override readonly width = 64;
+  protected override readonly concurrency = 64;
   readonly #proofs = new Proofs(this.options);
   readonly #selfChecks = new SelfChecks(this.options, this.#proofs);
   /** By directory. */
@@ -50,27 +50,27 @@ export class CertificateLoop extends KeyedLoop<Options> {
     this.#authority = undefined;
   }
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     const { services, certificates } = this.options.store.view;
-    this.markEach(services.values(), (service) => this.#markHosts(service));
-    this.markEach(certificates.values(), ({ host }) => this.mark(host));
+    this.enqueueEach(services.values(), (service) => this.#enqueueHosts(service));
+    this.enqueueEach(certificates.values(), ({ host }) => this.enqueue(host));
   }
 
   protected readonly watches: Watches = {
     cluster: (event) => {
-      if (event.action === 'update' && !isDeepStrictEqual(event.old.spec.acme, event.object.spec.acme)) this.markAll();
+      if (event.action === 'update' && !isDeepStrictEqual(event.old.spec.acme, event.object.spec.acme)) this.enqueueAll();
     },
     service: (event) => {
       if (event.action === 'update') {
         if (isDeepStrictEqual(event.old.spec.routes, event.object.spec.routes)) return;
-        this.#markHosts(event.old);
+        this.#enqueueHosts(event.old);
       }
-      this.#markHosts(event.object);
+      this.#enqueueHosts(event.object);
     },
   };
 
-  #markHosts({ spec }: Service): void {
-    for (const { host } of spec.routes) this.mark(host);
+  #enqueueHosts({ spec }: Service): void {
+    for (const { host } of spec.routes) this.enqueue(host);
   }
 
   protected async reconcile(host: string): Promise<void> {
@@ -78,9 +78,9 @@ export class CertificateLoop extends KeyedLoop<Options> {
       const step = this.#decide(host);
       if (step.do === 'rest') return;
       // Timers do not follow a wall clock that is set, or a machine that sleeps.
-      if (step.do === 'wait') return this.markAfter(host, Math.min(step.until - this.options.clock.now(), HOUR));
+      if (step.do === 'wait') return this.enqueueAfter(host, Math.min(step.until - this.options.clock.now(), HOUR));
       const pause = await this.#inTurn(host, step);
-      if (pause !== undefined) return this.markAfter(host, pause);
+      if (pause !== undefined) return this.enqueueAfter(host, pause);
     }
   }
 

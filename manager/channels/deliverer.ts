@@ -42,16 +42,16 @@ export class Deliverer extends KeyedLoop<Options> {
     this.#states.clear();
   }
 
-  protected markAll(): void {
-    this.mark(SWEEP);
-    for (const id of this.#states.keys()) this.mark(id);
-    for (const { id } of this.options.store.view.alertChannels.values()) this.mark(id);
+  protected enqueueAll(): void {
+    this.enqueue(SWEEP);
+    for (const id of this.#states.keys()) this.enqueue(id);
+    for (const { id } of this.options.store.view.alertChannels.values()) this.enqueue(id);
   }
 
   protected readonly watches: Watches = {
-    alert_channel: () => this.markAll(),
-    notice: () => this.markAll(),
-    incident: ({ action }) => action === 'remove' && this.markAll(),
+    alert_channel: () => this.enqueueAll(),
+    notice: () => this.enqueueAll(),
+    incident: ({ action }) => action === 'remove' && this.enqueueAll(),
   };
 
   protected async reconcile(key: string): Promise<void> {
@@ -65,12 +65,12 @@ export class Deliverer extends KeyedLoop<Options> {
     }
     const state = this.#stateOf(channel);
     if (this.jobs.has(key) || state.unrecorded || channel.status.stopped) return;
-    if (state.notBefore > clock.monotonic()) return this.markAfter(key, state.notBefore - clock.monotonic());
+    if (state.notBefore > clock.monotonic()) return this.enqueueAfter(key, state.notBefore - clock.monotonic());
     const notice = takesMessages(channel) ? nextNotice(store.view, channel) : undefined;
     if (notice) return this.#send(channel, state, [messageOfNotice(store.view, notice)], notice);
     const regular = this.#regularMessages(channel);
     if (regular.length === 0) return;
-    if (state.regularAt > clock.monotonic()) return this.markAfter(key, state.regularAt - clock.monotonic());
+    if (state.regularAt > clock.monotonic()) return this.enqueueAfter(key, state.regularAt - clock.monotonic());
     await this.options.confirmLead();
     this.#send(channel, state, regular);
   }
@@ -78,7 +78,7 @@ export class Deliverer extends KeyedLoop<Options> {
   async #sweep(): Promise<void> {
     const { store, clock } = this.options;
     await store.update((view) => sweep(view, clock.now()), { loop: this.name });
-    for (const notice of store.view.notices.values()) this.markAfter(SWEEP, expiryOf(notice) - clock.now());
+    for (const notice of store.view.notices.values()) this.enqueueAfter(SWEEP, expiryOf(notice) - clock.now());
   }
 
   #regularMessages({ spec, status }: AlertChannel): Message[] {
@@ -101,7 +101,7 @@ export class Deliverer extends KeyedLoop<Options> {
       state.notBefore = clock.monotonic() + state.pace.after(outcome);
       state.unrecorded = { outcome, notice, now: clock.now() };
     };
-    this.jobs.start(id, sendAll, () => this.mark(id));
+    this.jobs.start(id, sendAll, () => this.enqueue(id));
   }
 
   async #record(id: string): Promise<void> {

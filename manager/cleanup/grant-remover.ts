@@ -19,10 +19,10 @@ export class GrantRemover extends KeyedLoop {
       return object && timeLeft(view, object, clock.now()) === 0 ? [{ action: 'remove', kind: 'grant', object }] : [];
     });
     const grant = store.view.grants.get(id);
-    if (grant) this.markAfter(id, timeLeft(store.view, grant, clock.now()));
+    if (grant) this.enqueueAfter(id, timeLeft(store.view, grant, clock.now()));
   }
-  protected markAll(): void {
-    for (const { id } of this.options.store.view.grants.values()) this.mark(id);
+  protected enqueueAll(): void {
+    for (const { id } of this.options.store.view.grants.values()) this.enqueue(id);
   }
-  protected readonly watches: Watches = { grant: ({ object }) => this.mark(object.id), cluster: () => this.markAll() };
+  protected readonly watches: Watches = { grant: ({ object }) => this.enqueue(object.id), cluster: () => this.enqueueAll() };
 }

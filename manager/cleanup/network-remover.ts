@@ -23,32 +23,32 @@ export class NetworkRemover extends KeyedLoop {
       try {
         checkNetworkUnused(view, object, tasksLeftIn(view, object));
       } catch (error) {
-        // When the user leaves, the network is marked again.
+        // When the user leaves, the network is enqueued again.
         if (hasCode(error, 'IN_USE') || hasCode(error, 'INGRESS_IN_USE')) return [];
         throw error;
       }
       return [{ action: 'remove', kind: 'network', object }];
     });
   }
-  protected markAll(): void {
-    for (const network of this.options.store.view.networks.values()) this.#markPending(network);
+  protected enqueueAll(): void {
+    for (const network of this.options.store.view.networks.values()) this.#enqueuePending(network);
   }
   protected readonly watches: Watches = {
     // A service that was written together with the removal may be in the network.
-    service: ({ action }) => action !== 'create' && this.markAll(),
-    network: ({ object }) => this.#markLeft([{ network_id: object.id }]),
+    service: ({ action }) => action !== 'create' && this.enqueueAll(),
+    network: ({ object }) => this.#enqueueLeft([{ network_id: object.id }]),
     node: (event) =>
-      event.action !== 'create' && this.#markLeft((event.action === 'update' ? event.old : event.object).attached),
+      event.action !== 'create' && this.#enqueueLeft((event.action === 'update' ? event.old : event.object).attached),
     task: (event) => {
       const earlier = event.action === 'update' ? event.old : event.object;
       const hasLeft = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(event.object));
-      if (hasLeft) this.#markLeft(earlier.networks);
+      if (hasLeft) this.#enqueueLeft(earlier.networks);
     },
   };
-  #markLeft(attachments: readonly { network_id: string }[]): void {
-    for (const { network_id: id } of attachments) this.#markPending(this.options.store.view.networks.get(id));
+  #enqueueLeft(attachments: readonly { network_id: string }[]): void {
+    for (const { network_id: id } of attachments) this.#enqueuePending(this.options.store.view.networks.get(id));
   }
-  #markPending(network: Network | undefined): void {
-    if (network?.pending_delete) this.mark(network.id);
+  #enqueuePending(network: Network | undefined): void {
+    if (network?.pending_delete) this.enqueue(network.id);
   }
 }

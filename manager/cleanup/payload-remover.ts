@@ -36,27 +36,27 @@ export class PayloadRemover extends KeyedLoop {
       }),
     );
   }
-  protected markAll(): void {
+  protected enqueueAll(): void {
     const { secrets, configs } = this.options.store.view;
-    for (const payload of [...secrets.values(), ...configs.values()]) if (isRemoved(payload)) this.mark(payload.id);
+    for (const payload of [...secrets.values(), ...configs.values()]) if (isRemoved(payload)) this.enqueue(payload.id);
   }
   protected readonly watches: Watches = {
     // The last user may have left in the moment of the removal.
-    secret: ({ object }) => isRemoved(object) && this.mark(object.id),
-    config: ({ object }) => isRemoved(object) && this.mark(object.id),
+    secret: ({ object }) => isRemoved(object) && this.enqueue(object.id),
+    config: ({ object }) => isRemoved(object) && this.enqueue(object.id),
     task: (event) =>
-      event.action !== 'create' && hasEnded(event) && this.#markUsed({ task_template: event.object.spec }),
+      event.action !== 'create' && hasEnded(event) && this.#enqueueUsed({ task_template: event.object.spec }),
     service: (event) => {
       if (event.action === 'create') return;
       for (const { spec, previous_spec: previous } of event.action === 'update'
         ? [event.old, event.object]
         : [event.object])
-        for (const each of previous ? [spec, previous] : [spec]) this.#markUsed(each);
+        for (const each of previous ? [spec, previous] : [spec]) this.#enqueueUsed(each);
     },
   };
-  #markUsed(spec: SecretUser): void {
+  #enqueueUsed(spec: SecretUser): void {
     const { view } = this.options.store;
-    for (const kind of KINDS) for (const id of referencedIds(spec, kind)) if (removed(view, kind, id)) this.mark(id);
+    for (const kind of KINDS) for (const id of referencedIds(spec, kind)) if (removed(view, kind, id)) this.enqueue(id);
   }
 }
 

@@ -47,7 +47,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     const { store, clock, random, answers } = this.options;
     const { index } = store.view;
     const finding = this.#look(stack);
-    if (finding.againMs !== undefined) this.markAfter(stack, finding.againMs);
+    if (finding.againMs !== undefined) this.enqueueAfter(stack, finding.againMs);
     const observer = this.#observers.get(stack);
     const latest = observer && this.#latest.get(observer);
     const known = { answers, latest, ...this.#noteExcuses(stack) };
@@ -60,7 +60,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
           : { changes: [], again: clock.now() };
       return decision.changes;
     });
-    if (decision.again !== undefined) this.markAfter(stack, decision.again - clock.now());
+    if (decision.again !== undefined) this.enqueueAfter(stack, decision.again - clock.now());
     if (decision.asks && observer) this.#ask(stack, observer, decision.asks);
   }
 
@@ -71,7 +71,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     this.jobs.start(stack, async () => {
       try {
         this.#latest.set(observer, await this.jobs.inTime(SAMPLE_EVERY, (signal) => askProxies(serviceIds, signal)));
-        this.mark(stack);
+        this.enqueue(stack);
       } catch (error) {
         log.debug({ stack, reason: messageOf(error) }, 'a proxy does not answer, so the deploy waits for its samples');
       }
@@ -103,23 +103,23 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     return observer.look(store.view, last);
   }
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     this.#observers.clear();
-    for (const { stack } of this.options.store.view.stackRevisions.values()) this.mark(stack);
+    for (const { stack } of this.options.store.view.stackRevisions.values()) this.enqueue(stack);
   }
 
   protected readonly watches: Watches = {
-    stack_revision: ({ object }) => this.mark(object.stack),
-    node: () => this.#observers.forEach((_, stack) => this.markAfter(stack, LOOK_MS)),
-    task: ({ object }) => this.#markStack(object.service_labels, false),
-    service: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove', endsUpdate(object)),
-    network: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
-    secret: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
-    config: ({ action, object }) => this.#markStack(object.spec.labels, action === 'remove'),
+    stack_revision: ({ object }) => this.enqueue(object.stack),
+    node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, LOOK_MS)),
+    task: ({ object }) => this.#enqueueStack(object.service_labels, false),
+    service: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove', endsUpdate(object)),
+    network: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
+    secret: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
+    config: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
   };
-  #markStack(labels: Record<string, string>, mayEndHistory: boolean, isUrgent = false): void {
+  #enqueueStack(labels: Record<string, string>, mayEndHistory: boolean, isUrgent = false): void {
     const stack = labels[STACK_LABEL];
     if (stack !== undefined && (mayEndHistory || this.#observers.has(stack)))
-      this.markAfter(stack, isUrgent ? 0 : LOOK_MS);
+      this.enqueueAfter(stack, isUrgent ? 0 : LOOK_MS);
   }
 }

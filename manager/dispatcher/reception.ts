@@ -11,7 +11,7 @@ import type { SessionDeparture } from '../../proto/gen/swarm/v1/SessionDeparture
 import type { StatusReport } from '../../proto/gen/swarm/v1/StatusReport.js';
 import { makeNodeDescription } from '../../proto/objects.js';
 import { parseAddr } from '../../proto/rpc/address.js';
-import { isPassing, type LoopOptions } from '../keyed-loop.js';
+import { isTransient, type LoopOptions } from '../keyed-loop.js';
 import { notLeader } from '../not-leader.js';
 import { refusalFor } from '../sessions/agent-check.js';
 import { claimFault } from './claims.js';
@@ -152,7 +152,7 @@ export class Reception {
     work.catch((error: unknown) => {
       if (!(error instanceof SwarmError)) return onFatal(error);
       const end = (): void => void (seats.isCurrent(seat) && this.end(seat.nodeId, error));
-      if (isPassing(error) && seats.isCurrent(seat)) clock.after(NEXT_LEADER, end);
+      if (isTransient(error) && seats.isCurrent(seat)) clock.after(NEXT_LEADER, end);
       else end();
     });
   }

@@ -12,7 +12,7 @@ import { limits } from '../../lib/limits.js';
 import { approvedHosts } from '../../model/access/unapproved-hosts.js';
 import { offersOf, publishedIn, standingsOf } from '../../model/dns/addresses.js';
 import type { DnsZone, Node, Service } from '../../proto/types.js';
-import { KeyedLoop, SIDE_BY_SIDE, type LoopOptions } from '../keyed-loop.js';
+import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../keyed-loop.js';
 import type { Watches } from '../store/watches.js';
 import { nextLook, nextPool, withCacheTimes } from './pool.js';
 import { DnsFailure, type ConnectDns, type DnsProvider } from './provider.js';
@@ -42,9 +42,9 @@ const claimOf = (service: Service) => [service.spec.routes.map(({ host }) => hos
 
 export class RecordLoop extends KeyedLoop<Options> {
   readonly name = 'dns';
-  protected override readonly width = SIDE_BY_SIDE;
+  protected override readonly concurrency = CONCURRENT_KEYS;
   /** The services of a stack, or the nodes of a rack, make one round. */
-  protected override readonly rest = 100;
+  protected override readonly debounce = 100;
   readonly #contacts = new Map<string, Contact>();
 
   override async stop(): Promise<void> {
@@ -52,23 +52,23 @@ export class RecordLoop extends KeyedLoop<Options> {
     this.#contacts.clear();
   }
 
-  protected markAll(): void {
-    for (const { id } of this.options.store.view.dnsZones.values()) this.mark(id);
+  protected enqueueAll(): void {
+    for (const { id } of this.options.store.view.dnsZones.values()) this.enqueue(id);
   }
 
   protected readonly watches: Watches = {
     dns_zone: (event) => {
-      if (event.action !== 'update') this.markAll(); // a closer zone takes names from another
-      this.mark(event.object.id);
+      if (event.action !== 'update') this.enqueueAll(); // a closer zone takes names from another
+      this.enqueue(event.object.id);
     },
     node: (event) => {
       if (this.options.store.view.dnsZones.size === 0) return;
       const isSame = event.action === 'update' && event.old.spec_version?.index === event.object.spec_version?.index;
-      if (!isSame || !isDeepStrictEqual(offerOf(event.old), offerOf(event.object))) this.markAll();
+      if (!isSame || !isDeepStrictEqual(offerOf(event.old), offerOf(event.object))) this.enqueueAll();
     },
     service: (event) => {
       if (this.options.store.view.dnsZones.size === 0) return;
-      if (event.action !== 'update' || !isDeepStrictEqual(claimOf(event.old), claimOf(event.object))) this.markAll();
+      if (event.action !== 'update' || !isDeepStrictEqual(claimOf(event.old), claimOf(event.object))) this.enqueueAll();
     },
   };
 
@@ -81,7 +81,7 @@ export class RecordLoop extends KeyedLoop<Options> {
     const addresses = isUsed
       ? nextPool(zone.status.addresses, standingsOf(store.view.nodes.values()), clock.now())
       : [];
-    // Stored first, so that a new leader knows of every address that may be out there. The write marks the zone again.
+    // Stored first, so that a new leader knows of every address that may be out there. The write enqueues the zone again.
     if (!isDeepStrictEqual(addresses, zone.status.addresses))
       return this.#write(id, (one) => ({ ...one, status: { ...one.status, addresses } }));
     const look = nextLook(addresses, clock.now()) - clock.now() + clock.monotonic();
@@ -93,7 +93,7 @@ export class RecordLoop extends KeyedLoop<Options> {
       const pause = await this.#round(zone, wishes, contact);
       Object.assign(contact, { subject, dueAt: clock.monotonic() + pause });
     }
-    this.markAfter(id, Math.max(0, Math.min(look, Math.max(contact.dueAt, contact.notBefore)) - clock.monotonic()));
+    this.enqueueAfter(id, Math.max(0, Math.min(look, Math.max(contact.dueAt, contact.notBefore)) - clock.monotonic()));
   }
 
   async #contactOf({ id, spec }: DnsZone): Promise<Contact> {

@@ -23,18 +23,18 @@ export class LevelLoop extends KeyedLoop {
    */
   readonly #dropped = new Map<string, NodeDescription>();
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     this.#dropped.clear(); // every node reports to a new leader
-    this.mark(CLUSTER);
+    this.enqueue(CLUSTER);
   }
   protected readonly watches: Watches = {
-    cluster: () => this.mark(CLUSTER),
+    cluster: () => this.enqueue(CLUSTER),
     node: (event) => {
       const old = event.action === 'update' ? event.old : event.object;
-      if (roleOf(old) === 'manager' || roleOf(event.object) === 'manager') this.mark(CLUSTER);
+      if (roleOf(old) === 'manager' || roleOf(event.object) === 'manager') this.enqueue(CLUSTER);
       if (!old.description || !lacksLevel(event.object, old.description)) return;
       this.#dropped.set(old.id, old.description);
-      this.mark(old.id);
+      this.enqueue(old.id);
     },
   };
   protected async reconcile(key: string): Promise<void> {

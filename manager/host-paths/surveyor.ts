@@ -29,39 +29,39 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
   #poll = { at: 0, pause: 0 };
   #recheckAt: Millis = 0;
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     this.#recheckAt = 0;
     this.#pollSoon();
   }
   protected readonly watches: Watches = {
     cluster: (event) => {
-      if (event.action !== 'update' || event.old.feature_level !== event.object.feature_level) this.markAll();
+      if (event.action !== 'update' || event.old.feature_level !== event.object.feature_level) this.enqueueAll();
     },
     node: (event) => {
       if (!this.#isInUse) return;
       const old = event.action === 'update' ? event.old : undefined;
       if (!old || hasRestarted(old, event.object)) this.#askAgain(event.object.id);
-      else if (old.spec_version?.index !== event.object.spec_version?.index) this.mark(ALL);
+      else if (old.spec_version?.index !== event.object.spec_version?.index) this.enqueue(ALL);
     },
     service: () => this.#isInUse && this.#pollSoon(),
     stack_revision: () => this.#isInUse && this.#pollSoon(),
     task: (event) => {
       const task = event.object;
       if (bindsOf(task).length === 0) return;
-      if (event.action !== 'update') return this.mark(ALL);
+      if (event.action !== 'update') return this.enqueue(ALL);
       const { status, desired_state } = event.old;
       if (status.state !== task.status.state && tellsOfPaths(task)) this.#askAgain(task.node_id);
       else if (status.reason_code !== task.status.reason_code) this.#pollSoon();
-      else if (status.state !== task.status.state || desired_state !== task.desired_state) this.mark(ALL);
+      else if (status.state !== task.status.state || desired_state !== task.desired_state) this.enqueue(ALL);
     },
   };
   #askAgain(nodeId: string): void {
     this.#stale.add(nodeId);
-    this.mark(ALL);
+    this.enqueue(ALL);
   }
   #pollSoon(): void {
     this.#poll = { at: 0, pause: limits.host_path_poll_first_ms };
-    this.mark(ALL);
+    this.enqueue(ALL);
   }
 
   protected async reconcile(): Promise<void> {
@@ -82,7 +82,7 @@ export class HostPathSurveyor extends KeyedLoop<LoopOptions & { callNode: CallNo
     this.#isInUse = needs.length > 0 || [...view.nodes.values()].some(({ host_paths }) => host_paths.length > 0);
     if (!this.#isInUse) return;
     const next = Math.min(this.#recheckAt, needs.some(({ isAwaited }) => isAwaited) ? this.#poll.at : Infinity);
-    this.markAfter(ALL, Math.max(0, next - clock.monotonic()));
+    this.enqueueAfter(ALL, Math.max(0, next - clock.monotonic()));
   }
 
   async #questions(nodes: readonly Node[], usage: Usage): Promise<Question[]> {

@@ -41,16 +41,16 @@ export function neededBuilds(view: StoreView): string[] {
 
 export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }> {
   readonly name = 'image-cleaner';
-  protected override readonly width = 4;
+  protected override readonly concurrency = 4;
   /** Undefined: it may have changed. */
   #needed: string[] | undefined;
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     this.#needed = undefined;
-    this.#markNodes(LATER);
+    this.#enqueueNodes(LATER);
   }
   protected readonly watches: Watches = {
-    node: ({ action, object }) => action === 'create' && this.markAfter(object.id, LATER),
+    node: ({ action, object }) => action === 'create' && this.enqueueAfter(object.id, LATER),
     service: (event) => this.#changed([event.object.spec, ...(event.action === 'update' ? [event.old.spec] : [])]),
     stack_revision: ({ object }) => this.#changed(object.services),
     service_revision: ({ object }) => this.#changed([object.spec]),
@@ -59,26 +59,26 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
   #changed(specs: readonly ServiceSpec[]): void {
     if (!specs.some(({ task_template }) => isBuilt(task_template))) return;
     this.#needed = undefined;
-    this.#markNodes(AFTER_CHANGE);
+    this.#enqueueNodes(AFTER_CHANGE);
   }
-  #markNodes(after: Millis): void {
-    this.markEach(this.options.store.view.nodes.values(), ({ id }) => this.markAfter(id, after));
+  #enqueueNodes(after: Millis): void {
+    this.enqueueEach(this.options.store.view.nodes.values(), ({ id }) => this.enqueueAfter(id, after));
   }
 
   protected async reconcile(id: string): Promise<void> {
     const { store, callNode, log } = this.options;
     const node = store.view.nodes.get(id);
     if (!node) return;
-    if (node.status.state !== 'ready' || nodeLevel(node) < CLEANING_LEVEL) return this.markAfter(id, LATER);
+    if (node.status.state !== 'ready' || nodeLevel(node) < CLEANING_LEVEL) return this.enqueueAfter(id, LATER);
     const needed = (this.#needed ??= neededBuilds(store.view));
     try {
       const { again = Infinity } = await callNode(id, 'image-clean', { needed }, { signal: this.jobs.signal });
-      this.markAfter(id, Math.min(Math.max(again, AFTER_CHANGE), limits.built_image_look_ms));
+      this.enqueueAfter(id, Math.min(Math.max(again, AFTER_CHANGE), limits.built_image_look_ms));
     } catch (error) {
       if (this.jobs.signal.aborted) return;
       const level = hasCode(error, 'ENGINE_REFUSED') ? 'warn' : 'debug';
       log[level]({ node: nameOf(node), reason: messageOf(error) }, 'the node has not removed its old builds');
-      this.markAfter(id, LATER);
+      this.enqueueAfter(id, LATER);
     }
   }
 }

@@ -40,7 +40,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     this.#known.clear();
   }
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     this.#surveyedAt = this.options.clock.monotonic();
     this.#askAgain([...this.options.store.view.nodes.values()].map(({ id }) => id));
   }
@@ -50,27 +50,27 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       if (this.#known.size === 0 && event.object.images.length === 0) return;
       if (event.action !== 'update' || hasChanged(event.old, event.object)) this.#askAgain([event.object.id]);
       // A manager of an older version drops the records when it writes a node.
-      else if (event.object.images.length < event.old.images.length) this.mark(ALL);
+      else if (event.object.images.length < event.old.images.length) this.enqueue(ALL);
     },
     service: (event) => {
       const old = event.action === 'update' ? event.old : undefined;
       if (!hasLocalImage(event.object) && !(old && hasLocalImage(old))) return;
-      if (!sameMessage(old?.spec.task_template, event.object.spec.task_template)) this.markAll();
+      if (!sameMessage(old?.spec.task_template, event.object.spec.task_template)) this.enqueueAll();
     },
     task: (event) => {
       if (event.action === 'remove' || !event.object.spec.container_spec.never_pull) return;
       const { status, node_id } = event.object;
       const old = event.action === 'update' ? event.old.status : undefined;
       // Workers may be the only sources now, and a prune seldom hits only one node.
-      if (mayAwaitImage(event.object) && status.err !== '' && old?.err === '') return this.markAll();
+      if (mayAwaitImage(event.object) && status.err !== '' && old?.err === '') return this.enqueueAll();
       if (old?.state === status.state) return;
       if (status.state === 'rejected') this.#askAgain([node_id]);
-      else if (status.state === 'pending') this.mark(ALL);
+      else if (status.state === 'pending') this.enqueue(ALL);
     },
   };
   #askAgain(nodeIds: readonly string[]): void {
     for (const id of nodeIds) this.#stale.add(id);
-    this.mark(ALL);
+    this.enqueue(ALL);
   }
 
   protected async reconcile(): Promise<void> {
@@ -83,8 +83,8 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
       for (const id of this.#lacking) this.#stale.add(id);
     }
     if (needs.size > 0) {
-      if (clock.monotonic() >= this.#surveyedAt + ASK_AGAIN) this.markAll();
-      this.markAfter(ALL, this.#surveyedAt + ASK_AGAIN - clock.monotonic());
+      if (clock.monotonic() >= this.#surveyedAt + ASK_AGAIN) this.enqueueAll();
+      this.enqueueAfter(ALL, this.#surveyedAt + ASK_AGAIN - clock.monotonic());
     }
     this.#forgetStale();
     await Promise.all([...store.view.nodes.values()].map((node) => this.#ask(node, [...needs.keys()])));
@@ -101,7 +101,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     // A user who follows the advice for a missing image sends it to the managers too, and they are always asked.
     const firstInNeed = all.filter(([, { presence }]) => presence === 'unobtainable').slice(0, 1);
     this.#lacking = (isAwaited ? all.filter(([, { isOpen }]) => isOpen) : firstInNeed).map(([id]) => id);
-    if (this.#lacking.length > 0) this.markAfter(ALL, Math.max(0, this.#askedAt + ASK_AGAIN_IF_AWAITED - now));
+    if (this.#lacking.length > 0) this.enqueueAfter(ALL, Math.max(0, this.#askedAt + ASK_AGAIN_IF_AWAITED - now));
     for (const [, { copy }] of all) if (copy) this.#begin(copy);
     await this.#record(verdicts);
     await this.#endWaits(verdicts);
@@ -169,7 +169,7 @@ export class ImageDistributor extends KeyedLoop<LoopOptions & { engines: ImageEn
     );
   }
 
-  /** Does nothing if too many copies are in progress, or if one has just ended there. Each end marks the loop. */
+  /** Does nothing if too many copies are in progress, or if one has just ended there. Each end wakes the loop. */
   #begin(copy: Copy): void {
     if (this.#stale.has(copy.to) || this.jobs.has(copy.to) || this.jobs.size >= limits.image_copies_max) return;
     const onEnd = (): void => this.#askAgain([copy.to]);

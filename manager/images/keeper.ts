@@ -29,11 +29,11 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
   /** By image. In a cache that is too small, images would otherwise push each other out all day. */
   readonly #readings = new Map<string, { id: string; count: number; againAt: Millis }>();
 
-  protected markAll(): void {
-    this.markAfter(ALL, AFTER_CHANGE);
+  protected enqueueAll(): void {
+    this.enqueueAfter(ALL, AFTER_CHANGE);
   }
   protected readonly watches: Watches = {
-    service: ({ object }) => unpulledImage(object.spec).length > 0 && this.markAll(),
+    service: ({ object }) => unpulledImage(object.spec).length > 0 && this.enqueueAll(),
   };
 
   protected async reconcile(): Promise<void> {
@@ -45,7 +45,7 @@ export class ImageKeeper extends KeyedLoop<LoopOptions & { cache: ImageCache }> 
     catalog.keepOnly(images);
     this.#protect(images, present);
     for (const image of this.#readings.keys()) if (!images.includes(image)) this.#readings.delete(image);
-    if (images.length > 0 || !catalog.isEmpty) this.markAfter(ALL, MINUTE);
+    if (images.length > 0 || !catalog.isEmpty) this.enqueueAfter(ALL, MINUTE);
     if (store.view.nodes.get(nodeId)?.status.state !== 'ready') return;
 
     const lost = this.#lostImages();

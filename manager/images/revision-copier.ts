@@ -48,13 +48,13 @@ export class RevisionCopier extends KeyedLoop<Options> {
   /** Otherwise one source is enough, and engines keep the room that a prune has freed. */
   #suppliesAll = false;
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     this.#suppliesAll = true;
-    this.markAfter(ALL, AFTER_CHANGE);
+    this.enqueueAfter(ALL, AFTER_CHANGE);
   }
   protected readonly watches: Watches = {
-    node: (event) => takesPart(event.object) && !(event.action === 'update' && takesPart(event.old)) && this.markAll(),
-    service: ({ object }) => unpulledImage(object.spec).length > 0 && this.markAfter(ALL, LATER),
+    node: (event) => takesPart(event.object) && !(event.action === 'update' && takesPart(event.old)) && this.enqueueAll(),
+    service: ({ object }) => unpulledImage(object.spec).length > 0 && this.enqueueAfter(ALL, LATER),
   };
 
   protected async reconcile(): Promise<void> {
@@ -64,7 +64,7 @@ export class RevisionCopier extends KeyedLoop<Options> {
     const suppliesAll = this.#suppliesAll && [...nodes].filter(isTrusted).length > 1;
     this.#suppliesAll = false;
     const [images, distributed] = [revisionImages(store.view), needsOf(store.view)];
-    if (images.length > 0) this.markAfter(ALL, LATER);
+    if (images.length > 0) this.enqueueAfter(ALL, LATER);
     const lost: string[] = [];
     for (const image of images.sort()) {
       const isForAll = suppliesAll && !distributed.has(image);

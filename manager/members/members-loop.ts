@@ -40,28 +40,28 @@ export class MembersLoop extends KeyedLoop<Options> {
 
   override start(): void {
     super.start();
-    this.#unwatchGroup = this.options.group.onMembership(() => this.markAll());
+    this.#unwatchGroup = this.options.group.onMembership(() => this.enqueueAll());
   }
   override stop(): Promise<void> {
     this.#unwatchGroup?.();
     return super.stop();
   }
 
-  protected markAll(): void {
-    this.mark(KEY);
+  protected enqueueAll(): void {
+    this.enqueue(KEY);
   }
-  protected readonly watches: Watches = { node: () => this.mark(KEY) };
+  protected readonly watches: Watches = { node: () => this.enqueue(KEY) };
   protected async reconcile(): Promise<void> {
     const { store, group, log, term } = this.options;
     await store.update(() => statusChanges(membersFacts(this.options)));
     term.assertCurrent(); // the write took some time
     const facts = membersFacts(this.options);
     const step = nextStep(facts);
-    if (!step) return this.markAfter(KEY, isCalm(facts) ? CALM_LOOK_EVERY : LOOK_EVERY);
+    if (!step) return this.enqueueAfter(KEY, isCalm(facts) ? CALM_LOOK_EVERY : LOOK_EVERY);
     log.info({ loop: this.name, ...step }, 'a step of the managers');
     if (step.kind === 'change') await group.changeMembers([step.change]);
     else await group.transferLeadership(step.to);
-    this.mark(KEY);
+    this.enqueue(KEY);
   }
 }
 

@@ -48,17 +48,17 @@ export class Evictor extends KeyedLoop {
       return changes;
     });
     if (gone.length > 0) log.warn({ node: nodeId, tasks: gone }, 'stopped: their node has less than they reserve');
-    if (left) this.mark(nodeId);
+    if (left) this.enqueue(nodeId);
   }
-  protected markAll(): void {
-    for (const node of this.options.store.view.nodes.values()) this.mark(node.id);
+  protected enqueueAll(): void {
+    for (const node of this.options.store.view.nodes.values()) this.enqueue(node.id);
   }
   protected readonly watches: Watches = {
     node: (event) => {
       if (event.action === 'remove') return;
       if (event.action === 'update' && sameMessage(factsOf(event.old), factsOf(event.object))) return;
-      this.mark(event.object.id);
-      this.markAfter(AGAIN + event.object.id, SECOND_LOOK_MS);
+      this.enqueue(event.object.id);
+      this.enqueueAfter(AGAIN + event.object.id, SECOND_LOOK_MS);
     },
   };
 }

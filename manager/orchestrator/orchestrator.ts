@@ -15,13 +15,13 @@
  *   task reaper does), waits inside a decision.
  *
  * `reconcile` makes all decisions. It is a pure function of the stored state, the time and the answers of canaries.
- * This loop marks the services that an event concerns, commits the decisions, and repeats them until no change is left.
+ * This loop enqueues the services that an event concerns, commits the decisions, and repeats them until no change is left.
  */
 import { newId } from '../../lib/id.js';
 import { sameMessage } from '../../proto/objects.js';
 import { isAfter, isWanted } from '../../model/task/state.js';
 import type { Cluster, Node, Service, Task } from '../../proto/types.js';
-import { KeyedLoop, SIDE_BY_SIDE, type LoopOptions } from '../keyed-loop.js';
+import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { EventOf } from '../store/types.js';
 import { isGlobal } from '../../model/service/job-runs.js';
@@ -36,15 +36,15 @@ import { hostZoneWarnings } from './zone-check.js';
  * Within this time, a command that changes a service can end. If its tasks were created at the same time, both would
  * compete for the processor, and the command would take longer. Changes within this time are decided together.
  */
-export const REST_MS = 10;
+export const DEBOUNCE_MS = 10;
 
 export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
 
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
-  protected override readonly rest = REST_MS;
+  protected override readonly debounce = DEBOUNCE_MS;
   /** A decision writes only its own service and the tasks of that. */
-  protected override readonly width = SIDE_BY_SIDE;
+  protected override readonly concurrency = CONCURRENT_KEYS;
   /** Services that wait for a state change of one of their tasks, according to their last decision. */
   readonly #attentive = new Set<string>();
   /** Services with a task that stays on a node that is down: see isStranded. */
@@ -71,8 +71,8 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
       return fitTransaction(plan.changes);
     });
     if (!plan) return;
-    if (plan.changes.length > 0) this.mark(serviceId);
-    if (plan.wakeAt !== undefined) this.markAfter(serviceId, plan.wakeAt - clock.now());
+    if (plan.changes.length > 0) this.enqueue(serviceId);
+    if (plan.wakeAt !== undefined) this.enqueueAfter(serviceId, plan.wakeAt - clock.now());
   }
   /** Notes what the plan waits for. It must be known before the next commit, which may be that of another service. */
   #heed(serviceId: string, plan: Plan): void {
@@ -83,40 +83,40 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     else this.#stranded.delete(serviceId);
   }
 
-  /** Marks every service, and removed services that still have tasks. No other function goes through all tasks. */
-  protected markAll(): void {
+  /** Enqueues every service, and removed services that still have tasks. No other function goes through all tasks. */
+  protected enqueueAll(): void {
     const { services, tasks } = this.options.store.view;
     this.#global.clear();
-    this.markEach(services.values(), ({ id }) => {
+    this.enqueueEach(services.values(), ({ id }) => {
       const service = services.get(id); // one that was removed meanwhile must not return to #global
-      if (service) this.#markService(service);
+      if (service) this.#enqueueService(service);
     });
-    this.markEach(tasks.values(), ({ service_id: id }) => {
-      if (!services.get(id)) this.mark(id);
+    this.enqueueEach(tasks.values(), ({ service_id: id }) => {
+      if (!services.get(id)) this.enqueue(id);
     });
   }
   protected readonly watches: Watches = {
     service: ({ action, object }) => {
-      this.#markWaiting(object.spec.name);
-      this.#markService(object);
+      this.#enqueueWaiting(object.spec.name);
+      this.#enqueueService(object);
       const owner = this.options.store.view.services.byName(object.spec.task_template.network_owner);
-      if (owner) this.mark(owner.id);
+      if (owner) this.enqueue(owner.id);
       if (action === 'remove') this.#global.delete(object.id);
     },
     task: (event) => {
-      this.#markWaiting(event.object.service_name);
-      if (this.#concerns(event)) this.mark(event.object.service_id);
+      this.#enqueueWaiting(event.object.service_name);
+      if (this.#concerns(event)) this.enqueue(event.object.service_id);
     },
     node: (event) => {
       const isNews = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
-      if (isNews || movesTasks(event.old, event.object)) this.#markNode(event.object);
+      if (isNews || movesTasks(event.old, event.object)) this.#enqueueNode(event.object);
       // Another node may turn out to have the files that a task waits for.
-      else if (event.old.host_paths !== event.object.host_paths) for (const id of this.#stranded) this.mark(id);
+      else if (event.old.host_paths !== event.object.host_paths) for (const id of this.#stranded) this.enqueue(id);
     },
-    volume: ({ object }) => this.#markUsers(object.name),
+    volume: ({ object }) => this.#enqueueUsers(object.name),
     cluster: (event) => {
       if (event.action === 'update' && changesOnLoss(event.old, event.object))
-        for (const { name } of this.options.store.view.volumes.values()) this.#markUsers(name);
+        for (const { name } of this.options.store.view.volumes.values()) this.#enqueueUsers(name);
     },
   };
   /** Whether the event may change a decision. Most progress reports of a task do not. */
@@ -135,7 +135,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   }
   /**
    * Whether the task's node has changed since the scheduler chose it. The node may be down, drained or removed, and its
-   * change did not mark this service, because the task was not on it yet.
+   * change did not enqueue this service, because the task was not on it yet.
    */
   #isOvertaken({ version }: Task, { status, node_id }: Task): boolean {
     if (status.state !== 'assigned') return false;
@@ -147,22 +147,22 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     const state = this.options.store.view.services.get(task.service_id)?.update_status?.state ?? 'none';
     return task.status.state === 'running' && state !== 'none';
   }
-  /** Marks the services that wait for the service with this name, or for any service. */
-  #markWaiting(name?: string): void {
-    for (const serviceId of this.#waiters.of(name)) this.mark(serviceId);
+  /** Enqueues the services that wait for the service with this name, or for any service. */
+  #enqueueWaiting(name?: string): void {
+    for (const serviceId of this.#waiters.of(name)) this.enqueue(serviceId);
   }
-  #markService(service: Service): void {
+  #enqueueService(service: Service): void {
     if (isGlobal(service)) this.#global.add(service.id);
-    this.mark(service.id);
+    this.enqueue(service.id);
   }
-  #markUsers(volume: string): void {
-    for (const task of this.options.store.view.tasks.byVolume(volume)) if (isWanted(task)) this.mark(task.service_id);
+  #enqueueUsers(volume: string): void {
+    for (const task of this.options.store.view.tasks.byVolume(volume)) if (isWanted(task)) this.enqueue(task.service_id);
   }
-  #markNode(node: Node): void {
-    this.#markWaiting(); // a service that they wait for may have tasks on this node, or need one there
-    for (const serviceId of this.#stranded) this.mark(serviceId); // the node may be another place for their tasks
-    for (const task of this.options.store.view.tasks.byNode(node.id)) this.mark(task.service_id);
-    for (const serviceId of this.#global) this.mark(serviceId);
+  #enqueueNode(node: Node): void {
+    this.#enqueueWaiting(); // a service that they wait for may have tasks on this node, or need one there
+    for (const serviceId of this.#stranded) this.enqueue(serviceId); // the node may be another place for their tasks
+    for (const task of this.options.store.view.tasks.byNode(node.id)) this.enqueue(task.service_id);
+    for (const serviceId of this.#global) this.enqueue(serviceId);
   }
 }
 

@@ -47,31 +47,31 @@ export class TaskReaper extends KeyedLoop {
       throw error;
     }
     if (left) this.#note(batch);
-    if (this.#dirty.size > 0) this.mark(DIRTY);
+    if (this.#dirty.size > 0) this.enqueue(DIRTY);
   }
 
   protected readonly watches: Watches = {
     task: ({ action, object }) => {
-      if (action === 'create' || (action === 'update' && !isWanted(object))) this.#markTask(object);
+      if (action === 'create' || (action === 'update' && !isWanted(object))) this.#enqueueTask(object);
     },
     node: ({ action, object }) => {
-      if (action === 'remove') for (const task of this.options.store.view.tasks.byNode(object.id)) this.#markTask(task);
+      if (action === 'remove') for (const task of this.options.store.view.tasks.byNode(object.id)) this.#enqueueTask(task);
     },
     cluster: (event) => {
-      if (event.action === 'update' && historyOf(event.old) !== historyOf(event.object)) this.markAll();
+      if (event.action === 'update' && historyOf(event.old) !== historyOf(event.object)) this.enqueueAll();
     },
     // If a service is removed, its tasks become unwanted one by one.
     service: (event) => {
       if (event.action === 'update' && isUnfinished(event.old) && !isUnfinished(event.object))
-        for (const task of this.options.store.view.tasks.byService(event.object.id)) this.#markTask(task);
+        for (const task of this.options.store.view.tasks.byService(event.object.id)) this.#enqueueTask(task);
     },
   };
-  protected markAll(): void {
-    this.markEach(this.options.store.view.tasks.values(), (task) => this.#markTask(task));
+  protected enqueueAll(): void {
+    this.enqueueEach(this.options.store.view.tasks.values(), (task) => this.#enqueueTask(task));
   }
-  #markTask(task: Task): void {
+  #enqueueTask(task: Task): void {
     this.#note([slotRef(task)]);
-    this.mark(DIRTY);
+    this.enqueue(DIRTY);
   }
   #note(refs: readonly SlotRef[]): void {
     for (const ref of refs) this.#dirty.set(slotKey(ref), ref);

@@ -42,15 +42,15 @@ export class RebalanceOnJoin extends KeyedLoop {
   }
 
   protected readonly watches: Watches = {
-    node: (event) => isArrival(event) && this.markAll(),
-    task: (event) => this.#due.length > 0 && endsMove(event) && this.mark(NEXT),
+    node: (event) => isArrival(event) && this.enqueueAll(),
+    task: (event) => this.#due.length > 0 && endsMove(event) && this.enqueue(NEXT),
   };
-  /** Marks the services that have opted in, once no node has arrived for a while. */
-  protected markAll(): void {
+  /** Enqueues the services that have opted in, once no node has arrived for a while. */
+  protected enqueueAll(): void {
     this.#settling?.();
     this.#settling = this.options.clock.after(limits.rebalance_settling_ms, () => {
       this.#due = optedIn(this.options.store.view).map(({ id }) => id);
-      this.mark(NEXT);
+      this.enqueue(NEXT);
     });
   }
   /** Moves tasks of one service that needs it, unless moves are in progress. */

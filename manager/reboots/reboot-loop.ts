@@ -36,17 +36,17 @@ export class RebootLoop extends KeyedLoop {
     this.#forget();
   }
 
-  protected markAll(): void {
-    for (const { id, reboot } of this.options.store.view.nodes.values()) if (reboot) this.mark(id);
+  protected enqueueAll(): void {
+    for (const { id, reboot } of this.options.store.view.nodes.values()) if (reboot) this.enqueue(id);
   }
-  protected readonly watches: Watches = { node: ({ object }) => object.reboot !== null && this.mark(object.id) };
+  protected readonly watches: Watches = { node: ({ object }) => object.reboot !== null && this.enqueue(object.id) };
 
   protected async reconcile(id: string): Promise<void> {
     const { store, clock, log } = this.options;
     const node = store.view.nodes.get(id);
     if (!node?.reboot) return this.#forget();
     const { reboot } = node;
-    this.markAfter(id, LOOK_AGAIN);
+    this.enqueueAfter(id, LOOK_AGAIN);
     if (parseTime(reboot.until) <= clock.now()) {
       log.warn({ node: id, state: reboot.state, waits_for: reboot.waits_for }, 'a planned reboot is given up');
       return this.#replace(node, null);

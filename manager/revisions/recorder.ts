@@ -11,7 +11,7 @@ import { withLoginOf } from '../../model/revision/version.js';
 import { apparentState } from '../../model/task/readiness.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Service, ServiceRevision } from '../../proto/types.js';
-import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
+import { KeyedLoop, CONCURRENT_KEYS } from '../keyed-loop.js';
 import type { Moment } from '../orchestrator/plan.js';
 import type { StoreChange } from '../store/types.js';
 import type { Watches } from '../store/watches.js';
@@ -21,8 +21,8 @@ import { closing, keepsRevisions, surplusOf } from './service-history.js';
 export class RevisionRecorder extends KeyedLoop {
   readonly name = 'revision-recorder';
   /** Each decision goes through all tasks of its service, and nothing waits for it. */
-  protected override readonly rest = 1_000;
-  protected override readonly width = SIDE_BY_SIDE;
+  protected override readonly debounce = 1_000;
+  protected override readonly concurrency = CONCURRENT_KEYS;
 
   protected async reconcile(serviceId: string): Promise<void> {
     const { store, clock } = this.options;
@@ -32,27 +32,27 @@ export class RevisionRecorder extends KeyedLoop {
       again = decision.again;
       return decision.changes;
     });
-    if (again !== undefined) this.markAfter(serviceId, again - clock.now());
+    if (again !== undefined) this.enqueueAfter(serviceId, again - clock.now());
   }
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     const { view } = this.options.store;
     if (!keepsRevisions(view)) return;
-    this.markEach(view.services.values(), ({ id }) => this.mark(id));
-    this.markEach(view.serviceRevisions.values(), ({ service_id }) => this.mark(service_id));
+    this.enqueueEach(view.services.values(), ({ id }) => this.enqueue(id));
+    this.enqueueEach(view.serviceRevisions.values(), ({ service_id }) => this.enqueue(service_id));
   }
   protected readonly watches: Watches = {
-    service: ({ object }) => keepsRevisions(this.options.store.view) && this.mark(object.id),
+    service: ({ object }) => keepsRevisions(this.options.store.view) && this.enqueue(object.id),
     cluster: (event) => {
       const hasNewLevel = event.action === 'update' && event.old.feature_level !== event.object.feature_level;
-      if (hasNewLevel && keepsRevisions(this.options.store.view)) this.markAll();
+      if (hasNewLevel && keepsRevisions(this.options.store.view)) this.enqueueAll();
     },
     task: (event) => {
       const { view } = this.options.store;
       if (event.action !== 'update' || !keepsRevisions(view)) return;
       const { old, object: task } = event;
       if (apparentState(old) === apparentState(task) && old.desired_state === task.desired_state) return;
-      if (view.serviceRevisions.byService(task.service_id).at(-1)?.outcome !== 'well') this.mark(task.service_id);
+      if (view.serviceRevisions.byService(task.service_id).at(-1)?.outcome !== 'well') this.enqueue(task.service_id);
     },
   };
 }

@@ -37,19 +37,19 @@ export class RunReconciler extends KeyedLoop {
       const object = task && nextOfRun(task, view, isAbandoned);
       return object ? [{ action: 'update', kind: 'task', object }] : [];
     });
-    this.markAfter(id, Math.max(0, until - clock.monotonic()));
+    this.enqueueAfter(id, Math.max(0, until - clock.monotonic()));
   }
 
-  protected markAll(): void {
-    this.markEach(this.options.store.view.tasks.values(), ({ id, run }) => run && this.mark(id));
+  protected enqueueAll(): void {
+    this.enqueueEach(this.options.store.view.tasks.values(), ({ id, run }) => run && this.enqueue(id));
   }
   protected readonly watches: Watches = {
-    task: ({ object }) => object.run && this.mark(object.id),
-    service: ({ action }) => action === 'remove' && this.#markKnown(),
-    node: () => this.#markKnown(),
-    volume: () => this.#markKnown(),
+    task: ({ object }) => object.run && this.enqueue(object.id),
+    service: ({ action }) => action === 'remove' && this.#enqueueKnown(),
+    node: () => this.#enqueueKnown(),
+    volume: () => this.#enqueueKnown(),
   };
-  #markKnown(): void {
-    for (const id of this.#leases.keys()) this.mark(id);
+  #enqueueKnown(): void {
+    for (const id of this.#leases.keys()) this.enqueue(id);
   }
 }

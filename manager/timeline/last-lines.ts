@@ -31,7 +31,7 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
   readonly #askedAt = new Map<string, Millis>();
 
   /** Nobody knows whether an earlier leader has read the tasks that had failed by now. */
-  protected markAll(): void {
+  protected enqueueAll(): void {
     for (const id of this.#askedAt.keys()) if (!this.options.store.view.services.get(id)) this.#askedAt.delete(id);
   }
 
@@ -45,7 +45,7 @@ export class LastLines extends KeyedLoop<LoopOptions & { lines: TaskLines }> {
       const isDue = now - (this.#askedAt.get(service_id) ?? -Infinity) >= limits.last_lines_every_ms;
       if (!isDue || !this.#isWanted(service_id)) return;
       this.#askedAt.set(service_id, now);
-      this.mark(id);
+      this.enqueue(id);
     },
   };
 

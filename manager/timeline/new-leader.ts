@@ -7,14 +7,14 @@ import { nodeNamed } from './derive/told.js';
 export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
   readonly name = 'new-leader';
 
-  protected markAll(): void {
-    this.mark(this.options.nodeId);
+  protected enqueueAll(): void {
+    this.enqueue(this.options.nodeId);
   }
   /** The founder of a swarm leads before its agent has reported its name. */
   protected readonly watches: Watches = {
     node: (event) => {
       if (event.action !== 'update' || event.object.id !== this.options.nodeId) return;
-      if (!event.old.description && event.object.description) this.markAll();
+      if (!event.old.description && event.object.description) this.enqueueAll();
     },
   };
   protected async reconcile(id: string): Promise<void> {

@@ -34,7 +34,7 @@ const ASK_AGAIN_MS: Millis = 5000;
 /** Its keys are ids of nodes. */
 export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNode: CallNode }> {
   readonly name = 'node-surveyor';
-  protected override readonly width = 8;
+  protected override readonly concurrency = 8;
   /** When each node last read the files of its stale copies, by the monotonic clock. Without an entry, it must. */
   readonly #readAt = new Map<string, Millis>();
 
@@ -46,7 +46,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
   /** Asks the node soon, also about the files of its stale copies. */
   survey(nodeId: string): void {
     this.#readAt.delete(nodeId);
-    this.mark(nodeId);
+    this.enqueue(nodeId);
   }
 
   protected async reconcile(nodeId: string): Promise<void> {
@@ -65,11 +65,11 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     }
     // No container keeps anybody from removing such a volume, and no task would notice it.
     const isWatched = [...store.view.volumes.values()].some((volume) => isAtRestOn(store.view, volume, nodeId));
-    this.markAfter(nodeId, isWatched ? limits.volume_watch_ms : limits.volume_recheck_ms);
+    this.enqueueAfter(nodeId, isWatched ? limits.volume_watch_ms : limits.volume_recheck_ms);
   }
   #askAgain(nodeId: string): void {
     this.#readAt.delete(nodeId);
-    this.markAfter(nodeId, ASK_AGAIN_MS);
+    this.enqueueAfter(nodeId, ASK_AGAIN_MS);
   }
 
   /** Returns false if a record has changed meanwhile, so that the answer says nothing about it. */
@@ -115,9 +115,9 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     }
   }
 
-  protected markAll(): void {
+  protected enqueueAll(): void {
     const { view } = this.options.store;
-    if (isNeeded(view)) for (const { id } of view.nodes.values()) this.markAfter(id, AFTER_ELECTION_MS);
+    if (isNeeded(view)) for (const { id } of view.nodes.values()) this.enqueueAfter(id, AFTER_ELECTION_MS);
   }
   protected readonly watches: Watches = {
     node: (event) => {
@@ -129,7 +129,7 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
       const [{ status, node_id }, before] = [event.object, event.old.status];
       if (before.state !== status.state) this.#noteTask(event.object);
       // Its service may be gone, and then only a survey gives the volume a record.
-      if (before.written_volumes.length < status.written_volumes.length) this.mark(node_id);
+      if (before.written_volumes.length < status.written_volumes.length) this.enqueue(node_id);
     },
     volume: (event) => event.action === 'update' && this.#noteVolume(event.object, event.old),
   };
@@ -141,10 +141,10 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     const volumes = volumeNamesOf(task).flatMap((name) => [...view.volumes.byName(name)].filter(isFollowed));
     const own = volumes.filter(({ node_id }) => node_id === nodeId);
     if (nodeId === '' || volumes.length === 0) return;
-    if (!isTerminal(status.state)) return void (own.some(({ missing }) => missing !== 'present') && this.mark(nodeId));
+    if (!isTerminal(status.state)) return void (own.some(({ missing }) => missing !== 'present') && this.enqueue(nodeId));
     if (own.length < volumes.length) this.survey(nodeId);
-    else if (task.running_since === '') this.mark(nodeId);
-    else this.markAfter(nodeId, limits.volume_watch_ms);
+    else if (task.running_since === '') this.enqueue(nodeId);
+    else this.enqueueAfter(nodeId, limits.volume_watch_ms);
   }
 
   #noteVolume(volume: Volume, old: Volume): void {
@@ -155,11 +155,11 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     // A user has ended the survey, so some nodes may never have been asked.
     if (old.awaited_nodes.length > 0 && survey === 'done') for (const { id } of view.nodes.values()) this.survey(id);
     if (old.node_id !== node_id && old.node_id !== '') this.survey(old.node_id);
-    if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.mark(node_id);
+    if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.enqueue(node_id);
     if (old.operation && !operation && history.at(-1)?.state !== 'succeeded')
       for (const id of [node_id, old.operation.node_id]) this.survey(id);
     const before = outdatedMarks(old).map((copy) => copy.mark);
-    for (const copy of outdatedMarks(volume)) if (!before.includes(copy.mark)) this.mark(copy.node_id);
+    for (const copy of outdatedMarks(volume)) if (!before.includes(copy.mark)) this.enqueue(copy.node_id);
   }
 }
 

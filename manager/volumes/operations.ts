@@ -48,11 +48,11 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
     const volume = store.view.volumes.get(id);
     if (volume?.operation?.id === operation.id) this.#start(volume, procedure);
   }
-  protected markAll(): void {
-    for (const { id, operation } of this.options.store.view.volumes.values()) if (operation) this.mark(id);
+  protected enqueueAll(): void {
+    for (const { id, operation } of this.options.store.view.volumes.values()) if (operation) this.enqueue(id);
   }
   protected readonly watches: Watches = {
-    volume: ({ object }) => (object.operation || this.#runs.has(object.id)) && this.mark(object.id),
+    volume: ({ object }) => (object.operation || this.#runs.has(object.id)) && this.enqueue(object.id),
   };
 
   /**
@@ -82,7 +82,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
     };
     this.jobs.start(id, work, () => {
       this.#runs.delete(id);
-      for (const next of [id, ...this.#queued]) this.mark(next);
+      for (const next of [id, ...this.#queued]) this.enqueue(next);
       this.#queued.clear();
     });
   }

@@ -65,23 +65,23 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
         (id) => !answers.some(({ nodeId }) => nodeId === id),
       );
       if (volume.survey === 'done') silent.forEach(onSkipped);
-      else if (silent.length > 0) this.markAfter(DUE, ASK_AGAIN_MS);
-      else if (this.#patience > 0) this.markAfter(DUE, this.#patience);
+      else if (silent.length > 0) this.enqueueAfter(DUE, ASK_AGAIN_MS);
+      else if (this.#patience > 0) this.enqueueAfter(DUE, this.#patience);
     }
-    if (key === UNUSED) this.markAfter(UNUSED, limits.volume_recheck_ms);
+    if (key === UNUSED) this.enqueueAfter(UNUSED, limits.volume_recheck_ms);
   }
-  protected markAll(): void {
-    for (const volume of this.options.store.view.volumes.values()) this.#markOf(volume);
+  protected enqueueAll(): void {
+    for (const volume of this.options.store.view.volumes.values()) this.#enqueueFor(volume);
   }
   protected readonly watches: Watches = {
-    volume: ({ action, object }) => action !== 'remove' && this.#markOf(object),
-    cluster: () => this.mark(DUE),
-    node: (event) => hasComeOrGone(event) && this.mark(DUE),
+    volume: ({ action, object }) => action !== 'remove' && this.#enqueueFor(object),
+    cluster: () => this.enqueue(DUE),
+    node: (event) => hasComeOrGone(event) && this.enqueue(DUE),
   };
-  #markOf(volume: Volume): void {
+  #enqueueFor(volume: Volume): void {
     const key = keyOf(volume);
-    if (key === DUE) this.mark(DUE);
-    else if (key === UNUSED) this.markAfter(UNUSED, limits.volume_recheck_ms);
+    if (key === DUE) this.enqueue(DUE);
+    else if (key === UNUSED) this.enqueueAfter(UNUSED, limits.volume_recheck_ms);
   }
 
   /** For how much longer nodes may take to find the manager after a recovery. */

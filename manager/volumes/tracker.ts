@@ -10,7 +10,7 @@ import { rfc3339 } from '../../lib/clock.js';
 import { tracksVolumes } from '../../model/volume/binding.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
 import type { Service, Task } from '../../proto/types.js';
-import { KeyedLoop, SIDE_BY_SIDE } from '../keyed-loop.js';
+import { KeyedLoop, CONCURRENT_KEYS } from '../keyed-loop.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { Watches } from '../store/watches.js';
 import { trackVolume } from './records.js';
@@ -18,42 +18,42 @@ import { trackVolume } from './records.js';
 /** Its keys are names of volumes. */
 export class VolumeTracker extends KeyedLoop {
   readonly name = 'volume-tracker';
-  protected override readonly width = SIDE_BY_SIDE;
+  protected override readonly concurrency = CONCURRENT_KEYS;
 
   protected async reconcile(name: string): Promise<void> {
     await this.options.store.update((view) =>
       tracksVolumes(view.cluster()) ? fitTransaction(trackVolume(view, name, rfc3339(this.options.clock.now()))) : [],
     );
   }
-  protected markAll(): void {
+  protected enqueueAll(): void {
     const { tasks, volumes } = this.options.store.view;
-    this.markEach(tasks.values(), (task) => this.#markOf(task));
-    for (const { name } of volumes.values()) this.mark(name);
+    this.enqueueEach(tasks.values(), (task) => this.#enqueueFor(task));
+    for (const { name } of volumes.values()) this.enqueue(name);
   }
   protected readonly watches: Watches = {
-    task: ({ object }) => this.#markOf(object),
-    volume: ({ object }) => this.mark(object.name),
-    service: (event) => this.#markService(event.object, event.action === 'update' ? event.old : undefined),
+    task: ({ object }) => this.#enqueueFor(object),
+    volume: ({ object }) => this.enqueue(object.name),
+    service: (event) => this.#enqueueService(event.object, event.action === 'update' ? event.old : undefined),
     cluster: (event) => {
-      if (event.action === 'update' && tracksVolumes(event.object) !== tracksVolumes(event.old)) this.markAll();
+      if (event.action === 'update' && tracksVolumes(event.object) !== tracksVolumes(event.old)) this.enqueueAll();
     },
     node: (event) => {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
       const isThere = ({ node_id }: { node_id: string }): boolean => node_id === event.object.id;
       for (const volume of this.options.store.view.volumes.values())
-        if (isThere(volume) || volume.copies.some(isThere)) this.mark(volume.name);
+        if (isThere(volume) || volume.copies.some(isThere)) this.enqueue(volume.name);
     },
   };
-  #markOf(task: Task): void {
-    for (const name of volumeNamesOf(task)) this.mark(name);
+  #enqueueFor(task: Task): void {
+    for (const name of volumeNamesOf(task)) this.enqueue(name);
   }
   /** A service may have no task, as one that is scaled to 0. */
-  #markService({ id, spec, spec_version }: Service, old: Service | undefined): void {
+  #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {
     const hasMounts = [spec, old?.spec].some((each) => each?.task_template.container_spec.mounts.length);
     if (!hasMounts || old?.spec_version.index === spec_version.index) return;
     const { tasks, volumes } = this.options.store.view;
-    for (const task of tasks.byService(id)) this.#markOf(task);
+    for (const task of tasks.byService(id)) this.#enqueueFor(task);
     for (const { name, services, spread_services } of volumes.values())
-      if (services.includes(spec.name) || spread_services.includes(spec.name)) this.mark(name);
+      if (services.includes(spec.name) || spread_services.includes(spec.name)) this.enqueue(name);
   }
 }

@@ -43,7 +43,7 @@ const changes = <Kind>(event: Event<Kind>, partOf: (object: Kind) => object): bo
 /** Its keys are ids of volumes. */
 export class ArchiveLoop extends KeyedLoop<TurnOptions> {
   readonly name = 'archive';
-  protected override readonly width = limits.archive_turns_max;
+  protected override readonly concurrency = limits.archive_turns_max;
   readonly #memories = new Map<string, Memory>();
 
   override async stop(): Promise<void> {
@@ -63,34 +63,34 @@ export class ArchiveLoop extends KeyedLoop<TurnOptions> {
     this.#memories.set(id, memory);
     try {
       const wait = await this.jobs.run((signal) => runTurn(this.options, volume, memory, signal));
-      if (wait !== 'on change') this.markAfter(id, wait);
+      if (wait !== 'on change') this.enqueueAfter(id, wait);
     } catch (error) {
-      if (error instanceof SwarmError) this.markAfter(id, limits.archive_turn_ms);
+      if (error instanceof SwarmError) this.enqueueAfter(id, limits.archive_turn_ms);
       if (!hasCode(error, 'VOLUME_CHANGED')) throw error;
     }
   }
-  protected markAll(): void {
+  protected enqueueAll(): void {
     const { services, secrets } = this.options.store.view;
-    this.#markVolumes();
-    this.markEach([...services.values(), ...secrets.values()], (object) => this.#markOwner(object));
+    this.#enqueueVolumes();
+    this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueOwner(object));
   }
   protected readonly watches: Watches = {
-    volume: (event) => isConcerned(event.object) && changes(event, ofVolume) && this.mark(event.object.id),
-    service: ({ action, object }) => action === 'remove' && this.#markOwner(object),
-    node: (event) => this.#memories.size > 0 && changes(event, ofNode) && this.#markVolumes(),
+    volume: (event) => isConcerned(event.object) && changes(event, ofVolume) && this.enqueue(event.object.id),
+    service: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object),
+    node: (event) => this.#memories.size > 0 && changes(event, ofNode) && this.#enqueueVolumes(),
     task: (event) => {
       if (this.#memories.size === 0 || !changes(event, ofTask)) return;
       const { object: task } = event;
       const used = volumesUsedBy(task, this.options.store.view).map(({ id }) => id);
-      for (const id of [...used, task.service_labels[ARCHIVE_LABEL] ?? '']) if (this.#memories.has(id)) this.mark(id);
+      for (const id of [...used, task.service_labels[ARCHIVE_LABEL] ?? '']) if (this.#memories.has(id)) this.enqueue(id);
     },
   };
 
-  #markVolumes(): void {
-    for (const volume of this.options.store.view.volumes.values()) if (isConcerned(volume)) this.mark(volume.id);
+  #enqueueVolumes(): void {
+    for (const volume of this.options.store.view.volumes.values()) if (isConcerned(volume)) this.enqueue(volume.id);
   }
-  #markOwner(object: Service | Secret): void {
+  #enqueueOwner(object: Service | Secret): void {
     const id = ownerOf(object);
-    if (id !== undefined) this.mark(id);
+    if (id !== undefined) this.enqueue(id);
   }
 }
