@@ -6,7 +6,7 @@ import { silentLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
 import { makeNode, makeService, makeTask } from '../proto/objects.js';
 import type { Task } from '../proto/types.js';
-import { Scheduler } from '../manager/scheduler/scheduler.js';
+import { Scheduler } from '../manager/services/scheduler/scheduler.js';
 import type { MemoryStore } from '../manager/store/memory-store.js';
 import { localStore } from '../manager/testing/store.js';
 import type { StoreChange } from '../manager/store/types.js';

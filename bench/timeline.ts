@@ -7,8 +7,8 @@ import { limits } from '../lib/limits.js';
 import { SeededRandom } from '../lib/random.js';
 import { writeNotes } from '../manager/store/origin.js';
 import { TimelineWorld } from '../manager/testing/timeline.js';
-import { entriesOf } from '../manager/timeline/derive/commit.js';
-import { BEGINNING } from '../manager/timeline/keys.js';
+import { entriesOf } from '../manager/monitoring/timeline/derive/commit.js';
+import { BEGINNING } from '../manager/monitoring/timeline/keys.js';
 import type { Note } from '../model/timeline/types.js';
 import { makeTask } from '../proto/objects.js';
 

@@ -6,8 +6,8 @@ import { sizeOf } from '../lib/history/sealed-db.js';
 import { limits } from '../lib/limits.js';
 import { SeededRandom } from '../lib/random.js';
 import { UsageWorld } from '../manager/testing/usage.js';
-import { Block, keyOf } from '../manager/usage/history/block.js';
-import { pointOfMinute } from '../manager/usage/history/point.js';
+import { Block, keyOf } from '../manager/monitoring/usage/history/block.js';
+import { pointOfMinute } from '../manager/monitoring/usage/history/point.js';
 import type { UsageBlock } from '../proto/gen/swarm/v1/UsageBlock.js';
 
 /*

@@ -1,9 +1,9 @@
 /** Joins the two halves of serving agents: this manager's sessions, and the dispatcher that runs while it leads. */
 import type { ManagerMessageInput } from '../proto/gen/swarm/v1/ManagerMessage.js';
-import { Dispatcher, type DispatcherOptions } from './dispatcher/dispatcher.js';
-import { dialHere, type Dial } from './sessions/link.js';
-import { Sessions, type SessionsOptions } from './sessions/sessions.js';
-import type { LeaderRoute } from './sessions/uplink.js';
+import { Dispatcher, type DispatcherOptions } from './cluster/dispatcher/dispatcher.js';
+import { dialHere, type Dial } from './cluster/sessions/link.js';
+import { Sessions, type SessionsOptions } from './cluster/sessions/sessions.js';
+import type { LeaderRoute } from './cluster/sessions/uplink.js';
 
 export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'onStart'> &
   Pick<SessionsOptions, 'managers' | 'source'> & {

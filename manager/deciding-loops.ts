@@ -1,19 +1,19 @@
-import { Allocator } from './allocator/allocator.js';
-import { GrantRemover } from './cleanup/grant-remover.js';
-import { NetworkRemover } from './cleanup/network-remover.js';
-import { PayloadRemover } from './cleanup/payload-remover.js';
-import { Deployer, type DeployerOptions } from './deploys/deployer.js';
-import { LevelLoop } from './features/level-loop.js';
-import { Orchestrator, type OrchestratorOptions } from './orchestrator/orchestrator.js';
-import { Evictor } from './orchestrator/evictor.js';
-import { TaskReaper } from './orchestrator/task-reaper.js';
-import { RebalanceOnJoin } from './rebalance/on-join.js';
-import { RebootLoop } from './reboots/reboot-loop.js';
-import { RevisionRecorder } from './revisions/recorder.js';
-import { Scheduler } from './scheduler/scheduler.js';
+import { LevelLoop } from './cluster/features/level-loop.js';
+import { VolumeTracker } from './data/volumes/tracker.js';
+import { Allocator } from './routes/allocator/allocator.js';
+import { GrantRemover } from './services/cleanup/grant-remover.js';
+import { NetworkRemover } from './services/cleanup/network-remover.js';
+import { PayloadRemover } from './services/cleanup/payload-remover.js';
+import { Deployer, type DeployerOptions } from './services/deploys/deployer.js';
+import { Evictor } from './services/orchestrator/evictor.js';
+import { Orchestrator, type OrchestratorOptions } from './services/orchestrator/orchestrator.js';
+import { TaskReaper } from './services/orchestrator/task-reaper.js';
+import { RebalanceOnJoin } from './services/rebalance/on-join.js';
+import { RebootLoop } from './services/reboots/reboot-loop.js';
+import { RevisionRecorder } from './services/revisions/recorder.js';
+import { RunReconciler } from './services/runs/reconciler.js';
+import { Scheduler } from './services/scheduler/scheduler.js';
 import type { LeaderLoop } from './store/types.js';
-import { VolumeTracker } from './volumes/tracker.js';
-import { RunReconciler } from './runs/reconciler.js';
 
 /** The leader's loops that call nobody but the store, in the order in which they start. */
 export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): LeaderLoop[] => [

@@ -2,11 +2,11 @@ import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import type { ClusterTransport } from '../proto/rpc/transport.js';
-import type { Registry } from './control/images.js';
-import type { ManagerDisk } from './disk.js';
-import type { ManagerKeys } from './keys.js';
+import type { CallNode } from './access/tunnels/node-calls.js';
+import type { ManagerDisk } from './cluster/members/disk.js';
+import type { ManagerKeys } from './cluster/members/keys.js';
+import type { Registry } from './services/images/digests.js';
 import type { StoreChange } from './store/types.js';
-import type { CallNode } from './volumes/node-calls.js';
 
 export interface ManagerOptions {
   disk: ManagerDisk;

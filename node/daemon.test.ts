@@ -7,7 +7,7 @@ import { SystemClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { SystemRandom } from '../lib/random.js';
 import { freePort } from '../lib/testing/free-port.js';
-import { createRoot } from '../manager/ca/issue.js';
+import { createRoot } from '../manager/access/ca/issue.js';
 import { forge } from '../manager/testing/ca.js';
 import { saveIdentity } from './identity/files.js';
 import { saveNodeState } from './state/directory.js';

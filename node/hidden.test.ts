@@ -8,7 +8,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { serveWebhook } from '../manager/dns/testing/webhook.js';
+import { serveWebhook } from '../manager/routes/dns/testing/webhook.js';
 import { ResticContainer } from '../agent/backups/container.js';
 import { admit } from '../agent/engine/admission.js';
 import { newId } from '../lib/id.js';

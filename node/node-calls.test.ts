@@ -15,7 +15,7 @@ import { swarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { silentLog as log } from '../lib/log.js';
 import { localStore } from '../manager/testing/store.js';
-import { nodeCalls } from '../manager/volumes/node-calls.js';
+import { nodeCalls } from '../manager/access/tunnels/node-calls.js';
 
 async function connected(t: TestContext, handlersOf: (engine: FakeEngine) => Partial<CallHandlers>) {
   const [clock, nodeClock, fake] = [new SimClock(), new SimClock(), new FakeEngine(t)];

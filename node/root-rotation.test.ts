@@ -7,7 +7,7 @@ import { SystemClock } from '../lib/clock.js';
 import { SystemRandom } from '../lib/random.js';
 import { assertEvery } from '../lib/testing/every.js';
 import { freePort } from '../lib/testing/free-port.js';
-import { createRoot } from '../manager/ca/issue.js';
+import { createRoot } from '../manager/access/ca/issue.js';
 import { startCfssl } from '../manager/testing/ca.js';
 import type { ClusterSpecInput } from '../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NewRoot } from '../proto/gen/swarm/v1/NewRoot.js';

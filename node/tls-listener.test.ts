@@ -16,7 +16,7 @@ import { createLog, silentLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
 import { makeCluster } from '../proto/objects.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../proto/x509.js';
-import { createRoot, issue, issueForApi, type Root } from '../manager/ca/issue.js';
+import { createRoot, issue, issueForApi, type Root } from '../manager/access/ca/issue.js';
 import type { ClusterApi } from '../model/cluster-api.js';
 import { TlsListener } from '../api/tls-listener.js';
 

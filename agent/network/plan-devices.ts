@@ -256,7 +256,7 @@ function engineNetwork(network: NodeNetwork, { nodeId, firewall }: Here, mtu: nu
   };
 }
 
-/** Tasks get the first 2^32 addresses of an IPv6 subnet (manager/allocator/pool.ts). */
+/** Tasks get the first 2^32 addresses of an IPv6 subnet (manager/rules/networks/pool.ts). */
 const AFTER_TASKS = 2n ** 32n;
 
 /**

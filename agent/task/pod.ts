@@ -1,5 +1,5 @@
 /**
- * Tasks of this node that share a network namespace (manager/pods). A member runs only while its owner does, whether or
+ * Tasks of this node that share a network namespace (manager/rules/tasks). A member runs only while its owner does, whether or
  * not a manager answers: the engine would leave it in a namespace without interfaces. The owner stops last, so that no
  * member runs without the protection of a VPN client.
  */

@@ -10,7 +10,7 @@ import type { Cluster } from '../../e2e/scenarios/cluster.js';
 import { must } from '../../lib/assert.js';
 import { SystemClock } from '../../lib/clock.js';
 import { SystemRandom } from '../../lib/random.js';
-import { createRoot } from '../../manager/ca/issue.js';
+import { createRoot } from '../../manager/access/ca/issue.js';
 import { PROXY_IMAGE } from '../../model/route/settings.js';
 import { median } from '../network-tables.js';
 import { GUARDED, LOGIN, PORT, RETRYING, SITE } from './site.js';

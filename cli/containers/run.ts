@@ -1,4 +1,4 @@
-/** The command's side of a run: follows its task, and so keeps it alive (manager/runs). */
+/** The command's side of a run: follows its task, and so keeps it alive (manager/services/runs). */
 import { sleep, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

@@ -1,4 +1,4 @@
-import { serverCertificate } from '../../manager/channels/testing/certificate.js';
+import { serverCertificate } from '../../manager/monitoring/channels/testing/certificate.js';
 import { condaProgram } from '../images/conda.js';
 import type { Lab } from '../lab/lab.js';
 import { read, serve, writeOn, type Receiver } from './receiver.js';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { DAY } from '../../lib/clock.js';
 import { freePort } from '../../lib/testing/free-port.js';
-import { ownCertificate } from '../../manager/certificates/testing/own-certificate.js';
+import { ownCertificate } from '../../manager/routes/certificates/testing/own-certificate.js';
 import { unpacked } from '../images/debian.js';
 import { programOf } from '../lab/debian.js';
 import { hasErrno } from '../lab/processes.js';

@@ -1,3 +1,7 @@
+import type { Clock } from '../../lib/clock.js';
+import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
+import { inSlices } from '../../lib/slices.js';
 import { limitedHolder } from '../../model/access/roles.js';
 import {
   methodsFrom,
@@ -11,10 +15,6 @@ import {
   type TaskContainers,
 } from '../../model/cluster-api.js';
 import { knownFeatures, type Features } from '../../model/features/features.js';
-import type { Clock } from '../../lib/clock.js';
-import type { Log } from '../../lib/log.js';
-import type { Random } from '../../lib/random.js';
-import { inSlices } from '../../lib/slices.js';
 import type { ExplainTaskResponse } from '../../proto/gen/swarm/v1/ExplainTaskResponse.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { CallRow } from '../../proto/rpc/calls.js';
@@ -22,53 +22,53 @@ import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { isForReaders } from '../../proto/rpc/policy.js';
 import type { Dialer } from '../../proto/rpc/transport.js';
 import type { Task } from '../../proto/types.js';
-import { guarded } from '../access/guard.js';
-import { StoredGrants } from '../access/stored-grants.js';
-import { requestCheck } from '../features/guards.js';
-import { FilesetApi, type FilesetOptions } from '../filesets/requests.js';
-import { findHostPaths } from '../host-paths/find.js';
-import { withFreshPaths } from '../host-paths/preview.js';
-import type { MergedLogs } from '../logs/merged-logs.js';
-import type { GroupMember } from '../members/group.js';
-import { notLeader } from '../not-leader.js';
-import { rebalance } from '../rebalance/rebalance.js';
-import { resolveNode } from '../resolve.js';
-import { previewDrain } from '../scheduler/drain-preview.js';
-import { explainTask } from '../scheduler/explain.js';
+import { issueApiCertificate } from '../access/roles/api-certificates.js';
+import { GrantApi } from '../access/roles/grants.js';
+import { guarded } from '../access/roles/guard.js';
+import { StoredGrants } from '../access/roles/stored-grants.js';
+import type { CallNode } from '../access/tunnels/node-calls.js';
+import { requestCheck } from '../cluster/features/guards.js';
+import type { GroupMember } from '../cluster/members/group.js';
+import { NodeApi } from '../cluster/members/node-requests.js';
+import { BackupApi } from '../data/backups/requests.js';
+import { BackupTargetApi } from '../data/backups/target-requests.js';
+import { FilesetApi, type FilesetOptions } from '../data/filesets/requests.js';
+import { findHostPaths } from '../data/host-paths/find.js';
+import { withFreshPaths } from '../data/host-paths/preview.js';
+import { moveVolume, previewMove } from '../data/volumes/move-requests.js';
+import { NodeFindings } from '../data/volumes/node-findings.js';
+import { VolumeApi } from '../data/volumes/requests.js';
+import { notLeader } from '../loops/not-leader.js';
+import { SilenceApi } from '../monitoring/alerts/silence-requests.js';
+import { AlertChannelApi } from '../monitoring/channels/requests.js';
+import type { MergedLogs } from '../monitoring/logs/merged-logs.js';
+import { purgeLogs } from '../monitoring/logs/purge-requests.js';
+import { clientsOf, forwardLogs, hasOlderAgents, serveLogs } from '../monitoring/logs/requests.js';
+import { DnsZoneApi } from '../routes/dns/requests.js';
+import { setMaintenance } from '../routes/networks/maintenance.js';
+import { NetworkApi } from '../routes/networks/requests.js';
+import { listRoutes } from '../routes/networks/routes.js';
+import { whileAllowed, whyRefused, type Audience } from '../rules/objects/callers.js';
+import { findContainer, findNode, listContainers, whyVolumeClosed } from '../rules/objects/containers.js';
+import { onlyRoots, shownTask } from '../rules/objects/redact.js';
+import { resolveNode } from '../rules/objects/resolve.js';
+import { StackApi } from '../services/deploys/stack-requests.js';
+import { resolveImage, type Registry } from '../services/images/digests.js';
+import { rebalance } from '../services/rebalance/rebalance.js';
+import { configApi, secretApi } from '../services/requests/payload-api.js';
+import { previewOf } from '../services/requests/preview.js';
+import { ServiceApi } from '../services/requests/services.js';
+import { setStopped } from '../services/requests/stop-start.js';
+import { TaskApi } from '../services/requests/tasks.js';
+import { revisionNeeds } from '../services/revisions/needs.js';
+import { prepareRun, endRun, followRun } from '../services/runs/requests.js';
+import { previewDrain } from '../services/scheduler/drain-preview.js';
+import { explainTask } from '../services/scheduler/explain.js';
 import { signed } from '../store/origin.js';
 import type { Store } from '../store/types.js';
-import { AlertChannelApi } from './alert-channels.js';
-import { issueApiCertificate } from './api-certificates.js';
-import { BackupTargetApi } from './backup-targets.js';
-import { BackupApi } from './backups.js';
-import { whileAllowed, whyRefused, type Audience } from './callers.js';
-import { DnsZoneApi } from './dns-zones.js';
-import { GrantApi } from './grants.js';
 import { getHealth, type HealthOptions } from './health.js';
-import { resolveImage, type Registry } from './images.js';
-import { purgeLogs } from './log-purges.js';
-import { setMaintenance } from './maintenance.js';
-import { NetworkApi } from './networks.js';
-import { NodeFindings } from './node-findings.js';
-import { NodeApi } from './nodes.js';
-import { configApi, secretApi } from './payload-api.js';
-import { previewOf } from './preview.js';
-import { onlyRoots, shownTask } from './redact.js';
-import { listRoutes } from './routes.js';
-import { clientsOf, forwardLogs, hasOlderAgents, serveLogs } from './service-logs.js';
-import { ServiceApi } from './services.js';
 import { SettingsApi } from './settings.js';
-import { SilenceApi } from './silences.js';
-import { StackApi } from './stacks.js';
-import { prepareRun, endRun, followRun } from './runs.js';
-import { setStopped } from './stop-start.js';
-import { TaskApi } from './tasks.js';
-import { revisionNeeds } from '../revisions/needs.js';
 import { nodeQuestions, planReboot, updateNode, type LeaderOptions } from './through-leader.js';
-import { findContainer, findNode, listContainers, whyVolumeClosed } from '../tunnels/containers.js';
-import type { CallNode } from '../volumes/node-calls.js';
-import { moveVolume, previewMove } from './volume-moves.js';
-import { VolumeApi } from './volumes.js';
 import { serveWatch } from './watch.js';
 
 interface Options extends LeaderOptions, HealthOptions {
@@ -97,7 +97,7 @@ interface Options extends LeaderOptions, HealthOptions {
 /**
  * The control API of one manager. Every manager serves it. Each call sees everything that was committed before it
  * began, and writes go to the leader. proto/rpc/policy.ts has already decided which nodes may call, and
- * manager/access/ decides what the roles of users allow.
+ * manager/access/roles/ decides what the roles of users allow.
  */
 export function clusterApi(options: Options): ClusterApi {
   const methods = methodsFrom((row) => (request, call, sink) => {

@@ -6,8 +6,8 @@ import type { ControlHandlers } from '../../proto/gen/swarm/v1/Control.js';
 import { CALLS } from '../../proto/rpc/calls.js';
 import { contextOf, endWithError, unary } from '../../proto/rpc/handlers.js';
 import { isListMethod, LISTS } from '../../proto/rpc/lists.js';
+import { isForwarded } from '../monitoring/logs/requests.js';
 import { slicedList, wholeList } from './grpc-lists.js';
-import { isForwarded } from './service-logs.js';
 
 /** The same methods, except that one becomes `never` if its answer has a field that its message lacks. */
 type Sendable = {

@@ -8,9 +8,9 @@ import { healthOf } from '../../model/health/report.js';
 import { timesOf } from '../../model/health/times.js';
 import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import { unary } from '../../proto/rpc/client.js';
-import type { GroupMember } from '../members/group.js';
+import type { GroupMember } from '../cluster/members/group.js';
+import { whyRefused } from '../rules/objects/callers.js';
 import type { Store } from '../store/types.js';
-import { whyRefused } from './callers.js';
 import type { LeaderOptions } from './through-leader.js';
 
 const LEADER_TIMEOUT_MS = 5_000;

@@ -12,8 +12,8 @@ import { storedNode } from '../../proto/objects.js';
 import type { Caller } from '../../proto/rpc/caller.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { Node } from '../../proto/types.js';
-import { notLeader } from '../not-leader.js';
-import { servePlanReboot, type RebootOptions } from '../reboots/requests.js';
+import { notLeader } from '../loops/not-leader.js';
+import { servePlanReboot, type RebootOptions } from '../services/reboots/requests.js';
 import type { LeaderLink } from './leader-link.js';
 
 /** Requests to all nodes. Only the leader can make them, since it knows where their sessions are. */

@@ -1,15 +1,15 @@
-import type { Sink } from '../../model/cluster-api.js';
-import { STACK_LABEL } from '../../model/labels.js';
 import { atEndOfTurn, sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { SLICE_ITEMS } from '../../lib/listing.js';
-import { hasCode, swarmError } from '../../lib/errors.js';
+import type { Sink } from '../../model/cluster-api.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import type { WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../../proto/gen/swarm/v1/WatchRequest.js';
 import type { Service, Task } from '../../proto/types.js';
+import { shownService, shownTask, stackRevisionSummary, withoutData } from '../rules/objects/redact.js';
 import { isRemoved, type PayloadKind } from '../store/references.js';
 import type { Store, StoreEvent, StoreView } from '../store/types.js';
-import { shownService, shownTask, stackRevisionSummary, withoutData } from './redact.js';
 
 export interface WatchSink extends Sink<WatchEventInput> {
   /** Ends the watch with `error`. */

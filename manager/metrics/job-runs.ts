@@ -2,13 +2,13 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import { slotOf } from '../../model/convergence/observed.js';
+import { currentIteration, isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
 import { jobSize } from '../../model/service/mode.js';
 import { isWanted } from '../../model/task/state.js';
 import type { Service, Task } from '../../proto/types.js';
-import { currentIteration, isGlobal, isJob, isOfCurrentRun } from '../../model/service/job-runs.js';
-import type { Moment } from '../orchestrator/plan.js';
-import { slotState } from '../orchestrator/slot.js';
-import { endedByItself, hasEnded, isLost } from '../orchestrator/task.js';
+import type { Moment } from '../rules/tasks/plan.js';
+import { endedByItself, hasEnded, isLost } from '../rules/tasks/task.js';
+import { slotState } from '../services/orchestrator/slot.js';
 import type { Commit, StoreView } from '../store/types.js';
 import type { Outcome } from './outcomes.js';
 

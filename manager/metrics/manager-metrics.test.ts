@@ -4,7 +4,7 @@ import { must } from '../../lib/assert.js';
 import { SimClock, type Clock } from '../../lib/clock.js';
 import { metricsText } from '../../lib/metrics.js';
 import { Announced } from '../../raft/announced.js';
-import { BackupWorld } from '../backups/testing/backup-world.js';
+import { BackupWorld } from '../data/backups/testing/backup-world.js';
 import type { Store } from '../store/types.js';
 import { DeployWorld, shop } from '../testing/deploys.js';
 import { startCluster, until, type TestHost } from '../testing/managers.js';

@@ -2,8 +2,8 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { taskReason } from '../../model/reasons.js';
 import type { BackupTarget, Service, StackRevision, Task, UpdateStatus, Volume } from '../../proto/types.js';
+import { managersBackup } from '../monitoring/timeline/derive/volumes.js';
 import type { StoreEvent } from '../store/types.js';
-import { managersBackup } from '../timeline/derive/volumes.js';
 
 /** All are known in advance, so that each series begins with 0. Otherwise Prometheus would miss its first step. */
 export const OUTCOMES = {

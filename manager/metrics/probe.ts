@@ -1,10 +1,10 @@
 /** What a manager lets its metrics see. It is the only file here that a daemon without `--metrics` loads. */
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { RaftNode } from '../../raft/node.js';
-import type { Dispatcher } from '../dispatcher/dispatcher.js';
+import type { Dispatcher } from '../cluster/dispatcher/dispatcher.js';
+import type { RecentRequests } from '../monitoring/usage/recent-requests.js';
+import type { RecentUse } from '../monitoring/usage/recent-use.js';
 import type { Proposer, Store } from '../store/types.js';
-import type { RecentRequests } from '../usage/recent-requests.js';
-import type { RecentUse } from '../usage/recent-use.js';
 
 export interface Probe {
   store: Pick<Store, 'view' | 'watch'>;

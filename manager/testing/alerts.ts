@@ -4,8 +4,8 @@ import { silentLog } from '../../lib/log.js';
 import { NO_ERROR } from '../../model/reasons.js';
 import { makeAlertChannel } from '../../proto/alert-objects.js';
 import type { Notice, Task } from '../../proto/types.js';
-import { IncidentLoop } from '../alerts/incident-loop.js';
-import { Sightings } from '../alerts/sightings.js';
+import { IncidentLoop } from '../monitoring/alerts/incident-loop.js';
+import { Sightings } from '../monitoring/alerts/sightings.js';
 import { apiWith } from './api.js';
 import { DeployWorld } from './deploys.js';
 

@@ -1,8 +1,8 @@
 import { atOnce } from '../../lib/slices.js';
+import { AddressTable } from '../routes/allocator/address-table.js';
+import { allocate, type Due } from '../routes/allocator/decide.js';
 import { fitTransaction } from '../store/transaction.js';
 import type { Store, StoreView } from '../store/types.js';
-import { AddressTable } from '../allocator/address-table.js';
-import { allocate, type Due } from '../allocator/decide.js';
 
 export function tableOf(view: StoreView): AddressTable {
   const table = new AddressTable(view);

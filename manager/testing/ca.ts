@@ -7,6 +7,7 @@ import { SystemClock, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
+import { isReader } from '../../model/node/readers.js';
 import { NodeCa } from '../../proto/load.js';
 import { makeNode } from '../../proto/objects.js';
 import { LiveIdentity, type Identity } from '../../proto/rpc/identity.js';
@@ -20,16 +21,15 @@ import {
   SIGNATURE_ALGORITHM,
   X509CertificateGenerator,
 } from '../../proto/x509.js';
+import { createCluster, rootOf } from '../access/ca/cluster.js';
+import { wasDemoted } from '../access/ca/demoted.js';
+import type { SignRequest } from '../access/ca/external.js';
+import { crossSign, issue, type Root } from '../access/ca/issue.js';
+import { nodeCaHandlers } from '../access/ca/node-ca.js';
+import { NodeClocks } from '../access/ca/node-clocks.js';
+import { issueForSelf } from '../access/ca/sign.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import { storeWith } from './store.js';
-import { createCluster, rootOf } from '../ca/cluster.js';
-import { issueForSelf } from '../ca/sign.js';
-import type { SignRequest } from '../ca/external.js';
-import { crossSign, issue, type Root } from '../ca/issue.js';
-import { nodeCaHandlers } from '../ca/node-ca.js';
-import { wasDemoted } from '../ca/demoted.js';
-import { isReader } from '../../model/node/readers.js';
-import { NodeClocks } from '../usage/node-clocks.js';
 
 const random = new SystemRandom();
 

@@ -4,8 +4,8 @@ import { canaryPhase, isUp } from '../../model/service/canary.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Task } from '../../proto/types.js';
-import { promotion } from '../control/promotion.js';
-import { isServing } from '../sessions/networks/records.js';
+import { isServing } from '../cluster/sessions/networks/records.js';
+import { promotion } from '../services/requests/promotion.js';
 import { World } from './orchestrator.js';
 
 export const BLUE_GREEN = { tasks: 0, traffic: 0 };

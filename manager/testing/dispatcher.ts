@@ -3,17 +3,17 @@ import { must } from '../../lib/assert.js';
 import { SimClock, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
+import type { AgentMessage } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { codec } from '../../proto/messages.js';
-import type { AgentMessage } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import { makeNode, makeNodeDescription, makeService, makeTask } from '../../proto/objects.js';
 import type { NodeState, Task, TaskState } from '../../proto/types.js';
-import { storeWith } from './store.js';
+import { agentLinks } from '../agent-links.js';
+import type { Wire } from '../cluster/sessions/session.js';
+import type { AgentSession, Arrival, Sessions } from '../cluster/sessions/sessions.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
-import { agentLinks } from '../agent-links.js';
-import type { AgentSession, Arrival, Sessions } from '../sessions/sessions.js';
-import type { Wire } from '../sessions/session.js';
+import { storeWith } from './store.js';
 
 export const ADDR = '10.0.0.1';
 

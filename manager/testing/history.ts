@@ -5,9 +5,9 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { UpdateServiceRequest } from '../../proto/gen/swarm/v1/UpdateServiceRequest.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
-import { ServiceApi } from '../control/services.js';
-import { reap, slotRef } from '../orchestrator/reap.js';
-import { RevisionRecorder } from '../revisions/recorder.js';
+import { reap, slotRef } from '../services/orchestrator/reap.js';
+import { ServiceApi } from '../services/requests/services.js';
+import { RevisionRecorder } from '../services/revisions/recorder.js';
 import { World } from './orchestrator.js';
 
 export const image = (name: string, registry_auth = '') => ({

@@ -4,8 +4,8 @@ import { FEATURE_LEVEL } from '../../lib/version.js';
 import type { PathFinding } from '../../model/host-paths/calls.js';
 import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeNode } from '../../proto/objects.js';
-import { HostPathSurveyor } from '../host-paths/surveyor.js';
-import type { CallNode } from '../volumes/node-calls.js';
+import type { CallNode } from '../access/tunnels/node-calls.js';
+import { HostPathSurveyor } from '../data/host-paths/surveyor.js';
 import { VolumeCluster, type Wish } from './volume-cluster.js';
 
 /** "/a" mounts a path, "/a:ro" read-only, and "/a:create" with `create_host_path`. "a" is a volume. */

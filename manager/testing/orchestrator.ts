@@ -1,25 +1,25 @@
 import { SimClock, rfc3339, type Millis } from '../../lib/clock.js';
-import { SeededRandom } from '../../lib/random.js';
 import { newId } from '../../lib/id.js';
+import { SeededRandom } from '../../lib/random.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
 import { NO_ERROR } from '../../model/reasons.js';
-import { makeCluster, makeNetwork, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
-import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
 import { isAfter, isTerminal, isWanted } from '../../model/task/state.js';
+import type { NodeInput } from '../../proto/gen/swarm/v1/Node.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import { makeCluster, makeNetwork, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { Service, Task, TaskState } from '../../proto/types.js';
-import { allocateAll } from './allocator.js';
-import { changeOf, rollbackOf } from '../control/service-changes.js';
-import { withRevision, type Origin } from '../revisions/service-history.js';
-import { setStopped } from '../control/stop-start.js';
-import { localStore } from './store.js';
-import { fitTransaction } from '../store/transaction.js';
+import { changeOf, rollbackOf } from '../rules/specs/service-changes.js';
+import { withRevision, type Origin } from '../rules/specs/service-history.js';
+import type { CanaryAnswers } from '../rules/tasks/plan.js';
+import { isLost } from '../rules/tasks/task.js';
+import { reconcile } from '../services/orchestrator/reconcile.js';
+import type { ZoneWarning } from '../services/orchestrator/zone-check.js';
+import { setStopped } from '../services/requests/stop-start.js';
 import type { MemoryStore } from '../store/memory-store.js';
+import { fitTransaction } from '../store/transaction.js';
 import type { StoreChange } from '../store/types.js';
-import type { CanaryAnswers } from '../orchestrator/plan.js';
-import { reconcile } from '../orchestrator/reconcile.js';
-import { isLost } from '../orchestrator/task.js';
-import type { ZoneWarning } from '../orchestrator/zone-check.js';
+import { allocateAll } from './allocator.js';
+import { localStore } from './store.js';
 
 /** The states that a healthy task goes through on its node. */
 const WAY_UP: Partial<Record<TaskState, TaskState>> = {

@@ -5,7 +5,7 @@ import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskMove } from '../../proto/gen/swarm/v1/TaskMove.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Service, Task } from '../../proto/types.js';
-import { planMoves } from '../rebalance/plan.js';
+import { planMoves } from '../services/rebalance/plan.js';
 import { emptyTables } from '../store/kinds.js';
 
 /** For tests: nodes and running tasks, without a store. */

@@ -1,16 +1,16 @@
 /** For tests: a scheduler with a local store, controlled by lines of text. testdata/*.txt shows the commands. */
-import type { Command } from '../../lib/testing/datadriven.js';
 import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
+import type { Command } from '../../lib/testing/datadriven.js';
 import type { GenericResourceInput } from '../../proto/gen/swarm/v1/GenericResource.js';
 import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import { makeNode, makeService, makeTask } from '../../proto/objects.js';
 import type { Availability, NodeState, Task, TaskState } from '../../proto/types.js';
-import { localStore } from './store.js';
+import { Scheduler } from '../services/scheduler/scheduler.js';
 import type { StoreChange } from '../store/types.js';
-import { Scheduler } from '../scheduler/scheduler.js';
+import { localStore } from './store.js';
 
 const GIB = 2 ** 30;
 

@@ -1,7 +1,7 @@
 import type { Millis } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../proto/x509.js';
-import { createRoot, issueForApi } from '../ca/issue.js';
+import { createRoot, issueForApi } from '../access/ca/issue.js';
 
 export const SITE_LIFETIME: Millis = 90 * 86_400_000;
 

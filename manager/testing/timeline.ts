@@ -13,9 +13,9 @@ import type { TimelineEntry } from '../../model/timeline/types.js';
 import type { TimelineRequest } from '../../proto/gen/swarm/v1/TimelineRequest.js';
 import { makeCluster } from '../../proto/objects.js';
 import { testCipher } from '../../raft/testing/cipher.js';
+import type { TimelineCalls } from '../monitoring/timeline/gaps.js';
+import { Timeline, type TimelineOptions } from '../monitoring/timeline/timeline.js';
 import { MemoryStore } from '../store/memory-store.js';
-import type { TimelineCalls } from '../timeline/gaps.js';
-import { Timeline, type TimelineOptions } from '../timeline/timeline.js';
 import { localStore } from './store.js';
 
 export const localCall = (signal = new AbortController().signal) => ({ caller: { kind: 'local' }, signal }) as const;

@@ -10,10 +10,10 @@ import { SeededRandom } from '../../lib/random.js';
 import type { Usage } from '../../model/usage/history.js';
 import type { GetUsageRequest } from '../../proto/gen/swarm/v1/GetUsageRequest.js';
 import { testCipher } from '../../raft/testing/cipher.js';
+import type { UsageCalls } from '../monitoring/usage/history/copies.js';
+import { UsageHistory } from '../monitoring/usage/history/history.js';
 import type { MemoryStore } from '../store/memory-store.js';
 import type { StoreChange } from '../store/types.js';
-import type { UsageCalls } from '../usage/history/copies.js';
-import { UsageHistory } from '../usage/history/history.js';
 import { storeWith } from './store.js';
 import { localCall } from './timeline.js';
 

@@ -7,16 +7,16 @@ import type { NodeSpecInput } from '../../proto/gen/swarm/v1/NodeSpec.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { OnLoss, ServiceSpec, Task, TaskState, VolumeOperation } from '../../proto/types.js';
-import { changeOf } from '../control/service-changes.js';
-import { Orchestrator } from '../orchestrator/orchestrator.js';
-import { isLost } from '../orchestrator/task.js';
-import { TaskReaper } from '../orchestrator/task-reaper.js';
-import { Scheduler } from '../scheduler/scheduler.js';
+import type { AskNode } from '../data/volumes/ask-node.js';
+import { VolumeSurveyor } from '../data/volumes/surveyor.js';
+import { VolumeTracker } from '../data/volumes/tracker.js';
+import { changeOf } from '../rules/specs/service-changes.js';
+import { isLost } from '../rules/tasks/task.js';
+import { ended, updated, withOperation } from '../rules/volumes/operation.js';
+import { Orchestrator } from '../services/orchestrator/orchestrator.js';
+import { TaskReaper } from '../services/orchestrator/task-reaper.js';
+import { Scheduler } from '../services/scheduler/scheduler.js';
 import type { StoreChange } from '../store/types.js';
-import type { AskNode } from '../volumes/ask-node.js';
-import { ended, updated, withOperation } from '../volumes/operation.js';
-import { VolumeSurveyor } from '../volumes/surveyor.js';
-import { VolumeTracker } from '../volumes/tracker.js';
 import { VolumeStore } from './volumes.js';
 
 export interface Wish extends ServiceSpecInput {

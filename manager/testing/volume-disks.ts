@@ -1,11 +1,11 @@
 import { swarmError } from '../../lib/errors.js';
 import type { RequestOf } from '../../model/volume/calls/calls.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
-import { VolumeApi } from '../control/volumes.js';
-import { askNode } from '../volumes/ask-node.js';
-import type { CallNode } from '../volumes/node-calls.js';
-import { NodeSurveyor } from '../volumes/node-surveyor.js';
-import { VolumeSurveyor } from '../volumes/surveyor.js';
+import type { CallNode } from '../access/tunnels/node-calls.js';
+import { askNode } from '../data/volumes/ask-node.js';
+import { NodeSurveyor } from '../data/volumes/node-surveyor.js';
+import { VolumeApi } from '../data/volumes/requests.js';
+import { VolumeSurveyor } from '../data/volumes/surveyor.js';
 import type { VolumeStore } from './volumes.js';
 
 /** For tests: what the nodes have under the names of volumes, with both surveyors and the users' requests. */

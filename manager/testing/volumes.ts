@@ -7,7 +7,7 @@ import type { TaskInput } from '../../proto/gen/swarm/v1/Task.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
 import { makeCluster, makeNode, makeService, makeTask, makeVolume } from '../../proto/objects.js';
 import type { NodeState, Task, Volume } from '../../proto/types.js';
-import type { LoopOptions } from '../keyed-loop.js';
+import type { LoopOptions } from '../loops/keyed-loop.js';
 import type { StoreChange } from '../store/types.js';
 import { localStore } from './store.js';
 

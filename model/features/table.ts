@@ -1,6 +1,6 @@
 /**
  * The features that not every version knows. Each new kind of object, and each new field or value of a specification,
- * needs a row here: table.test.ts fails without it. Managers and the scheduler do the rest (manager/features).
+ * needs a row here: table.test.ts fails without it. Managers and the scheduler do the rest (manager/cluster/features).
  */
 
 export interface Feature {

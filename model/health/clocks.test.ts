@@ -3,7 +3,7 @@ import test from 'node:test';
 import { DAY, HOUR, rfc3339, SimClock, SystemClock, type Millis } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
 import { inSlices } from '../../lib/slices.js';
-import { createRoot } from '../../manager/ca/issue.js';
+import { createRoot } from '../../manager/access/ca/issue.js';
 import { forge } from '../../manager/testing/ca.js';
 import { storeWith } from '../../manager/testing/store.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../lib/clock.js';
-import { NODES, World } from '../../manager/certificates/testing/world.js';
+import { NODES, World } from '../../manager/routes/certificates/testing/world.js';
 import { makeNode } from '../../proto/objects.js';
 import { ADDRESS_LABEL } from '../dns/addresses.js';
 import { recordAdvice } from './dead-records.js';

@@ -1,4 +1,4 @@
-/** Reports images that can be neither pulled nor copied, before a task needs them. manager/images finds them. */
+/** Reports images that can be neither pulled nor copied, before a task needs them. manager/services/images finds them. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ServiceSpec } from '../../proto/types.js';

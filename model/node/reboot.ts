@@ -1,4 +1,4 @@
-/** What a planned reboot (`Node.reboot`) means for others. manager/reboots leads it through its states. */
+/** What a planned reboot (`Node.reboot`) means for others. manager/services/reboots leads it through its states. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import type { Reboot } from '../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../proto/types.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { DAY } from '../../lib/clock.js';
-import { ownCertificate } from '../../manager/certificates/testing/own-certificate.js';
+import { ownCertificate } from '../../manager/routes/certificates/testing/own-certificate.js';
 import { checkSitePem, readSitePem } from './certificate-pem.js';
 
 const NOW = Date.UTC(2026, 0, 1);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { makeEntry } from '../../manager/timeline/entry.js';
+import { makeEntry } from '../../manager/monitoring/timeline/entry.js';
 import { makeService } from '../../proto/objects.js';
 import { changesBefore, surroundingsOf } from './before.js';
 import type { Note } from './types.js';

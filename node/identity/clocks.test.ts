@@ -7,7 +7,7 @@ import { connect as connectTls } from 'node:tls';
 import { DAY, SimClock, SystemClock, type Millis } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
-import { createRoot, type Root, type Subject } from '../../manager/ca/issue.js';
+import { createRoot, type Root, type Subject } from '../../manager/access/ca/issue.js';
 import { forge, startCa } from '../../manager/testing/ca.js';
 import { Control } from '../../proto/load.js';
 import { makeNode } from '../../proto/objects.js';

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SystemClock } from '../../lib/clock.js';
 import { SystemRandom } from '../../lib/random.js';
-import { createCluster } from '../../manager/ca/cluster.js';
-import { issueForSelf } from '../../manager/ca/sign.js';
+import { createCluster } from '../../manager/access/ca/cluster.js';
+import { issueForSelf } from '../../manager/access/ca/sign.js';
 import type { Identity } from '../../proto/rpc/identity.js';
 import { expiryOf, loadIdentity, saveIdentity } from './files.js';
 

@@ -5,7 +5,7 @@ import { SystemClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { SystemRandom } from '../../lib/random.js';
 import { startCa, type TestCa } from '../../manager/testing/ca.js';
-import { rotateJoinToken } from '../../manager/ca/tokens.js';
+import { rotateJoinToken } from '../../manager/access/ca/tokens.js';
 import { LiveIdentity } from '../../proto/rpc/identity.js';
 import { join } from './join.js';
 import { throughManagers } from './renewal.js';

@@ -13,7 +13,7 @@ import { SwarmError, swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom, SystemRandom } from '../../lib/random.js';
 import { assertEvery } from '../../lib/testing/every.js';
-import { renewOwnCertificate } from '../../manager/ca/node-ca.js';
+import { renewOwnCertificate } from '../../manager/access/ca/node-ca.js';
 import { forge, startCa, type TestCa } from '../../manager/testing/ca.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { Dispatcher } from '../../proto/load.js';

@@ -13,7 +13,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { openSealed, seal, SEAL_KEY_BYTES } from '../../lib/seal.js';
-import type { ManagerKeys } from '../../manager/keys.js';
+import type { ManagerKeys } from '../../manager/cluster/members/keys.js';
 import { KeyRing, newDataKey, type DataKey } from '../../raft/key-ring.js';
 import { writeWithCopy } from '../state/copies.js';
 

@@ -6,7 +6,7 @@ import test from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { DAY, SimClock } from '../../lib/clock.js';
 import { SeededRandom } from '../../lib/random.js';
-import { standInCertificate, type KeyPair } from '../../manager/access/page-certificates.js';
+import { standInCertificate, type KeyPair } from '../../manager/access/roles/page-certificates.js';
 import { certificateFiles, swarmCertificate } from './certificate.js';
 
 test("page certificate: one's own is read again, but not used while only one of its files is new", async (t) => {

@@ -3,7 +3,11 @@ import { readFile } from 'node:fs/promises';
 import { DAY, isWithinLast, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
-import { standInCertificate, type KeyPair, type PageCertificates } from '../../manager/access/page-certificates.js';
+import {
+  standInCertificate,
+  type KeyPair,
+  type PageCertificates,
+} from '../../manager/access/roles/page-certificates.js';
 
 const RENEW_EVERY: Millis = 7 * DAY;
 

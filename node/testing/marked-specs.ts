@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
-import { readSpec } from '../../manager/control/service-writes.js';
+import { readSpec } from '../../manager/rules/specs/service-writes.js';
 import { hiddenSpec } from '../../model/access/hiding.js';
 import { blanks } from '../../proto/gen/blanks.js';
 import { fieldsOf } from '../../proto/messages.js';

@@ -1,6 +1,6 @@
 /**
  * Identifies the start of a node's daemon that a session belongs to. Managers use it to notice two machines that run as
- * one node (manager/dispatcher/clones.ts). It is metadata of the call.
+ * one node (manager/cluster/dispatcher/clones.ts). It is metadata of the call.
  */
 import { Metadata } from '@grpc/grpc-js';
 

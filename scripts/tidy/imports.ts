@@ -23,6 +23,37 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
   node: ['web', 'manager', 'agent', 'api', 'host', 'raft', 'model', 'engine', 'proto', 'lib'],
 };
 
+/** The folders of manager/ and their parts, the lowest first. Each may import those before it (manager/README.md). */
+const MANAGER_LAYERS: Record<string, readonly string[]> = {
+  store: [],
+  loops: [],
+  rules: ['objects', 'tasks', 'networks', 'volumes', 'placement', 'validate', 'specs'],
+  access: ['ca', 'tunnels', 'roles'],
+  cluster: ['features', 'members', 'sessions', 'dispatcher', 'recovery'],
+  data: ['volumes', 'host-paths', 'filesets', 'backups'],
+  monitoring: ['logs', 'timeline', 'usage', 'channels', 'alerts'],
+  routes: ['allocator', 'networks', 'outbound', 'dns', 'certificates'],
+  services: [
+    'revisions',
+    'orchestrator',
+    'scheduler',
+    'rebalance',
+    'reboots',
+    'images',
+    'autoscale',
+    'auto-update',
+    'deploys',
+    'runs',
+    'cleanup',
+    'requests',
+  ],
+  metrics: [],
+  control: [],
+};
+const MANAGER_ORDER = Object.entries(MANAGER_LAYERS).flatMap(([layer, parts]) =>
+  parts.length === 0 ? `manager/${layer}/` : parts.map((part) => `manager/${layer}/${part}/`),
+);
+
 interface Import {
   from: string;
   to: string;
@@ -51,7 +82,7 @@ export function checkImports(files: readonly ProjectFile[]): Finding[] {
   const imports = sources
     .flatMap((file) => importsOf(file))
     .map((each) => (paths.has(`${each.to}x`) ? { ...each, to: `${each.to}x` } : each));
-  return [...wrongDirections(imports), ...cycles(imports)];
+  return [...wrongDirections(imports), ...wrongLayers(imports), ...cycles(imports)];
 }
 
 function wrongDirections(imports: readonly Import[]): Finding[] {
@@ -67,6 +98,18 @@ function wrongDirections(imports: readonly Import[]): Finding[] {
     findings.push({ path: from, line, message: `imports ${to}, but ${folderOf(from)} may import ${others}` });
   }
   return findings;
+}
+
+function wrongLayers(imports: readonly Import[]): Finding[] {
+  // The files at the top combine all parts.
+  const rankOf = (path: string): number =>
+    posix.dirname(path) === 'manager' ? Infinity : MANAGER_ORDER.findIndex((part) => path.startsWith(part));
+  return imports.flatMap(({ from: path, to, line }) => {
+    if (folderOf(path) !== 'manager' || folderOf(to) !== 'manager' || isForTests(path) || isForTests(to)) return [];
+    const unplaced = [path, to].find((each) => rankOf(each) < 0);
+    if (unplaced) return { path, line, message: `give ${posix.dirname(unplaced)} a place in MANAGER_LAYERS` };
+    return rankOf(to) > rankOf(path) ? { path, line, message: `imports ${to}, which is in a higher layer` } : [];
+  });
 }
 
 /** Returns one finding for each import that closes a cycle, by a depth-first search. */

@@ -35,6 +35,20 @@ test('imports: a folder imports only what is below it', () => {
   ]);
 });
 
+test('imports: inside manager/, each folder has a place, and imports only lower ones', () => {
+  const findings = checkImports([
+    file('manager/manager.ts', "import './control/api.js';", "import './new/a.js';"),
+    file('manager/data/backups/a.ts', "import '../volumes/b.js';", "import '../../options.js';"),
+    file('manager/data/volumes/c.ts', "import '../backups/d.js';"),
+    file('manager/data/volumes/c.test.ts', "import '../backups/d.js';"),
+  ]);
+  assert.deepEqual(lines(findings), [
+    'manager/manager.ts:2: give manager/new a place in MANAGER_LAYERS',
+    'manager/data/backups/a.ts:2: imports manager/options.ts, which is in a higher layer',
+    'manager/data/volumes/c.ts:1: imports manager/data/backups/d.ts, which is in a higher layer',
+  ]);
+});
+
 test('imports: a cycle is reported once, with its path', () => {
   const findings = checkImports([
     file('raft/a.ts', "import './b.js';"),

@@ -2,10 +2,10 @@
 import { must } from '../../lib/assert.js';
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { clusterWithIngress } from '../../manager/allocator/ingress.js';
+import { clusterWithIngress } from '../../manager/routes/allocator/ingress.js';
 import type { Manager } from '../../manager/manager.js';
-import { roleOf } from '../../manager/members/role.js';
-import { foundRestoredIn } from '../../manager/recovery/offline.js';
+import { roleOf } from '../../manager/rules/objects/role.js';
+import { foundRestoredIn } from '../../manager/cluster/recovery/offline.js';
 import type { MemoryStore } from '../../manager/store/memory-store.js';
 import type { Commit, StoreView } from '../../manager/store/types.js';
 import { makeCluster, makeNode } from '../../proto/objects.js';

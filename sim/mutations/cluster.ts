@@ -31,12 +31,12 @@ const LEDGER = [
   'no last copy is removed',
   'all data in the end',
 ];
-const ANSWER = 'manager/volumes/answer.ts';
-const RECORDS = 'manager/volumes/records.ts';
-const ADDRESS_TABLE = 'manager/allocator/address-table.ts';
-const DEPENDENCIES = 'manager/sessions/dependencies.ts';
-const SESSION_NETWORKS = 'manager/sessions/networks/session-networks.ts';
-const PLAN = 'manager/members/plan.ts';
+const ANSWER = 'manager/data/volumes/answer.ts';
+const RECORDS = 'manager/rules/volumes/records.ts';
+const ADDRESS_TABLE = 'manager/routes/allocator/address-table.ts';
+const DEPENDENCIES = 'manager/cluster/sessions/dependencies.ts';
+const SESSION_NETWORKS = 'manager/cluster/sessions/networks/session-networks.ts';
+const PLAN = 'manager/cluster/members/plan.ts';
 
 export const clusterMutations: readonly ClusterMutation[] = [
   {
@@ -83,14 +83,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'does not remove the endpoints of other nodes',
-    file: 'manager/sessions/networks/record-log.ts',
+    file: 'manager/cluster/sessions/networks/record-log.ts',
     find: 'hasEarlier && this.wasShared',
     replace: 'false',
     seed: 1,
   },
   {
     title: 'resumes a session without what it has missed',
-    file: 'manager/sessions/networks/node-networks.ts',
+    file: 'manager/cluster/sessions/networks/node-networks.ts',
     find: 'this.#index = offered.index',
     replace: 'this.#index = projection.index',
     seed: 6,
@@ -104,14 +104,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'does not wait until nodes have a withdrawal in force',
-    file: 'manager/sessions/networks/confirmations.ts',
+    file: 'manager/cluster/sessions/networks/confirmations.ts',
     find: '!session.progress.isDoneWith(task_ids)',
     replace: 'false',
     seed: 32,
   },
   {
     title: "asks only the task's own manager about a withdrawal",
-    file: 'manager/dispatcher/withdrawal-rounds.ts',
+    file: 'manager/cluster/dispatcher/withdrawal-rounds.ts',
     find: 'new Set(this.#options.relays.values())',
     replace: 'new Set([round.asker])',
     seed: 148,
@@ -132,7 +132,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'does not tell proxies of the tasks of a new route',
-    file: 'manager/sessions/networks/projection.ts',
+    file: 'manager/cluster/sessions/networks/projection.ts',
     find: 'mayReroute || (old && changesStandby(old, service))',
     replace: 'old && changesStandby(old, service)',
     rules: ['routes as stored'],
@@ -140,7 +140,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'gives proxies tasks that do not serve',
-    file: 'manager/sessions/networks/route-records.ts',
+    file: 'manager/cluster/sessions/networks/route-records.ts',
     find: 'isServing(task, view)',
     replace: 'true',
     seed: 15,
@@ -154,14 +154,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'keeps its loops running when it no longer leads',
-    file: 'manager/leadership.ts',
+    file: 'manager/loops/leadership.ts',
     find: 'leading === this.#running',
     replace: 'leading === this.#running || this.#running',
     seed: 4,
   },
   {
     title: 'keeps its agents while it is cut off from the leader',
-    file: 'manager/sessions/uplink.ts',
+    file: 'manager/cluster/sessions/uplink.ts',
     find: 'this.#patience + 2 * delay()',
     replace: 'Infinity',
     seed: 157,
@@ -192,7 +192,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'calls the copy of a lost node stale after a restore',
-    file: 'manager/backups/restore.ts',
+    file: 'manager/data/backups/restore.ts',
     find: "operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost')",
     replace: 'stale(now)',
     rules: LEDGER,
@@ -208,7 +208,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   },
   {
     title: 'does not wait for a node with data after a recovery',
-    file: 'manager/volumes/survey.ts',
+    file: 'manager/data/volumes/survey.ts',
     find: "isStrict || (status.state !== 'down' && !round.isLate)",
     replace: "status.state !== 'down' && !round.isLate",
     also: {

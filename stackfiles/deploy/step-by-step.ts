@@ -1,6 +1,6 @@
 /**
  * Changes the services of a plan one after the other, from the command. That is the way for a deploy that can have no
- * revision. Otherwise the leader does the same (manager/deploys/steps.ts).
+ * revision. Otherwise the leader does the same (manager/services/deploys/steps.ts).
  */
 import { hasCode } from '../../lib/errors.js';
 import { isJob } from '../../model/service/mode.js';

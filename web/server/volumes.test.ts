@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { BackupWorld } from '../../manager/backups/testing/backup-world.js';
+import { BackupWorld } from '../../manager/data/backups/testing/backup-world.js';
 import { VolumeCluster } from '../../manager/testing/volume-cluster.js';
-import { updated } from '../../manager/volumes/operation.js';
+import { updated } from '../../manager/rules/volumes/operation.js';
 import { apiOf, pageOn } from './testing/twins.js';
 
 test('volume: its copies and tasks follow a move, and no command of its backups is sent', async (t) => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { SystemClock } from '../../../lib/clock.js';
 import { createLog } from '../../../lib/log.js';
-import { standIn } from '../../../manager/channels/testing/stand-ins.js';
+import { standIn } from '../../../manager/monitoring/channels/testing/stand-ins.js';
 import { startCluster } from '../../../manager/testing/managers.js';
 import { unary } from '../../../proto/rpc/client.js';
 import type { Io } from '../../app.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { makeEntry } from '../../../manager/timeline/entry.js';
-import { matches, queryOf } from '../../../manager/timeline/query.js';
+import { makeEntry } from '../../../manager/monitoring/timeline/entry.js';
+import { matches, queryOf } from '../../../manager/monitoring/timeline/query.js';
 import type { Note } from '../../../model/timeline/types.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 

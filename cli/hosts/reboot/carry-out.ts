@@ -1,4 +1,4 @@
-/** Reboots hosts, one after the other. The managers prepare each reboot, and end it (manager/reboots). */
+/** Reboots hosts, one after the other. The managers prepare each reboot, and end it (manager/services/reboots). */
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError, type SwarmError } from '../../../lib/errors.js';

@@ -11,7 +11,7 @@ import { pipeline, type Duplex } from 'node:stream';
 import test, { type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { DAY, SystemClock } from '../../../lib/clock.js';
-import { ownCertificate } from '../../../manager/certificates/testing/own-certificate.js';
+import { ownCertificate } from '../../../manager/routes/certificates/testing/own-certificate.js';
 import { folderFor } from '../testing/fake-nodejs.js';
 
 const CLIENT = `import { Mirror } from ${JSON.stringify(new URL('mirror.js', import.meta.url))};

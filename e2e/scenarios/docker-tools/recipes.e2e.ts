@@ -8,7 +8,7 @@ import { parse } from 'yaml';
 import { must } from '../../../lib/assert.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { SystemRandom } from '../../../lib/random.js';
-import { createRoot, issueForApi } from '../../../manager/ca/issue.js';
+import { createRoot, issueForApi } from '../../../manager/access/ca/issue.js';
 import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
 import { loadImage } from '../../images/load.js';
 import { caddyImage, etcdImage, pebbleImage, prometheusImage, traefikImage } from '../../images/servers.js';

@@ -13,10 +13,10 @@ import { HOUR, parseTime, SystemClock, type Millis } from '../../../lib/clock.js
 import { silentLog } from '../../../lib/log.js';
 import { SystemRandom } from '../../../lib/random.js';
 import { freePort } from '../../../lib/testing/free-port.js';
-import { connectByAcme } from '../../../manager/certificates/acme/connect.js';
-import { CertificateLoop } from '../../../manager/certificates/certificate-loop.js';
-import { NetworkProbe } from '../../../manager/certificates/probe.js';
-import { Sites } from '../../../manager/certificates/testing/sites.js';
+import { connectByAcme } from '../../../manager/routes/certificates/acme/connect.js';
+import { CertificateLoop } from '../../../manager/routes/certificates/certificate-loop.js';
+import { NetworkProbe } from '../../../manager/routes/certificates/probe.js';
+import { Sites } from '../../../manager/routes/certificates/testing/sites.js';
 import { acmeAccountOf } from '../../../model/route/settings.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';

@@ -1,4 +1,4 @@
-/** What a method of backups is to users. manager/backups/methods.ts has what each one does. */
+/** What a method of backups is to users. manager/data/backups/methods.ts has what each one does. */
 import type { BackupPolicy, ServiceSpec } from '../../../proto/types.js';
 
 export type MethodName = Exclude<BackupPolicy['method'], 'unset'>;

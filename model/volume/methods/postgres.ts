@@ -1,4 +1,4 @@
-/** The method that stores base backups of PostgreSQL, and its log. manager/backups/postgres/ does the work. */
+/** The method that stores base backups of PostgreSQL, and its log. manager/data/backups/postgres/ does the work. */
 import { limits } from '../../../lib/limits.js';
 import { formatSize } from '../../../lib/units.js';
 import { RECEIVERS_LABEL } from '../../labels.js';

@@ -1,10 +1,10 @@
 /** The answers of a zone's name server. They may only be refused with a DnsFailure, and none passes as signed. */
 import assert from 'node:assert/strict';
 import { encode, type Answer } from 'dns-packet';
-import { DnsFailure } from '../../../manager/dns/provider.js';
-import { recordOf } from '../../../manager/dns/providers/rfc2136.js';
-import { Signatures } from '../../../manager/dns/tsig.js';
-import { readMessage } from '../../../manager/dns/wire.js';
+import { DnsFailure } from '../../../manager/routes/dns/provider.js';
+import { recordOf } from '../../../manager/routes/dns/providers/rfc2136.js';
+import { Signatures } from '../../../manager/routes/dns/tsig.js';
+import { readMessage } from '../../../manager/routes/dns/wire.js';
 import { pick, some, type Target } from '../inputs.js';
 
 const name = 'shop.example.com';

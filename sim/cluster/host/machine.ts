@@ -1,7 +1,7 @@
 /** A machine: its engine, its kernel and its disk. */
 import { FakeHost } from '../../../agent/testing/network.js';
 import type { Manager } from '../../../manager/manager.js';
-import type { CallNode } from '../../../manager/volumes/node-calls.js';
+import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
 import { LiveIdentity } from '../../../proto/rpc/identity.js';
 import type { NodeRole } from '../../../proto/types.js';

@@ -2,7 +2,7 @@
 import { must } from '../../../lib/assert.js';
 import { sleep } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import type { CallNode, CallOptions } from '../../../manager/volumes/node-calls.js';
+import type { CallNode, CallOptions } from '../../../manager/access/tunnels/node-calls.js';
 import { UNKNOWN } from '../../../model/host-paths/calls.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import { isSameCopy } from '../../../model/volume/marks.js';

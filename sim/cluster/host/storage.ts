@@ -2,7 +2,7 @@
 import type { Database, Databases, Operation } from '../../../agent/database.js';
 import type { TaskFiles } from '../../../agent/dependencies/folder.js';
 import type { HistoryDb } from '../../../lib/history/sealed-db.js';
-import type { ManagerDisk } from '../../../manager/disk.js';
+import type { ManagerDisk } from '../../../manager/cluster/members/disk.js';
 import { MemoryStorage } from '../../../raft/storage-memory.js';
 import type { Process } from './process.js';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import test from 'node:test';
-import { BackupWorld } from '../../../manager/backups/testing/backup-world.js';
-import { standIn } from '../../../manager/channels/testing/stand-ins.js';
+import { BackupWorld } from '../../../manager/data/backups/testing/backup-world.js';
+import { standIn } from '../../../manager/monitoring/channels/testing/stand-ins.js';
 import { AlertWorld } from '../../../manager/testing/alerts.js';
 import { shop } from '../../../manager/testing/deploys.js';
 import { VolumeCluster } from '../../../manager/testing/volume-cluster.js';

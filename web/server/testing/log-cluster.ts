@@ -1,7 +1,7 @@
 /** For tests: the logs and the timeline of one service, in virtual time. `tail` and `since` work as in Docker. */
 import { parseTime, SimClock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
-import { makeEntry } from '../../../manager/timeline/entry.js';
+import { makeEntry } from '../../../manager/monitoring/timeline/entry.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
 import { periodOf } from '../../../model/logs/filter.js';
 import type { Note, TimelineEntry } from '../../../model/timeline/types.js';

@@ -1,0 +1,103 @@
+/** Creates a cluster's first object with its own root, and finds what signs certificates in a cluster. */
+import { nanosToMillis, type Millis, type Nanos } from '../../../lib/clock.js';
+import { newId } from '../../../lib/id.js';
+import type { Random } from '../../../lib/random.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
+import { rootDigest } from '../../../proto/join-token.js';
+import { makeCluster } from '../../../proto/objects.js';
+import { certificatesIn } from '../../../proto/rpc/roots.js';
+import type { Cluster } from '../../../proto/types.js';
+import { createRoot, type Root } from './issue.js';
+import { rotateJoinToken } from './tokens.js';
+import { locksManagers, newUnlockKey } from './unlock-key.js';
+
+// Docker's defaults (docker swarm update --help), except for the heartbeat: with Docker's 5 s, a lost node's tasks
+// would wait for 15 s. One message a second from each of a hundred nodes is nothing to a manager.
+const CERT_EXPIRY: Nanos = 90 * 24 * 3600e9;
+const HEARTBEAT_PERIOD: Nanos = 1e9;
+const TASK_HISTORY = 5;
+
+/**
+ * Returns a new cluster that is not stored yet. Values that `spec` leaves out, or sets to zero where zero makes no
+ * sense, get Docker's defaults.
+ */
+export async function createCluster(options: {
+  spec: ClusterSpecInput;
+  now: Millis;
+  random: Random;
+  addressing?: Pick<Cluster, 'default_addr_pool' | 'subnet_size' | 'data_path_port'>;
+}): Promise<Cluster> {
+  const { spec, now, random, addressing } = options;
+  const { network_encryption: encryption = 'unset' } = spec;
+  const id = newId(random);
+  const root = await createRoot(id, now, random);
+  const digest = rootDigest(root.certificatePem);
+  return makeCluster({
+    id,
+    spec: {
+      ...spec,
+      name: 'default',
+      task_history_retention_limit: spec.task_history_retention_limit ?? TASK_HISTORY,
+      heartbeat_period: spec.heartbeat_period || HEARTBEAT_PERIOD,
+      node_cert_expiry: spec.node_cert_expiry || CERT_EXPIRY,
+      on_loss: spec.on_loss === 'empty' ? 'empty' : 'wait',
+      network_encryption: encryption === 'unset' ? 'on' : encryption,
+    },
+    root_ca: {
+      certificate: Buffer.from(root.certificatePem),
+      key: Buffer.from(root.keyPem),
+      digest,
+      worker_join_token: rotateJoinToken(digest, random),
+      manager_join_token: rotateJoinToken(digest, random),
+    },
+    unlock_key: locksManagers(spec) ? newUnlockKey(random) : Buffer.alloc(0),
+    feature_level: FEATURE_LEVEL,
+    ...addressing,
+  });
+}
+
+/** Returns the root that join tokens name. */
+export function rootOf({ root_ca }: Cluster): Root {
+  return { certificatePem: root_ca.certificate.toString('utf8'), keyPem: root_ca.key.toString('utf8') };
+}
+
+export interface Signer extends Root {
+  /** Sent along with each certificate. */
+  chainPem: string;
+  /** External CAs that sign with this root. If there are none, the managers sign, and have its key. */
+  urls: readonly string[];
+}
+
+/** Returns what signs the certificates of nodes that know only one root. */
+export function presentSigner(cluster: Cluster): Signer {
+  const root = rootOf(cluster);
+  return { ...root, chainPem: '', urls: externalFor(cluster, root.certificatePem) };
+}
+
+/** Returns what signs the nodes' certificates at present. */
+export function signerOf(cluster: Cluster): Signer {
+  const { rotation } = cluster.root_ca;
+  if (!rotation) return presentSigner(cluster);
+  const [certificatePem, keyPem] = [rotation.certificate.toString('utf8'), rotation.key.toString('utf8')];
+  const chainPem = rotation.cross_signed.toString('utf8');
+  return { certificatePem, keyPem, chainPem, urls: externalFor(cluster, certificatePem) };
+}
+
+/** Returns the external CAs that sign with this root. */
+export function externalFor({ spec }: Pick<Cluster, 'spec'>, rootPem: string): string[] {
+  const root = onOneLine(rootPem);
+  return spec.external_cas.filter(({ ca_cert }) => onOneLine(ca_cert.toString('utf8')) === root).map(({ url }) => url);
+}
+/** Removes what openssl writes around a certificate. */
+const onOneLine = (pem: string): string => certificatesIn(pem).join('').replace(/\s/g, '');
+
+/** Returns the roots that nodes must trust, in PEM, the signing one first. */
+export function rootsOf(cluster: Cluster): string {
+  return [...new Set([signerOf(cluster).certificatePem, rootOf(cluster).certificatePem])].join('');
+}
+
+/** Returns the validity of a certificate that is issued in this cluster at `now`. */
+export function validityIn({ spec }: Cluster, now: Millis): { now: Millis; lifetime: Millis } {
+  return { now, lifetime: nanosToMillis(spec.node_cert_expiry || CERT_EXPIRY) };
+}

@@ -1,0 +1,122 @@
+/**
+ * Requests certificates from external certificate authorities, by the sign API of cfssl (POST, JSON, HTTPS), as
+ * swarmkit does. A manager presents its own certificate. The server must have a certificate of a root that the cluster
+ * trusts. Has no state. Callers must check every answer (sign.ts).
+ */
+import { request as httpsRequest } from 'node:https';
+import { must } from '../../../lib/assert.js';
+import { SystemClock, type Cancel, type Millis } from '../../../lib/clock.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Identity } from '../../../proto/rpc/identity.js';
+
+/** Less than a node waits for its certificate. */
+const TIMEOUT_MS: Millis = 4_000;
+/** Without any answer, all CAs have been asked after this time. */
+const PATIENCE_MS: Millis = 1_500;
+const systemClock = new SystemClock();
+
+export interface SignRequest {
+  /** PKCS #10, PEM. */
+  certificate_request: string;
+  hosts?: string[];
+  /** Replaces the subject of the request. */
+  subject?: { CN: string; names: { O?: string; OU?: string }[] };
+  /** Profile in cfssl's configuration. Default: cfssl's default profile. */
+  profile?: string;
+}
+
+export interface ExternalOptions {
+  /** Roots, in PEM, that may have signed the server's certificate. */
+  roots: string;
+  /** Undefined if this host has no certificate yet. */
+  identity: Identity | undefined;
+}
+
+/**
+ * Returns the certificate, in PEM, from the first of `urls` that signs. Asks the next one when one fails or does not
+ * answer soon, since the caller's timeout is too short for several dead ones. Throws EXTERNAL_CA with the error of the
+ * last one.
+ */
+export async function signExternally(
+  urls: readonly string[],
+  request: SignRequest,
+  options: ExternalOptions,
+): Promise<string> {
+  const body = JSON.stringify(request);
+  const over = new AbortController();
+  const signal = AbortSignal.any([over.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const failures: Error[] = [];
+  let asked = 0;
+  let failed = 0;
+  let cancel: Cancel = () => undefined;
+  const signed = new Promise<string>((resolve, reject) => {
+    const askNext = (): void => {
+      cancel();
+      const at = asked++;
+      const url = urls[at];
+      if (url === undefined || over.signal.aborted) return;
+      cancel = systemClock.after(PATIENCE_MS / urls.length, askNext);
+      post(url, body, options, signal)
+        .then((answer) => resolve(certificateIn(answer)))
+        .catch((error: unknown) => {
+          failures[at] = swarmError('EXTERNAL_CA', { url, detail: messageOf(error) }, { cause: error });
+          if (++failed === urls.length) reject(must(failures.at(-1), 'a failure'));
+          else askNext();
+        });
+    };
+    askNext();
+  });
+  try {
+    return await signed;
+  } finally {
+    cancel();
+    over.abort();
+  }
+}
+
+function post(url: string, body: string, { roots, identity }: ExternalOptions, signal: AbortSignal): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const request = httpsRequest(url, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) },
+      agent: false,
+      signal,
+      ca: roots,
+      ...(identity && { cert: identity.certificatePem, key: identity.keyPem }),
+    });
+    const fail = (error: Error): void =>
+      reject(error.name === 'AbortError' ? new Error(`no answer within ${TIMEOUT_MS / 1000} s`) : error);
+    request.once('error', fail);
+    request.once('response', (response) => {
+      const parts: Buffer[] = [];
+      let bytes = 0;
+      response.once('error', fail);
+      response.on('data', (part: Buffer) => {
+        bytes += part.length;
+        if (bytes <= limits.external_ca_answer_bytes_max) return void parts.push(part);
+        response.destroy(new Error(`its answer is over ${limits.external_ca_answer_bytes_max} bytes`));
+      });
+      response.once('end', () => {
+        const text = Buffer.concat(parts).toString('utf8');
+        if (response.statusCode === 200) resolve(text);
+        else reject(new Error(`status ${response.statusCode ?? 0}: ${text.trim().slice(0, 200)}`));
+      });
+    });
+    request.end(body);
+  });
+}
+
+/** cfssl: { success, result: { certificate }, errors: [{ code, message }] } */
+function certificateIn(answer: string): string {
+  const { success, result, errors } = JSON.parse(answer) as {
+    success?: unknown;
+    result?: { certificate?: unknown } | null;
+    errors?: { message?: unknown }[] | null;
+  };
+  const certificate = result?.certificate;
+  if (success === true && typeof certificate === 'string') return certificate;
+  throw new Error(
+    (errors ?? []).map(({ message }) => String(message)).join('; ') || 'there is no certificate in its answer',
+  );
+}

@@ -1,0 +1,216 @@
+/**
+ * The NodeCa service, which admits nodes to the cluster. Any manager serves it. Owns the creation of node objects and
+ * their `certificate`. Reads the cluster's root and tokens. Never sends out the root's key, and never changes a node's
+ * role: it issues certificates for the role that the store has (members/role.ts).
+ */
+import { X509Certificate } from 'node:crypto';
+import { parseTime, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import type { Random } from '../../../lib/random.js';
+import { SingleFlight } from '../../../lib/single-flight.js';
+import type { IssueNodeCertificateRequest } from '../../../proto/gen/swarm/v1/IssueNodeCertificateRequest.js';
+import type { IssueNodeCertificateResponse as IssuedCertificate } from '../../../proto/gen/swarm/v1/IssueNodeCertificateResponse.js';
+import type { NodeCaHandlers } from '../../../proto/gen/swarm/v1/NodeCa.js';
+import type { NodeCertificateInput } from '../../../proto/gen/swarm/v1/NodeCertificate.js';
+import { parseJoinToken } from '../../../proto/join-token.js';
+import { makeNode } from '../../../proto/objects.js';
+import type { Caller } from '../../../proto/rpc/caller.js';
+import { readNodeCertificate } from '../../../proto/rpc/certificate.js';
+import { unary, type CallContext } from '../../../proto/rpc/handlers.js';
+import type { LiveIdentity } from '../../../proto/rpc/identity.js';
+import type { Cluster, Node, NodeRole } from '../../../proto/types.js';
+import { checkMayManage } from '../../rules/objects/levels.js';
+import { checkManagersMax, roleOf } from '../../rules/objects/role.js';
+import type { Store, StoreView } from '../../store/types.js';
+import { presentSigner, rootsOf, signerOf } from './cluster.js';
+import { checkCsrSize } from './issue.js';
+import type { NodeClocks } from './node-clocks.js';
+import { sign } from './sign.js';
+import { roleOfToken } from './tokens.js';
+
+interface Dependencies {
+  store: Store;
+  clock: Clock;
+  random: Random;
+  log: Log;
+  /** This manager's identity, which it presents to external CAs. */
+  identity?: LiveIdentity;
+  /** Resolves once this manager's store has everything that was committed before the call. */
+  barrier: () => Promise<void>;
+}
+
+export function nodeCaHandlers(dependencies: Dependencies, clocks?: NodeClocks): NodeCaHandlers {
+  const { store, clock, barrier } = dependencies;
+  const joiners = new SingleFlight(barrier);
+  return {
+    GetRootCaCertificate: unary(async () => {
+      if (!store.view.cluster()) await barrier(); // this manager has just joined
+      return { certificate: clusterIn(store.view).root_ca.certificate };
+    }),
+    CompareClocks: unary(({ time }, { caller }) => {
+      const nodeId = caller.kind === 'node' ? caller.nodeId : earlyOf(caller, store.view)?.nodeId;
+      if (nodeId !== undefined && store.view.nodes.get(nodeId)) clocks?.note(nodeId, time);
+      return { time: clock.now() };
+    }),
+    IssueNodeCertificate: unary(async (request, call) => {
+      if (request.token === '') {
+        const early = earlyOf(call.caller, store.view);
+        const nodeId = early?.nodeId ?? nodeToRenew(call.caller);
+        await barrier();
+        return early ? backdate(dependencies, early, request) : renewCertificate(dependencies, nodeId, request);
+      }
+      checkCheaply(request, store.view);
+      // All waiting callers share a barrier, so wrong tokens cost the other managers almost nothing.
+      await joiners.ask();
+      return join(dependencies, request, call);
+    }),
+  };
+}
+
+/**
+ * Refuses what can be refused at no cost: a request that is too long, and a token that never belonged to this cluster.
+ * Throws TOKEN_FORMAT, TOKEN_INVALID, CSR_INVALID.
+ */
+function checkCheaply({ token, csr }: IssueNodeCertificateRequest, view: StoreView): void {
+  const { digest } = parseJoinToken(token);
+  checkCsrSize(csr);
+  const cluster = view.cluster();
+  if (cluster && cluster.root_ca.digest !== digest) throw swarmError('TOKEN_INVALID', {});
+}
+
+/** Creates a new node by its token. Throws TOKEN_FORMAT, TOKEN_INVALID, LIMIT_REACHED, MANAGER_TOO_OLD, CSR_INVALID. */
+async function join(
+  dependencies: Dependencies,
+  request: IssueNodeCertificateRequest,
+  { signal, featureLevel }: CallContext,
+): Promise<IssuedCertificate> {
+  const { store, random } = dependencies;
+  const role = roleByToken(request.token, store.view);
+  const nodeId = newId(random);
+  const { certificate, answer } = await certify(dependencies, request, nodeId, role);
+  signal.throwIfAborted(); // a caller that has given up joins again as another node
+  await store.update((view) => {
+    roleByToken(request.token, view); // the token may have been rotated while the certificate was created
+    if (role === 'manager') {
+      checkMayManage(view, featureLevel);
+      checkManagersMax(view);
+    }
+    if (view.nodes.size >= limits.nodes_max)
+      throw swarmError('LIMIT_REACHED', { what: 'the number of nodes', limit: limits.nodes_max });
+    const spec = { role, availability: request.availability };
+    return [{ action: 'create', kind: 'node', object: makeNode({ id: nodeId, spec, certificate }) }];
+  });
+  return answer;
+}
+
+/**
+ * Renews a manager's own certificate. Without a quorum, it uses the state in this manager's store, and stores nothing.
+ * Otherwise managers whose certificates have all expired, after a long time without power, could never communicate
+ * again. That gives a manager no new rights, since it has the root's key anyway. Throws NODE_REMOVED, CSR_INVALID.
+ */
+export async function renewOwnCertificate(
+  dependencies: Dependencies,
+  nodeId: string,
+  csr: Buffer,
+): Promise<IssuedCertificate> {
+  const { store, barrier, log } = dependencies;
+  try {
+    await barrier();
+    return await renewCertificate(dependencies, nodeId, { csr, takes_chain: true });
+  } catch (error) {
+    if (!(error instanceof SwarmError) || error.grpcStatus !== 'UNAVAILABLE') throw error;
+    log.warn({ reason: error.message }, 'made a certificate for this manager itself that the others do not know of');
+    const role = roleOf(nodeIn(store.view, nodeId));
+    return (await certify(dependencies, { csr, takes_chain: true }, nodeId, role)).answer;
+  }
+}
+
+/** Renews the certificate of a node, with its present role. Throws NODE_REMOVED, CSR_INVALID. */
+async function renewCertificate(dependencies: Dependencies, nodeId: string, request: Wish): Promise<IssuedCertificate> {
+  const { store } = dependencies;
+  const { certificate, answer } = await certify(dependencies, request, nodeId, roleOf(nodeIn(store.view, nodeId)));
+  await store.update((view) => [
+    { action: 'update', kind: 'node', object: makeNode({ ...nodeIn(view, nodeId), certificate }) },
+  ]);
+  return answer;
+}
+
+interface Early {
+  nodeId: string;
+  notAfter: Millis;
+}
+
+/**
+ * Returns the caller's certificate if it is not valid yet. To a manager whose clock is behind, an expired one looks the
+ * same. So it must also end after each time in the store.
+ */
+function earlyOf(caller: Caller, view: StoreView): Early | undefined {
+  const early = caller.kind === 'anonymous' ? caller.early : undefined;
+  if (!early) return undefined;
+  const stored = [clusterIn(view), ...view.nodes.values(), ...view.services.values()];
+  return stored.some(({ updated_at }) => parseTime(updated_at) > early.notAfter) ? undefined : early;
+}
+
+/**
+ * Replaces a certificate that is not valid yet. The clock may have been ahead then, or be behind now. So the new one
+ * keeps the end of the old one, and is not stored: demoted.ts relies on the order of the dates. Throws NODE_REMOVED.
+ */
+async function backdate(
+  dependencies: Dependencies,
+  { nodeId, notAfter }: Early,
+  request: Wish,
+): Promise<IssuedCertificate> {
+  const role = roleOf(nodeIn(dependencies.store.view, nodeId));
+  return (await certify(dependencies, request, nodeId, role, notAfter)).answer;
+}
+
+function nodeToRenew(caller: Caller): string {
+  if (caller.kind === 'node') return caller.nodeId;
+  throw (caller.kind === 'anonymous' ? caller.refused : undefined) ?? swarmError('TOKEN_INVALID', {});
+}
+
+type Wish = Pick<IssueNodeCertificateRequest, 'csr' | 'takes_chain'>;
+
+/** Returns the part of the certificate that is stored, and the answer for the node. */
+async function certify(
+  { store, clock, random, identity }: Dependencies,
+  { csr, takes_chain }: Wish,
+  nodeId: string,
+  role: NodeRole,
+  end?: Millis,
+): Promise<{ certificate: NodeCertificateInput; answer: IssuedCertificate }> {
+  const cluster = clusterIn(store.view);
+  const subject = { nodeId, clusterId: cluster.id, role };
+  const signer = takes_chain ? signerOf(cluster) : presentSigner(cluster);
+  const roots = takes_chain ? rootsOf(cluster) : signer.certificatePem;
+  const options = { now: clock.now(), notAfter: end, random, identity: identity?.current };
+  const pem = await sign(cluster, signer, csr, subject, options);
+  const { notAfter } = readNodeCertificate(new X509Certificate(pem));
+  const answer = {
+    ...{ node_id: nodeId, role, cluster_id: cluster.id },
+    certificate: Buffer.from(pem + signer.chainPem),
+    root_certificate: Buffer.from(roots),
+  };
+  return { certificate: { role, certificate: Buffer.from(pem), not_after: rfc3339(notAfter) }, answer };
+}
+
+function roleByToken(token: string, view: StoreView): NodeRole {
+  const role = roleOfToken(token, clusterIn(view));
+  if (!role) throw swarmError('TOKEN_INVALID', {});
+  return role;
+}
+
+function nodeIn(view: StoreView, id: string): Node {
+  const node = view.nodes.get(id);
+  if (!node) throw swarmError('NODE_REMOVED', { id });
+  return node;
+}
+
+function clusterIn(view: StoreView): Cluster {
+  const cluster = view.cluster();
+  if (!cluster) throw swarmError('NOT_FOUND', { kind: 'cluster', ref: 'default' });
+  return cluster;
+}

@@ -1,0 +1,38 @@
+/** What the clocks of the nodes say, from their samples and from `CompareClocks`. It is only in memory. */
+import type { Clock, Millis } from '../../../lib/clock.js';
+import type { Clocks } from '../../../model/health/problem.js';
+
+/** Nodes report every 10 or 15 seconds. */
+const FRESH: Millis = 40_000;
+const TIME_MAX: Millis = Date.UTC(9999, 0);
+
+export class NodeClocks implements Clocks {
+  readonly ownId: string;
+  readonly #clock: Clock;
+  /** The oldest first. `at` is monotonic, so a reading stays true when this manager's own clock is set. */
+  readonly #readings = new Map<string, { time: Millis; at: Millis }>();
+
+  constructor(ownId: string, clock: Clock) {
+    this.ownId = ownId;
+    this.#clock = clock;
+  }
+
+  /** Ignores what is no time, such as the 0 of an older node. */
+  note(nodeId: string, time: Millis): void {
+    if (!(time > 0 && time < TIME_MAX)) return;
+    const now = this.#clock.monotonic();
+    this.#readings.delete(nodeId);
+    this.#readings.set(nodeId, { time, at: now });
+    for (const [id, { at }] of this.#readings) {
+      if (now - at <= FRESH) break;
+      this.#readings.delete(id);
+    }
+  }
+
+  timeOf(nodeId: string): Millis | undefined {
+    if (nodeId === this.ownId) return this.#clock.now();
+    const reading = this.#readings.get(nodeId);
+    const age = reading ? this.#clock.monotonic() - reading.at : Infinity;
+    return reading && age <= FRESH ? reading.time + age : undefined;
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * Ends the rotation of the root.
+ *
+ * Owns: when the old root is removed. Watches: the root of each node's certificate, removals of nodes. Writes: the
+ * cluster's root and its join tokens. Never: gives up on a node; begins a rotation, which a user does
+ * (control/settings.ts).
+ */
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+import { endRotation } from './rotation.js';
+
+const KEY = 'root';
+
+export class RootRotationLoop extends KeyedLoop {
+  readonly name = 'root-rotation';
+
+  protected enqueueAll(): void {
+    this.enqueue(KEY);
+  }
+  protected readonly watches: Watches = {
+    node: () => this.#enqueueIfRotating(),
+    cluster: () => this.#enqueueIfRotating(),
+  };
+  #enqueueIfRotating(): void {
+    if (this.options.store.view.cluster()?.root_ca.rotation) this.enqueue(KEY);
+  }
+  protected async reconcile(): Promise<void> {
+    const { store, random, log } = this.options;
+    let digest: string | undefined;
+    await store.update((view) => {
+      const cluster = view.cluster();
+      const object = cluster && endRotation(cluster, view.nodes.values(), random);
+      digest = object?.root_ca.digest;
+      return object ? [{ action: 'update', kind: 'cluster', object }] : [];
+    });
+    if (digest !== undefined) log.info({ digest }, 'the old root is no longer accepted');
+  }
+}

@@ -1,0 +1,104 @@
+/** Signs a node's certificate, with the managers' key or by an external CA that has the key. */
+import { X509Certificate } from 'node:crypto';
+import type { Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import type { Random } from '../../../lib/random.js';
+import { ROLE_UNITS, verifyNodeCertificate } from '../../../proto/rpc/certificate.js';
+import type { Identity } from '../../../proto/rpc/identity.js';
+import { certificatesIn, voucherOf } from '../../../proto/rpc/roots.js';
+import type { Cluster } from '../../../proto/types.js';
+import { createRequest, generateKeys, privateKeyToPem, requestAnother } from '../../../proto/x509.js';
+import { presentSigner, rootsOf, signerOf, validityIn, type Signer } from './cluster.js';
+import { signExternally } from './external.js';
+import { checkRequest, crossSign, issue, type Root, type Subject } from './issue.js';
+
+export interface SignOptions {
+  now: Millis;
+  /** Of the certificate, in place of the cluster's lifetime. An external CA decides by itself. */
+  notAfter?: Millis | undefined;
+  random: Random;
+  /** This manager's identity, for external CAs. Undefined if it has none yet. */
+  identity: Identity | undefined;
+}
+
+/** Returns only the certificate, in PEM. Throws CSR_INVALID, EXTERNAL_CA. */
+export async function sign(
+  cluster: Cluster,
+  signer: Signer,
+  csr: Uint8Array,
+  subject: Subject,
+  { now, notAfter, random, identity }: SignOptions,
+): Promise<string> {
+  const { urls } = signer;
+  const validity = notAfter === undefined ? validityIn(cluster, now) : { now, lifetime: notAfter - now };
+  if (urls.length === 0) return issue(signer, csr, subject, validity, random);
+  const key = await checkRequest(csr);
+  const unit = ROLE_UNITS[subject.role];
+  const request = {
+    certificate_request: Buffer.from(csr).toString('utf8'),
+    hosts: [unit, subject.nodeId],
+    subject: { CN: subject.nodeId, names: [{ O: subject.clusterId, OU: unit }] },
+  };
+  const roots = rootsOf(cluster);
+  const [pem = ''] = certificatesIn(await signExternally(urls, request, { roots, identity }));
+  const wrong = (detail: string) => swarmError('EXTERNAL_CA', { url: urls.join(', '), detail });
+  if (pem === '') throw wrong('its answer holds no certificate');
+  const certificate = new X509Certificate(pem);
+  const trust = { rootPem: signer.certificatePem, clusterId: subject.clusterId };
+  const { nodeId, role } = verifyNodeCertificate(certificate, trust, now, []);
+  const isFor = certificate.publicKey.export({ type: 'spki', format: 'der' }).equals(Buffer.from(key.rawData));
+  if (nodeId !== subject.nodeId || role !== subject.role || !isFor) throw wrong('its certificate is for another node');
+  return certificate.toString();
+}
+
+/**
+ * Returns a certificate with the name and key of the root `next`, signed by the present root, in PEM. With it, nodes
+ * that know only the present root trust what `next` has signed. Throws ROOT_INVALID, EXTERNAL_CA.
+ */
+export async function signNextRoot(
+  cluster: Cluster,
+  next: Root,
+  { now, random, identity }: SignOptions,
+): Promise<string> {
+  const { urls, ...present } = presentSigner(cluster);
+  if (present.keyPem !== '') return crossSign(next.certificatePem, present, random);
+  if (next.keyPem === '')
+    throw swarmError('ROOT_INVALID', {
+      detail: 'one external CA cannot follow another: rotate to a root with its key in between',
+    });
+  if (urls.length === 0)
+    throw swarmError('ROOT_INVALID', { detail: 'no external CA is left that signs by the present root' });
+  const certificate_request = await requestAnother(next.certificatePem, next.keyPem);
+  const answer = await signExternally(
+    urls,
+    { certificate_request, profile: 'CA' },
+    { roots: rootsOf(cluster), identity },
+  );
+  const [pem = ''] = certificatesIn(answer);
+  const signed = pem === '' ? undefined : new X509Certificate(pem);
+  const isOfNext = signed?.publicKey.equals(new X509Certificate(next.certificatePem).publicKey);
+  if (!signed?.ca || !isOfNext || voucherOf(signed, [present.certificatePem], [], now) === undefined) {
+    const detail = 'its profile "CA" gives no certificate for the new root that may sign others';
+    throw swarmError('EXTERNAL_CA', { url: urls.join(', '), detail });
+  }
+  return signed.toString();
+}
+
+/**
+ * Creates the identity of the manager that creates or restores the cluster, since there is no other manager yet to ask.
+ */
+export async function issueForSelf(options: {
+  cluster: Cluster;
+  nodeId: string;
+  now: Millis;
+  random: Random;
+}): Promise<Identity> {
+  const { cluster, nodeId, now, random } = options;
+  const keys = await generateKeys();
+  const csr = Buffer.from(await createRequest(keys));
+  const subject = { nodeId, clusterId: cluster.id, role: 'manager' } as const;
+  const signer = signerOf(cluster);
+  const own = await sign(cluster, signer, csr, subject, { now, random, identity: undefined });
+  const certificatePem = own + signer.chainPem;
+  return { ...subject, certificatePem, keyPem: await privateKeyToPem(keys.privateKey), rootPem: rootsOf(cluster) };
+}

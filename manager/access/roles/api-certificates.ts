@@ -1,0 +1,55 @@
+import { DAY, millisToNanos, type Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import type { Random } from '../../../lib/random.js';
+import { checkHolder } from '../../../model/access/grants.js';
+import { ROLES_LEVEL } from '../../../model/features/table.js';
+import type { IssueApiCertificateRequest } from '../../../proto/gen/swarm/v1/IssueApiCertificateRequest.js';
+import type { IssueApiCertificateResponse } from '../../../proto/gen/swarm/v1/IssueApiCertificateResponse.js';
+import type { Store } from '../../store/types.js';
+import { apiRoot } from '../ca/api-root.js';
+import { checkRequest, issueForApi } from '../ca/issue.js';
+import { GrantApi } from './grants.js';
+
+const DAYS_MAX = limits.certificate_ms_max / DAY;
+
+interface Options {
+  store: Store;
+  clock: Clock;
+  random: Random;
+  log: Log;
+}
+
+/** A client's certificate is a grant, if the swarm can store one. Throws INVALID_FIELD, LIMIT_REACHED, CSR_INVALID. */
+export async function issueApiCertificate(
+  options: Options,
+  request: IssueApiCertificateRequest,
+  author = '',
+): Promise<IssueApiCertificateResponse> {
+  const { store, clock, random, log } = options;
+  const { name, csr, days, hosts, revoke } = request;
+  if (csr.length > 0) await check(request); // a request that is refused revokes nothing
+  const ca = await apiRoot(options, revoke);
+  if (revoke) log.warn({}, 'revoked all certificates for the Docker API');
+  if (csr.length === 0) return { certificate: Buffer.alloc(0), root: ca.certificate };
+  const lifetime = days * DAY;
+  if (hosts.length === 0 && (store.view.cluster()?.feature_level ?? 0) >= ROLES_LEVEL) {
+    const grant = { name, role: 'admin' as const, lifetime: millisToNanos(lifetime), stacks: [], shared: [] };
+    const { certificate, root } = await new GrantApi(options).addCertificate(grant, csr, author);
+    return { certificate, root };
+  }
+  const root = { certificatePem: ca.certificate.toString(), keyPem: ca.key.toString() };
+  const certificate = await issueForApi(root, csr, { name, hosts }, { now: clock.now(), lifetime }, random);
+  if (hosts.length === 0) log.info({ name }, 'a certificate for the Docker API was issued');
+  return { certificate: Buffer.from(certificate), root: ca.certificate };
+}
+
+async function check({ name, csr, days, hosts }: IssueApiCertificateRequest): Promise<void> {
+  checkHolder(name);
+  if (days < 1 || days > DAYS_MAX)
+    throw swarmError('INVALID_FIELD', { field: 'days', value: days, expected: `1 to ${DAYS_MAX}` });
+  if (hosts.length > limits.api_hosts_max)
+    throw swarmError('LIMIT_REACHED', { what: 'the number of names of a server', limit: limits.api_hosts_max });
+  await checkRequest(csr);
+}

@@ -1,0 +1,111 @@
+/** Serves the users' requests for grants. manager/access/roles/ serves those who hold them. */
+import { X509Certificate } from 'node:crypto';
+import { DAY, millisToNanos, nanosToMillis, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Random } from '../../../lib/random.js';
+import { formatDuration } from '../../../lib/units.js';
+import { checkHolder, checkRights, epochIn, hashOf, validGrants } from '../../../model/access/grants.js';
+import { newToken } from '../../../model/access/sign-ins.js';
+import { knownFeatures } from '../../../model/features/features.js';
+import { makeGrant } from '../../../proto/access-objects.js';
+import type { AddGrantRequest } from '../../../proto/gen/swarm/v1/AddGrantRequest.js';
+import type { Grant } from '../../../proto/types.js';
+import { checkAvailable } from '../../rules/objects/levels.js';
+import { shownGrant } from '../../rules/objects/redact.js';
+import { resolveGrants } from '../../rules/objects/resolve.js';
+import type { Store } from '../../store/types.js';
+import { apiRoot, issueUnvouched } from '../ca/api-root.js';
+
+interface Options {
+  store: Store;
+  clock: Clock;
+  random: Random;
+}
+
+/** Clients that know no certificates neither see nor end them. */
+interface Selection {
+  with_certificates?: boolean | undefined;
+}
+
+export class GrantApi {
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  list({ with_certificates }: Selection = {}): Grant[] {
+    const { store, clock } = this.#options;
+    return validGrants(store.view, clock.now())
+      .filter(({ credential }) => with_certificates === true || credential !== 'certificate')
+      .map(shownGrant);
+  }
+
+  async addLink(request: AddGrantRequest, author = ''): Promise<{ grant: Grant; token: string }> {
+    const { store, clock, random } = this.#options;
+    const asked = checked(request, limits.sign_in_ms, limits.sign_in_ms_max);
+    const token = newToken(random);
+    const until = rfc3339(clock.now() + limits.page_link_ms);
+    const epoch = epochIn(store.view, 'link');
+    const grant = await this.#add({ ...asked, credential: 'link', hash: hashOf(token), until, epoch, author });
+    return { grant, token };
+  }
+
+  async addCertificate(
+    request: AddGrantRequest | null,
+    csr: Uint8Array,
+    author = '',
+  ): Promise<{ grant: Grant; certificate: Buffer; root: Buffer }> {
+    const { store, clock, random } = this.#options;
+    if (!request) throw swarmError('MISSING_FIELD', { field: 'grant', expected: 'a name and a role' });
+    const asked = checked(request, limits.certificate_ms, limits.certificate_ms_max);
+    checkAvailable(knownFeatures, store.view, 'Grant', { credential: 'certificate' });
+    const validity = { now: clock.now(), lifetime: nanosToMillis(asked.lifetime) };
+    const certificate = await issueUnvouched(store.view, csr, asked.name, validity, random);
+    const { certificate: root } = await apiRoot(this.#options);
+    const grant = await this.#add({
+      ...asked,
+      credential: 'certificate',
+      hash: hashOf(new X509Certificate(certificate).raw),
+      until: rfc3339(validity.now + validity.lifetime),
+      epoch: hashOf(root),
+      author,
+    });
+    return { grant, certificate: Buffer.from(certificate), root };
+  }
+
+  async revoke(request: Selection & { ref: string }): Promise<Grant[]> {
+    const revoked = resolveGrants(this.list(request), request.ref, request.with_certificates ? 'holder' : 'sign-in');
+    // A name may have more grants than one transaction holds.
+    for (const { id } of revoked) {
+      await this.#options.store.update(({ grants }) => {
+        const object = grants.get(id);
+        return object ? [{ action: 'remove', kind: 'grant', object }] : [];
+      });
+    }
+    return revoked;
+  }
+
+  async #add(fields: Partial<Grant>): Promise<Grant> {
+    const { store, random } = this.#options;
+    const object = makeGrant({ ...fields, id: newId(random) });
+    await store.update(({ grants }) => {
+      if (grants.size < limits.grants_max) return [{ action: 'create', kind: 'grant', object }];
+      const what = 'the number of certificates, sign-ins and links';
+      throw swarmError('LIMIT_REACHED', { what, limit: limits.grants_max });
+    });
+    return shownGrant(store.view.grants.get(object.id) ?? object);
+  }
+}
+
+/** Returns the request with its lifetime filled in. Throws INVALID_FIELD, USAGE, LIMIT_REACHED. */
+function checked(request: AddGrantRequest, usual: Millis, most: Millis): AddGrantRequest {
+  checkHolder(request.name);
+  checkRights(request);
+  const lifetime = request.lifetime || millisToNanos(usual);
+  if (lifetime >= 1e9 && nanosToMillis(lifetime) <= most) return { ...request, lifetime };
+  const expected = `1s to ${most / DAY}d`;
+  throw swarmError('INVALID_FIELD', { field: '--expires', value: formatDuration(lifetime), expected });
+}

@@ -1,0 +1,326 @@
+/** Decides what belongs to the stacks of one holder, and whether their services stay within them. */
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
+import {
+  faultsOfNetwork,
+  findingsOfService,
+  howToShare,
+  withDriver,
+  type Finding,
+  type Use,
+} from '../../../model/access/confinement.js';
+import { builtStackOf, isBuiltFor } from '../../../model/image/built.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { lastGood } from '../../../model/revision/service-history.js';
+import { hostsOverlap, isWildcard, routeKey, wildcardOf } from '../../../model/route/hosts.js';
+import { secretBase } from '../../../model/route/service-routes.js';
+import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import { BASE_LABEL, isVersionOf } from '../../../model/stack/payload-versions.js';
+import { isTerminal } from '../../../model/task/state.js';
+import { makeServiceSpec } from '../../../proto/objects.js';
+import type { Holder } from '../../../proto/rpc/caller.js';
+import type { NetworkSpec, Route, Service, ServiceSpec, Task, VolumePolicy } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { isOpenPort, isSystemPort } from './open-ports.js';
+
+export interface Named {
+  name: string;
+  labels: Record<string, string>;
+}
+
+/** Ids are never used again, so one that is not stored will never mean anything. */
+const ID = /^[0-9a-z]{25}$/;
+const BY_ADMIN = 'An administrator can do that, best in a stack of its own';
+
+const returnsByItself = ({ update_config, canary, auto_update }: ServiceSpec): boolean =>
+  update_config?.failure_action === 'rollback' || canary !== null || auto_update !== '';
+const wayBackOf = ({ name }: ServiceSpec): string => `the version of ${name} that a failed update would return to`;
+
+/** Nodes keep our own ports anyway. One may become ours after a holder has published it, who must be able to give it up. */
+const givesPower = (finding: Finding): boolean =>
+  typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
+
+/** Is for one moment of the store. All checks throw STACK_REFUSED or UNCONFINED. */
+export class OwnStacks {
+  readonly #view: StoreView;
+  readonly #holder: Holder;
+  /** The stacks that have passed `checkUntouchedByAdmin`. */
+  readonly #untouched = new Set<string>();
+  #known: ReadonlySet<string> | undefined;
+
+  constructor(view: StoreView, holder: Holder) {
+    this.#view = view;
+    this.#holder = holder;
+  }
+
+  has(stack: string | undefined): boolean {
+    return stack !== undefined && this.#holder.stacks.includes(stack);
+  }
+
+  /** An object without a stack's label belongs to the stack that its name begins with. */
+  owns({ name, labels }: Named): boolean {
+    return this.#holder.stacks.length > 0 && this.has(labels[STACK_LABEL] ?? this.#stackByName(name));
+  }
+
+  checkStack(stack: string): void {
+    if (!this.has(stack)) throw this.#foreign(`the stack ${stack}`);
+  }
+
+  checkOwn(kind: string, object: Named): void {
+    if (!this.owns(object)) throw this.#foreign(`the ${kind} ${object.name}`);
+  }
+
+  checkVolume(name: string): void {
+    if (!this.#mayUse({ kind: 'volume', name })) throw this.#foreign(`the volume ${name}`);
+  }
+
+  /** For what only `admin` may do. */
+  refuse(what: string): never {
+    const { name, role } = this.#holder;
+    throw swarmError('ACCESS_REFUSED', { what, needed: 'admin', name, role });
+  }
+
+  /** All routes of the host must be the holder's. */
+  checkSite(host: string): void {
+    const users = [...this.#view.services.byRouteHost(host)].filter(({ spec }) =>
+      spec.routes.some((route) => route.host === host),
+    );
+    if (users.length === 0) throw this.#foreign(`the host ${host}`);
+    for (const { spec } of users) this.checkOwn('service', spec);
+  }
+
+  /** A new object must not take a name that another stack may need. */
+  checkNew(kind: string, object: Named): void {
+    this.checkOwn(kind, object);
+    if (this.has(this.#stackByName(object.name))) return;
+    const why = `its name does not begin with "${object.labels[STACK_LABEL] ?? ''}_", or is that of another stack`;
+    throw swarmError('UNCONFINED', { what: `the ${kind} ${object.name}`, why, remedy: 'Give it another name' });
+  }
+
+  /** Deploys take the label for the name whose newest version this is, also the deploys of other stacks. */
+  checkPayload(kind: string, spec: Named, before: Named | undefined): void {
+    if (before) this.checkOwn(kind, spec);
+    else this.checkNew(kind, spec);
+    const base = spec.labels[BASE_LABEL];
+    if (base !== undefined && base !== before?.labels[BASE_LABEL]) this.checkOwn(kind, { name: base, labels: {} });
+  }
+
+  checkNetwork(spec: NetworkSpec): void {
+    this.checkNew('network', spec);
+    const [fault] = faultsOfNetwork(spec);
+    if (fault === undefined) return;
+    throw swarmError('UNCONFINED', { what: `the network ${spec.name}`, why: `it ${fault}`, remedy: BY_ADMIN });
+  }
+
+  /** For a specification that the holder writes. */
+  checkService(spec: ServiceSpec): void {
+    const stored = this.#view.services.byName(spec.name);
+    if (stored) for (const each of [stored.spec, spec]) this.checkOwn('service', each);
+    else this.checkNew('service', spec);
+    this.#checkConfined(spec, `the service ${spec.name}`, 'it');
+    // An administrator may have put the owner, in another of these stacks, into the network of its node.
+    const owner = this.#view.services.byName(spec.task_template.network_owner);
+    if (owner) this.checkUntouchedByAdmin(owner.spec);
+    this.#checkHosts(spec.routes, stored?.spec.routes ?? [], `the service ${spec.name}`);
+    // While no version has run well, a failed update returns to the one before the present one.
+    if (stored?.previous_spec && returnsByItself(spec) && !lastGood(this.#view.serviceRevisions.byService(stored.id)))
+      this.#checkConfined(stored.previous_spec, wayBackOf(spec), 'it');
+  }
+
+  /** A failed update may go back by itself, to a version whose host another stack serves by now. */
+  checkWayBack({ spec, previous_spec: previous }: Service): void {
+    if (!previous || !returnsByItself(spec)) return;
+    this.#checkHosts(previous.routes, this.#view.services.byName(spec.name)?.spec.routes ?? [], wayBackOf(spec));
+  }
+
+  /**
+   * A route could take the requests of another stack: by a longer path, or by a name below its wildcard. It could also
+   * replace its certificate. What an administrator has set up stays possible.
+   */
+  #checkHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
+    const claimOf = (route: Route): string => `${routeKey(route)} ${route.tls} ${secretBase(route)}`;
+    const had = new Set(stored.map(claimOf));
+    for (const { host } of routes.filter((route) => !had.has(claimOf(route)))) {
+      const theirs = this.#isShared('host', host) ? undefined : this.#foreignHost(host);
+      if (theirs === undefined) continue;
+      throw swarmError('UNCONFINED', {
+        what,
+        why: `it has a route for ${host}, and another stack serves ${theirs}`,
+        remedy: howToShare('host', host),
+      });
+    }
+  }
+
+  /** Returns a host of another stack that has a name in common with this one. */
+  #foreignHost(host: string): string | undefined {
+    const { services } = this.#view;
+    const near = isWildcard(host)
+      ? [...services.values()]
+      : [host, wildcardOf(host)].flatMap((each) => [...services.byRouteHost(each)]);
+    return near
+      .filter(({ spec }) => !this.owns(spec))
+      .flatMap((service) => this.#versionsOf(service).flatMap(({ routes }) => routes))
+      .find((route) => hostsOverlap(route.host, host))?.host;
+  }
+
+  /**
+   * An administrator may have given a service of these stacks more rights. Its images, volumes and neighbours are in
+   * the holder's hands, so the whole stack is closed then. That includes the versions that an update may return to.
+   */
+  checkUntouchedByAdmin(object: Named): void {
+    const stack = object.labels[STACK_LABEL] ?? this.#stackByName(object.name) ?? '';
+    if (this.#untouched.has(stack)) return;
+    const what = `changes of the stack ${stack}`;
+    for (const service of this.#servicesOf(stack)) {
+      const subject = `its service ${service.spec.name}`;
+      for (const spec of this.#versionsOf(service))
+        this.#checkFindings(findingsOfService(spec).filter(givesPower), what, subject);
+      for (const task of this.#view.tasks.byService(service.id))
+        if (!isTerminal(task.status.state) || task.spec_version.index === service.spec_version.index)
+          this.#checkVolumes(task, what, subject);
+    }
+    this.#untouched.add(stack);
+  }
+
+  checkTask(task: Task): void {
+    const service = { name: task.service_name, labels: task.service_labels };
+    this.checkOwn('service', service);
+    const spec = makeServiceSpec({ ...service, task_template: task.spec });
+    this.#checkConfined(spec, `work in the service ${spec.name}`, 'it');
+    this.#checkVolumes(task, `work in the service ${spec.name}`, 'it');
+    this.checkUntouchedByAdmin(service);
+  }
+
+  checkImageName(image: string): void {
+    const stack = this.#holder.stacks.find((each) => isBuiltFor(each, image));
+    if (stack === undefined) {
+      const other = builtStackOf(image);
+      const what = `the image ${image}. It may send images only with "stack deploy --build"`;
+      throw this.#foreign(other === undefined ? what : `the stack ${other}`);
+    }
+    this.checkUntouchedByAdmin({ name: '', labels: { [STACK_LABEL]: stack } });
+  }
+
+  #checkConfined(spec: ServiceSpec, what: string, subject: string): void {
+    this.#checkFindings(findingsOfService(spec), what, subject);
+  }
+
+  #checkFindings(findings: readonly Finding[], what: string, subject: string): void {
+    const finding = findings.find((each) => typeof each === 'string' || !this.#mayUse(each));
+    if (finding !== undefined) throw swarmError('UNCONFINED', { what, ...this.#inWords(finding, subject) });
+  }
+
+  /** Only a task's node knows what its volumes really are. */
+  #checkVolumes({ status, node_id }: Task, what: string, subject: string): void {
+    const volume = status.driver_volumes.find((name) => !this.#isShared('volume', name));
+    if (volume !== undefined) throw swarmError('UNCONFINED', { what, ...withDriver(subject, volume, node_id) });
+  }
+
+  #inWords(finding: Finding, subject: string): { why: string; remedy: string } {
+    if (typeof finding === 'string') return { why: `${subject} ${finding}`, remedy: BY_ADMIN };
+    const { kind } = finding;
+    const { name } = this.#stored(finding) ?? finding;
+    if (finding.isJoined) return { why: `${subject} shares the network of the service ${name}`, remedy: BY_ADMIN };
+    if (kind === 'service') return { why: `${subject} runs commands in the service ${name}`, remedy: BY_ADMIN };
+    if (finding.isPrefix) {
+      const why = `${subject} uses volumes that begin with "${name}", which may be those of another stack`;
+      return { why, remedy: 'Begin their names with {{.Service.Name}}' };
+    }
+    if (finding.isChanged)
+      return { why: `${subject} sets a policy for the volume ${name} of others`, remedy: BY_ADMIN };
+    return {
+      why: kind === 'port' ? `${subject} publishes the port ${name}` : `${subject} uses the ${kind} ${name}`,
+      remedy: howToShare(kind, name),
+    };
+  }
+
+  #mayUse(use: Use): boolean {
+    const { kind, name } = use;
+    if (kind === 'port' && isOpenPort(this.#view, Number(name))) return true;
+    if (kind === 'target') return this.#isShared(kind, name) || hasTarget(this.#view, this, name);
+    if (use.isPrefix) return this.has(this.#stackByName(name)) && !this.#beginsOtherStack(name);
+    const [stored, named] = [this.#stored(use), this.#stored({ kind, name })];
+    if (kind === 'network' && !stored && ID.test(name)) return true;
+    // An id and a name that disagree must both be allowed. A secret that waits for its removal has lost its name.
+    const bare = { name, labels: {} };
+    return [{ name: stored?.name || name, labels: stored?.labels ?? {} }, named ?? bare].every(
+      (object) => this.owns(object) || (!use.isChanged && this.#isShared(kind, object.name)),
+    );
+  }
+
+  #isShared(kind: Use['kind'] | 'host', name: string): boolean {
+    const names = this.#holder.shared.flatMap((each) =>
+      each.startsWith(`${kind}:`) ? each.slice(kind.length + 1) : [],
+    );
+    return kind === 'secret' || kind === 'config'
+      ? names.some((base) => isVersionOf(name, base))
+      : names.includes(name);
+  }
+
+  #beginsOtherStack(prefix: string): boolean {
+    return [...this.#knownStacks].some((stack) => !this.has(stack) && `${stack}_`.startsWith(prefix));
+  }
+
+  #stored({ kind, name, id = name }: Use): Named | undefined {
+    if (kind === 'port' || kind === 'volume' || kind === 'target') return undefined;
+    const table = this.#view[`${kind}s`];
+    return (table.get(id) ?? table.byName(name))?.spec;
+  }
+
+  #versionsOf(service: Service): ServiceSpec[] {
+    const good = lastGood(this.#view.serviceRevisions.byService(service.id))?.spec;
+    const previous = isUpdating(service) || isUpdatePaused(service) ? service.previous_spec : null;
+    return [service.spec, previous, good].flatMap((spec) => spec ?? []);
+  }
+
+  #servicesOf(stack: string): Service[] {
+    return [...this.#view.services.values()].filter(
+      ({ spec }) => (spec.labels[STACK_LABEL] ?? this.#stackByName(spec.name)) === stack,
+    );
+  }
+
+  /** "shop_test_db" belongs to the stack "shop", unless there is a stack "shop_test". */
+  #stackByName(name: string): string | undefined {
+    for (let end = name.lastIndexOf('_'); end > 0; end = name.lastIndexOf('_', end - 1))
+      if (this.#knownStacks.has(name.slice(0, end))) return name.slice(0, end);
+    return undefined;
+  }
+
+  get #knownStacks(): ReadonlySet<string> {
+    const { services, stackRevisions, grants } = this.#view;
+    return (this.#known ??= new Set([
+      ...this.#holder.stacks,
+      ...[...services.values()].flatMap(({ spec }) => spec.labels[STACK_LABEL] ?? []),
+      ...[...stackRevisions.values()].map(({ stack }) => stack),
+      ...[...grants.values()].flatMap(({ stacks }) => stacks),
+    ]));
+  }
+
+  #foreign(what: string): SwarmError {
+    const { name, stacks } = this.#holder;
+    const own = `the stack${stacks.length === 1 ? '' : 's'} ${stacks.join(', ')}`;
+    return swarmError('STACK_REFUSED', { name, stacks: own, what });
+  }
+}
+
+interface Owner {
+  has(stack: string): boolean;
+  owns(object: { name: string; labels: Record<string, string> }): boolean;
+}
+
+/**
+ * Whether the owner's stacks use the target, or have used it. Only an administrator can have begun that, by a deploy or
+ * by --share. Earlier versions and volumes count, so that a rollback works, and so does a deploy after "stack rm".
+ */
+function hasTarget(view: StoreView, owner: Owner, target: string): boolean {
+  const isTo = ({ backup }: VolumePolicy): boolean => backup?.target === target;
+  const uses = (spec: ServiceSpec | null): boolean => spec?.volumes.some(isTo) ?? false;
+  const { services, serviceRevisions, stackRevisions, volumes } = view;
+  return (
+    [...services.values()].some(
+      ({ id, spec, previous_spec: previous }) =>
+        owner.owns(spec) && [spec, previous, ...serviceRevisions.byService(id).map((each) => each.spec)].some(uses),
+    ) ||
+    [...stackRevisions.values()].some((revision) => owner.has(revision.stack) && revision.services.some(uses)) ||
+    [...volumes.values()].some(({ name, policy }) => isTo(policy) && owner.owns({ name, labels: {} }))
+  );
+}

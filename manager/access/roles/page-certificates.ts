@@ -1,0 +1,65 @@
+/** Certificates with which a manager serves the page. It signs them from its own copy, so that it needs no majority. */
+import { DAY, type Clock, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import type { Random } from '../../../lib/random.js';
+import { createRequest, generateKeys, privateKeyToPem } from '../../../proto/x509.js';
+import type { Store } from '../../store/types.js';
+import { signerOf } from '../ca/cluster.js';
+import { createRoot, issueForApi, type Root } from '../ca/issue.js';
+
+const LIFETIME: Millis = 30 * DAY;
+
+/** In PEM, as TLS servers take them. */
+export interface KeyPair {
+  cert: string;
+  key: string;
+}
+
+interface Surroundings {
+  clock: Clock;
+  random: Random;
+}
+
+export class PageCertificates {
+  readonly #options: Surroundings & { store: Store };
+
+  constructor(options: Surroundings & { store: Store }) {
+    this.#options = options;
+  }
+
+  /** Changes when the root is rotated. Undefined: this manager has no state yet. */
+  get issuer(): string | undefined {
+    const cluster = this.#options.store.view.cluster();
+    const signer = cluster && signerOf(cluster);
+    return signer && signer.certificatePem + signer.chainPem;
+  }
+
+  /**
+   * Signs with the root of the nodes. The certificate has no role and is only for servers, so no node accepts it.
+   * Throws PAGE_CERTIFICATE.
+   */
+  async issue(hosts: readonly string[]): Promise<KeyPair> {
+    const cluster = this.#options.store.view.cluster();
+    const signer = cluster && signerOf(cluster);
+    if (!signer?.keyPem) {
+      const why = 'the managers do not have the key of the root. Start swarmd with --ui-cert and --ui-key';
+      throw swarmError('PAGE_CERTIFICATE', { why });
+    }
+    const { cert, key } = await signed(signer, hosts, this.#options);
+    return { cert: cert + signer.chainPem, key };
+  }
+}
+
+/** Returns a certificate that nobody trusts. With it, a host without a manager can still say why it has no page. */
+export async function standInCertificate(hosts: readonly string[], options: Surroundings): Promise<KeyPair> {
+  const root = await createRoot('swarm-ts', options.clock.now(), options.random, 'no manager runs on this host');
+  return signed(root, hosts, options);
+}
+
+async function signed(root: Root, hosts: readonly string[], { clock, random }: Surroundings): Promise<KeyPair> {
+  const keys = await generateKeys();
+  const csr = Buffer.from(await createRequest(keys));
+  const validity = { now: clock.now(), lifetime: LIFETIME };
+  const cert = await issueForApi(root, csr, { name: 'swarm-ts page', hosts }, validity, random);
+  return { cert, key: await privateKeyToPem(keys.privateKey) };
+}

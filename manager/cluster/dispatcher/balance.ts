@@ -1,0 +1,66 @@
+/**
+ * Spreads the sessions over the managers. Agents stay with the manager by which they joined, and none comes back to one
+ * that was away. So the leader sends some of them from the manager with most sessions to the one with fewest.
+ */
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { isReader } from '../../../model/node/readers.js';
+import type { StoreView } from '../../store/types.js';
+import { managerAddr } from '../members/addresses.js';
+import type { Relay, Seat } from './seats.js';
+
+/**
+ * A smaller difference, in sessions or as a share, is not worth a new connection. The agents of a lost manager choose at
+ * random, and rarely cause a larger one.
+ */
+const DIFFERENCE_MIN = 20;
+const SHARE_MIN = 0.2;
+const MOVES_AT_ONCE = 50;
+const PAUSE: Millis = 1_000;
+/** A link that has lasted this long is not that of a manager which fails to follow the leader (uplink.ts). */
+const STEADY: Millis = 5_000;
+/** A node that cannot reach the other manager comes back. */
+const SAME_NODE_AFTER: Millis = 600_000;
+
+export interface Move {
+  seat: Seat;
+  /** host:port of a manager. */
+  to: string;
+}
+
+export class Balance {
+  readonly #view: StoreView;
+  readonly #clock: Clock;
+  readonly #movedAt = new Map<string, Millis>();
+  #lastAt = -Infinity;
+
+  constructor(view: StoreView, clock: Clock) {
+    this.#view = view;
+    this.#clock = clock;
+  }
+
+  /** Returns the sessions to move now, and counts them as moved. */
+  next(relays: Iterable<Relay>): Move[] {
+    const now = this.#clock.monotonic();
+    if (now - this.#lastAt < PAUSE) return [];
+    const steady = [...relays].filter(({ since }) => now - since >= STEADY).sort((a, b) => a.seats.size - b.seats.size);
+    const [fewest, most] = [steady[0], steady.at(-1)];
+    if (!fewest || !most) return [];
+    const difference = most.seats.size - fewest.seats.size;
+    if (difference <= Math.max(DIFFERENCE_MIN, SHARE_MIN * most.seats.size)) return [];
+    const to = managerAddr(this.#view, fewest.managerId);
+    if (to === undefined) return [];
+    for (const [nodeId, at] of this.#movedAt) if (now - at >= SAME_NODE_AFTER) this.#movedAt.delete(nodeId);
+    const mean = steady.reduce((sum, { seats }) => sum + seats.size, 0) / steady.length;
+    const count = Math.min(MOVES_AT_ONCE, most.seats.size - mean, mean - fewest.seats.size);
+    const seats = [...most.seats].filter(({ nodeId }) => this.#mayMove(nodeId)).slice(0, Math.ceil(count));
+    for (const { nodeId } of seats) this.#movedAt.set(nodeId, now);
+    this.#lastAt = now;
+    return seats.map((seat) => ({ seat, to }));
+  }
+
+  /** A reader's calls end with its session. An agent without tunnels needs the leader. */
+  #mayMove(nodeId: string): boolean {
+    const node = this.#view.nodes.get(nodeId);
+    return node?.description?.tunnels === true && !node.manager_status && !isReader(node) && !this.#movedAt.has(nodeId);
+  }
+}

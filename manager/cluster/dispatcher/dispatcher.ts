@@ -1,0 +1,68 @@
+/**
+ * The dispatcher: what the leader decides and stores about the agents, whichever manager has their sessions.
+ * Owns: state, message, addr and description of nodes; the status of tasks from `assigned` on, except for the
+ * orchestrator's mark on tasks that remain on a node that is down.
+ * Watches: the links of the managers; removed nodes and managers in every commit.
+ * Writes: node status and description when they change; task status as agents report it, only forwards.
+ * Never: decides what should run or where; changes specs or desired states; creates or removes objects; admits a session
+ * before a majority has confirmed that this manager leads.
+ */
+import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
+import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
+import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
+import { notLeader } from '../../loops/not-leader.js';
+import type { LeaderLoop } from '../../store/types.js';
+import type { Link, LinkEvents } from '../sessions/link.js';
+import type { NetworkChecks } from './network-checks.js';
+import { Term, type Caller, type TermOptions } from './term.js';
+
+export interface DispatcherOptions extends TermOptions {
+  /** Returns host:port of the leader. Undefined if there is none, or if it is this manager. */
+  leaderAddr: () => string | undefined;
+  /** Called when it begins to take links. */
+  onStart: () => void;
+}
+
+export class Dispatcher implements LeaderLoop {
+  readonly name = 'dispatcher';
+  readonly #options: DispatcherOptions;
+  #term: Term | undefined;
+  #sessionsOpened = 0;
+
+  constructor(options: DispatcherOptions) {
+    this.#options = { ...options, log: options.log.child({ component: this.name }) };
+  }
+
+  start(): void {
+    this.#term = new Term(this.#options, () => this.#sessionsOpened++);
+    this.#options.onStart();
+  }
+  async stop(): Promise<void> {
+    const term = this.#term;
+    this.#term = undefined;
+    await term?.stop(notLeader(this.#options.leaderAddr()));
+  }
+  get isRunning(): boolean {
+    return this.#term !== undefined;
+  }
+
+  /** Takes a manager's link, or closes it with RAFT_NOT_LEADER or ROLE_REFUSED. */
+  accept(caller: Caller, link: Link<FromLeader>): LinkEvents<ToLeader> {
+    const events = this.#term?.accept(caller, link);
+    if (!this.#term) link.close(notLeader(this.#options.leaderAddr()));
+    return events ?? { onMessage: () => undefined, onEnd: () => undefined };
+  }
+  /** How many sessions all managers have, and how many this one has admitted as the leader. */
+  get sessions(): { open: number; opened: number } {
+    return { open: this.#term?.sessions ?? 0, opened: this.#sessionsOpened };
+  }
+  /** Sends a message through the manager that has the node's session. Returns false if this one knows none. */
+  sendTo(nodeId: string, message: ManagerMessageInput): boolean {
+    return this.#term?.sendTo(nodeId, message) ?? false;
+  }
+  /** Asks all nodes about their networks. Throws RAFT_NOT_LEADER if this manager does not lead. */
+  get checks(): NetworkChecks {
+    if (!this.#term) throw notLeader(this.#options.leaderAddr());
+    return this.#term.checks;
+  }
+}

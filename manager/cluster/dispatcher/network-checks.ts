@@ -1,0 +1,205 @@
+/**
+ * Asks nodes what is in force in their networks, and reports the differences from what is stored (`swarm network
+ * verify`).
+ */
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Random } from '../../../lib/random.js';
+import { factsOf, type NetworkRecords } from '../../../model/network/facts.js';
+import { isOfHost } from '../../../model/network/reach.js';
+import { shown } from '../../../proto/check.js';
+import type { CheckedNetworks } from '../../../proto/gen/swarm/v1/CheckedNetworks.js';
+import type { FindListenersRequest } from '../../../proto/gen/swarm/v1/FindListenersRequest.js';
+import type { FindListenersResponse } from '../../../proto/gen/swarm/v1/FindListenersResponse.js';
+import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
+import type { NetworkReport } from '../../../proto/gen/swarm/v1/NetworkReport.js';
+import type { NodeNetworks } from '../../../proto/gen/swarm/v1/NodeNetworks.js';
+import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
+import type { VerifyNetworksResponse } from '../../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
+import type { Node } from '../../../proto/types.js';
+import { nodeName } from '../../rules/objects/resolve.js';
+import type { Store, StoreView } from '../../store/types.js';
+import { recordsFor } from '../sessions/networks/node-networks.js';
+import type { NetworkProjection } from '../sessions/networks/projection.js';
+import { dataPathOf } from '../sessions/networks/records.js';
+import { PathTests } from './path-tests.js';
+
+/**
+ * A node reads its kernel's state, which takes some hundredths of a second for each thousand facts. It waits up to 14 s
+ * for peers that do not answer its probes.
+ */
+const ANSWER_TIMEOUT: Millis = 20_000;
+const LISTENERS_TIMEOUT: Millis = 2_000;
+/** While services change, the expected state has often changed when the answer arrives. */
+const ATTEMPTS = 5;
+
+/** Each answer may have some hundred kilobytes, and passes through the link of a manager. */
+const NODES_AT_ONCE = 100;
+
+export interface ChecksOptions {
+  store: Store;
+  view: StoreView;
+  clock: Clock;
+  random: Random;
+  sendTo: (nodeId: string, message: ManagerMessageInput) => boolean;
+  projection: () => NetworkProjection;
+}
+
+interface Answer {
+  report: NetworkReport;
+  /** See CheckedNetworks. */
+  index: number;
+}
+
+export class NetworkChecks {
+  readonly paths: PathTests;
+  readonly #options: ChecksOptions;
+  readonly #asked = new Map<string, (answer: Answer | Error) => void>();
+
+  constructor(options: ChecksOptions) {
+    this.#options = options;
+    this.paths = new PathTests({
+      ...options,
+      probe: async (nodeId, peer_ids) => (await this.#ask(nodeId, { peer_ids })).report.paths,
+    });
+  }
+
+  answered({ report, index }: CheckedNetworks): void {
+    if (report) this.#asked.get(report.check_id)?.({ report, index });
+  }
+  /** Ends all open checks, since the leader's loops end. */
+  stop(error: Error): void {
+    for (const settle of this.#asked.values()) settle(error);
+  }
+
+  /** Compares the networks in force on each node with those that should be. Sorts the results by hostname. */
+  async verifyAll(): Promise<VerifyNetworksResponse> {
+    const rest = [...this.#options.view.nodes.values()];
+    const nodes: NodeNetworks[] = [];
+    const verifyRest = async (): Promise<void> => {
+      for (let node = rest.pop(); node; node = rest.pop()) nodes.push(await this.#verify(node));
+    };
+    await Promise.all(Array.from({ length: NODES_AT_ONCE }, verifyRest));
+    return { nodes: nodes.sort((a, b) => (a.hostname < b.hostname ? -1 : a.hostname > b.hostname ? 1 : 0)) };
+  }
+  /** Returns the programs that listen on the ports of the nodes' hosts, without the containers of tasks. */
+  async findListeners({ ports }: FindListenersRequest): Promise<FindListenersResponse> {
+    const { view } = this.#options;
+    const found = await Promise.all(
+      [...view.nodes.values()].map(async (node) => {
+        const own = [...view.tasks.byNode(node.id)].flatMap(({ status }) => status.port_status);
+        const isOwn = (port: string): boolean =>
+          own.some(({ protocol, published_port }) => port === `${protocol}/${published_port}`);
+        const listeners = (await this.#listeners(node, ports)).filter(({ port }) => !isOwn(port));
+        return listeners.map((listener) => ({ ...listener, hostname: nodeName(node) }));
+      }),
+    );
+    return { listeners: found.flat() };
+  }
+
+  async #verify(node: Node): Promise<NodeNetworks> {
+    const { id, description } = node;
+    const hostname = description?.hostname ?? '';
+    const found = { node_id: id, hostname, facts: 0, missing: [], surplus: [], notes: [], err: '' };
+    const addr = dataPathOf(node);
+    if (addr !== '' && !isOfHost(addr)) return { ...found, err: `no other node can reach it at ${shown(addr)}` };
+    try {
+      for (let attempt = 1; ; attempt++) {
+        const { report, index } = await this.#ask(id);
+        const projection = this.#options.projection();
+        const hasChanged = (group: string): boolean => (projection.logOf(group)?.changedAt ?? 0) > index;
+        if ((index === 0 || [...projection.groupsOf(id)].some(hasChanged)) && attempt < ATTEMPTS) continue;
+        const facts = factsFor(report, recordsFor(projection, id), id);
+        const lists = shortened({ ...differences(facts, report.facts), notes: report.notes });
+        return { ...found, facts: facts.length, ...lists, err: report.err };
+      }
+    } catch (error) {
+      return { ...found, err: messageOf(error) };
+    }
+  }
+
+  /**
+   * Returns the programs on the node's host that listen on the ports. Returns none if the node does not answer soon: a
+   * service must not wait for a warning.
+   */
+  async #listeners({ id }: Node, ports: readonly string[]): Promise<readonly PortListener[]> {
+    try {
+      return (await this.#ask(id, { ports, timeout: LISTENERS_TIMEOUT })).report.listeners;
+    } catch (error) {
+      if (hasCode(error, 'UNREACHABLE')) return [];
+      throw error;
+    }
+  }
+
+  async #ask(
+    nodeId: string,
+    {
+      ports = [],
+      peer_ids = [],
+      timeout = ANSWER_TIMEOUT,
+    }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
+  ): Promise<Answer> {
+    const { clock, random, sendTo } = this.#options;
+    const check_id = newId(random);
+    let cancel = (): void => {};
+    const answer = await new Promise<Answer | Error>((resolve) => {
+      this.#asked.set(check_id, resolve);
+      const silent = `no answer within ${timeout / 1000} s`;
+      cancel = clock.after(timeout, () => resolve(swarmError('UNREACHABLE', { addr: 'it', detail: silent })));
+      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids } }))
+        resolve(swarmError('UNREACHABLE', { addr: 'it', detail: 'it is not connected to a manager' }));
+    });
+    cancel();
+    this.#asked.delete(check_id);
+    if (answer instanceof Error) throw answer;
+    return answer;
+  }
+}
+
+/**
+ * Returns the facts that the node's version should have. While a swarm is updated, some nodes have an older version
+ * without lasting names, which is no error.
+ */
+function factsFor(report: NetworkReport, records: NetworkRecords, nodeId: string): readonly string[] {
+  const facts = factsOf(records, nodeId);
+  const told = new Set(report.facts);
+  if (facts.every((fact) => told.has(fact))) return facts;
+  const earlier = factsOf(withoutLastingNames(records), nodeId);
+  const known = new Set(earlier);
+  return facts.some((fact) => !known.has(fact) && told.has(fact)) ? facts : earlier;
+}
+
+function withoutLastingNames(records: NetworkRecords): NetworkRecords {
+  const endpoints = [...records.endpoints.values()].map((each) => ({ ...each, lasting_names: [] }));
+  return { ...records, endpoints: new Map(endpoints.map((each) => [each.key, each])) };
+}
+
+/**
+ * Limits the size of the lists: a node may report anything, and the response must hold the differences of all nodes.
+ */
+function shortened({ missing, surplus, notes }: Lists): Lists {
+  let left = limits.network_differences_bytes_max;
+  const shorten = (lines: readonly string[]): string[] => {
+    const fits = lines.findIndex((line) => (left -= Buffer.byteLength(line)) < 0);
+    return fits < 0 ? [...lines] : [...lines.slice(0, fits), `and ${lines.length - fits} more`];
+  };
+  return { missing: shorten(missing), surplus: shorten(surplus), notes: shorten(notes) };
+}
+
+type Lists = Differences & { notes: string[] };
+interface Differences {
+  missing: string[];
+  surplus: string[];
+}
+
+/** Compares two lists, each in any order. */
+export function differences(expected: readonly string[], found: readonly string[]): Differences {
+  const wanted = new Set(expected);
+  const present = new Set(found);
+  return {
+    missing: [...wanted].filter((fact) => !present.has(fact)).sort(),
+    surplus: [...present].filter((fact) => !wanted.has(fact)).sort(),
+  };
+}

@@ -1,0 +1,54 @@
+/** Both ends of the service `Relay`: the links between followers and the leader, over gRPC. */
+import type { ServiceError } from '@grpc/grpc-js';
+import { assert } from '../../../lib/assert.js';
+import { swarmError } from '../../../lib/errors.js';
+import type { FromLeader, FromLeaderInput } from '../../../proto/gen/swarm/v1/FromLeader.js';
+import type { RelayHandlers } from '../../../proto/gen/swarm/v1/Relay.js';
+import type { ToLeader, ToLeaderInput } from '../../../proto/gen/swarm/v1/ToLeader.js';
+import { Relay } from '../../../proto/load.js';
+import { codec } from '../../../proto/messages.js';
+import { factsOf } from '../../../proto/rpc/authorize.js';
+import { asThrown } from '../../../proto/rpc/client.js';
+import { contextOf, endWithError } from '../../../proto/rpc/handlers.js';
+import type { Dialer } from '../../../proto/rpc/transport.js';
+import { StreamLink } from '../sessions/link-grpc.js';
+import type { Dial } from '../sessions/link.js';
+import type { Dispatcher } from './dispatcher.js';
+
+const up = codec<ToLeaderInput, ToLeader>('ToLeader');
+const down = codec<FromLeaderInput, FromLeader>('FromLeader');
+
+export function relayHandlers(dispatcher: Dispatcher): RelayHandlers {
+  return {
+    Connect: (call) => {
+      const { caller, signal } = contextOf(call);
+      assert(caller.kind === 'node', 'only managers relay sessions'); // proto/rpc/policy.ts
+      const hangUp = (error: Error): void => endWithError(call, error);
+      const link = new StreamLink<FromLeader, ToLeader>({ stream: call, sent: down, received: up, hangUp });
+      const { isAcknowledged } = factsOf(call);
+      link.listen(dispatcher.accept({ managerId: caller.nodeId, isAcknowledged }, link));
+      signal.addEventListener('abort', () => link.ended(signal.reason as Error));
+    },
+  };
+}
+
+/** Each link has a connection of its own, so that raft's messages never wait behind it. */
+export function dialLeader(dialer: Dialer, addr: string): Dial {
+  return (events) => {
+    const client = dialer.connect(Relay, addr);
+    const call = client.Connect();
+    const hangUp = (): void => {
+      call.cancel();
+      client.close();
+    };
+    const link = new StreamLink<ToLeader, FromLeader>({ stream: call, sent: up, received: down, hangUp });
+    const end = (error: Error): void => {
+      link.ended(error);
+      client.close();
+    };
+    link.listen(events);
+    call.on('error', (error: ServiceError) => end(asThrown(client, 'Connect', error)));
+    call.on('end', () => end(swarmError('UNREACHABLE', { addr, detail: 'the leader ended the link' })));
+    return link;
+  };
+}

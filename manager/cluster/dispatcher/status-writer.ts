@@ -1,0 +1,166 @@
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import { isAtLeast, isOwnEnd } from '../../../model/task/state.js';
+import { sameMessage } from '../../../proto/objects.js';
+import { parseAddr } from '../../../proto/rpc/address.js';
+import type { AttachedContainer, NodeDescription, NodeStatus, Task, TaskStatus } from '../../../proto/types.js';
+import { commitBatches } from '../../loops/commit-batches.js';
+import { AttachedFilter } from '../../rules/networks/attached.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
+
+export interface NodePatch {
+  status?: Partial<NodeStatus>;
+  description?: NodeDescription;
+  attached?: AttachedContainer[];
+}
+
+type Wanted =
+  | { kind: 'task'; nodeId: string; taskId: string; status: TaskStatus }
+  | { kind: 'node'; nodeId: string; patch: NodePatch };
+
+interface Entry {
+  wanted: Wanted;
+  stored: Promise<void>;
+  resolve: () => void;
+  reject: (error: unknown) => void;
+}
+
+/**
+ * Writes what agents report. Reports that arrive during a transaction share the next one, across all sessions. Of two
+ * reports about the same object, the later one counts.
+ */
+export class StatusWriter {
+  readonly #store: Store;
+  readonly #log: Log;
+  readonly #queue = new Map<string, Entry>();
+  #flushing: Promise<void> | undefined;
+  #stopped = false;
+
+  constructor(store: Store, log: Log) {
+    this.#store = store;
+    this.#log = log;
+  }
+  /** Resolves when the status, or a later one of the same task, is stored or was refused by the guards of `#change`. */
+  task(nodeId: string, taskId: string, status: TaskStatus): Promise<void> {
+    const key = `task ${taskId} of ${nodeId}`;
+    const queued = this.#queue.get(key)?.wanted;
+    if (queued?.kind === 'task' && !isAtLeast(status.state, queued.status.state)) return this.#put(key, queued);
+    return this.#put(key, { kind: 'task', nodeId, taskId, status });
+  }
+  /** Resolves when the node is stored like this, or no longer exists. */
+  node(nodeId: string, patch: NodePatch): Promise<void> {
+    const key = `node ${nodeId}`;
+    const queued = this.#queue.get(key)?.wanted;
+    const before = queued?.kind === 'node' ? queued.patch : {};
+    const status = { ...before.status, ...patch.status };
+    return this.#put(key, { kind: 'node', nodeId, patch: { ...before, ...patch, status } });
+  }
+  /** Refuses what is still queued, and resolves when no write is running. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    const error = swarmError('RAFT_NOT_LEADER', { hint: '' });
+    for (const entry of this.#queue.values()) entry.reject(error);
+    this.#queue.clear();
+    await this.#flushing;
+  }
+  #put(key: string, wanted: Wanted): Promise<void> {
+    if (this.#stopped) return Promise.reject(swarmError('RAFT_NOT_LEADER', { hint: '' }));
+    const queued = this.#queue.get(key);
+    if (queued) queued.wanted = wanted;
+    const entry = queued ?? newEntry(wanted);
+    this.#queue.set(key, entry);
+    this.#flushing ??= this.#flush();
+    return entry.stored;
+  }
+  async #flush(): Promise<void> {
+    await Promise.resolve(); // collects what else arrives in this turn
+    while (this.#queue.size > 0) {
+      const batch = [...this.#queue].slice(0, limits.transaction_changes_max);
+      for (const [key] of batch) this.#queue.delete(key);
+      const entries = batch.map(([, entry]) => entry);
+      try {
+        await commitBatches(this.#store, entries, (view, some) => this.#changes(view, some));
+        for (const entry of entries) entry.resolve();
+      } catch (error) {
+        for (const entry of entries) entry.reject(error);
+      }
+    }
+    this.#flushing = undefined;
+  }
+  #changes(view: StoreView, entries: readonly Entry[]): StoreChange[] {
+    const filter = new AttachedFilter(view);
+    return entries.flatMap(({ wanted }) => this.#change(view, wanted, filter) ?? []);
+  }
+  #change(view: StoreView, wanted: Wanted, filter: AttachedFilter): StoreChange | undefined {
+    if (wanted.kind === 'node') return nodeChange(view, wanted.nodeId, wanted.patch, filter);
+    const task = view.tasks.get(wanted.taskId);
+    if (task && task.node_id !== wanted.nodeId) {
+      this.#log.warn(
+        { node: wanted.nodeId, task: task.id, owner: task.node_id },
+        'a node reported on a task of another',
+      );
+      return undefined;
+    }
+    // Agents may repeat reports. So a report about a removed task, or one that is older than what is stored, is no
+    // error.
+    if (!task || !isAtLeast(wanted.status.state, task.status.state)) return undefined;
+    // The managers' reason for stopping a task stays until its node reports one.
+    const isStopping = isAtLeast(task.desired_state, 'shutdown');
+    const { err, reason_code } = isStopping && wanted.status.err === '' ? task.status : wanted.status;
+    // A task that ended while its node or engine was down was lost with it. Any other state shows that the node reports
+    // again.
+    const hasEnded = isOwnEnd(wanted.status.state);
+    const unheard = hasEnded
+      ? task.status.unheard || wanted.status.unheard
+      : task.status.unheard && wanted.status.withdrawn;
+    const status = { ...asStopped(task, wanted.status), err, reason_code, unheard, awaited_services: [] };
+    if (sameMessage(task.status, status)) return undefined;
+    const oom_killed_at = status.oom_kills > task.status.oom_kills ? '' : task.oom_killed_at; // the store dates it
+    return { action: 'update', kind: 'task', object: { ...task, status, oom_killed_at } };
+  }
+}
+
+/**
+ * Returns `reported`, or `shutdown` for a task that was asked to stop before it ended. It counts as stopped, whatever
+ * end its node reports, since the request may still have been on its way. That is no failure, neither for an update nor
+ * for the restart policy. A job's task that has completed its work still counts as complete.
+ */
+function asStopped(task: Task, reported: TaskStatus): TaskStatus {
+  const wasAsked = isAtLeast(task.desired_state, 'shutdown') && !isOwnEnd(task.status.state);
+  if (!wasAsked || !isOwnEnd(reported.state)) return reported;
+  if (task.job_iteration !== null && reported.state === 'complete') return reported;
+  return { ...reported, state: 'shutdown', message: 'shutdown' };
+}
+
+function nodeChange(
+  view: StoreView,
+  nodeId: string,
+  patch: NodePatch,
+  filter: AttachedFilter,
+): StoreChange | undefined {
+  const node = view.nodes.get(nodeId);
+  if (!node) return undefined;
+  const status = { ...node.status, ...patch.status };
+  // The session may have begun before the other managers knew this manager's new address.
+  if (node.manager_status?.addr) status.addr = parseAddr(node.manager_status.addr).host;
+  if (node.status.state === 'down' && status.state === 'down') status.down_since = node.status.down_since;
+  if (status.state !== 'down') status.has_left = false; // it could not remove its containers, and stays a member
+  const description = patch.description ?? node.description;
+  const attached = patch.attached ? filter.accept(node, patch.attached) : node.attached;
+  const isSame =
+    sameMessage(status, node.status) &&
+    sameMessage(description, node.description) &&
+    sameMessage(attached, node.attached);
+  return isSame ? undefined : { action: 'update', kind: 'node', object: { ...node, status, description, attached } };
+}
+
+function newEntry(wanted: Wanted): Entry {
+  let resolve: () => void = () => {};
+  let reject: (error: unknown) => void = () => {};
+  const stored = new Promise<void>((onStored, onError) => {
+    resolve = onStored;
+    reject = onError;
+  });
+  return { wanted, stored, resolve, reject };
+}

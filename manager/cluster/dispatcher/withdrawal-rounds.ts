@@ -1,0 +1,83 @@
+/**
+ * Answers a manager that asks whether all nodes have changes of their networks in force (sessions/networks/
+ * withdrawals.ts). A round first waits for the nodes in these networks that search for a manager, since they work with
+ * what they had. Then it asks each manager about its nodes. Other nodes without a session are not waited for.
+ */
+import type { Cancel, Clock } from '../../../lib/clock.js';
+import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestion.js';
+import type { StoreView } from '../../store/types.js';
+import { fromLeader } from '../sessions/link.js';
+import { patienceFor } from '../sessions/networks/withdrawals.js';
+import type { Relay } from './seats.js';
+
+export interface RoundsOptions {
+  view: Pick<StoreView, 'index'>;
+  clock: Clock;
+  relays: ReadonlyMap<string, Relay>;
+  /** Returns the nodes that search for a manager, and may send connections into the networks. */
+  searchingIn: (networkIds: readonly string[]) => string[];
+}
+
+interface Round {
+  asker: Relay;
+  question: InForceQuestion;
+  nodes: Set<string>;
+  /** The managers that have yet to answer, once no node is missing. */
+  relays: Set<Relay>;
+  cancel: Cancel;
+}
+
+export class WithdrawalRounds {
+  readonly #options: RoundsOptions;
+  /** By the id of the leader's own question. */
+  readonly #rounds = new Map<number, Round>();
+  #begun = 0;
+
+  constructor(options: RoundsOptions) {
+    this.#options = options;
+  }
+
+  /** The asker's store may still lack a status that it knows to be stored, so the leader's index counts too. */
+  asked(asker: Relay, question: InForceQuestion): void {
+    const { view, clock, searchingIn } = this.#options;
+    const id = ++this.#begun;
+    const round: Round = {
+      asker,
+      question: { ...question, index: Math.max(question.index, view.index) },
+      nodes: new Set(searchingIn(question.network_ids)),
+      relays: new Set(),
+      cancel: clock.after(patienceFor(question.task_ids), () => this.#rounds.delete(id)),
+    };
+    this.#rounds.set(id, round);
+    if (round.nodes.size === 0) this.#askAll(id, round);
+  }
+  answered(relay: Relay, id: number): void {
+    const round = this.#rounds.get(id);
+    if (!round?.relays.delete(relay) || round.relays.size > 0) return;
+    this.#drop(id);
+    round.asker.link.send(fromLeader({ answer: { id: round.question.id } }));
+  }
+  searchOver(nodeId: string): void {
+    for (const [id, round] of this.#rounds)
+      if (round.nodes.delete(nodeId) && round.nodes.size === 0) this.#askAll(id, round);
+  }
+  /** Begins all rounds again, because more nodes search for a manager, or a manager is gone. */
+  restart(): void {
+    for (const [id, { asker, question }] of [...this.#rounds]) {
+      this.#drop(id);
+      if (this.#options.relays.get(asker.managerId) === asker) this.asked(asker, question);
+    }
+  }
+  clear(): void {
+    for (const id of [...this.#rounds.keys()]) this.#drop(id);
+  }
+
+  #askAll(id: number, round: Round): void {
+    round.relays = new Set(this.#options.relays.values());
+    for (const { link } of round.relays) link.send(fromLeader({ question: { ...round.question, id } }));
+  }
+  #drop(id: number): void {
+    this.#rounds.get(id)?.cancel();
+    this.#rounds.delete(id);
+  }
+}

@@ -1,0 +1,168 @@
+/** Tests the refusals through a manager's services, over gRPC, with a table in which existing options are new. */
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { must } from '../../../lib/assert.js';
+import { SystemClock } from '../../../lib/clock.js';
+import { silentLog } from '../../../lib/log.js';
+import { SystemRandom } from '../../../lib/random.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { Features } from '../../../model/features/features.js';
+import { NOTHING_MEASURED } from '../../../model/health/problem.js';
+import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
+import { Control, NodeCa } from '../../../proto/load.js';
+import { methodsOf } from '../../../proto/messages.js';
+import { makeConfig, makeNode } from '../../../proto/objects.js';
+import { asThrown, connect, unary } from '../../../proto/rpc/client.js';
+import { LiveIdentity } from '../../../proto/rpc/identity.js';
+import { RpcServer } from '../../../proto/rpc/server.js';
+import { tlsDialer } from '../../../proto/rpc/transport.js';
+import { createRequest, generateKeys } from '../../../proto/x509.js';
+import { createCluster } from '../../access/ca/cluster.js';
+import { nodeCaHandlers } from '../../access/ca/node-ca.js';
+import { issueForSelf } from '../../access/ca/sign.js';
+import { clusterApi } from '../../control/api.js';
+import { controlHandlers } from '../../control/grpc.js';
+import { LeaderLink } from '../../control/leader-link.js';
+import { MergedLogs } from '../../monitoring/logs/merged-logs.js';
+import { MemoryStore } from '../../store/memory-store.js';
+import { backupOf, openBackup } from '../recovery/backup.js';
+import { REPLACED, writeCheck } from './guards.js';
+
+const clock = new SystemClock();
+const random = new SystemRandom();
+const features = new Features([
+  { name: 'x-sticky', level: 1, indicators: ['ServiceSpec.sticky'] },
+  { name: 'configs', level: 1, indicators: ['Change.config'] },
+  { name: '--plan', level: 1, indicators: ['RebalanceRequest.plan_only'] },
+]);
+const plain = { name: 'web', task_template: { container_spec: { image: 'nginx' } } };
+const sticky = { ...plain, sticky: true };
+
+const unused = (): never => assert.fail('not used');
+const node = (id: string, role: 'manager' | 'worker', feature_level: number, state: 'ready' | 'down' = 'ready') => ({
+  id,
+  spec: { role },
+  description: { hostname: `host-${id}`, feature_level },
+  status: { state },
+});
+
+async function managerAt(t: TestContext, feature_level: number, others: readonly NodeInput[] = []) {
+  const cluster = { ...(await createCluster({ spec: {}, now: clock.now(), random })), feature_level };
+  const identity = new LiveIdentity(await issueForSelf({ cluster, nodeId: 'a', now: clock.now(), random }));
+  const store = new MemoryStore({ clock, check: writeCheck(features) });
+  let commit = 0;
+  store.attach({ propose: (data) => Promise.resolve(store.apply(++commit, data)) });
+  await store.update(() => [{ action: 'create', kind: 'cluster', object: cluster }]);
+  for (const each of [node('a', 'manager', 1), ...others])
+    await store.update(() => [{ action: 'create', kind: 'node', object: makeNode(each) }]);
+  const barrier = (): Promise<void> => Promise.resolve();
+  const parts = { store, clock, random, log: silentLog, identity, barrier };
+  const dialer = tlsDialer(identity, clock);
+  const api = clusterApi({
+    dialer,
+    leaderLink: new LeaderLink(dialer),
+    ...parts,
+    features,
+    leaderAddr: () => undefined,
+    measured: NOTHING_MEASURED,
+    group: {
+      status: () => ({ id: 'a', role: 'leader', leader: 'a', commit, membership: { members: ['a'] } }),
+      readBarrier: barrier,
+    },
+    registry: { distribution: unused },
+    logs: new MergedLogs({ store, clock, lines: { read: unused }, callNode: unused }),
+    dial: unused,
+    timeline: unused,
+    getUsage: unused,
+    callNode: unused,
+    uploads: { missing: unused, receive: unused, load: unused },
+    visits: { announce: unused, onAuditEvent: unused, noteLoad: unused },
+    filesets: unused,
+    questions: { verifyNetworks: unused, testPaths: unused, findListeners: unused },
+  });
+  const server = new RpcServer(parts);
+  server.addService(Control.service, controlHandlers(api));
+  server.addService(NodeCa.service, nodeCaHandlers(parts));
+  const target = { addr: await server.listenTls('127.0.0.1:0', identity), identity };
+  const [control, ca] = [connect(Control, target), connect(NodeCa, target)];
+  t.after(() => {
+    for (const client of [control, ca]) client.close();
+    return server.close({ graceMs: 0 });
+  });
+  return { store, cluster, control, ca };
+}
+
+test('levels: options, kinds and requests above the level are refused by name, with the managers to upgrade', async (t) => {
+  const others = [node('b', 'manager', 0), node('c', 'manager', 1, 'down'), node('w', 'worker', 0)];
+  const { control, store } = await managerAt(t, 0, others);
+  await assert.rejects(unary(control, 'CreateService', { spec: sticky }), {
+    code: 'FEATURE_UNAVAILABLE',
+    message:
+      'cannot use x-sticky: that needs feature level 1, and the swarm has level 0. Upgrade swarm-ts on these managers: host-b. Bring back or remove these managers, which are down: host-c',
+  });
+  const version = (await unary(control, 'CreateService', { spec: plain })).version?.index ?? 0;
+  await assert.rejects(unary(control, 'UpdateService', { ref: 'web', version, spec: sticky }), /cannot use x-sticky/);
+  await assert.rejects(unary(control, 'Preview', { specs: [plain, sticky] }), /cannot use x-sticky/);
+  await assert.rejects(unary(control, 'Rebalance', { plan_only: true }), /cannot use --plan/);
+  const spec = { name: 'conf', data: Buffer.from('x') };
+  await assert.rejects(unary(control, 'CreateConfig', { spec }), /cannot use configs/);
+  const byLoop = store.update(() => [{ action: 'create', kind: 'config', object: makeConfig({ id: 'c1', spec }) }]);
+  await assert.rejects(byLoop, /cannot use configs/);
+  assert.equal(store.view.configs.size, 0);
+});
+
+test('levels: a caller that reports no level cannot strip an option, and one that knows it can remove it', async (t) => {
+  const { control, store } = await managerAt(t, 1);
+  const stored = () => must(store.view.services.byName('web'), 'web');
+  const request = () => ({ ref: 'web', version: stored().version.index, spec: { ...plain, labels: { a: 'b' } } });
+  const asOldCaller = (rollback = false) =>
+    new Promise((resolve, reject) => {
+      control.UpdateService({ ...request(), rollback }, (error, answer) =>
+        error ? reject(asThrown(control, 'UpdateService', error)) : resolve(answer),
+      );
+    });
+  await unary(control, 'CreateService', { spec: sticky });
+  await assert.rejects(asOldCaller(), { code: 'INVALID_SPEC', message: /^service web uses x-sticky, .* level 0/ });
+  assert.equal(stored().spec.sticky, true);
+  await unary(control, 'UpdateService', request());
+  assert.equal(stored().spec.sticky, false);
+  await asOldCaller();
+  await asOldCaller(true);
+  assert.equal(stored().spec.sticky, true);
+});
+
+test('levels: every method that updates an object says which specification it replaces', () => {
+  const updates = Object.keys(methodsOf('Control')).filter((method) => method.startsWith('Update'));
+  assert.deepEqual(
+    updates.filter((method) => !REPLACED[method]),
+    [],
+  );
+});
+
+test('levels: a node below the level cannot be promoted or join as a manager, but may be a worker', async (t) => {
+  const level = FEATURE_LEVEL + 1;
+  const { control, ca, cluster, store } = await managerAt(t, level, [
+    node('v', 'worker', level),
+    node('w', 'worker', 0),
+  ]);
+  const promote = (ref: string) =>
+    unary(control, 'UpdateNode', {
+      ref,
+      version: store.view.nodes.get(ref)?.version.index ?? 0,
+      spec: { role: 'manager' },
+    });
+  await assert.rejects(promote('w'), { code: 'MANAGER_TOO_OLD', message: /^node host-w cannot become a manager/ });
+  await promote('v');
+  const csr = Buffer.from(await createRequest(await generateKeys()));
+  const join = (token: string) => unary(ca, 'IssueNodeCertificate', { token, csr });
+  await assert.rejects(join(cluster.root_ca.manager_join_token), { code: 'MANAGER_TOO_OLD' });
+  assert.equal(store.view.nodes.size, 3);
+  await join(cluster.root_ca.worker_join_token);
+});
+
+test('levels: a backup above the level of this version is refused', async (t) => {
+  const { store } = await managerAt(t, FEATURE_LEVEL + 1);
+  await assert.rejects(openBackup(Buffer.concat(await backupOf(store, 'a', clock)), { path: 'file', clock }), {
+    code: 'STATE_TOO_NEW',
+  });
+});

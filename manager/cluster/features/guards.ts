@@ -1,0 +1,90 @@
+/** Applies the rules of levels.ts to every write of the store, and to every request. */
+import { must } from '../../../lib/assert.js';
+import type { Call } from '../../../model/cluster-api.js';
+import type { Features } from '../../../model/features/features.js';
+import { methodsOf } from '../../../proto/messages.js';
+import { checkAvailable, checkCallerKnows, nameOf, type StoredSpec } from '../../rules/objects/levels.js';
+import {
+  resolveBackupTarget,
+  resolveConfig,
+  resolveDnsZone,
+  resolveNode,
+  resolveSecret,
+  resolveService,
+} from '../../rules/objects/resolve.js';
+import type { WriteCheck } from '../../store/memory-store.js';
+import type { StoreView } from '../../store/types.js';
+
+/**
+ * Keeps everything above the cluster's level out of the raft log, whoever writes it. An older manager would stop at a
+ * kind of object that it does not know, and drop a field.
+ */
+export const writeCheck =
+  (features: Features): WriteCheck =>
+  (view, { kind, object }) => {
+    // The first transaction creates the cluster object, and with it the level.
+    if (view.cluster()) checkAvailable(features, view, 'Change', { [kind]: object });
+  };
+
+/** The parts of requests that say which specifications they replace. */
+interface Replacing {
+  ref?: string;
+  spec?: object | null;
+  rollback?: boolean;
+  stack?: string;
+  restores?: number;
+  specs?: readonly { name: string }[];
+  services?: readonly { spec?: { name: string } | null }[];
+}
+
+const named = (kind: string, type: string, { spec }: { spec: { name: string } }): StoredSpec => ({
+  what: `${kind} ${spec.name}`,
+  type,
+  spec,
+});
+
+const storedSpecs = (view: StoreView, specs: readonly { name: string }[]): StoredSpec[] =>
+  specs.flatMap(({ name }) => view.services.byName(name) ?? []).map((each) => named('service', 'ServiceSpec', each));
+
+/** The stored specifications that a method of `Control` replaces by those in its request. */
+export const REPLACED: Readonly<Record<string, (view: StoreView, request: Replacing) => StoredSpec[]>> = {
+  UpdateService: (view, { ref = '', rollback }) =>
+    rollback ? [] : [named('service', 'ServiceSpec', resolveService(view, ref))],
+  // A deploy begins with a preview, so it is refused before its first step.
+  Preview: (view, { specs = [] }) => storedSpecs(view, specs),
+  DeployStack: (view, { services = [], stack = '', restores }) => [
+    ...storedSpecs(
+      view,
+      services.flatMap(({ spec }) => spec ?? []),
+    ),
+    // A rollback sends the caller's copy of that revision.
+    ...(view.stackRevisions.byStack(stack).find(({ number }) => number === restores)?.services ?? []).map((spec) =>
+      named('the earlier version of service', 'ServiceSpec', { spec }),
+    ),
+  ],
+  UpdateSecret: (view, { ref = '' }) => [named('secret', 'SecretSpec', resolveSecret(view, ref))],
+  UpdateConfig: (view, { ref = '' }) => [named('config', 'ConfigSpec', resolveConfig(view, ref))],
+  UpdateBackupTarget: (view, { ref = '' }) => [
+    named('backup target', 'BackupTargetSpec', resolveBackupTarget(view, ref)),
+  ],
+  UpdateDnsZone: (view, { ref = '' }) => [named('DNS zone', 'DnsZoneSpec', resolveDnsZone(view, ref))],
+  UpdateNode: (view, { ref = '' }) => {
+    const node = resolveNode(view, ref);
+    return [{ what: `node ${nameOf(node)}`, type: 'NodeSpec', spec: node.spec }];
+  },
+  UpdateCluster: (view, { spec }) =>
+    spec ? [{ what: 'the swarm', type: 'ClusterSpec', spec: view.cluster()?.spec ?? {} }] : [],
+};
+
+/** Returns the check for the requests of a method of `Control`. It throws FEATURE_UNAVAILABLE and CALLER_TOO_OLD. */
+export function requestCheck(
+  features: Features,
+  method: string,
+): (view: StoreView, request: object, call: Call) => void {
+  const { requestType } = must(methodsOf('Control')[method], `the method ${method}`);
+  return (view, request, { featureLevel }) => {
+    checkAvailable(features, view, requestType, request);
+    if (featureLevel === undefined || !features.existAbove(featureLevel)) return;
+    for (const stored of REPLACED[method]?.(view, request) ?? []) checkCallerKnows(features, featureLevel, stored);
+  };
+}

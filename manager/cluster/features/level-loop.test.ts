@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { must } from '../../../lib/assert.js';
+import { SimClock } from '../../../lib/clock.js';
+import { silentLog } from '../../../lib/log.js';
+import { SystemRandom } from '../../../lib/random.js';
+import type { NodeInput } from '../../../proto/gen/swarm/v1/Node.js';
+import { makeCluster, makeNode } from '../../../proto/objects.js';
+import { clusterLevel, nodeLevel } from '../../rules/objects/levels.js';
+import type { StoreChange } from '../../store/types.js';
+import { storeWith } from '../../testing/store.js';
+import { LevelLoop } from './level-loop.js';
+
+const at = (feature_level: number, swarm_version = `v${feature_level}`): NodeInput => ({
+  description: { feature_level, swarm_version },
+});
+
+/** Runs the loop for the managers a and b, and the worker w, all at level 0. */
+async function running(t: TestContext) {
+  const clock = new SimClock();
+  const node = (id: string, role: 'manager' | 'worker'): StoreChange => {
+    const object = makeNode({ id, spec: { role }, status: { state: 'ready' }, ...at(0) });
+    return { action: 'create', kind: 'node', object };
+  };
+  const store = await storeWith(clock, [
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c' }) },
+    node('a', 'manager'),
+    node('b', 'manager'),
+    node('w', 'worker'),
+  ]);
+  const loop = new LevelLoop({ store, clock, random: new SystemRandom(), log: silentLog, onFatal: assert.ifError });
+  loop.start();
+  t.after(() => loop.stop());
+  const stored = (id: string) => must(store.view.nodes.get(id), id);
+  /** Changes or removes a node. Returns the cluster's level afterwards. */
+  const change = async (id: string, fields?: NodeInput): Promise<number> => {
+    const object = makeNode({ ...stored(id), ...fields });
+    await store.update(() => [{ action: fields ? 'update' : 'remove', kind: 'node', object }]);
+    await clock.advance(1_000);
+    return clusterLevel(store.view);
+  };
+  return { change, stored };
+}
+
+test('level loop: the level is the lowest of the managers, whatever workers have, and never falls', async (t) => {
+  const { change } = await running(t);
+  assert.equal(await change('a', at(2)), 0);
+  assert.equal(await change('b', at(1)), 1);
+  assert.equal(await change('b', at(3)), 2);
+  assert.equal(await change('a', at(0)), 2);
+});
+
+test('level loop: a manager that is down keeps the level where it is, until it returns or is removed', async (t) => {
+  const { change } = await running(t);
+  await change('b', { ...at(1), status: { state: 'down' } });
+  assert.equal(await change('a', at(2)), 0);
+  assert.equal(await change('b', { status: { state: 'ready' }, manager_status: { reachability: 'unreachable' } }), 0);
+  assert.equal(await change('b', { manager_status: { reachability: 'reachable' } }), 1);
+  assert.equal(await change('b', { status: { state: 'down' } }), 1);
+  assert.equal(await change('b'), 2);
+});
+
+test('level loop: a demoted manager counts until it has left the group', async (t) => {
+  const { change } = await running(t);
+  await change('b', { spec: { role: 'worker' }, manager_status: { reachability: 'reachable' } });
+  assert.equal(await change('a', at(1)), 0);
+  assert.equal(await change('b', { manager_status: null }), 1);
+});
+
+test('level loop: a level that an older manager has dropped returns, but not after a real downgrade', async (t) => {
+  const { change, stored } = await running(t);
+  await change('w', at(1));
+  await change('w', at(0, 'v1'));
+  assert.equal(nodeLevel(stored('w')), 1);
+  await change('w', at(0));
+  assert.equal(nodeLevel(stored('w')), 0);
+});

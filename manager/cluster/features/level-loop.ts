@@ -1,0 +1,71 @@
+/**
+ * The level loop: raises the cluster's feature level when all managers have a higher one.
+ *
+ * - Owns: `feature_level` of the cluster.
+ * - Watches: the levels, roles and states of nodes.
+ * - Writes: the cluster's level; the level of a node, if an older manager has dropped it.
+ * - Never: lowers the cluster's level, or raises it while a manager is down.
+ */
+import type { Node, NodeDescription } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { clusterLevel, nextLevel, nodeLevel } from '../../rules/objects/levels.js';
+import { roleOf } from '../../rules/objects/role.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+
+const CLUSTER = 'cluster';
+
+export class LevelLoop extends KeyedLoop {
+  readonly name = 'feature-level';
+  /**
+   * What nodes had reported before their level disappeared, by id. A manager of level 0 does not know the field, and
+   * drops it from each node that it writes. The node would only report it again in its next session.
+   */
+  readonly #dropped = new Map<string, NodeDescription>();
+
+  protected enqueueAll(): void {
+    this.#dropped.clear(); // every node reports to a new leader
+    this.enqueue(CLUSTER);
+  }
+  protected readonly watches: Watches = {
+    cluster: () => this.enqueue(CLUSTER),
+    node: (event) => {
+      const old = event.action === 'update' ? event.old : event.object;
+      if (roleOf(old) === 'manager' || roleOf(event.object) === 'manager') this.enqueue(CLUSTER);
+      if (!old.description || !lacksLevel(event.object, old.description)) return;
+      this.#dropped.set(old.id, old.description);
+      this.enqueue(old.id);
+    },
+  };
+  protected async reconcile(key: string): Promise<void> {
+    const { store, log } = this.options;
+    if (key !== CLUSTER) return this.#restore(key);
+    const before = clusterLevel(store.view);
+    await store.update(raised);
+    const level = clusterLevel(store.view);
+    if (level > before) log.info({ loop: this.name, feature_level: level }, 'the feature level has risen');
+  }
+
+  async #restore(id: string): Promise<void> {
+    const reported = this.#dropped.get(id);
+    if (!reported) return;
+    await this.options.store.update((view) => {
+      const node = view.nodes.get(id);
+      if (!node?.description || !lacksLevel(node, reported)) return [];
+      const description = { ...node.description, feature_level: reported.feature_level };
+      return [{ action: 'update', kind: 'node', object: { ...node, description } }];
+    });
+    if (this.#dropped.get(id) === reported) this.#dropped.delete(id);
+  }
+}
+
+/** A node that really went back to level 0 reports another version too. */
+const lacksLevel = (node: Node, reported: NodeDescription): boolean =>
+  nodeLevel(node) === 0 && reported.feature_level > 0 && node.description?.swarm_version === reported.swarm_version;
+
+/** A promotion also writes the cluster object, so of the two, the later one is decided again. */
+function raised(view: StoreView): StoreChange[] {
+  const [cluster, feature_level] = [view.cluster(), nextLevel(view)];
+  if (!cluster || feature_level === cluster.feature_level) return [];
+  return [{ action: 'update', kind: 'cluster', object: { ...cluster, feature_level } }];
+}

@@ -1,0 +1,77 @@
+/**
+ * Keeps the seal of this manager's files in line with the cluster object. Runs on every manager, not only on the
+ * leader.
+ *
+ * Owns: when the files are resealed. Watches: the unlock key in the cluster object, including a change while this
+ * manager was down. Writes: the key file, through `ManagerKeys`; then each record of the raft log that an old data key
+ * seals, after which that key is dropped. A new unlock key brings a new data key, and so does a data key that has
+ * sealed enough.
+ * Never: writes to the store; gives out the unlock key; follows a cluster state that is older than the last one it
+ * followed, such as a replayed log shows.
+ */
+import type { Cancel } from '../../../lib/clock.js';
+import type { Log } from '../../../lib/log.js';
+import type { Store } from '../../store/types.js';
+import type { ManagerKeys } from './keys.js';
+
+interface Options {
+  store: Pick<Store, 'view' | 'watch'>;
+  keys: ManagerKeys;
+  /** Reseals the parts of the raft log that old keys have sealed: LevelStorage.reseal. */
+  reseal: () => Promise<void>;
+  log: Log;
+  /**
+   * Called when the files could not be written. They are then not protected as required, and the process should end.
+   */
+  onFatal: (error: unknown) => void;
+}
+
+export class Autolock {
+  readonly #options: Options;
+  #unwatch: Cancel = () => undefined;
+  #running: Promise<void> | undefined;
+  #again = false;
+  #stopped = false;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+  start(): void {
+    this.#unwatch = this.#options.store.watch(({ events, reset }) => {
+      if (reset || events.some(({ kind }) => kind === 'cluster')) this.#look();
+    });
+    this.#look();
+  }
+  /** Resolves when no write is running. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#unwatch();
+    await this.#running;
+  }
+
+  #look(): void {
+    this.#again = true;
+    this.#running ??= this.#run();
+  }
+  async #run(): Promise<void> {
+    try {
+      while (this.#again && !this.#stopped) {
+        this.#again = false;
+        await this.#follow();
+      }
+    } catch (error) {
+      this.#options.onFatal(error);
+    }
+    this.#running = undefined;
+  }
+  async #follow(): Promise<void> {
+    const { store, keys, reseal, log } = this.#options;
+    const cluster = store.view.cluster();
+    if (cluster) {
+      const unlockKey = cluster.unlock_key.length > 0 ? cluster.unlock_key : undefined;
+      const changed = await keys.lockWith(unlockKey, cluster.version.index);
+      if (changed) log.info({ locked: unlockKey !== undefined }, 'sealed the keys of this manager again');
+    }
+    await reseal();
+  }
+}

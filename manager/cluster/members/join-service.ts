@@ -1,0 +1,173 @@
+/**
+ * The leader's side of joining the raft group.
+ *
+ * Owns: the step from a node with a manager's certificate to a learner of the group. Watches: nothing; it is called.
+ * Writes: `manager_status` of the joining node, and the group.
+ * Never: gives a vote (members-loop.ts does, when the new member has caught up); trusts an address that it has not
+ * tried.
+ *
+ * A member may return with an empty log only as a new member, after its removal was committed. Otherwise it could vote
+ * twice in one term, and lack entries that it had acknowledged (raft paper, 5.2 and 5.4). Late messages from its
+ * earlier life must not count as new ones either: docs/internals/raft.md, "Members that come back empty".
+ */
+import { assert } from '../../../lib/assert.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import type { JoinGroupRequest } from '../../../proto/gen/swarm/v1/JoinGroupRequest.js';
+import type { JoinGroupResponseInput } from '../../../proto/gen/swarm/v1/JoinGroupResponse.js';
+import type { MembershipHandlers } from '../../../proto/gen/swarm/v1/Membership.js';
+import { makeNode } from '../../../proto/objects.js';
+import { unary, type CallContext } from '../../../proto/rpc/handlers.js';
+import type { Dialer } from '../../../proto/rpc/transport.js';
+import type { ManagerStatus, Node } from '../../../proto/types.js';
+import { everybodyIn } from '../../../raft/membership.js';
+import { notLeader } from '../../loops/not-leader.js';
+import { checkMayManage } from '../../rules/objects/levels.js';
+import { roleOf } from '../../rules/objects/role.js';
+import type { Store } from '../../store/types.js';
+import { isSameAddr, managerAddr } from './addresses.js';
+import type { GroupLeader } from './group.js';
+import { isSilent, withManager } from './plan.js';
+import { isStillNeeded } from './quorum.js';
+
+interface Dependencies {
+  /** Writes only while this manager leads. */
+  store: Store;
+  group: GroupLeader;
+  dialer: Dialer;
+  log: Log;
+  /** See GrpcRaftTransport. */
+  hangUp: (id: string) => void;
+}
+
+export function membershipHandlers(dependencies: Dependencies): MembershipHandlers {
+  return {
+    Join: unary((request, call) => {
+      const { caller } = call;
+      assert(caller.kind === 'node', 'only managers join'); // proto/rpc/policy.ts
+      return join(dependencies, caller.nodeId, request, call);
+    }),
+  };
+}
+
+/**
+ * Throws NODE_REMOVED, ROLE_REFUSED, MANAGER_EXPELLED for a log that is no longer valid, MANAGER_UNREACHABLE,
+ * MANAGER_TOO_OLD, LIMIT_REACHED, RAFT_MEMBERS_BUSY, and raft's errors when the leadership changes meanwhile.
+ */
+async function join(
+  dependencies: Dependencies,
+  id: string,
+  { addr, empty }: JoinGroupRequest,
+  { signal, featureLevel }: CallContext,
+): Promise<JoinGroupResponseInput> {
+  const { group, store } = dependencies;
+  const { role, leader } = group.status();
+  if (role !== 'leader') throw notLeader(managerAddr(store.view, leader));
+  await group.readBarrier(); // from here on, this store is up to date, and no other manager leads
+  const isGone = (nodeId: string): boolean => !store.view.nodes.get(nodeId);
+  // NODE_REMOVED would make it delete its log, and the group would lose its vote.
+  if (isGone(id) && isStillNeeded(id, group.status().membership, isGone))
+    throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${id} is still being removed` });
+  const node = nodeToJoin(store, id);
+  const isMember = everybodyIn(group.status().membership).has(id);
+  if (empty) checkMayManage(store.view, featureLevel, node);
+  if (empty) await admit(dependencies, node, addr, signal);
+  else if (isMember) await noteAddress(dependencies, node, addr);
+  else await expel(dependencies, id);
+  return welcome(dependencies);
+}
+
+function nodeToJoin(store: Store, id: string): Node {
+  const node = store.view.nodes.get(id);
+  if (!node) throw swarmError('NODE_REMOVED', { id });
+  if (roleOf(node) === 'manager') return node;
+  throw swarmError('ROLE_REFUSED', { method: 'Membership.Join', needed_role: 'manager', id, role: 'worker' });
+}
+
+async function admit(dependencies: Dependencies, node: Node, addr: string, signal: AbortSignal): Promise<void> {
+  const { group, hangUp } = dependencies;
+  const { id } = node;
+  const members = (): Set<string> => everybodyIn(group.status().membership);
+  if (node.spec.role !== 'manager') {
+    throw swarmError('ROLE_REFUSED', { method: 'Membership.Join', needed_role: 'manager', id, role: node.spec.role });
+  }
+  await callBack(dependencies, id, addr);
+  signal.throwIfAborted(); // a caller that has given up asks again
+  await dismissPredecessors(dependencies, id, addr);
+  if (members().has(id)) await group.changeMembers([{ kind: 'remove', id }]);
+  if (members().size >= limits.managers_max) {
+    throw swarmError('LIMIT_REACHED', { what: 'the number of managers', limit: limits.managers_max });
+  }
+  await writeStatus(dependencies, id, { leader: false, reachability: 'unknown', addr });
+  hangUp(id); // in the same turn as the change, so that no message from its earlier life arrives in between
+  await group.changeMembers([{ kind: 'learner', id }]);
+}
+
+/**
+ * Removes lost managers at the address where `id` has just answered. Such a manager has lost its state, with its host
+ * or by a new installation, and would count against the majority forever. With one voter less, the managers that answer
+ * are a majority as before. Throws RAFT_MEMBERS_BUSY while the other manager is not silent: it has moved, and will soon
+ * report its new address.
+ */
+async function dismissPredecessors({ store, group, log }: Dependencies, id: string, addr: string): Promise<void> {
+  const before = [...store.view.nodes.values()].filter(
+    ({ id: other, manager_status: status }) => other !== id && status?.addr && isSameAddr(status.addr, addr),
+  );
+  for (const { id: gone } of before) {
+    const { id: self, membership, peers } = group.status();
+    const peer = peers?.get(gone);
+    if (gone === self || (peer && !isSilent(peer))) {
+      throw swarmError('RAFT_MEMBERS_BUSY', { why: `manager ${gone}, which was at ${addr}, answered a moment ago` });
+    }
+    log.warn({ node: gone, addr, by: id }, 'a new manager has replaced a lost one');
+    await store.update((view) => {
+      const node = view.nodes.get(gone);
+      if (!node) return [];
+      const spec = { ...node.spec, role: 'worker' } as const;
+      return [{ action: 'update', kind: 'node', object: makeNode({ ...node, spec, manager_status: null }) }];
+    });
+    if (everybodyIn(membership).has(gone)) await group.changeMembers([{ kind: 'remove', id: gone }]);
+  }
+}
+
+/** Stores the address of a manager that is already a member, if it has changed. */
+async function noteAddress(dependencies: Dependencies, { id, manager_status }: Node, addr: string): Promise<void> {
+  if (manager_status?.addr === addr) return;
+  await callBack(dependencies, id, addr);
+  await writeStatus(dependencies, id, { leader: false, reachability: 'unknown', addr });
+}
+
+/**
+ * This write comes after the removal in the log. Once it is stored, the removal is committed, and the member may delete
+ * its log.
+ */
+async function expel(dependencies: Dependencies, id: string): Promise<never> {
+  await writeStatus(dependencies, id, null);
+  throw swarmError('MANAGER_EXPELLED', { id });
+}
+
+async function callBack({ dialer, group }: Dependencies, id: string, addr: string): Promise<void> {
+  if (id === group.status().id) return;
+  try {
+    await dialer.probe(addr, id);
+  } catch (error) {
+    throw swarmError('MANAGER_UNREACHABLE', { addr, detail: messageOf(error) }, { cause: error });
+  }
+}
+
+async function writeStatus({ store }: Dependencies, id: string, manager_status: ManagerStatus | null): Promise<void> {
+  await store.update((view) => {
+    const node = view.nodes.get(id);
+    if (!node) throw swarmError('NODE_REMOVED', { id });
+    if (!node.manager_status && !manager_status) return [];
+    return [{ action: 'update', kind: 'node', object: withManager(node, manager_status) }];
+  });
+}
+
+function welcome({ store, group }: Dependencies): JoinGroupResponseInput {
+  const managers = [...store.view.nodes.values()].flatMap(({ id, manager_status }) =>
+    manager_status?.addr ? [{ node_id: id, addr: manager_status.addr }] : [],
+  );
+  return { group: group.group, managers };
+}

@@ -1,0 +1,71 @@
+/**
+ * The members loop: keeps the raft group in line with the nodes' roles.
+ *
+ * Owns: the members of the raft group, except when one joins (join-service.ts); `manager_status` of nodes.
+ * Watches: roles and removals of nodes, the group, how long its members have been silent.
+ * Writes: one change of the group at a time; `manager_status`; hands over the leadership before the leader itself is
+ * removed.
+ * Never: adds a node that has not asked; checks whether the group can do without a member, which was checked on the
+ * user's request.
+ *
+ * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. It comes
+ * later in the log, so where it is applied, the removal was committed.
+ */
+import type { Cancel, Millis } from '../../../lib/clock.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import type { LeaderTerm } from '../../loops/leadership.js';
+import type { Store } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import type { GroupLeader } from './group.js';
+import { isCalm, nextStep, statusChanges, type MembersFacts } from './plan.js';
+
+const KEY = 'members';
+/** Silence causes no event that could be watched. */
+const LOOK_EVERY: Millis = 250;
+/** While all members answer. It is shorter than the silence after which one is unreachable. */
+const CALM_LOOK_EVERY: Millis = 1_000;
+
+/** The sources of the facts. */
+export interface MembersSource {
+  group: GroupLeader;
+  store: Store;
+  /** Returns host:port of a member, as the member itself reports it. */
+  addressOf: (id: string) => string | undefined;
+}
+type Options = LoopOptions & MembersSource & { term: LeaderTerm };
+
+export class MembersLoop extends KeyedLoop<Options> {
+  readonly name = 'members';
+  #unwatchGroup: Cancel | undefined;
+
+  override start(): void {
+    super.start();
+    this.#unwatchGroup = this.options.group.onMembership(() => this.enqueueAll());
+  }
+  override stop(): Promise<void> {
+    this.#unwatchGroup?.();
+    return super.stop();
+  }
+
+  protected enqueueAll(): void {
+    this.enqueue(KEY);
+  }
+  protected readonly watches: Watches = { node: () => this.enqueue(KEY) };
+  protected async reconcile(): Promise<void> {
+    const { store, group, log, term } = this.options;
+    await store.update(() => statusChanges(membersFacts(this.options)));
+    term.assertCurrent(); // the write took some time
+    const facts = membersFacts(this.options);
+    const step = nextStep(facts);
+    if (!step) return this.enqueueAfter(KEY, isCalm(facts) ? CALM_LOOK_EVERY : LOOK_EVERY);
+    log.info({ loop: this.name, ...step }, 'a step of the managers');
+    if (step.kind === 'change') await group.changeMembers([step.change]);
+    else await group.transferLeadership(step.to);
+    this.enqueue(KEY);
+  }
+}
+
+export function membersFacts({ group, store, addressOf }: MembersSource): MembersFacts {
+  const { id, membership, peers = new Map() } = group.status();
+  return { self: id, membership, peers, view: store.view, addressOf };
+}

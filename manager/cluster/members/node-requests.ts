@@ -1,0 +1,123 @@
+import { nanosToMillis, rfc3339, type Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
+import type { RemoveNodeRequest } from '../../../proto/gen/swarm/v1/RemoveNodeRequest.js';
+import type { UpdateNodeRequest } from '../../../proto/gen/swarm/v1/UpdateNodeRequest.js';
+import { makeNode, sameMessage } from '../../../proto/objects.js';
+import type { Node } from '../../../proto/types.js';
+import { everybodyIn } from '../../../raft/membership.js';
+import { filterNodes } from '../../rules/objects/filters.js';
+import { checkMayManage, nodeLevel } from '../../rules/objects/levels.js';
+import { resolveNode } from '../../rules/objects/resolve.js';
+import { checkManagersMax, roleOf } from '../../rules/objects/role.js';
+import { assertVersion } from '../../rules/objects/versions.js';
+import { validateNodeSpec } from '../../rules/validate/node-spec.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
+import type { GroupMember } from './group.js';
+import { checkMajorityWithout } from './quorum.js';
+
+/**
+ * Serves the users' requests for nodes. It writes specs, and removes nodes. The members loop turns nodes into managers
+ * or workers.
+ */
+export class NodeApi {
+  readonly #store: Store;
+  readonly #group: GroupMember;
+  readonly #clock: Clock;
+
+  constructor({ store, group, clock }: { store: Store; group: GroupMember; clock: Clock }) {
+    this.#store = store;
+    this.#group = group;
+    this.#clock = clock;
+  }
+
+  get(ref: string): Node {
+    return this.#shown(resolveNode(this.#store.view, ref));
+  }
+
+  list(request: ListRequest): Node[] {
+    return filterNodes(this.#store.view.nodes.values(), request).map((node) => this.#shown(node));
+  }
+
+  /**
+   * Throws INVALID_SPEC and INVALID_FIELD. For a change of role, also throws LIMIT_REACHED, MANAGER_TOO_OLD,
+   * MANAGER_LAST and, without `force`, QUORUM_AT_RISK.
+   */
+  async update(request: UpdateNodeRequest): Promise<Node> {
+    const { spec: asked, force, drain_time: time } = request;
+    if (!asked) throw swarmError('MISSING_FIELD', { field: 'spec', expected: 'the specification of a node' });
+    const until = time === undefined ? asked.drain_deadline : rfc3339(this.#clock.now() + nanosToMillis(time));
+    const dated = { ...asked, drain_deadline: until };
+    validateNodeSpec(dated);
+    const wanted = asked.role === 'manager' ? { ...dated, former_manager: false } : dated;
+    const { id } = this.get(request.ref);
+    await this.#store.update((view) => {
+      const stored = resolveNode(view, id);
+      assertVersion(stored, request.version, 'node');
+      // Docker's clients and older commands do not know this setting, and must not reset it.
+      const down_after = wanted.down_after ?? stored.spec.down_after;
+      const spec = down_after === undefined ? wanted : { ...wanted, down_after };
+      const retries = retriesOfMoves(view, id);
+      if (sameMessage(spec, stored.spec)) return fitTransaction(retries);
+      const update = { action: 'update', kind: 'node', object: makeNode({ ...stored, spec }) } as const;
+      if (spec.role === stored.spec.role) return fitTransaction([update, ...retries]);
+      if (spec.role === 'worker') {
+        const remedy = 'Bring a manager back or promote a node first, or use --force.';
+        checkMajorityWithout(view, this.#group, stored, { what: 'demote', force, remedy });
+      } else if (roleOf(stored) === 'worker') {
+        // A node that has not described itself yet is checked when it asks to join the managers.
+        if (stored.description) checkMayManage(view, nodeLevel(stored), stored);
+        checkManagersMax(view);
+      }
+      return [update, ...oneRoleAtATime(view)];
+    });
+    return this.get(id);
+  }
+
+  /**
+   * Removes a node permanently. Its certificate is refused from then on, or once raft no longer needs its vote.
+   * Without `force`, the node must not be ready, and must be no manager.
+   *
+   * A manager that the quorum needs is never removed, even with `force`: this flag already confirms that the node is a
+   * manager, and is too easily typed to confirm both. To remove such a manager, demote it by force first. Throws
+   * NODE_IS_MANAGER, NODE_NOT_DOWN, MANAGER_LAST, QUORUM_AT_RISK.
+   */
+  async remove(request: RemoveNodeRequest): Promise<void> {
+    const { id } = this.get(request.ref);
+    await this.#store.update((view) => {
+      const node = resolveNode(view, id);
+      // A node whose host died while it joined as a manager is not a member, and never will be.
+      const isMember = node.manager_status !== null || everybodyIn(this.#group.status().membership).has(node.id);
+      const isManager = node.spec.role === 'manager' && isMember;
+      if (isManager && !request.force) throw swarmError('NODE_IS_MANAGER', { id });
+      if (!request.force && node.status.state === 'ready') throw swarmError('NODE_NOT_DOWN', { id });
+      const removal = { action: 'remove', kind: 'node', object: node } as const;
+      if (!isManager) return [removal];
+      const remedy = 'Bring a manager back or promote a node first.';
+      checkMajorityWithout(view, this.#group, node, { what: 'remove', force: false, remedy });
+      return [removal, ...oneRoleAtATime(view)];
+    });
+  }
+
+  /** Adds whether the node leads. This is not stored, because a stored value would be outdated. */
+  #shown(node: Node): Node {
+    if (!node.manager_status) return node;
+    return { ...node, manager_status: { ...node.manager_status, leader: node.id === this.#group.status().leader } };
+  }
+}
+
+/**
+ * Two changes of role that are each allowed could together cost the quorum. So each also writes the cluster object.
+ * This makes the second one fail its version check, and decide again after the first.
+ */
+function oneRoleAtATime(view: StoreView): StoreChange[] {
+  const cluster = view.cluster();
+  return cluster ? [{ action: 'update', kind: 'cluster', object: cluster }] : [];
+}
+
+/** Lets a drain try the moves again that it has given up. */
+const retriesOfMoves = (view: StoreView, nodeId: string): StoreChange[] =>
+  [...view.tasks.byNode(nodeId)]
+    .filter(({ move_failure, status }) => move_failure !== '' && status.state === 'running')
+    .map((task) => ({ action: 'update', kind: 'task', object: { ...task, move_failure: '' } }));

@@ -1,0 +1,72 @@
+/** Whether the managers can do without one of them. */
+import { swarmError } from '../../../lib/errors.js';
+import type { Node } from '../../../proto/types.js';
+import type { Membership } from '../../../raft/membership.js';
+import type { StoreView } from '../../store/types.js';
+import type { GroupMember } from './group.js';
+
+export interface Voter {
+  readonly id: string;
+  readonly reachable: boolean;
+}
+
+/** The managers that would be left without one voter, when they are too few. */
+export interface QuorumLoss {
+  readonly total: number;
+  readonly unreachable: number;
+  /** Voters without it, and how many of them answer. */
+  readonly remaining: number;
+  readonly left: number;
+  readonly needed: number;
+}
+
+export function quorumLoss(voters: readonly Voter[], without: string): QuorumLoss | undefined {
+  const others = voters.filter(({ id }) => id !== without);
+  if (others.length === voters.length) return undefined; // it has no vote, so nothing depends on it
+  const left = others.filter(({ reachable }) => reachable).length;
+  const needed = majorityOf(others.length);
+  if (left >= needed) return undefined;
+  const unreachable = voters.filter(({ reachable }) => !reachable).length;
+  return { total: voters.length, unreachable, remaining: others.length, left, needed };
+}
+
+export function majorityOf(voters: number): number {
+  return Math.floor(voters / 2) + 1;
+}
+
+/**
+ * Whether the group needs this voter, although its node was removed. That is so if the voters that stay are no majority
+ * by themselves, as one of two. They could not even take it out of the group.
+ */
+export function isStillNeeded(id: string, group: Membership, isRemoved: (id: string) => boolean): boolean {
+  return [group.members, group.outgoing ?? []].some(
+    (voters) => voters.includes(id) && voters.filter((voter) => !isRemoved(voter)).length < majorityOf(voters.length),
+  );
+}
+
+/**
+ * Throws MANAGER_LAST if no other manager would be left. Throws QUORUM_AT_RISK if the remaining voters that answer
+ * would not be a majority of the remaining ones, except with `force`: then the cluster can decide nothing until enough
+ * of them answer again.
+ */
+export function checkMajorityWithout(
+  view: StoreView,
+  group: GroupMember,
+  node: Node,
+  { what, force, remedy }: { what: 'demote' | 'remove'; force: boolean; remedy: string },
+): void {
+  const voters = stayingVoters(view, group);
+  if (voters.length > 0 && voters.every(({ id }) => id === node.id)) throw swarmError('MANAGER_LAST', { what });
+  const loss = force ? undefined : quorumLoss(voters, node.id);
+  if (loss) throw swarmError('QUORUM_AT_RISK', { ...loss, id: node.id, remedy });
+}
+
+/** Returns the voters, except those that are already being removed. */
+function stayingVoters(view: StoreView, group: GroupMember): Voter[] {
+  const { membership, leader } = group.status();
+  return membership.members.flatMap((id) => {
+    const node = view.nodes.get(id);
+    if (node?.spec.role !== 'manager') return [];
+    return [{ id, reachable: id === leader || node.manager_status?.reachability === 'reachable' }];
+  });
+}

@@ -1,0 +1,89 @@
+/**
+ * Notices that this manager is no longer a member of the raft group.
+ *
+ * Owns: only that question. Watches: whether there is a leader, and whether the group in this manager's log includes
+ * it.
+ * Writes: nothing. Never: decides it alone: a log may be old, so it asks the present leader.
+ *
+ * A manager that was removed while it was away is not informed, since the leader does not send to it. Its pre-votes are
+ * ignored, and it would wait for a leader forever (thesis, 4.2.3).
+ */
+import { Backoff } from '../../../lib/backoff.js';
+import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
+import { hasCode, messageOf } from '../../../lib/errors.js';
+import type { Log } from '../../../lib/log.js';
+import type { Random } from '../../../lib/random.js';
+import { everybodyIn } from '../../../raft/membership.js';
+import type { Admission } from './admission.js';
+import type { GroupLeader, GroupMember } from './group.js';
+
+/** Longer than a successful election, which must raise no doubt. */
+const DOUBT_AFTER: Millis = 2_000;
+const ASK = { first: 1_000, most: 10_000 };
+
+interface Options {
+  group: Pick<GroupLeader, 'status' | 'group'>;
+  admission: Pick<Admission, 'ask'>;
+  clock: Clock;
+  random: Random;
+  log: Log;
+  signal: AbortSignal;
+}
+
+/** Resolves to true when this manager is out of the group, and to false when `signal` is aborted. */
+export async function untilExpelled(options: Options): Promise<boolean> {
+  const { clock, random, signal, log } = options;
+  const backoff = new Backoff({ ...ASK, random });
+  try {
+    for (;;) {
+      if (await inDoubt(options)) {
+        const why = await whyExpelled(options);
+        if (why !== undefined) {
+          log.warn({ why }, 'this node is no longer one of the managers');
+          return true;
+        }
+        await sleep(clock, backoff.next(), signal);
+      } else backoff.reset();
+    }
+  } catch (error) {
+    if (signal.aborted) return false;
+    throw error;
+  }
+}
+
+/**
+ * Checks several times. Returns true if there was no leader at any check, and at once if this manager's log shows that
+ * it is out.
+ */
+async function inDoubt({ group, clock, signal }: Options): Promise<boolean> {
+  const looks = 4;
+  for (let look = 0; look < looks; look++) {
+    await sleep(clock, DOUBT_AFTER / looks, signal);
+    if (isOut(group)) return true;
+    if (group.status().leader !== undefined) return false;
+  }
+  return true;
+}
+
+/** Whether this manager's log shows that it is no member. That may not be committed yet. An empty log shows nothing. */
+export function isOut(group: Pick<GroupMember, 'status'>): boolean {
+  const { id, membership } = group.status();
+  return membership.members.length > 0 && !everybodyIn(membership).has(id);
+}
+
+/** Asks the leader why this manager is out of the group. Undefined if it is a member, or if there is no answer. */
+export async function whyExpelled({
+  admission,
+  group,
+  log,
+}: Pick<Options, 'admission' | 'group' | 'log'>): Promise<string | undefined> {
+  try {
+    const answer = await admission.ask({ empty: false });
+    return answer.group === group.group ? undefined : 'the group was rebuilt without it';
+  } catch (error) {
+    const final = ['MANAGER_EXPELLED', 'NODE_REMOVED', 'ROLE_REFUSED'] as const;
+    if (final.some((code) => hasCode(error, code))) return messageOf(error);
+    log.debug({ reason: messageOf(error) }, 'no leader, and no other manager knows better');
+    return undefined;
+  }
+}

@@ -1,0 +1,59 @@
+/** Converts between the managers' store and a backup, the file of proto/backup-file.ts. */
+import { must } from '../../../lib/assert.js';
+import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { gathered, type Pieces } from '../../../lib/pieces.js';
+import { BUILD } from '../../../lib/version.js';
+import { decodeBackup, encodeBackup, objectsIn, type Backup } from '../../../proto/backup-file.js';
+import type { Cluster } from '../../../proto/types.js';
+import { checkReadable } from '../../rules/objects/levels.js';
+import { MemoryStore } from '../../store/memory-store.js';
+
+/**
+ * Returns the file, with the state at the time of the call. It is sealed with the unlock key while autolock is on. Otherwise the file would reveal what the
+ * disks protect.
+ */
+export async function backupOf(store: MemoryStore, nodeId: string, clock: Clock): Promise<Pieces> {
+  const { index, nodes, services, tasks, secrets, configs } = store.view;
+  const cluster = must(store.view.cluster(), 'the cluster');
+  const contents = {
+    nodes: nodes.size,
+    services: services.size,
+    tasks: tasks.size,
+    secrets: secrets.size,
+    configs: configs.size,
+  };
+  const facts = { cluster: cluster.id, version: BUILD, created: rfc3339(clock.now()), index, node: nodeId, contents };
+  return encodeBackup(facts, await gathered(store.snapshot()), unlockKeyOf(cluster));
+}
+
+/** The content of a backup, completely checked before anything is created from it. */
+export interface OpenedBackup extends Backup {
+  store: MemoryStore;
+  cluster: Cluster;
+  /** The cluster's unlock key, if autolock is on. */
+  unlockKey: Uint8Array | undefined;
+}
+
+/** Throws the errors of decodeBackup and objectsIn, STATE_TOO_NEW, and BACKUP_FOREIGN for a file without a cluster. */
+export async function openBackup(
+  file: Uint8Array,
+  { path, unlockKey, clock }: { path: string; unlockKey?: Uint8Array; clock: Clock },
+): Promise<OpenedBackup> {
+  const backup = decodeBackup(file, path);
+  const objects = objectsIn(backup, path, unlockKey);
+  const store = new MemoryStore({ clock });
+  try {
+    await store.restore(backup.facts.index, [objects]);
+  } catch (error) {
+    throw swarmError('BACKUP_FOREIGN', { path, detail: `its objects cannot be read: ${messageOf(error)}` });
+  }
+  const cluster = store.view.cluster();
+  if (!cluster) throw swarmError('BACKUP_FOREIGN', { path, detail: 'there is no cluster in it' });
+  checkReadable(cluster);
+  return { ...backup, store, cluster, unlockKey: unlockKeyOf(cluster) };
+}
+
+function unlockKeyOf({ unlock_key: key }: Cluster): Uint8Array | undefined {
+  return key.length > 0 ? key : undefined;
+}

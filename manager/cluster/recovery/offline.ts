@@ -1,0 +1,117 @@
+/**
+ * Lets a cluster continue with one manager, from the log of a survivor or from a backup, while no manager runs on this
+ * host. One write changes both raft's state and the cluster's objects about its managers, so a crash leaves either the
+ * old or the new state.
+ */
+import { join } from 'node:path';
+import { assert, must } from '../../../lib/assert.js';
+import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { gathered } from '../../../lib/pieces.js';
+import type { Random } from '../../../lib/random.js';
+import type { Cluster } from '../../../proto/types.js';
+import type { Stored } from '../../../raft/core.js';
+import { foundFrom, restartAlone } from '../../../raft/recover.js';
+import { LevelStorage } from '../../../raft/storage-level.js';
+import type { RaftStorage } from '../../../raft/storage.js';
+import { MemoryStore } from '../../store/memory-store.js';
+import { keepsOrigins, newEpoch } from '../../store/origin.js';
+import { encodeTransaction, fitTransaction } from '../../store/transaction.js';
+import type { StoreChange } from '../../store/types.js';
+import type { ManagerKeys } from '../members/keys.js';
+import { managerName, otherManagers, soleManager, type Survivor } from './sole-manager.js';
+import { doubtVolumes, withUnsurveyedNodes } from './volumes.js';
+
+export interface OfflineOptions {
+  /** As ManagerOptions.dir. No other process may have it open. */
+  dir: string;
+  keys: ManagerKeys;
+  clock: Clock;
+  random: Random;
+}
+
+/**
+ * Makes this manager the only one, with everything in its log. The others become workers. Returns the cluster, and the
+ * names of those managers for display. Throws RECOVERY_NO_STATE, and the errors of the storage.
+ */
+export async function forceNewCluster(
+  options: OfflineOptions,
+  survivor: Survivor,
+): Promise<{ cluster: Cluster; former: string[] }> {
+  const { clock, random } = options;
+  const store = new MemoryStore({ clock });
+  let former: string[] = [];
+  try {
+    await restartAlone(storageIn(options), { id: survivor.nodeId, group: newId(random) }, async (stored) => {
+      await replay(stored, store);
+      if (!store.view.cluster()) throw swarmError('RECOVERY_NO_STATE', {});
+      former = otherManagers(store.view, survivor.nodeId).map(managerName);
+      return closing(store, survivor, clock);
+    });
+  } catch (error) {
+    if (hasCode(error, 'RAFT_GROUP_MISSING')) throw swarmError('RECOVERY_NO_STATE', {}, { cause: error });
+    throw error;
+  }
+  return { cluster: must(store.view.cluster(), 'the cluster'), former };
+}
+
+/** Founds the raft group of a restored cluster. `kept`: the content of the backup. Throws RAFT_GROUP_EXISTS. */
+export const foundRestored = (options: OfflineOptions, survivor: Survivor, kept: MemoryStore): Promise<void> =>
+  foundRestoredIn({ ...options, storage: storageIn(options) }, survivor, kept);
+
+/** The same in any storage. */
+export async function foundRestoredIn(
+  { storage, clock, random }: Pick<OfflineOptions, 'clock' | 'random'> & { storage: RaftStorage },
+  survivor: Survivor,
+  kept: MemoryStore,
+): Promise<void> {
+  // There may be more than the closing transaction holds.
+  for (let rest = doubtVolumes(kept.view, clock.now()); rest.length > 0; rest = doubtVolumes(kept.view, clock.now()))
+    applied(kept, fitTransaction(rest), clock);
+  const { index } = kept.view;
+  const data = await gathered(kept.snapshot());
+  const command = closing(kept, survivor, clock);
+  await foundFrom(storage, { id: survivor.nodeId, group: newId(random) }, { index, data, command });
+}
+
+const storageIn = ({ dir, keys }: OfflineOptions): LevelStorage =>
+  new LevelStorage(join(dir, 'log'), { cipher: keys.cipher });
+
+/**
+ * Builds the state that the state machine will have when the whole log is applied, committed or not: a single member
+ * commits everything it has.
+ */
+async function replay({ snapshot, entries }: Stored, store: MemoryStore): Promise<void> {
+  await store.restore(snapshot.index, snapshot.data);
+  for (const { kind, index, data } of entries) if (kind === 'command') store.apply(index, data);
+}
+
+/**
+ * Returns the transaction that makes `survivor` the only manager. It must be applied to exactly this state of the
+ * store.
+ */
+function closing(store: MemoryStore, survivor: Survivor, clock: Clock): Uint8Array {
+  const { view } = store;
+  return applied(
+    store,
+    fitTransaction([
+      ...newEpoch(view, clock.now()).map((change) => ({ ...change, object: withUnsurveyedNodes(change.object, view) })),
+      ...soleManager(view, survivor),
+      ...doubtVolumes(view, clock.now()),
+    ]),
+    clock,
+  );
+}
+
+/** Applies the changes to a store without a log, and returns their transaction. */
+function applied(store: MemoryStore, changes: readonly StoreChange[], clock: Clock): Uint8Array {
+  const command = encodeTransaction(
+    changes,
+    rfc3339(clock.now()),
+    undefined,
+    keepsOrigins(store.view) ? {} : undefined,
+  );
+  assert(store.apply(store.view.index + 1, command).applied, 'what was decided on this state applies to it');
+  return command;
+}

@@ -1,0 +1,59 @@
+import { makeNode } from '../../../proto/objects.js';
+import type { Availability, Node } from '../../../proto/types.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+
+/** The manager with which a cluster continues. */
+export interface Survivor {
+  nodeId: string;
+  /** host:port of its cluster port, at which others reach it. */
+  addr: string;
+  /** Its certificate. */
+  certificatePem: string;
+  /** For a node that the cluster does not know yet. A known node keeps its own. */
+  availability?: Availability;
+}
+
+/** Whether the node is a manager, or is becoming or ceasing to be one. */
+function isManager(node: Node): boolean {
+  return node.spec.role === 'manager' || node.manager_status !== null;
+}
+
+/** Returns the managers besides `self`. */
+export function otherManagers(view: StoreView, self: string): Node[] {
+  return [...view.nodes.values()].filter((node) => node.id !== self && isManager(node));
+}
+
+/**
+ * Returns the changes that make `survivor` the cluster's only manager: the others become workers. Nothing else about
+ * them changes. They keep their tasks, even those that are bound to managers, until they prove to be down.
+ */
+export function soleManager(view: StoreView, survivor: Survivor): StoreChange[] {
+  const { nodeId: id, addr, certificatePem, availability = 'active' } = survivor;
+  const known = view.nodes.get(id);
+  const manager = makeNode({
+    ...(known ?? { id, spec: { availability } }),
+    spec: { ...(known?.spec ?? { availability }), role: 'manager', former_manager: false },
+    manager_status: { leader: true, reachability: 'reachable', addr },
+    certificate: known?.certificate.certificate.length
+      ? known.certificate
+      : { role: 'manager', certificate: Buffer.from(certificatePem) },
+  });
+  const workers = otherManagers(view, id).map((node) =>
+    makeNode({
+      ...node,
+      spec: { ...node.spec, role: 'worker', former_manager: node.spec.role === 'manager' },
+      manager_status: null,
+    }),
+  );
+  return [
+    { action: known ? 'update' : 'create', kind: 'node', object: manager },
+    ...workers.map((object): StoreChange => ({ action: 'update', kind: 'node', object })),
+  ];
+}
+
+/** Returns a node's name for display: its host name, and the address that its manager had. */
+export function managerName(node: Node): string {
+  const name = node.spec.name || node.description?.hostname || node.id;
+  const addr = node.manager_status?.addr;
+  return addr ? `${name} (${addr})` : name;
+}

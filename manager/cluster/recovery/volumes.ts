@@ -1,0 +1,29 @@
+/** A recovered store may lack the latest moves, restores and volumes. So the nodes are asked for their copies again. */
+import type { Millis } from '../../../lib/clock.js';
+import { isAtLeast, isWanted } from '../../../model/task/state.js';
+import { tracksVolumes, volumesUsedBy } from '../../../model/volume/binding.js';
+import type { Cluster, Task } from '../../../proto/types.js';
+import { ended, updated } from '../../rules/volumes/operation.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+
+/**
+ * Returns the changes that keep tasks from the volumes until then. Operations end, since one that was finished meanwhile
+ * would replace newer data. They come first. Tasks that have a node but do not run yet are replaced.
+ */
+export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
+  const end = { state: 'cancelled', message: 'the swarm was recovered meanwhile' } as const;
+  const volumes = [...view.volumes.values()]
+    .filter(({ survey, operation }) => operation !== null || survey !== 'after_recovery')
+    .sort((a, b) => Number(b.operation !== null) - Number(a.operation !== null))
+    .map((volume) => updated({ ...ended(volume, end, now), survey: 'after_recovery' }));
+  const isAboutToStart = (task: Task): boolean =>
+    isWanted(task) && isAtLeast(task.status.state, 'assigned') && !isAtLeast(task.status.state, 'running');
+  const tasks = [...view.tasks.values()]
+    .filter((task) => isAboutToStart(task) && (task.run !== null || volumesUsedBy(task, view).length > 0))
+    .map((task): StoreChange => ({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown' } }));
+  return [...volumes, ...tasks];
+}
+
+/** Returns the cluster with all its nodes as those that may have volumes without a record. */
+export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster =>
+  tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;

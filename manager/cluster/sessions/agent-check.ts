@@ -1,0 +1,297 @@
+/**
+ * Checks every field that agents send. A node is believed only what can be true, since other nodes act on it. The table
+ * has a row for every field of every message, which its types guarantee. Long texts for people are cut instead of
+ * refused, since any program may write a long error. The leader compares the values with the store (claims.ts). Pure.
+ */
+import { parseTime } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { TASK_STATE_ORDER } from '../../../model/task/state.js';
+import {
+  address,
+  anything,
+  bytes,
+  fields,
+  hardwareAddress,
+  id,
+  list,
+  oneOf,
+  optional,
+  orEmpty,
+  plainText,
+  rule,
+  shown,
+  subnet,
+  whole,
+  wireguardKey,
+  type Check,
+  type Fault,
+} from '../../../proto/check.js';
+import type { AgentHello } from '../../../proto/gen/swarm/v1/AgentHello.js';
+import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
+import type { AttachedContainer } from '../../../proto/gen/swarm/v1/AttachedContainer.js';
+import type { AttachedContainers } from '../../../proto/gen/swarm/v1/AttachedContainers.js';
+import type { ContainerStatus } from '../../../proto/gen/swarm/v1/ContainerStatus.js';
+import type { DiscreteGenericResource } from '../../../proto/gen/swarm/v1/DiscreteGenericResource.js';
+import type { Emulation } from '../../../proto/gen/swarm/v1/Emulation.js';
+import type { EncryptionStatus } from '../../../proto/gen/swarm/v1/EncryptionStatus.js';
+import type { EngineDescription } from '../../../proto/gen/swarm/v1/EngineDescription.js';
+import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
+import type { GenericResource } from '../../../proto/gen/swarm/v1/GenericResource.js';
+import type { HostSubnet } from '../../../proto/gen/swarm/v1/HostSubnet.js';
+import type { NamedGenericResource } from '../../../proto/gen/swarm/v1/NamedGenericResource.js';
+import type { NetworkAck } from '../../../proto/gen/swarm/v1/NetworkAck.js';
+import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
+import type { NetworkPosition } from '../../../proto/gen/swarm/v1/NetworkPosition.js';
+import type { NetworkReport } from '../../../proto/gen/swarm/v1/NetworkReport.js';
+import type { NodeDescription } from '../../../proto/gen/swarm/v1/NodeDescription.js';
+import type { OpenRequests } from '../../../proto/gen/swarm/v1/OpenRequests.js';
+import type { OwnListener } from '../../../proto/gen/swarm/v1/OwnListener.js';
+import type { PathStatus } from '../../../proto/gen/swarm/v1/PathStatus.js';
+import type { Platform } from '../../../proto/gen/swarm/v1/Platform.js';
+import type { PluginDescription } from '../../../proto/gen/swarm/v1/PluginDescription.js';
+import type { PortConfig } from '../../../proto/gen/swarm/v1/PortConfig.js';
+import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
+import type { ProxyStatus } from '../../../proto/gen/swarm/v1/ProxyStatus.js';
+import type { Resources } from '../../../proto/gen/swarm/v1/Resources.js';
+import type { StatusReport } from '../../../proto/gen/swarm/v1/StatusReport.js';
+import type { TaskStatus } from '../../../proto/gen/swarm/v1/TaskStatus.js';
+import type { TaskStatusUpdate } from '../../../proto/gen/swarm/v1/TaskStatusUpdate.js';
+import type { TlsInfo } from '../../../proto/gen/swarm/v1/TlsInfo.js';
+import { parseListenAddr } from '../../../proto/rpc/address.js';
+import { sample } from './sample-check.js';
+
+/** Limit of a short name, such as that of a platform or a plugin. */
+const WORD_BYTES = 255;
+const SENTENCE_BYTES = 1024;
+const word = plainText(WORD_BYTES);
+const amount = rule('zero or more', (n: number) => Number.isFinite(n) && n >= 0);
+const port = whole(0, 65_535);
+
+const time = rule('a time, as in RFC 3339', (text: string) => text.length <= 64 && !Number.isNaN(parseTime(text)));
+
+/** States that agents may report. Managers set the others. */
+const AGENT_STATES = Object.keys(TASK_STATE_ORDER).filter((state) => !['new', 'pending', 'orphaned'].includes(state));
+
+const genericResource = fields<GenericResource>({
+  named_resource_spec: optional(fields<NamedGenericResource>({ kind: word, value: word })),
+  discrete_resource_spec: optional(fields<DiscreteGenericResource>({ kind: word, value: amount })),
+});
+const size = rule(
+  `${limits.node_description_bytes_max} bytes at most in all`,
+  (value: object) => Buffer.byteLength(JSON.stringify(value)) <= limits.node_description_bytes_max,
+);
+
+const digest = rule('a digest, as in join tokens', (text: string) => /^[0-9a-z]{50}$/.test(text));
+const sentence = bytes(limits.status_text_bytes_max);
+
+/** Accepts what `swarmd --api` accepts: a node must not be refused for a flag. */
+const listenAddr = rule('an address with a port', (text: string) => {
+  try {
+    return parseListenAddr(text, '--api', 2376).port >= 0;
+  } catch {
+    return false;
+  }
+});
+
+const path = fields<NetworkPath>({
+  node_id: id,
+  port,
+  encrypted: anything,
+  mtu: amount,
+  carried: amount,
+  may_lack_icmp: anything,
+});
+
+const description = fields<NodeDescription>({
+  hostname: word,
+  platform: optional(fields<Platform>({ architecture: word, os: word })),
+  resources: optional(
+    fields<Resources>({
+      nano_cpus: amount,
+      memory_bytes: amount,
+      pids: amount,
+      generic_resources: all(size, list(genericResource, Infinity)),
+    }),
+  ),
+  engine: optional(
+    fields<EngineDescription>({
+      engine_version: word,
+      labels: size,
+      plugins: all(size, list(fields<PluginDescription>({ type: word, name: word }), Infinity)),
+    }),
+  ),
+  emulation: optional(fields<Emulation>({ architectures: all(size, list(word, Infinity)) })),
+  allowed: list(word, limits.node_allowed_max),
+  data_path_addr: orEmpty(address),
+  host_subnets: list(fields<HostSubnet>({ subnet, device: word, kind: anything }), limits.node_subnets_max),
+  shortcomings: list(bytes(SENTENCE_BYTES), limits.node_shortcomings_max),
+  tls_info: optional(fields<TlsInfo>({ issuer: orEmpty(digest), roots: list(digest, limits.node_roots_max) })),
+  notice: sentence,
+  tunnels: anything,
+  wireguard_key: orEmpty(wireguardKey),
+  swarm_version: word,
+  boot_id: word,
+  feature_level: anything,
+  network_problem: sentence,
+  encryption_problem: sentence,
+  encryption: optional(
+    fields<EncryptionStatus>({
+      state: oneOf(['unable', 'idle', 'ready']),
+      problem: sentence,
+      addresses: list(address, limits.tunnel_addresses_max),
+      plain_peers: list(id, limits.plain_peers_reported_max),
+    }),
+  ),
+  docker_api: all(word, orEmpty(listenAddr)),
+  page: all(word, orEmpty(listenAddr)),
+  listeners: all(size, list(fields<OwnListener>({ flag: word, address: word, port }), Infinity)),
+  data_path_mtu: amount,
+  paths: optional(
+    fields<PathStatus>({ broken: list(path, limits.network_paths_reported_max), reaches_nobody: anything }),
+  ),
+  proxy: optional(fields<ProxyStatus>({ state: anything, problem: sentence, image: bytes(SENTENCE_BYTES) })),
+});
+
+const status = fields<TaskStatus>({
+  timestamp: orEmpty(time),
+  state: oneOf(AGENT_STATES),
+  message: anything,
+  err: anything,
+  reason_code: word, // a newer agent may know more codes
+  awaited_services: anything, // dropped: see `bounded`
+  warning: anything,
+  container_status: optional(
+    fields<ContainerStatus>({ container_id: orEmpty(id), pid: amount, exit_code: rule('a number', Number.isFinite) }),
+  ),
+  port_status: list(
+    fields<PortConfig>({
+      name: word,
+      protocol: oneOf(['tcp', 'udp', 'sctp']),
+      target_port: port,
+      published_port: port,
+      publish_mode: oneOf(['ingress', 'host']),
+      host_ip: orEmpty(address),
+    }),
+    2 * limits.service_ports_max, // one for each address family
+  ),
+  withdrawn: anything,
+  not_ready: anything,
+  driver_volumes: list(sentence, limits.task_driver_volumes_max),
+  written_volumes: list(sentence, limits.project_mounts_max),
+  start_overrun: amount,
+  oom_kills: amount,
+  unheard: anything,
+  final: anything,
+});
+
+const containers = all(
+  rule(
+    `${limits.node_attached_bytes_max} bytes at most in all`,
+    (some: readonly AttachedContainer[]) => Buffer.byteLength(JSON.stringify(some)) <= limits.node_attached_bytes_max,
+  ),
+  list(
+    fields<AttachedContainer>({
+      network_id: id,
+      container_id: id,
+      name: word,
+      addresses: list(address, 2),
+      mac: orEmpty(hardwareAddress),
+      // Engines accept any alias. Only valid names are used.
+      aliases: list(bytes(limits.node_attached_bytes_max), Infinity),
+    }),
+    Infinity,
+  ),
+);
+
+/** A manager uses a position only as far as it agrees with the store: see node-networks.ts. */
+const position = fields<NetworkPosition>({ source: word, index: amount, groups: anything, network_ids: anything });
+
+const reportSize = rule(
+  `${limits.network_report_bytes_max} bytes at most in all`,
+  (report: NetworkReport) => Buffer.byteLength(JSON.stringify(report)) <= limits.network_report_bytes_max,
+);
+
+const message = fields<AgentMessage>({
+  hello: optional(
+    fields<AgentHello>({
+      description: optional(description),
+      network_position: optional(position),
+      unpacks_records: anything,
+    }),
+  ),
+  heartbeat: anything,
+  status_report: optional(
+    fields<StatusReport>({
+      sequence: amount,
+      updates: list(fields<TaskStatusUpdate>({ task_id: id, status: optional(status) }), limits.status_batch_max),
+    }),
+  ),
+  description: optional(description),
+  network_ack: optional(fields<NetworkAck>({ sequence: amount, err: anything })),
+  attached: optional(fields<AttachedContainers>({ containers })),
+  network_report: optional(
+    all(
+      reportSize,
+      fields<NetworkReport>({
+        check_id: id,
+        sequence: amount,
+        facts: anything,
+        notes: anything,
+        paths: list(path, limits.network_paths_probed_max),
+        err: anything,
+        listeners: list(fields<PortListener>({ port: word, program: bytes(WORD_BYTES) }), Infinity),
+      }),
+    ),
+  ),
+  farewell: optional(fields<Farewell>({ why: anything, returns: anything, leaves: anything })),
+  withdrawal_request: anything,
+  sample: optional(sample),
+  open_requests: optional(fields<OpenRequests>({ task_ids: list(id, limits.session_queue_max) })),
+});
+
+function all<T>(...checks: Check<T>[]): Check<T> {
+  return (value, field) => {
+    for (const check of checks) {
+      const fault = check(value, field);
+      if (fault) return fault;
+    }
+    return undefined;
+  };
+}
+
+/** Returns the first field with an impossible value, or undefined. */
+export const agentFault = (said: AgentMessage): Fault | undefined => message(said, '');
+
+/** Returns the error that ends the node's session. */
+export const refusalFor = ({ field, value, expected }: Fault): SwarmError =>
+  swarmError('INVALID_FIELD', { field, value: shown(value), expected });
+
+/** Returns the message with long texts for people cut. */
+export function bounded(said: AgentMessage): AgentMessage {
+  const text = (long: string): string => cut(long, limits.status_text_bytes_max);
+  if (said.status_report) {
+    const updates = said.status_report.updates.map((update) => {
+      const { status } = update;
+      return status
+        ? {
+            ...update,
+            status: {
+              ...status,
+              message: text(status.message),
+              err: text(status.err),
+              warning: text(status.warning),
+              awaited_services: [],
+            },
+          }
+        : update;
+    });
+    return { ...said, status_report: { ...said.status_report, updates } };
+  }
+  if (said.network_ack) return { ...said, network_ack: { ...said.network_ack, err: text(said.network_ack.err) } };
+  if (said.farewell) return { ...said, farewell: { ...said.farewell, why: text(said.farewell.why) } };
+  if (said.network_report)
+    return { ...said, network_report: { ...said.network_report, err: text(said.network_report.err) } };
+  return said;
+}

@@ -1,0 +1,82 @@
+/**
+ * The secrets and configs that a node gets: only those that its unfinished tasks use. Others are removed from the node,
+ * so that an intruder there finds as few as possible.
+ */
+import { isTerminal } from '../../../model/task/state.js';
+import type { Config, Secret, Task } from '../../../proto/types.js';
+import type { StoreEvent, StoreView, Table } from '../../store/types.js';
+import { isAssigned } from './assignments.js';
+
+export interface DependencyChanges {
+  update_secrets: Secret[];
+  remove_secret_ids: string[];
+  update_configs: Config[];
+  remove_config_ids: string[];
+}
+
+/** The versions that one agent has been sent, by id. Reads the store only when asked for changes. */
+export class NodeDependencies {
+  readonly #view: StoreView;
+  readonly #nodeId: string;
+  readonly #secrets = new Map<string, number>();
+  readonly #configs = new Map<string, number>();
+
+  constructor(view: StoreView, nodeId: string) {
+    this.#view = view;
+    this.#nodeId = nodeId;
+  }
+
+  /** Returns what the agent must receive to have what its tasks need. Counts it as sent. */
+  next(): DependencyChanges {
+    const secretIds = new Set<string>();
+    const configIds = new Set<string>();
+    for (const task of this.#view.tasks.byNode(this.#nodeId)) {
+      if (!needsDependencies(task)) continue;
+      const { secrets, configs } = task.spec.container_spec;
+      for (const { secret_id: id } of secrets) secretIds.add(id);
+      for (const { config_id: id } of configs) configIds.add(id);
+    }
+    const [update_secrets, remove_secret_ids] = changes(this.#secrets, secretIds, this.#view.secrets);
+    const [update_configs, remove_config_ids] = changes(this.#configs, configIds, this.#view.configs);
+    return { update_secrets, remove_secret_ids, update_configs, remove_config_ids };
+  }
+}
+
+/**
+ * Returns the differences, and updates `sent`. An object that is no longer stored stays with a task that still uses it:
+ * as in Docker, a secret can be removed while only old tasks use it.
+ */
+function changes<T extends Secret | Config>(
+  sent: Map<string, number>,
+  wanted: ReadonlySet<string>,
+  stored: Table<T>,
+): [updates: T[], removes: string[]] {
+  const removes = [...sent.keys()].filter((id) => !wanted.has(id));
+  for (const id of removes) sent.delete(id);
+  const updates: T[] = [];
+  for (const id of wanted) {
+    const object = stored.get(id);
+    if (!object || sent.get(id) === object.version.index) continue;
+    sent.set(id, object.version.index);
+    updates.push(object);
+  }
+  return [updates, removes];
+}
+
+const needsDependencies = (task: Task): boolean => isAssigned(task) && !isTerminal(task.status.state);
+
+const uses = ({ spec: { container_spec: spec } }: Task): boolean => spec.secrets.length > 0 || spec.configs.length > 0;
+
+/**
+ * Returns the nodes whose needs the event may have changed. That is 'all' for an update of a secret or config, since
+ * the event does not show which nodes have it.
+ */
+export function nodesConcerned(event: StoreEvent): readonly string[] | 'all' {
+  if (event.kind === 'secret' || event.kind === 'config') return event.action === 'update' ? 'all' : [];
+  if (event.kind !== 'task') return [];
+  const { object: task } = event;
+  const old = event.action === 'update' ? event.old : undefined;
+  const isSame = old?.node_id === task.node_id && old.spec === task.spec;
+  if (isSame && needsDependencies(old) === needsDependencies(task)) return [];
+  return [task, ...(old ? [old] : [])].filter(uses).map(({ node_id }) => node_id);
+}

@@ -1,0 +1,88 @@
+/** A link over a gRPC stream. The messages of one turn of the event loop travel together. */
+import { atEndOfTurn } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { RelayBatch } from '../../../proto/gen/swarm/v1/RelayBatch.js';
+import type { Codec } from '../../../proto/messages.js';
+import type { Link, LinkEvents } from './link.js';
+
+/** What both ends of the stream have. */
+export interface BatchStream {
+  write(batch: RelayBatch): boolean;
+  on(event: 'data', listener: (batch: RelayBatch) => void): unknown;
+  on(event: 'drain', listener: () => void): unknown;
+}
+
+interface Options<Out extends object, In extends object> {
+  stream: BatchStream;
+  sent: Pick<Codec<Out, object>, 'encode'>;
+  received: Pick<Codec<object, In>, 'decode'>;
+  /** Ends the stream from this side. */
+  hangUp: (error: Error) => void;
+}
+
+export class StreamLink<Out extends object, In extends object> implements Link<Out> {
+  readonly #options: Options<Out, In>;
+  #events: LinkEvents<In> | undefined;
+  #queue: Buffer[] = [];
+  #queuedBytes = 0;
+  #isDrained = true;
+  #isOver = false;
+
+  constructor(options: Options<Out, In>) {
+    this.#options = options;
+    options.stream.on('drain', () => {
+      this.#isDrained = true;
+      this.#flush();
+    });
+  }
+
+  /** Begins to read. */
+  listen(events: LinkEvents<In>): void {
+    const { stream, received } = this.#options;
+    this.#events = events;
+    stream.on('data', ({ messages }) => {
+      for (const bytes of messages) if (!this.#isOver) events.onMessage(received.decode(bytes));
+    });
+  }
+  /** The stream has ended. */
+  ended(error: Error): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#events?.onEnd(error);
+  }
+
+  send(message: Out): void {
+    if (this.#isOver) return;
+    const bytes = this.#options.sent.encode(message);
+    this.#queuedBytes += bytes.length;
+    if (this.#queue.push(bytes) === 1 || this.#isFull) atEndOfTurn(() => this.#flush());
+  }
+  close(error: Error): void {
+    this.#flush();
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#options.hangUp(error);
+  }
+
+  get #isFull(): boolean {
+    return this.#queuedBytes > limits.relay_queue_bytes_max;
+  }
+  #flush(): void {
+    if (this.#isOver) return;
+    while (this.#isDrained && this.#queue.length > 0)
+      this.#isDrained = this.#options.stream.write({ messages: this.#takeBatch() });
+    if (!this.#isFull) return;
+    const what = 'the queue of messages between two managers';
+    const error = swarmError('LIMIT_REACHED', { what, limit: limits.relay_queue_bytes_max });
+    this.ended(error);
+    this.#options.hangUp(error);
+  }
+  #takeBatch(): Buffer[] {
+    let room: number = limits.relay_batch_bytes_max;
+    const fits = this.#queue.findIndex(({ length }, at) => (room -= length) < 0 && at > 0);
+    const batch = this.#queue.splice(0, fits < 0 ? Infinity : fits);
+    for (const { length } of batch) this.#queuedBytes -= length;
+    return batch;
+  }
+}

@@ -1,0 +1,47 @@
+/** The connection between a manager's sessions and the leader (proto/relay.proto). The leader has one to itself. */
+import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
+import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
+
+/** One end of a connection. Messages arrive in order, and never during the call that sends them. */
+export interface Link<Message> {
+  send(message: Message): void;
+  /** The other end learns the error after the messages that were sent before. */
+  close(error: Error): void;
+}
+
+export interface LinkEvents<Message> {
+  onMessage(message: Message): void;
+  /** Called once, unless this end has closed the link. No other call follows. */
+  onEnd(error: Error): void;
+}
+
+/** Opens a link to the leader. */
+export type Dial = (events: LinkEvents<FromLeader>) => Link<ToLeader>;
+/** The leader's side: takes a new link. */
+export type Accept = (link: Link<FromLeader>) => LinkEvents<ToLeader>;
+
+/** A message with all its fields, as if it had been decoded. */
+export const toLeader = (message: Partial<ToLeader>): ToLeader => ({ node_id: '', session_id: '', ...message });
+export const fromLeader = (message: Partial<FromLeader>): FromLeader => ({ session_id: '', ...message });
+
+/** Links two parts of one process. */
+export function dialHere(accept: Accept): Dial {
+  return (near) => {
+    const closed = { near: false, far: false };
+    const end = <Message>(own: 'near' | 'far', events: () => LinkEvents<Message>): Link<Message> => {
+      const other = own === 'near' ? 'far' : 'near';
+      const deliver = (call: () => void): void => {
+        if (!closed[own]) queueMicrotask(() => void (closed[other] || call()));
+      };
+      return {
+        send: (message) => deliver(() => events().onMessage(message)),
+        close: (error) => {
+          deliver(() => events().onEnd(error));
+          closed[own] = true;
+        },
+      };
+    };
+    const far = accept(end('far', () => near));
+    return end('near', () => far);
+  };
+}

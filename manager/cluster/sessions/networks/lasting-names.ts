@@ -1,0 +1,31 @@
+/**
+ * Names that a task has in its networks, and that its successor inherits. Members of a clustered database find each
+ * other by them. They point to the task from its start, healthy or not, since many such programs become healthy only
+ * together. Pure.
+ */
+import { limits } from '../../../../lib/limits.js';
+import { isAlias } from '../../../../model/service/names-and-paths.js';
+import { expandedOn } from '../../../../model/template/context.js';
+import type { Node, Task } from '../../../../proto/types.js';
+
+/**
+ * Returns the task's hostname, and "1.tasks.db" for each name that its service has in the network. For a global
+ * service, that is "h1.tasks.agent". It is not "db-1", because hosts outside have such names.
+ */
+export function lastingNames(task: Task, networkId: string, node: Node | undefined): string[] {
+  const aliases = task.spec.networks.find(({ target }) => target === networkId)?.aliases ?? [];
+  const place = task.slot === 0 ? (node?.description?.hostname ?? '') : task.slot;
+  const placed = [task.service_name, ...aliases].map((name) => `${place}.tasks.${name}`);
+  const names = new Set([...ownHostname(task, node), ...placed].filter(isAlias));
+  return [...names].slice(0, limits.network_aliases_max);
+}
+
+/**
+ * Returns the hostname if a template makes it the task's own. Other hostnames do not belong to the task:
+ * "mail.example.com" must lead to the public address, and "{{.Node.Hostname}}" to the node.
+ */
+function ownHostname(task: Task, node: Node | undefined): string[] {
+  const { hostname } = task.spec.container_spec;
+  const own = /\{\{.*\.Task\./.test(hostname) ? expandedOn(node, task, hostname) : undefined;
+  return own === undefined ? [] : [own];
+}

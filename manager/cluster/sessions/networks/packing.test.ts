@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { must } from '../../../../lib/assert.js';
+import { SimClock } from '../../../../lib/clock.js';
+import { newId } from '../../../../lib/id.js';
+import { SeededRandom } from '../../../../lib/random.js';
+import { Unpacker } from '../../../../proto/packed-records.js';
+import { decoded, newNode, web } from '../../../testing/dispatcher.js';
+import { apply, emptyRecords, inNetwork, network } from '../../../testing/networks.js';
+import { storeWith } from '../../../testing/store.js';
+import { encodeAssignments, messagesOf } from '../assignment-messages.js';
+import { NodeNetworks, recordsFor } from './node-networks.js';
+import { Packing, SessionPacker } from './packing.js';
+import { NetworkProjection } from './projection.js';
+
+const NOTHING = {
+  ...{ update_tasks: [], remove_task_ids: [] },
+  ...{ update_secrets: [], remove_secret_ids: [], update_configs: [], remove_config_ids: [] },
+};
+
+/** Starts tasks on four nodes, which read at different times. Returns the bytes that they were sent. */
+async function bytesSent(packing: Packing | undefined, bytesMax?: number): Promise<number> {
+  const random = new SeededRandom(1);
+  const ids = Array.from({ length: 4 }, () => newId(random));
+  const store = await storeWith(new SimClock(), [web, network('7', 7), ...ids.map((id) => newNode(id))]);
+  const projection = new NetworkProjection(store.view);
+  store.watch((commit) => projection.note(commit));
+  const nodes = ids.map((id) => {
+    const sent = new NodeNetworks(projection, id, 's');
+    sent.packer = packing && new SessionPacker(packing);
+    return { id, sent, unpacker: new Unpacker(), has: emptyRecords() };
+  });
+  let bytes = 0;
+  for (let slot = 1; slot <= 60; slot++) {
+    const id = slot % 20 === 0 ? `unusual${slot}` : newId(random);
+    const nodeId = must(ids[slot % ids.length], 'a node');
+    await store.update(() => [inNetwork(id, nodeId, 'running', [`10.0.7.${slot + 1}`], 'web', [], slot)]);
+    for (const node of nodes.filter(() => random.int(4) === 0)) {
+      node.sent.markStale();
+      for (const message of messagesOf('increment', { ...NOTHING, networks: node.sent.next() }, bytesMax)) {
+        const encoded = encodeAssignments(message, 1);
+        const { networks, packed_records } = must(decoded(encoded).assignments, 'assignments');
+        const changes = must(networks, 'changes of networks');
+        node.unpacker.unpack(packed_records, changes);
+        apply(node.has, changes);
+        bytes += encoded.length;
+      }
+      assert.deepEqual(node.has, recordsFor(projection, node.id));
+    }
+  }
+  return bytes;
+}
+
+test('an agent has the same records whether they are packed or not, from fewer bytes', async () => {
+  const [plain, packed] = [await bytesSent(undefined), await bytesSent(new Packing())];
+  assert.ok(packed < 0.7 * plain, `${packed} of ${plain} bytes`);
+});
+
+test('it has them also if the words are numbered again and again, or come in an earlier message', async () => {
+  await bytesSent(new Packing(3));
+  await bytesSent(new Packing(3), 50);
+  await bytesSent(new Packing(), 50);
+});

@@ -1,0 +1,153 @@
+/**
+ * The records of one group, in the order of their last changes. Removed ones stay for a while. So the changes since any
+ * recent index of the store cost only as much as they are, and nothing has to be remembered for each node. Each version
+ * of a record is encoded once, for all nodes.
+ */
+import type { NetworkChangesInput } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
+import { codec } from '../../../../proto/messages.js';
+import { sameMessage } from '../../../../proto/objects.js';
+import type { SessionPacker } from './packing.js';
+import { keyOf, PROXY, type ProjectedRecord } from './records.js';
+
+export const networkChanges = codec<NetworkChangesInput, object>('NetworkChanges');
+
+/** Encoded fields of NetworkChanges. An agent must apply the removals first: an address or a port may have moved. */
+export interface Fields {
+  removals: Uint8Array[];
+  updates: Uint8Array[];
+  /** Further updates, as items of `packed_records`. Only with a packer. */
+  packed: Uint8Array[];
+  packer: SessionPacker | undefined;
+  /** Whether an update may end something that the node has in force. */
+  replaces: boolean;
+}
+
+/** One version of a record, or its removal. */
+class Entry {
+  readonly record: ProjectedRecord;
+  readonly index: number;
+  readonly isRemoved: boolean;
+  /** The node that the record is about, or "". */
+  readonly home: string;
+  /** Whether other nodes need this version, and whether they may have an earlier one. */
+  readonly isShared: boolean;
+  readonly wasShared: boolean;
+  /** Whether this version or an earlier one leads connections anywhere, and whether an earlier one does. */
+  readonly hasServed: boolean;
+  readonly replaces: boolean;
+  isLatest = true;
+  #update: Uint8Array | undefined;
+  #removal: Uint8Array | undefined;
+
+  constructor(record: ProjectedRecord, index: number, isRemoved: boolean, before: Entry | undefined) {
+    this.record = record;
+    this.index = index;
+    this.isRemoved = isRemoved;
+    this.home = record.kind === 'endpoints' || record.kind === 'peers' ? record.value.node_id : '';
+    this.isShared = !isRemoved && !(record.kind === 'endpoints' && record.isLocal);
+    this.wasShared = before !== undefined && (before.isShared || before.wasShared || before.home !== this.home);
+    this.replaces = record.group === PROXY || before?.hasServed === true;
+    this.hasServed = this.replaces || record.kind !== 'endpoints' || record.value.serving || record.own.serving;
+  }
+
+  /** Adds what the node needs of this entry. `hasEarlier`: it may have an earlier version. */
+  addTo(fields: Fields, nodeId: string, hasEarlier: boolean): void {
+    const { record } = this;
+    const { removals, updates, packed, packer } = fields;
+    fields.replaces ||= hasEarlier && this.replaces;
+    if (this.home !== nodeId) {
+      if (!this.isShared) {
+        if (hasEarlier && this.wasShared) removals.push(this.removal);
+      } else if (!packer?.add(record, packed)) updates.push((this.#update ??= updateOf(record, record.value)));
+    } else if (record.kind === 'endpoints') {
+      if (!this.isRemoved) updates.push(updateOf(record, record.own));
+      else if (hasEarlier) removals.push(this.removal);
+    }
+  }
+  get removal(): Uint8Array {
+    return (this.#removal ??= networkChanges.encode({ [`remove_${this.record.kind}`]: [keyOf(this.record)] }));
+  }
+}
+
+const updateOf = ({ kind }: ProjectedRecord, value: object): Uint8Array =>
+  networkChanges.encode({ [`update_${kind}`]: [value] });
+
+export class RecordLog {
+  /** Sorted by index. Some are no longer the latest of their record. */
+  #entries: Entry[] = [];
+  readonly #latest = new Map<string, Entry>();
+  #horizon: number;
+  #changedAt: number;
+
+  /** `since`: what happened up to this index is unknown. */
+  constructor(since: number) {
+    this.#horizon = since;
+    this.#changedAt = since;
+  }
+
+  /** Index of the last change. */
+  get changedAt(): number {
+    return this.#changedAt;
+  }
+  get isEmpty(): boolean {
+    return this.#latest.size === 0;
+  }
+  /** Whether all changes after `index` are known. */
+  reaches(index: number): boolean {
+    return index >= this.#horizon;
+  }
+  get(id: string): ProjectedRecord | undefined {
+    const entry = this.#latest.get(id);
+    return entry?.isRemoved === false ? entry.record : undefined;
+  }
+  *records(): Iterable<ProjectedRecord> {
+    for (const { record, isRemoved } of this.#latest.values()) if (!isRemoved) yield record;
+  }
+
+  /** Returns false if the record is there already. */
+  put(id: string, record: ProjectedRecord, index: number): boolean {
+    if (sameMessage(this.get(id), record)) return false;
+    this.#append(id, new Entry(record, index, false, this.#latest.get(id)));
+    return true;
+  }
+  remove(id: string, index: number): void {
+    const before = this.#latest.get(id);
+    if (before) this.#append(id, new Entry(before.record, index, true, before));
+  }
+  /** Forgets the removals up to `index`. */
+  forget(index: number): void {
+    for (const [id, entry] of this.#latest) {
+      if (!entry.isRemoved || entry.index > index) continue;
+      this.#horizon = Math.max(this.#horizon, entry.index);
+      this.#latest.delete(id);
+      entry.isLatest = false;
+    }
+    this.#compact();
+  }
+
+  /** Adds what a node needs that has the records as they were at `index`. Undefined: it has none. */
+  addChanges(fields: Fields, nodeId: string, index: number | undefined): void {
+    const first = index === undefined ? 0 : this.#entries.findLastIndex((entry) => entry.index <= index) + 1;
+    for (let at = first; at < this.#entries.length; at++) {
+      const entry = this.#entries[at];
+      if (entry?.isLatest) entry.addTo(fields, nodeId, index !== undefined);
+    }
+  }
+  /** Adds the removals of everything that a node may have had at `index`. */
+  addRemovals({ removals }: Fields, index: number): void {
+    for (const entry of this.#latest.values())
+      if (!entry.isRemoved || entry.index > index) removals.push(entry.removal);
+  }
+
+  #append(id: string, entry: Entry): void {
+    const before = this.#latest.get(id);
+    if (before) before.isLatest = false;
+    this.#latest.set(id, entry);
+    this.#entries.push(entry);
+    this.#changedAt = entry.index;
+    if (this.#entries.length > 2 * this.#latest.size) this.#compact();
+  }
+  #compact(): void {
+    if (this.#entries.length > this.#latest.size) this.#entries = this.#entries.filter(({ isLatest }) => isLatest);
+  }
+}

@@ -1,0 +1,253 @@
+/** Derives the records of one stored object, as nodes receive them (proto/dispatcher.proto, NetworkChanges). Pure. */
+import { limits } from '../../../../lib/limits.js';
+import { encryptionOf, encryptionStateOf, isBehindNat } from '../../../../model/network/encryption.js';
+import { bridgeMacOf, macOf } from '../../../../model/network/facts.js';
+import { isUsable } from '../../../../model/network/needs.js';
+import { isLoopback, isOfHost } from '../../../../model/network/reach.js';
+import { containerName } from '../../../../model/task/name.js';
+import { runsReady } from '../../../../model/task/readiness.js';
+import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
+import type { LostTarget } from '../../../../proto/gen/swarm/v1/LostTarget.js';
+import type { NetworkEndpoint } from '../../../../proto/gen/swarm/v1/NetworkEndpoint.js';
+import type { NetworkPeer } from '../../../../proto/gen/swarm/v1/NetworkPeer.js';
+import type { NetworkService } from '../../../../proto/gen/swarm/v1/NetworkService.js';
+import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
+import type { ProxyRecord } from '../../../../proto/gen/swarm/v1/ProxyRecord.js';
+import type { PublishedPort } from '../../../../proto/gen/swarm/v1/PublishedPort.js';
+import type { RouteTarget } from '../../../../proto/gen/swarm/v1/RouteTarget.js';
+import type { RoutedService } from '../../../../proto/gen/swarm/v1/RoutedService.js';
+import type { ServedCertificate } from '../../../../proto/gen/swarm/v1/ServedCertificate.js';
+import type { Network, Node, NodeDescription, Service, Task } from '../../../../proto/types.js';
+import { attachedOf } from '../../../rules/networks/attached.js';
+import { dataPathPortOf } from '../../../rules/networks/reserved-ports.js';
+import { isOnStandby } from '../../../rules/tasks/canary-traffic.js';
+import type { StoreView } from '../../../store/types.js';
+import { isAssigned } from '../assignments.js';
+import { isCheckedByName } from './checked-by-name.js';
+import { lastingNames } from './lasting-names.js';
+
+/**
+ * Records that go to the same nodes. The records of a network go to the nodes that take part in it. The records of
+ * nodes go to every node that takes part in any network. Those of routes go to the nodes that run a proxy.
+ */
+export type Group = string;
+export const PEERS: Group = 'peers';
+export const PROXY: Group = 'proxy';
+
+/** `own`: the value for the endpoint's own node. `isLocal`: other nodes do not need the endpoint yet. */
+export type ProjectedRecord = { group: Group } & (
+  | { kind: 'endpoints'; value: NetworkEndpoint; own: NetworkEndpoint; isLocal: boolean }
+  | { kind: 'services'; value: NetworkService }
+  | { kind: 'ports'; value: PublishedPort }
+  | { kind: 'peers'; value: NetworkPeer }
+  | { kind: 'proxies'; value: ProxyRecord }
+  | { kind: 'routes'; value: RoutedService }
+  | { kind: 'targets'; value: RouteTarget }
+  | { kind: 'lost'; value: LostTarget }
+  | { kind: 'certificates'; value: ServedCertificate }
+);
+export type RecordKind = ProjectedRecord['kind'];
+
+export const keyOf = ({ kind, value }: ProjectedRecord): string => (kind === 'peers' ? value.node_id : value.key);
+
+/** Returns the task's endpoints. They exist from the time its node must know the task until the task has ended. */
+export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
+  if (!isAssigned(task) || isTerminal(task.status.state)) return [];
+  const serving = isServing(task, view);
+  const servesHere = isWilling(task) && !isOnStandby(task, view);
+  const node = view.nodes.get(task.node_id);
+  return task.networks.map(({ network_id, addresses }) => {
+    const plain = addresses.map(withoutPrefix);
+    // The ingress network has no names, and only published ports and routes lead into it. Every node gets its records.
+    const isOfMesh = view.networks.get(network_id)?.spec.ingress === true;
+    const value: NetworkEndpoint = {
+      key: `${task.id}/${network_id}`,
+      network_id,
+      task_id: task.id,
+      service_id: task.service_id,
+      node_id: task.node_id,
+      name: containerName(task),
+      addresses: plain,
+      mac: macOf(plain[0] ?? ''),
+      aliases: [],
+      serving,
+      lasting_names: isOfMesh || task.run ? [] : lastingNames(task, network_id, node),
+    };
+    const own = serving === servesHere ? value : { ...value, serving: servesHere };
+    const isLocal = isOfMesh && !isAtLeast(task.status.state, 'running');
+    return { group: network_id, kind: 'endpoints', value, own, isLocal };
+  });
+}
+
+/** Whether the task can get new connections, by its last known status: it runs, is healthy, ready and wanted. */
+export const isWilling = ({ status, desired_state, run }: Task): boolean =>
+  !run && runsReady({ status }) && !status.withdrawn && desired_state === 'running';
+
+/**
+ * Whether all nodes send new connections to the task. Its node must be up, and must have reported the task since it was
+ * last down. The node itself ignores that: it was there all the time, and if the task runs, local clients can use it.
+ */
+export function isServing(task: Task, view: StoreView): boolean {
+  const node = view.nodes.get(task.node_id);
+  return (
+    isWilling(task) &&
+    !task.status.unheard &&
+    node !== undefined &&
+    node.status.state !== 'down' &&
+    !isOnStandby(task, view)
+  );
+}
+
+/** Returns the service's names and virtual addresses, and the ports that it publishes through the mesh. */
+export function serviceRecords(service: Service, view: StoreView): ProjectedRecord[] {
+  const { spec, endpoint } = service;
+  const ingress = ingressOf(view);
+  const virtual = new Map(endpoint?.virtual_ips.map(({ network_id, addr }) => [network_id, withoutPrefix(addr)]));
+  const configs = new Map(spec.task_template.networks.map((config) => [config.target, config]));
+  const olderTasks = [...view.tasks.byService(service.id)].filter((task) => keepsAliases(task, service));
+  const records: ProjectedRecord[] = [];
+  // Tasks of an earlier version may still be in a network that the service has left. Its virtual address there shows
+  // that.
+  for (const network_id of new Set([...configs.keys(), ...virtual.keys()])) {
+    // Services do not find each other in the mesh's network.
+    if (view.networks.get(network_id)?.spec.ingress !== false) continue;
+    const aliases = namesIn(network_id, configs.get(network_id)?.aliases ?? [], olderTasks);
+    const value: NetworkService = {
+      key: `${service.id}/${network_id}`,
+      network_id,
+      service_id: service.id,
+      name: spec.name,
+      aliases,
+      virtual_ip: virtual.get(network_id) ?? '',
+      sticky: spec.sticky,
+      checked_by_name: isCheckedByName(spec.task_template, [spec.name, ...aliases]),
+    };
+    records.push({ group: network_id, kind: 'services', value });
+  }
+  for (const port of ingress ? (endpoint?.ports ?? []) : []) {
+    if (port.publish_mode !== 'ingress' || port.published_port === 0) continue;
+    const { protocol, published_port, target_port, host_ip } = port;
+    const key = `${protocol}/${published_port}${host_ip && `/${host_ip}`}`;
+    const { sticky } = spec;
+    const published = { protocol, published_port, target_port, host_ip };
+    const value: PublishedPort = { key, service_id: service.id, ...published, sticky };
+    records.push({ group: ingress?.id ?? '', kind: 'ports', value });
+  }
+  return records;
+}
+
+/**
+ * Whether the task is active and was created with other names than its service has now. Such names last as long as the
+ * task.
+ */
+export function keepsAliases(task: Task, { spec }: Service): boolean {
+  if (task.spec === spec.task_template || !isAssigned(task) || isTerminal(task.status.state)) return false;
+  return task.spec.networks.some(({ aliases }) => aliases.length > 0);
+}
+
+function namesIn(networkId: string, aliases: readonly string[], olderTasks: readonly Task[]): string[] {
+  const networks = olderTasks.flatMap(({ spec }) => spec.networks).filter(({ target }) => target === networkId);
+  const older = networks.flatMap((network) => network.aliases).sort();
+  return [...new Set([...aliases, ...older])].slice(0, limits.network_aliases_max);
+}
+
+/**
+ * Returns the node as its peers see it, and its containers that were started by hand. `encrypts`: some network is
+ * encrypted. Otherwise the key is left out, so that a new key is not sent to all nodes for no use.
+ */
+export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): ProjectedRecord[] {
+  const addr = dataPathOf(node);
+  if (!isOfHost(addr)) return [];
+  const [ingress_address = '', ingress_address6 = ''] = meshAddressesOf(node, view).map(withoutPrefix);
+  const ingress_mac = ingress_address === '' ? '' : bridgeMacOf(ingress_address);
+  const wireguard_key = encrypts ? (node.description?.wireguard_key ?? '') : '';
+  const addresses = { addr, ingress_address, ingress_address6, ingress_mac };
+  const encryption = encryptionOf(view.cluster()) === 'off' ? 'unable' : encryptionStateOf(node);
+  const other_addrs = wireguard_key === '' ? [] : otherAddressesOf(node);
+  const mtu = node.description?.data_path_mtu ?? 0;
+  const peer: NetworkPeer = { node_id: node.id, ...addresses, wireguard_key, encryption, other_addrs, mtu };
+  const records: ProjectedRecord[] = [{ group: PEERS, kind: 'peers', value: peer }];
+  for (const { network_id, container_id, name, addresses, mac, aliases } of attachedOf(node, view)) {
+    const value: NetworkEndpoint = {
+      // Unique, whatever the node calls its container.
+      key: `${node.id}.${container_id}/${network_id}`,
+      network_id,
+      task_id: '',
+      service_id: '',
+      node_id: node.id,
+      name,
+      addresses,
+      mac,
+      aliases,
+      lasting_names: [],
+      serving: node.status.state !== 'down',
+    };
+    records.push({ group: network_id, kind: 'endpoints', value, own: value, isLocal: false });
+  }
+  return records;
+}
+
+/** Returns where else peers may reach the node: the address that managers see, and those of its interfaces. */
+function otherAddressesOf(node: Node): string[] {
+  const all = new Set([node.status.addr, ...(node.description?.encryption?.addresses ?? [])]);
+  all.delete(dataPathOf(node));
+  return [...all].filter((addr) => isOfHost(addr) && !isLoopback(addr)).slice(0, limits.tunnel_addresses_max);
+}
+
+/** Returns undefined while the allocator has not given the network what it needs. */
+export function networkRecord(network: Network, nodeId: string, view: StoreView): NodeNetwork | undefined {
+  const { spec, state } = network;
+  if (!state || !isUsable(network)) return undefined;
+  const node = view.nodes.get(nodeId);
+  const attachment = node?.attachments.find(({ network_id }) => network_id === network.id);
+  const [own = '', own6 = ''] = node && spec.ingress ? meshAddressesOf(node, view) : (attachment?.addresses ?? []);
+  return {
+    id: network.id,
+    name: spec.name,
+    vni: state.vni,
+    ipam: state.ipam,
+    internal: spec.internal,
+    attachable: spec.attachable,
+    ingress: spec.ingress,
+    extension: spec.extension,
+    options: spec.driver_config?.options ?? {},
+    labels: spec.labels,
+    range: spec.ingress ? '' : own,
+    node_address: spec.ingress ? own : '',
+    node_address6: spec.ingress ? own6 : '',
+    data_path_port: dataPathPortOf(view),
+    encryption: view.cluster()?.spec.network_encryption ?? 'unset',
+    behind_nat: node !== undefined && isBehindNat(node),
+  };
+}
+
+/** Returns the node's addresses in the ingress network, or in one of its extensions. They hold for all of these. */
+const meshAddressesOf = ({ attachments }: Node, view: StoreView): string[] =>
+  attachments.flatMap(({ network_id, addresses }) => (view.networks.get(network_id)?.spec.ingress ? addresses : []));
+
+/**
+ * Returns the networks in which the node takes part without a task: attachable ones in which it has a range, and
+ * extensions of the ingress network.
+ */
+export const rangesOf = (node: Node, view: StoreView): string[] =>
+  node.attachments.flatMap(({ network_id }) => {
+    const spec = view.networks.get(network_id)?.spec;
+    return spec && (!spec.ingress || spec.extension) ? [network_id] : [];
+  });
+
+export function ingressOf(view: StoreView): Network | undefined {
+  for (const network of view.networks.values()) if (network.spec.ingress && !network.spec.extension) return network;
+  return undefined;
+}
+
+/** Returns the address at which other nodes reach the node's end of overlay networks. */
+export const dataPathOf = ({
+  description,
+  status,
+}: {
+  description: NodeDescription | null;
+  status: { addr: string };
+}) => description?.data_path_addr || status.addr;
+
+/** Returns an address such as "10.0.1.5/24" without its prefix length. */
+export const withoutPrefix = (address: string): string => address.replace(/\/\d+$/, '');

@@ -1,0 +1,118 @@
+/**
+ * Delays a task's stop order until no node sends it new connections. Every node first removes the endpoint from its
+ * maps, which the leader confirms for the nodes of all managers. SIGTERM follows a moment later, so that connections
+ * which are still opening succeed. A routed task also waits until the proxies have no open request to it. Kept only in this manager's memory: another one begins again, and an agent that has
+ * received a stop order does not take it back.
+ *
+ * A node whose host or engine stops waits in the same way, for all its tasks at once. So an `id` is a task's or a
+ * node's.
+ */
+import type { Cancel, Clock, Millis } from '../../../../lib/clock.js';
+import { groupBy } from '../../../../lib/group-by.js';
+import { limits } from '../../../../lib/limits.js';
+import type { Log } from '../../../../lib/log.js';
+import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
+
+/** A routed task may have clients of other kinds too. */
+const ROUTED_SLOWNESS: Millis = 2_000;
+
+export interface WithdrawalsOptions {
+  clock: Clock;
+  log: Log;
+  /** Sends the question to the leader, if there is one. */
+  ask: (question: InForceQuestion) => void;
+}
+
+export interface Withdrawal {
+  id: string;
+  /** The networks whose nodes must confirm. */
+  networkIds: string[];
+  /** The tasks whose open requests must end. */
+  routedIds: string[];
+  /** Shortest and longest time to wait. */
+  linger: Millis;
+  patience: Millis;
+  /** Called when the stop may begin. */
+  onOut: () => void;
+}
+
+interface Waiting extends Withdrawal {
+  since: Millis;
+  question: number;
+  cancel: Cancel;
+}
+
+/** Returns how long the answer to a question about these routed tasks is waited for. */
+export const patienceFor = (routedIds: readonly string[]): Millis =>
+  limits.endpoint_withdrawal_ms + (routedIds.length > 0 ? limits.route_drain_ms : 0);
+
+export class Withdrawals {
+  readonly #options: WithdrawalsOptions;
+  readonly #waiting = new Map<string, Waiting>();
+  readonly #questions = new Map<number, { question: InForceQuestion; waiting: Set<Waiting> }>();
+  #asked = 0;
+
+  constructor(options: WithdrawalsOptions) {
+    this.#options = options;
+  }
+
+  /** Waits for the changes up to `index`. If some nodes do not confirm them, the wait ends after a time limit. */
+  begin(withdrawals: readonly Withdrawal[], index: number): void {
+    for (const alike of groupBy(withdrawals, (one) => [...one.networkIds, ...one.routedIds].join()).values()) {
+      const { networkIds = [], routedIds = [] } = alike[0] ?? {};
+      const question = { id: ++this.#asked, index, network_ids: networkIds, task_ids: routedIds };
+      this.#questions.set(question.id, {
+        question,
+        waiting: new Set(alike.map((one) => this.#wait(one, question.id))),
+      });
+      this.#options.ask(question);
+    }
+  }
+  /** Repeats the open questions for a new leader. */
+  askAgain(): void {
+    for (const { question } of this.#questions.values()) this.#options.ask(question);
+  }
+  /**
+   * Waits some more before the stop: nodes that confirm slowly are equally slow to finish opening a connection. The time
+   * that a routed task took for its requests says nothing about that.
+   */
+  answered(questionId: number): void {
+    const { clock } = this.#options;
+    for (const waiting of this.#questions.get(questionId)?.waiting ?? []) {
+      const took = clock.monotonic() - waiting.since;
+      const slowness = waiting.routedIds.length > 0 ? Math.min(took, ROUTED_SLOWNESS) : took;
+      const settle = Math.max(limits.endpoint_settle_ms, slowness, waiting.linger - took);
+      waiting.cancel();
+      waiting.cancel = clock.after(settle, () => this.end(waiting.id));
+    }
+    this.#questions.delete(questionId);
+  }
+  /** Ends the wait, and lets the stop begin. */
+  end(id: string): void {
+    const waiting = this.#waiting.get(id);
+    this.drop(id);
+    waiting?.onOut();
+  }
+  /** Ends the wait without a stop order. */
+  drop(id: string): void {
+    const waiting = this.#waiting.get(id);
+    if (!waiting) return;
+    waiting.cancel();
+    this.#waiting.delete(id);
+    const others = this.#questions.get(waiting.question)?.waiting;
+    if (others?.delete(waiting) && others.size === 0) this.#questions.delete(waiting.question);
+  }
+
+  #wait(withdrawal: Withdrawal, question: number): Waiting {
+    const { clock, log } = this.#options;
+    const { id, linger, patience } = withdrawal;
+    this.drop(id);
+    const cancel = clock.after(Math.max(patience, linger), () => {
+      log.warn({ id }, 'a task or node stops although some nodes may still send connections to it');
+      this.end(id);
+    });
+    const waiting = { ...withdrawal, since: clock.monotonic(), question, cancel };
+    this.#waiting.set(id, waiting);
+    return waiting;
+  }
+}

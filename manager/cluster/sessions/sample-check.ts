@@ -1,0 +1,57 @@
+/** The valid values of a sample's fields. Pure. */
+import { limits } from '../../../lib/limits.js';
+import { anything, fields, id, list, optional, rule } from '../../../proto/check.js';
+import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
+import type { DiskFill } from '../../../proto/gen/swarm/v1/DiskFill.js';
+import type { DiskFiller } from '../../../proto/gen/swarm/v1/DiskFiller.js';
+import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
+import type { RequestSample } from '../../../proto/gen/swarm/v1/RequestSample.js';
+import type { Sample } from '../../../proto/gen/swarm/v1/Sample.js';
+import type { TaskSample } from '../../../proto/gen/swarm/v1/TaskSample.js';
+import type { Use } from '../../../proto/gen/swarm/v1/Use.js';
+import type { WrittenVolumes } from '../../../proto/gen/swarm/v1/WrittenVolumes.js';
+
+/** That of Linux. */
+const PATH_MAX = 4096;
+/** Above any size that a kernel reports, and low enough that sums stay finite in 32 bits. */
+const amount = rule('a number from 0 to 10^30', (n: number) => n >= 0 && n <= 1e30);
+const measure = optional(amount);
+const use = optional(
+  fields<Use>({ cpu: measure, memory: measure, received: measure, sent: measure, read: measure, written: measure }),
+);
+const name = rule('a short name', (text: string) => text.length <= limits.status_text_bytes_max);
+const filler = fields<DiskFiller>({ kind: name, name, service: name, bytes: amount, is_unlimited: anything });
+const disk = optional(
+  fields<DiskFill>({ used: amount, total: amount, fillers: list(filler, limits.disk_fillers_max) }),
+);
+const volume = fields<AnonymousVolume>({
+  name,
+  node_id: name,
+  service: name,
+  slot: name,
+  target: rule('a path', (text: string) => text.length <= PATH_MAX),
+  is_written: anything,
+  written_bytes: amount,
+  kept_until: name,
+});
+const anonymous = optional(fields<WrittenVolumes>({ volumes: list(volume, limits.sample_anonymous_volumes_max) }));
+
+export const sample = fields<Sample>({
+  age: anything,
+  sent_at: anything,
+  host: optional(
+    fields<HostSample>({ use, load: measure, memory_total: measure, engine_disk: disk, state_disk: disk, anonymous }),
+  ),
+  tasks: list(fields<TaskSample>({ task_id: id, use }), limits.sample_tasks_max),
+  requests: list(
+    fields<RequestSample>({
+      service_id: id,
+      canary: anything,
+      seconds: amount,
+      requests: amount,
+      errors: amount,
+      latency: measure,
+    }),
+    2 * limits.routes_max,
+  ),
+});

@@ -1,0 +1,154 @@
+import { assert } from '../../../lib/assert.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
+import { codec } from '../../../proto/messages.js';
+import type { Task } from '../../../proto/types.js';
+import { encodeAssignments, messagesOf } from './assignment-messages.js';
+import type { AssignmentChange } from './assignments.js';
+import type { NodeDependencies } from './dependencies.js';
+import { NetworkProgress } from './network-progress.js';
+import type { NodeNetworks } from './networks/node-networks.js';
+
+export const managerMessages = codec<ManagerMessageInput, object>('ManagerMessage');
+
+export interface Wire {
+  /** Takes an encoded ManagerMessage. Returns false when the stream's buffer is full, until `drained`. */
+  send: (message: Buffer) => boolean;
+  close: (error?: Error) => void;
+  /** Whether the node's kernel has acknowledged everything that was sent. Missing if that cannot be known. */
+  isAcknowledged?: () => Promise<boolean>;
+}
+
+interface Options {
+  id: string;
+  nodeId: string;
+  wire: Wire;
+  dependencies: NodeDependencies;
+  networks: NodeNetworks;
+}
+
+/**
+ * Messages on their way to one agent. While the agent does not read, changes wait here, and a later change of a task
+ * replaces an earlier one. If too many wait, the session ends, and the agent reconnects and gets a full set.
+ */
+export class Session {
+  readonly id: string;
+  readonly nodeId: string;
+  readonly networks: NodeNetworks;
+  /** How many of its network changes the agent has in force. */
+  readonly progress = new NetworkProgress();
+  readonly #wire: Wire;
+  readonly #dependencies: NodeDependencies;
+  /** Whether the agent may lack secrets or configs that the node's tasks need, or have unneeded ones. */
+  #areDependenciesStale = false;
+  /** Tasks about which the agent must not receive anything yet. */
+  readonly #withheld = new Set<string>();
+  readonly #updates = new Map<string, Task>();
+  readonly #removes = new Set<string>();
+  #waiting: Buffer[] = [];
+  #sequence = 0;
+  #isDrained = true;
+  #isOver = false;
+
+  constructor(options: Options) {
+    this.id = options.id;
+    this.nodeId = options.nodeId;
+    this.networks = options.networks;
+    this.#wire = options.wire;
+    this.#dependencies = options.dependencies;
+  }
+  /** Whether the full set has been sent. */
+  get isStarted(): boolean {
+    return this.#sequence > 0;
+  }
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+  /** Sends the full set. */
+  start(tasks: Task[]): void {
+    assert(!this.isStarted, 'a session starts once');
+    this.#sendAssignments('full', tasks, []);
+  }
+  /** Records a change for the next `flush`. Does nothing before the full set. */
+  note(change: AssignmentChange): void {
+    if (!this.isStarted) return;
+    if ('update' in change) {
+      if (this.#withheld.has(change.update.id)) return;
+      this.#updates.set(change.update.id, change.update);
+      this.#removes.delete(change.update.id);
+    } else {
+      this.#withheld.delete(change.remove);
+      this.#updates.delete(change.remove);
+      this.#removes.add(change.remove);
+    }
+  }
+  /** Records that secrets or configs may have changed. `flush` finds out which. */
+  noteDependencies(): void {
+    this.#areDependenciesStale = this.isStarted;
+  }
+  /** Sends nothing about the task until `release`, not even changes that were already recorded. */
+  hold(taskId: string): void {
+    this.#withheld.add(taskId);
+    this.#updates.delete(taskId);
+  }
+  /** Records the task for the next `flush`. `task`: its current value. */
+  release(task: Task): void {
+    if (this.#withheld.delete(task.id)) this.note({ nodeId: this.nodeId, update: task });
+  }
+  async isAcknowledged(): Promise<boolean> {
+    return (await this.#wire.isAcknowledged?.()) === true;
+  }
+
+  /** Sends a message, ahead of the changes that are only recorded. */
+  send(message: ManagerMessageInput | Buffer): void {
+    if (this.#isOver) return;
+    const bytes = Buffer.isBuffer(message) ? message : managerMessages.encode(message);
+    if (this.#isDrained) this.#isDrained = this.#wire.send(bytes);
+    else if (this.#waiting.push(bytes) > limits.session_queue_max) this.#overflow();
+  }
+  drained(): void {
+    this.#isDrained = true;
+    for (const bytes of this.#waiting.splice(0)) this.send(bytes);
+    this.flush();
+  }
+  /** Sends the recorded changes, if the agent reads. */
+  flush(): void {
+    if (this.#isOver || !this.isStarted) return;
+    const changes = this.#updates.size + this.#removes.size;
+    if (this.networks.isLeftBehind || (!this.#isDrained && changes > limits.session_queue_max)) return this.#overflow();
+    if (!this.#isDrained || !(changes > 0 || this.#areDependenciesStale || this.progress.hasNoted)) return;
+    const [updates, removes] = [[...this.#updates.values()], [...this.#removes]];
+    this.#updates.clear();
+    this.#removes.clear();
+    this.#sendAssignments('increment', updates, removes);
+  }
+  end(error?: Error): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#waiting = [];
+    this.#wire.close(error);
+  }
+
+  #overflow(): void {
+    const what = `the queue of messages for node ${this.nodeId}`;
+    this.end(swarmError('LIMIT_REACHED', { what, limit: limits.session_queue_max }));
+  }
+  #sendAssignments(kind: 'full' | 'increment', update_tasks: Task[], remove_task_ids: string[]): void {
+    const needsLook = kind === 'full' || this.#areDependenciesStale || update_tasks.length + remove_task_ids.length > 0;
+    this.#areDependenciesStale = false;
+    const dependencies = needsLook ? this.#dependencies.next() : NO_DEPENDENCIES;
+    const networks = this.progress.hasNoted ? this.networks.next() : undefined;
+    const messages = messagesOf(kind, { update_tasks, remove_task_ids, ...dependencies, networks });
+    let withNetworks: { sequence: number; needsAck: boolean } | undefined;
+    const encoded = messages.map((message) => {
+      const sequence = ++this.#sequence;
+      if (message.networks) withNetworks = { sequence, needsAck: !message.needs_no_ack };
+      return encodeAssignments(message, sequence);
+    });
+    this.progress.sent(withNetworks);
+    for (const bytes of encoded) this.send(bytes);
+  }
+}
+
+const NO_DEPENDENCIES = { update_secrets: [], remove_secret_ids: [], update_configs: [], remove_config_ids: [] };

@@ -1,0 +1,304 @@
+/**
+ * The sessions of the agents that have connected to this manager, whether it leads or not.
+ *
+ * Owns: these sessions. Watches: every commit of its own store; the agents' heartbeats; the link to the leader.
+ * Writes: assignments to the agents; to the leader, whatever must be decided or stored.
+ * Never: writes to the store; decides that a node is down; sends tasks before the leader has admitted the session, and
+ * this store has everything that the leader had then.
+ */
+import { must } from '../../../lib/assert.js';
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
+import { isErrorCode, messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import type { Random } from '../../../lib/random.js';
+import type { AgentHello } from '../../../proto/gen/swarm/v1/AgentHello.js';
+import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
+import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
+import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
+import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
+import type { SessionArrival } from '../../../proto/gen/swarm/v1/SessionArrival.js';
+import type { SessionDeparture } from '../../../proto/gen/swarm/v1/SessionDeparture.js';
+import type { SessionEnd } from '../../../proto/gen/swarm/v1/SessionEnd.js';
+import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
+import { notLeader } from '../../loops/not-leader.js';
+import type { Commit, Store } from '../../store/types.js';
+import { agentFault, bounded, refusalFor } from './agent-check.js';
+import { NodeDependencies } from './dependencies.js';
+import { Feed } from './feed.js';
+import { IndexWaiters } from './index-waiters.js';
+import { Liveness } from './liveness.js';
+import type { NetworkProjection } from './networks/projection.js';
+import { SessionNetworks } from './networks/session-networks.js';
+import { managerMessages, Session, type Wire } from './session.js';
+import { connectPatience, graceOf, heartbeatPeriod } from './timing.js';
+import { Uplink, type LeaderRoute } from './uplink.js';
+
+const HEARTBEAT = managerMessages.encode({ heartbeat: {} });
+
+export interface SessionsOptions {
+  store: Pick<Store, 'view' | 'watch'>;
+  clock: Clock;
+  random: Random;
+  log: Log;
+  /** Returns the managers' addresses (host:port), the leader first. */
+  managers: () => string[];
+  /** Returns undefined while there is no leader. */
+  leader: () => LeaderRoute | undefined;
+  /** Returns host:port of the leader. Undefined if there is none, or if it is this manager. */
+  leaderAddr: () => string | undefined;
+  /** Returns by how much the managers are late at present, beyond the usual delay. */
+  delay: () => Millis;
+  /** See NetworkPosition.source. */
+  source: string;
+}
+
+/** A node that asks for a session. */
+export interface Arrival {
+  id: string;
+  addr: string;
+  /** The name of its daemon's start. Undefined for daemons of earlier versions. */
+  start?: string | undefined;
+  /** A leader has refused it as a copy. */
+  isCopy?: boolean;
+}
+
+/** One agent's stream, as the transport uses it. */
+export interface AgentSession {
+  receive(message: AgentMessage): void;
+  /** The stream accepts messages again, after a `send` that returned false. */
+  drained(): void;
+  /** The stream has ended. */
+  closed(): void;
+}
+
+/** A session, with what each new leader must learn about it. */
+interface Guest {
+  session: Session;
+  node: Arrival;
+  /** Undefined before the hello. */
+  arrival?: SessionArrival;
+  farewell?: Farewell;
+  /** What the leader is told when the session ends. */
+  departure: SessionDeparture;
+}
+
+export class Sessions {
+  readonly #options: SessionsOptions;
+  readonly #log: Log;
+  /** By the id of the session. A node has two while the leader decides between them. */
+  readonly #guests = new Map<string, Guest>();
+  readonly #applied = new IndexWaiters();
+  readonly #uplink: Uplink;
+  readonly #liveness: Liveness;
+  readonly #networks: SessionNetworks;
+  readonly #feed: Feed;
+  #unwatch: Cancel | undefined;
+
+  constructor(options: SessionsOptions) {
+    const { store, clock, delay } = options;
+    const log = options.log.child({ component: 'sessions' });
+    const shared = { ...options, view: store.view, applied: this.#applied, log };
+    this.#options = options;
+    this.#log = log;
+    this.#uplink = new Uplink({
+      ...shared,
+      period: () => heartbeatPeriod(store.view),
+      arrivalWait: () => connectPatience(store.view),
+      lateSessions: () => this.#liveness.late,
+      onLinked: () => this.#announceAll(),
+      onMessage: (message) => this.#obey(message),
+      onLost: () => this.#endAll(noLink(options.leaderAddr())),
+    });
+    this.#networks = new SessionNetworks({
+      ...shared,
+      toLeader: (message) => this.#uplink.send(message),
+      sessionOf: (nodeId) => this.#feed.sessionOf(nodeId),
+      send: (session) => this.#feed.send(session),
+    });
+    this.#feed = new Feed({
+      ...shared,
+      networks: this.#networks,
+      onWelcome: ({ id }, period) => this.#liveness.watch(id, graceOf(period, delay())),
+    });
+    const guest = (id: string): Guest => must(this.#guests.get(id), 'a session that is watched');
+    this.#liveness = new Liveness({
+      clock,
+      ask: (id) => guest(id).session.send(HEARTBEAT),
+      answers: (id) => guest(id).session.isAcknowledged(),
+      busy: (id) => this.#tell(guest(id), { busy: { is_busy: true } }),
+      recovered: (id) => this.#tell(guest(id), { busy: { is_busy: false } }),
+      expired: (id) => this.#endSilent(guest(id)),
+    });
+  }
+
+  start(): void {
+    const { store } = this.#options;
+    this.#networks.rebuild();
+    this.#applied.reached(store.view.index);
+    this.#unwatch = store.watch((commit) => this.#note(commit));
+    this.#uplink.start();
+  }
+  /** The link ends first, so that the leader gives the agents time to find another manager. */
+  stop(): void {
+    this.#unwatch?.();
+    this.#uplink.stop();
+    this.#endAll(swarmError('RAFT_STOPPED', {}));
+    this.#feed.stop();
+    this.#networks.stop();
+  }
+  leaderChanged(): void {
+    this.#uplink.leaderChanged();
+  }
+  /** What all nodes must know about networks, by this manager's store. */
+  get projection(): NetworkProjection {
+    return this.#networks.projection;
+  }
+
+  /** Resolves when `open` need not wait any longer for a leader. */
+  ready(signal: AbortSignal): Promise<void> {
+    return this.#uplink.settled(signal);
+  }
+  /** Takes an agent's stream. Throws LIMIT_REACHED, and RAFT_NOT_LEADER without a link to the leader. */
+  open(node: Arrival, wire: Wire): AgentSession {
+    const { store, random, delay, leaderAddr } = this.#options;
+    if (!this.#uplink.works) throw noLink(leaderAddr());
+    if (this.#guests.size >= limits.sessions_max)
+      throw swarmError('LIMIT_REACHED', { what: 'the number of sessions', limit: limits.sessions_max });
+    const close = (error?: Error): void => {
+      this.#forget(guest, error);
+      wire.close(error);
+    };
+    const session = new Session({
+      id: newId(random),
+      nodeId: node.id,
+      wire: { ...wire, close },
+      dependencies: new NodeDependencies(store.view, node.id),
+      networks: this.#networks.forNode(node.id),
+    });
+    const guest: Guest = { session, node, departure: { cause: 'closed', detail: '' } };
+    this.#guests.set(session.id, guest);
+    this.#liveness.watch(session.id, graceOf(heartbeatPeriod(store.view), delay()));
+    return {
+      receive: (message) => this.#receive(guest, message),
+      drained: () => session.drained(),
+      closed: () => session.end(),
+    };
+  }
+
+  /** Sends a message to a node, after its changes. Returns false if the node has no session with this manager. */
+  sendTo(nodeId: string, message: ManagerMessageInput): boolean {
+    const session = this.#feed.sessionOf(nodeId);
+    if (!session?.isStarted) return false;
+    session.flush();
+    session.send(message);
+    return !session.isOver;
+  }
+
+  #receive(guest: Guest, said: AgentMessage): void {
+    const { session, arrival } = guest;
+    if (session.isOver) return;
+    this.#liveness.heard(session.id);
+    if (Boolean(arrival) === Boolean(said.hello)) {
+      const expected = 'hello as the first message, once';
+      return session.end(swarmError('INVALID_FIELD', { field: 'message', value: 'other', expected }));
+    }
+    if (said.heartbeat) return session.send(HEARTBEAT);
+    const fault = agentFault(said);
+    if (fault) {
+      const error = refusalFor(fault);
+      guest.departure = { cause: 'invalid', detail: error.message };
+      return session.end(error);
+    }
+    const message = bounded(said);
+    if (message.hello) return this.#greet(guest, message.hello);
+    if (message.network_ack) return this.#networks.acknowledged(session, message.network_ack);
+    if (message.open_requests) return session.progress.openRequests(message.open_requests.task_ids);
+    if (message.withdrawal_request) return this.#networks.withdrawNode(session);
+    if (message.network_report) {
+      const report = message.network_report;
+      const index = session.progress.hasAll(report.sequence) ? this.projection.index : 0;
+      return this.#tell(guest, { checked: { report, index } });
+    }
+    if (message.description && arrival) arrival.description = message.description;
+    if (message.farewell) guest.farewell = message.farewell;
+    this.#tell(guest, { said: message });
+  }
+  /** How long the leader takes to answer says nothing about the node, so it is not watched meanwhile. */
+  #greet(guest: Guest, hello: AgentHello): void {
+    const { session, node } = guest;
+    const { addr, start = '', isCopy = false } = node;
+    guest.arrival = { addr, start, is_copy: isCopy, description: hello.description, continues: false };
+    this.#liveness.forget(session.id);
+    this.#networks.expect(session, hello);
+    this.#announce(guest);
+  }
+
+  #announceAll(): void {
+    for (const guest of this.#guests.values()) this.#announce(guest);
+    this.#networks.linked();
+  }
+  #announce(guest: Guest): void {
+    const { session, arrival, farewell } = guest;
+    if (arrival) this.#tell(guest, { arrival: { ...arrival, continues: session.isStarted } });
+    if (farewell) this.#tell(guest, { said: { farewell } });
+  }
+  /** If the link does not work, the message is lost. The agent repeats what matters after the next `welcome`. */
+  #tell({ session }: Guest, message: Partial<ToLeader>): void {
+    this.#uplink.send({ node_id: session.nodeId, session_id: session.id, ...message });
+  }
+
+  #obey(message: FromLeader): void {
+    if (message.question) return this.#networks.asked(message.question);
+    if (message.answer) return this.#networks.answered(message.answer);
+    const session = this.#guests.get(message.session_id)?.session;
+    if (!session) return;
+    if (message.admitted) this.#applied.when(message.admitted.index, () => session.isOver || this.#feed.admit(session));
+    else if (message.stored) session.send({ status_ack: message.stored });
+    else if (message.end) session.end(errorOf(message.end));
+    else if (message.tell) {
+      session.flush();
+      session.send(message.tell);
+    }
+  }
+
+  #note(commit: Commit): void {
+    if (commit.reset) {
+      this.#endAll(swarmError('SESSION_RENEWED', { why: 'its manager has fallen behind the others' }));
+      this.#networks.rebuild();
+    }
+    this.#feed.note(commit);
+    this.#applied.reached(commit.index);
+  }
+
+  /** The leader first learns how many others are late: if many are, the fault may be with the managers. */
+  #endSilent(guest: Guest): void {
+    this.#uplink.beat();
+    guest.departure = { cause: 'silent', detail: '' };
+    guest.session.end(swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
+  }
+  #endAll(error: Error): void {
+    for (const { session } of [...this.#guests.values()]) session.end(error);
+  }
+  #forget(guest: Guest, error: Error | undefined): void {
+    const { session, departure } = guest;
+    this.#log.info({ node: session.nodeId, why: error ? messageOf(error) : 'the agent left' }, 'session ended');
+    this.#guests.delete(session.id);
+    this.#liveness.forget(session.id);
+    this.#feed.forget(session);
+    this.#tell(guest, { departure });
+    this.#networks.ended(session);
+  }
+}
+
+/** Agents of every version understand this code, and try the leader next. */
+function noLink(leader: string | undefined): SwarmError {
+  if (leader === undefined) return notLeader(leader);
+  return swarmError('RAFT_NOT_LEADER', { hint: `, and has no link to the leader at ${leader}` }, { leader });
+}
+
+/** A leader of a later version may name a code that this one lacks. */
+function errorOf({ code, text, manager }: SessionEnd): SwarmError {
+  return new SwarmError(isErrorCode(code) ? code : 'SESSION_RENEWED', text, manager === '' ? {} : { leader: manager });
+}

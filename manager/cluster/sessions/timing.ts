@@ -1,0 +1,58 @@
+/** The times by which managers and the leader judge silence. */
+import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import type { StoreView } from '../../store/types.js';
+
+const PERIOD_DEFAULT: Millis = 1_000;
+/**
+ * From twice this number of nodes on, the period has a second for each such number, up to a limit. So the managers
+ * together get at most 800 heartbeats a second from up to 4,000 nodes.
+ */
+const NODES_PER_PERIOD = 200;
+const SCALED_PERIOD_MAX: Millis = 10_000;
+/**
+ * A node that is silent for this many periods is down. Agents send two heartbeats per period, so five are missing. The
+ * state is stored within three periods.
+ */
+const GRACE_PERIODS = 2.5;
+
+/** Each further such number of nodes gives a connection another second: those of a lost manager come all at once. */
+const NODES_PER_SECOND = 500;
+
+/** Each node of the cluster gives the agents of a lost manager this much time to come back. */
+const RETURN_PER_NODE: Millis = 2.5;
+/** The agents of a smaller cluster come at once. */
+const CROWD = 50;
+
+/** Time between two beats of a manager to the leader. */
+export const RELAY_BEAT: Millis = 500;
+/** The leader gives up a manager that is silent for this long. */
+export const RELAY_GRACE: Millis = 2_500;
+const RELAY_PATIENCE_MIN: Millis = 3_000;
+/** The leader waits for this many periods until nodes have noticed that their manager is lost. */
+export const SEARCH_PERIODS = 3;
+
+export function heartbeatPeriod(view: StoreView): Millis {
+  const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
+  const steps = Math.floor(view.nodes.size / NODES_PER_PERIOD);
+  return steps > 1 ? Math.max(stored, Math.min(steps * PERIOD_DEFAULT, SCALED_PERIOD_MAX)) : stored;
+}
+
+/** How long an agent waits for a connection to a manager, before it tries the next one. */
+export const connectPatience = (view: StoreView): Millis =>
+  1_000 * (1 + Math.floor(view.nodes.size / NODES_PER_SECOND));
+
+/**
+ * The time over which the agents of a lost manager spread their new connections. All at once, their handshakes would
+ * hold up the election and the first writes. It leaves a node most of its grace.
+ */
+export const returnWithin = (view: StoreView): Millis =>
+  view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view));
+
+/** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
+export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
+
+/**
+ * A manager that has no leader for this long, or whose store stands still, sends its agents to the others. In a large
+ * cluster, the cause is usually a busy leader, and their new connections would slow it down further.
+ */
+export const relayPatience = (period: Millis): Millis => Math.max(RELAY_PATIENCE_MIN, SEARCH_PERIODS * period);

@@ -1,0 +1,209 @@
+/**
+ * Keeps this manager's link to the leader, and decides whether the manager may serve agents. It may while a leader
+ * answers its beats, and its store follows the leader's. It also may for some seconds after that, so that sessions
+ * outlive an election.
+ */
+import { Backoff } from '../../../lib/backoff.js';
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
+import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import type { Log } from '../../../lib/log.js';
+import type { Random } from '../../../lib/random.js';
+import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
+import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
+import { WRITES_FIRST } from '../../loops/leadership.js';
+import type { IndexWaiters } from './index-waiters.js';
+import { toLeader, type Dial, type Link } from './link.js';
+import { RELAY_BEAT, relayPatience } from './timing.js';
+
+/** A new leader takes links only once it has applied its log, which follows the election within milliseconds. */
+const REDIAL = { first: 20, most: 2_000 };
+
+/** A leader as this manager reaches it. */
+export interface LeaderRoute {
+  /** Differs between leaders. */
+  name: string;
+  isHere: boolean;
+  dial: Dial;
+}
+
+export interface UplinkOptions {
+  clock: Clock;
+  random: Random;
+  log: Log;
+  applied: IndexWaiters;
+  /** Returns undefined while there is no leader. */
+  leader: () => LeaderRoute | undefined;
+  /** Returns by how much the managers are late at present, beyond the usual delay. */
+  delay: () => Millis;
+  /** Returns the time between two heartbeats that agents are told. */
+  period: () => Millis;
+  /**
+   * Returns the longest time that a new agent waits for a link. An election takes less, and a manager that is cut off
+   * from the others must not hold an agent for longer than a dead one.
+   */
+  arrivalWait: () => Millis;
+  lateSessions: () => number;
+  /** Called when a link begins to work. Its leader knows nothing of this manager's sessions. */
+  onLinked: () => void;
+  onMessage: (message: FromLeader) => void;
+  /** Called when this manager must no longer serve agents. */
+  onLost: () => void;
+}
+
+interface Current {
+  leader: string;
+  link: Link<ToLeader>;
+  works: boolean;
+  /** Ends the wait for the index of the last beat. */
+  stopWaiting: Cancel | undefined;
+}
+
+export class Uplink {
+  readonly #options: UplinkOptions;
+  readonly #backoff: Backoff;
+  readonly #arrivals = new Set<() => void>();
+  #current: Current | undefined;
+  #lastDialled: string | undefined;
+  /** Time is counted in beats, so a manager that stood still does not blame the leader. */
+  #unanswered = 0;
+  /** The leader is of a version that serves all agents itself, or does not count this manager as one. */
+  #isRefused = false;
+  #isStarted = false;
+  #stopBeating: Cancel = () => undefined;
+  #stopRedial: Cancel = () => undefined;
+
+  constructor(options: UplinkOptions) {
+    this.#options = options;
+    this.#backoff = new Backoff({ ...REDIAL, random: options.random });
+  }
+
+  start(): void {
+    this.#isStarted = true;
+    this.#keepBeating();
+    this.leaderChanged();
+  }
+  stop(): void {
+    this.#isStarted = false;
+    this.#stopBeating();
+    this.#close('the manager stops');
+    this.#answerArrivals();
+  }
+
+  get works(): boolean {
+    return this.#current?.works ?? false;
+  }
+  /** The message is lost unless the link works. */
+  send(message: Partial<ToLeader>): void {
+    if (this.#current?.works) this.#current.link.send(toLeader(message));
+  }
+  /** Tells the leader at once how many sessions are late. */
+  beat(): void {
+    this.#current?.link.send(toLeader({ beat: { late_sessions: this.#options.lateSessions() } }));
+  }
+
+  /** A link stays while no leader is known: this manager may only have missed the heartbeats of raft. */
+  leaderChanged(): void {
+    const leader = this.#isStarted ? this.#options.leader() : undefined;
+    if (!leader || leader.name === this.#current?.leader) return;
+    this.#isRefused = false;
+    this.#unanswered = 0; // a new leader gives all nodes their full time
+    this.#backoff.reset();
+    const isElected = this.#lastDialled !== undefined && this.#lastDialled !== leader.name;
+    if (!isElected || leader.isHere) return this.#dial();
+    this.#close('the cluster has another leader');
+    this.#stopRedial = this.#options.clock.after(WRITES_FIRST, () => this.#dial());
+  }
+
+  /**
+   * Resolves when the link works, when it will not soon, or when the caller has left. One answer at the end of an
+   * election costs less than agents that retry, each time over a new connection.
+   */
+  async settled(signal: AbortSignal): Promise<void> {
+    if (this.works || this.#isRefused || signal.aborted) return;
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        this.#arrivals.delete(end);
+        cancel();
+        signal.removeEventListener('abort', end);
+        resolve();
+      };
+      const cancel = this.#options.clock.after(this.#options.arrivalWait(), end);
+      this.#arrivals.add(end);
+      signal.addEventListener('abort', end);
+    });
+  }
+
+  #dial(): void {
+    this.#close('the manager has another link');
+    const leader = this.#options.leader();
+    if (!leader) return;
+    this.#lastDialled = leader.name;
+    const link = leader.dial({
+      onMessage: (message) => {
+        if (message.beat) this.#answered(current, message.beat.index);
+        else this.#options.onMessage(message);
+      },
+      onEnd: (error) => this.#ended(error),
+    });
+    const current: Current = { leader: leader.name, link, works: false, stopWaiting: undefined };
+    this.#current = current;
+    this.beat();
+  }
+  #close(why: string): void {
+    this.#stopRedial();
+    this.#current?.stopWaiting?.();
+    this.#current?.link.close(swarmError('CANCELLED', { why }));
+    this.#current = undefined;
+  }
+  #ended(error: Error): void {
+    const { clock, log, onLost } = this.#options;
+    log[this.works ? 'info' : 'debug']({ why: messageOf(error) }, 'the link to the leader has ended');
+    this.#close('the link has ended');
+    this.#stopRedial = clock.after(this.#backoff.next(), () => this.#dial());
+    this.#isRefused = hasCode(error, 'UNIMPLEMENTED') || hasCode(error, 'ROLE_REFUSED');
+    if (!this.#isRefused) return;
+    onLost();
+    this.#answerArrivals();
+  }
+
+  /**
+   * An answer counts once this manager has what the leader had, or gets closer to it. Otherwise its agents would get
+   * nothing new. It keeps them while it is only slow, since their new connections would slow down the others too.
+   */
+  #answered(current: Current, index: number): void {
+    if (current.stopWaiting) return;
+    const waiting = { isOver: false };
+    const { applied } = this.#options;
+    const cancel = applied.when(Math.min(index, applied.index + 1), () => {
+      waiting.isOver = true;
+      current.stopWaiting = undefined;
+      this.#unanswered = 0;
+      if (!current.works) this.#linked(current);
+    });
+    if (!waiting.isOver) current.stopWaiting = cancel;
+  }
+  #linked(current: Current): void {
+    this.#options.log.info({ leader: current.leader }, 'linked to the leader');
+    current.works = true;
+    this.#isRefused = false;
+    this.#backoff.reset();
+    this.#options.onLinked();
+    this.#answerArrivals();
+  }
+  #keepBeating(): void {
+    const { clock, delay, onLost } = this.#options;
+    this.#stopBeating = clock.after(RELAY_BEAT, () => {
+      this.#keepBeating();
+      if (++this.#unanswered * RELAY_BEAT <= this.#patience + 2 * delay()) return this.beat();
+      this.#unanswered = 0;
+      this.#dial();
+      onLost();
+    });
+  }
+  get #patience(): Millis {
+    return relayPatience(this.#options.period());
+  }
+  #answerArrivals(): void {
+    for (const end of [...this.#arrivals]) end();
+  }
+}

@@ -1,0 +1,84 @@
+/** What follows from the answer to a call of a turn, or from its failure. Pure. */
+import { parseTime } from '../../../../lib/clock.js';
+import { cut } from '../../../../lib/cut.js';
+import { limits } from '../../../../lib/limits.js';
+import { allStored, withoutLeftNode } from '../../../rules/volumes/archive-status.js';
+import { servingTask } from '../backup-plan.js';
+import { newChain } from './chain.js';
+import { needlessParts } from './retention.js';
+import type { Answer, Call, State, Step } from './state.js';
+
+export function afterAnswer(state: State, answer: Answer): Step {
+  const { status } = state;
+  switch (answer.kind) {
+    case 'seal': {
+      const { fingerprint } = answer.result;
+      return { ...(fingerprint > status.fingerprint && { status: { fingerprint } }), memory: { isSealed: true } };
+    }
+    case 'examine':
+      return 'awaits' in answer.result ? waiting(state, answer.result.awaits) : { turn: { report: answer.result } };
+    case 'ship':
+      return afterShipment(state, answer);
+    case 'clear':
+      return { status: withoutLeftNode(status, answer.nodeId) };
+    case 'list':
+      return afterListing(state, answer);
+    case 'release':
+      return { status: { chain: '', identity: '', fingerprint: '', task_id: '', gap_since: '', replaced_at: '' } };
+    case 'close':
+    case 'forget':
+      return {};
+  }
+}
+
+/** The next shipment takes the end of an old chain along, and needless parts only take space until the next time. */
+export const mayFail = ({ kind }: Call): boolean => kind === 'close' || kind === 'list' || kind === 'forget';
+
+/** `call`: undefined if a decision or a write has failed. */
+export function afterFailure({ view, volume, turn: { task } }: State, why: string, call?: Call): Step {
+  if (call && mayFail(call)) return {};
+  if (call?.kind === 'clear') return { turn: { failure: shortened(why) } };
+  // Without the fingerprint, nothing proves that the next task continues the chain.
+  if (call?.kind === 'seal')
+    return task ? { status: { identity: '', began_because: shortened(why) }, memory: { isSealed: true } } : {};
+  // A task that stops takes its commands with it.
+  if (task && servingTask(view, volume, task.service_name)?.id !== task.id) return { next: 0 };
+  return failed(why);
+}
+
+/** A database and its receiver may take some time to start. */
+export function waiting({ memory, monotonic }: State, why: string): Step {
+  const { waitsSince = monotonic } = memory;
+  const isPatient = monotonic - waitsSince < limits.archive_patience_ms;
+  return isPatient ? { memory: { waitsSince }, next: limits.archive_look_ms } : failed(why);
+}
+
+const shortened = (why: string): string => cut(why, limits.status_text_bytes_max);
+const failed = (why: string): Step => ({ status: { failure: shortened(why) }, next: limits.archive_turn_ms });
+
+function afterShipment(state: State, { content, result }: Extract<Answer, { kind: 'ship' }>): Step {
+  const { report } = state.turn;
+  if (report?.receiver === 'current') {
+    // The receiver has all that the database has, so the target's WAL is of a history that the database has left.
+    if (result.lacksArchived) return { status: newChain(state, report, 'rewound'), next: 0 };
+    if (result.next < report.segment)
+      return failed("the WAL receiver's volume lacks segments that the database has sent");
+  }
+  const status = { next_segment: result.next, ...allStored(state.status) };
+  return { ...(result.next !== '' && { status }), memory: { shipped: content } };
+}
+
+function afterListing({ volume, status, now }: State, { result }: Extract<Answer, { kind: 'list' }>): Step {
+  const { chain } = status;
+  const bases = result.backups.flatMap(({ base }) => base ?? []);
+  const needless = needlessParts(result.parts, bases, chain).map(({ snapshot }) => snapshot);
+  // A restore takes the last base backup. After the managers have gone back in time, that may be of a chain they forgot.
+  const last = result.backups.findLast(({ time, suspect }) => !suspect && parseTime(time) <= now);
+  const { last_good_at: known, last_snapshot: snapshot, suspect } = volume.backup_status;
+  const isOvertaken = last && last.base?.chain !== chain && last.snapshot !== snapshot && last.time > known && !suspect;
+  if (isOvertaken) return { status: { has_base: false, began_because: 'the target has a later backup of other data' } };
+  return {
+    status: { restorable_from: bases.find((base) => base.chain === chain)?.ended ?? '' },
+    ...(needless.length > 0 && { turn: { needless } }),
+  };
+}

@@ -1,0 +1,62 @@
+/** Whether a database continues the chain of its volume, and how a new one begins. Pure. */
+import { rfc3339 } from '../../../../lib/clock.js';
+import { randomBase36 } from '../../../../lib/id.js';
+import { archiveOf } from '../../../../model/volume/archive.js';
+import type { Repository } from '../../../../model/volume/calls/backup.js';
+import type { ArchiveStatus } from '../../../../proto/types.js';
+import type { Report } from '../driver.js';
+import { addressOf, isNew } from '../repository.js';
+import type { State } from './state.js';
+
+/** The words are for users. Whoever has `ended` a chain has recorded why. */
+const BREAKS = {
+  first: '',
+  ended: undefined,
+  data: 'its data was replaced',
+  target: 'its target has changed',
+  rewound: 'the database has gone back in time',
+  gap: 'a part of its WAL is lost',
+};
+export type Break = keyof typeof BREAKS;
+
+/** Returns why the database cannot continue the chain. `own`: the repository of its base backups. */
+export function breakOf({ volume, status, turn }: State, report: Report, own: Repository): Break | undefined {
+  if (status.chain === '') return 'first';
+  if (status.identity === '') return 'ended';
+  if (status.generation !== volume.generation || status.identity !== report.identity) return 'data';
+  const isEmptied = status.has_base && isNew(volume.backup_status, own);
+  if (isEmptied || status.repository !== addressOf(archiveOf(own))) return 'target';
+  // The chain of an older version has no fingerprint yet.
+  if (report.history === 'other' || report.segment < status.next_segment) return 'rewound';
+  // Under a heavy load, a database that never stopped may have removed the segment that would prove it.
+  return report.history === 'unknown' && status.task_id !== turn.task?.id ? 'gap' : undefined;
+}
+
+/** Returns the fields that a new chain begins with. */
+export function newChain({ status, now, random }: State, report: Report, cause: Break): Partial<ArchiveStatus> {
+  return {
+    chain: randomBase36(random, 12),
+    began_at: rfc3339(now),
+    began_because: BREAKS[cause] ?? status.began_because,
+    next_segment: report.segment,
+    fingerprint: report.fingerprint,
+    has_base: false,
+    restorable_from: '',
+    received_until: '',
+    received_position: '',
+    stored_until: '',
+    stored_position: '',
+    ...(cause === 'gap' && { gap_since: status.gap_since || status.stored_until || status.began_at, failure: '' }),
+  };
+}
+
+/**
+ * Notes that the volume has another database than before, or its former one again. An image creates an empty one
+ * whenever it misses its data, and the backups of that would look as good as any.
+ */
+export function replacement({ volume, status, now }: State, { facts }: Report): Partial<ArchiveStatus> {
+  const [former, present] = [status.facts['system'], facts['system']];
+  if (present === status.replaced_system) return { replaced_at: '', replaced_system: '' };
+  const isFirstLoss = status.replaced_at === '' && volume.backup_status.last_good_at !== '';
+  return former && former !== present && isFirstLoss ? { replaced_at: rfc3339(now), replaced_system: former } : {};
+}

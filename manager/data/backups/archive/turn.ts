@@ -1,0 +1,268 @@
+/**
+ * The next step of a turn of a WAL archive. Pure: run-turn.ts takes the steps, and answers.ts says what follows from a
+ * call. Each rule returns a step until its part of the state is as it should be. So any step may be the last one.
+ */
+import { rfc3339 } from '../../../../lib/clock.js';
+import { swarmError } from '../../../../lib/errors.js';
+import { newId, newTokenSecret } from '../../../../lib/id.js';
+import { limits } from '../../../../lib/limits.js';
+import { VERIFIED_LEVEL } from '../../../../model/features/table.js';
+import { isTerminal } from '../../../../model/task/state.js';
+import { archiveOf } from '../../../../model/volume/archive.js';
+import { parseFingerprint } from '../../../../model/volume/wal.js';
+import { sameMessage } from '../../../../proto/objects.js';
+import type { ArchiveStatus, BackupPolicy, Secret, Task, Volume } from '../../../../proto/types.js';
+import { nodeLevel } from '../../../rules/objects/levels.js';
+import { creation } from '../../../rules/specs/service-writes.js';
+import { isLost } from '../../../rules/tasks/task.js';
+import { allStored, baseDueAt, receiverLeft, withoutLeftNode } from '../../../rules/volumes/archive-status.js';
+import { updated, withOperation } from '../../../rules/volumes/operation.js';
+import type { StoreView } from '../../../store/types.js';
+import { servingTask } from '../backup-plan.js';
+import type { Report } from '../driver.js';
+import { archiverOf, driverOf } from '../methods.js';
+import { isUp } from '../nodes.js';
+import { addressOf, ownRepository } from '../repository.js';
+import { waiting } from './answers.js';
+import { breakOf, newChain, replacement } from './chain.js';
+import { targetNamed } from './flush.js';
+import {
+  isMadeFor,
+  nodeForReceiver,
+  passwordSecret,
+  receiverName,
+  receiverOf,
+  receiverRemoval,
+  receiversOn,
+  receiverSpec,
+  whyAbsent,
+} from './receiver.js';
+import type { Call, State, Step } from './state.js';
+
+type Maybe = Step | undefined;
+
+/** `Memory.shipped`, once the target has all of a task that has ended. */
+const ALL_SHIPPED = 'all';
+
+/** Whether the volume's WAL must be archived. */
+export const wantsArchive = ({ in_use, policy: { backup } }: Volume): boolean =>
+  in_use && backup !== null && driverOf(backup).archiver !== undefined;
+
+export const archivedTask = (view: StoreView, volume: Volume): Task | undefined =>
+  wantsArchive(volume) ? servingTask(view, volume, volume.policy.backup?.service ?? '') : undefined;
+
+/** Throws ARCHIVE_FAILED, and the errors with which a service is refused. */
+export function nextStep(state: State): Step {
+  const { view, volume, turn } = state;
+  const { backup: policy } = volume.policy;
+  if (archivedTask(view, volume)?.id !== turn.task?.id) return { next: 0 };
+  return policy && turn.task ? follow(state, policy, turn.task) : idle(state);
+}
+
+function follow(state: State, policy: BackupPolicy, task: Task): Step {
+  const { report } = state.turn;
+  const { secret } = receiverOf(state.view, state.volume.id);
+  if (!secret) return createPassword(state);
+  if (!report)
+    return (
+      record(state, { method: policy.method, service: policy.service }) ??
+      (task.id === state.status.task_id ? undefined : seal(state)) ??
+      examine(state, policy, task, secret)
+    );
+  return (
+    joinChain(state, policy, task, report) ??
+    clearLeftNode(state) ??
+    placeReceiver(state, task, report) ??
+    runReceiver(state, task, report, secret) ??
+    requestBase(state) ??
+    noteReceived(state, report) ??
+    ship(state, report) ??
+    awaitReceiver(state, report) ??
+    record(state, { failure: state.turn.failure ?? '' }) ??
+    tidy(state) ??
+    endOnSchedule(state)
+  );
+}
+
+/** No task serves, or its WAL is no longer wanted. */
+function idle(state: State): Step {
+  const { view, volume, status, turn } = state;
+  const isWanted = wantsArchive(volume);
+  const followed = view.tasks.get(status.task_id);
+  const hasEnded = !followed || isTerminal(followed.status.state);
+  // A database that stops sends the rest of its WAL first.
+  if (followed && !hasEnded && !isLost(followed, view) && !servingTask(view, volume, status.service)) return SLEEP;
+  const changes = hasEnded || !isWanted ? receiverRemoval(view, volume.id) : [];
+  if (changes.length > 0) return { changes };
+  if (!volume.backup_status.archive) return SLEEP;
+  const isOver = !isWanted && volume.in_use && status.left_nodes.length === 0;
+  return (
+    (hasEnded && status.task_id !== '' ? seal(state) : undefined) ??
+    (isWanted ? shipRest(state, hasEnded) : (record(state, receiverLeft(status)) ?? release(state))) ??
+    clearLeftNode(state) ?? {
+      ...SLEEP,
+      status: isOver ? null : { failure: turn.failure ?? '', ...(hasEnded && { task_id: '' }) },
+      ...(turn.failure && { next: limits.archive_turn_ms }),
+    }
+  );
+}
+
+const SLEEP: Step = { memory: { waitsSince: undefined }, next: 'on change' };
+
+const record = ({ status }: State, change: Partial<ArchiveStatus>): Maybe =>
+  sameMessage({ ...status, ...change }, status) ? undefined : { status: change };
+
+const once = ({ turn }: State, call: Call): Maybe =>
+  turn.called.some(({ kind }) => kind === call.kind) ? undefined : { call };
+
+function createPassword({ view, volume: { id }, random }: State): Step {
+  if (view.secrets.byName(receiverName(id)))
+    throw swarmError('ARCHIVE_FAILED', { why: `its WAL receiver needs the name of the secret ${receiverName(id)}` });
+  const object = passwordSecret(newId(random), id, newTokenSecret(random));
+  return { changes: [{ action: 'create', kind: 'secret', object }] };
+}
+
+/** The receiver has got more than the last turn has seen. The next task must prove that it has all of that. */
+function seal(state: State): Maybe {
+  const { view, volume, status, memory } = state;
+  const node = view.nodes.get(status.node_id);
+  const canSeal = node && isUp(view, node.id) && nodeLevel(node) >= VERIFIED_LEVEL;
+  return canSeal && !memory.isSealed && status.generation === volume.generation
+    ? once(state, { kind: 'seal' })
+    : undefined;
+}
+
+function examine({ volume, status }: State, policy: BackupPolicy, task: Task, secret: Secret): Step {
+  // A base backup needs the WAL of all the time that it takes.
+  const mayFree = task.id === status.task_id && volume.operation?.kind !== 'backup';
+  const [oldest = ''] = [status.next_segment, parseFingerprint(status.fingerprint)?.segment].sort();
+  const password = Buffer.from(secret.spec.data).toString();
+  const wish = { password, logBytes: policy.max_log_size, keepFrom: mayFree ? oldest : '' };
+  return { call: { kind: 'examine', task, wish } };
+}
+
+/** From here on, base backups of the task are stored with this chain, and a receiver may follow it. */
+function joinChain(state: State, { target }: BackupPolicy, task: Task, report: Report): Maybe {
+  const { view, volume, status, turn, memory } = state;
+  if (turn.isJoined) return undefined;
+  const own = ownRepository(view, targetNamed(view, target), volume.id);
+  const cause = breakOf(state, report, own);
+  const hasRest = cause && isUp(view, status.node_id) && memory.shipped !== ALL_SHIPPED;
+  const { identity, facts, fingerprint } = report;
+  return (
+    (hasRest ? once(state, { kind: 'close' }) : undefined) ?? {
+      status: {
+        ...{ identity, facts, fingerprint, task_id: task.id },
+        ...{ generation: volume.generation, target, repository: addressOf(archiveOf(own)) },
+        ...replacement(state, report),
+        ...(cause && newChain(state, report, cause)),
+      },
+      turn: { isJoined: true, report: cause ? withoutReceiver(report) : report },
+      memory: { isSealed: false, ...(task.id !== status.task_id && { shipped: '' }) },
+    }
+  );
+}
+
+/** What the database has said of its receiver does not hold for the next one. */
+const withoutReceiver = (report: Report): Report => ({ ...report, receiver: 'absent' });
+
+function clearLeftNode({ view, volume, status, turn }: State): Maybe {
+  for (const nodeId of status.left_nodes) {
+    if (!view.nodes.get(nodeId) || !view.backupTargets.byName(status.target))
+      return { status: withoutLeftNode(status, nodeId) };
+    const isFree = isUp(view, nodeId) && receiversOn(view, volume.id, nodeId).length === 0;
+    const wasTried = turn.called.some((call) => call.kind === 'clear' && call.nodeId === nodeId);
+    if (isFree && !wasTried) return { call: { kind: 'clear', nodeId } };
+  }
+  return undefined;
+}
+
+function placeReceiver({ view, volume, status }: State, task: Task, report: Report): Maybe {
+  const { id: node_id } = nodeForReceiver(view, volume, task, targetNamed(view, status.target));
+  if (node_id === status.node_id) return undefined;
+  return { status: { ...receiverLeft(status), node_id }, turn: { report: withoutReceiver(report) } };
+}
+
+/** A receiver is never updated. It is removed, and the next one starts when its volume is free. */
+function runReceiver(state: State, database: Task, report: Report, secret: Secret): Maybe {
+  const { view, volume, status, now, random } = state;
+  const facts = { volumeId: volume.id, status, database, report, secret };
+  const { service } = receiverOf(view, volume.id);
+  if (service)
+    return isMadeFor(service, facts)
+      ? undefined
+      : { changes: [{ action: 'remove', kind: 'service', object: service }] };
+  if (!receiversOn(view, volume.id, status.node_id).every((task) => isTerminal(task.status.state))) return undefined;
+  const spec = receiverSpec(archiverOf(status), facts);
+  return { changes: creation({ view, now }, newId(random), spec, { author: '', confinement: database.confinement }) };
+}
+
+function requestBase({ volume, now, random }: State): Maybe {
+  if (baseDueAt(volume, now) > now) return undefined;
+  return { changes: [updated(withOperation(volume, { id: newId(random), kind: 'backup', automatic: true }, now))] };
+}
+
+function noteReceived(state: State, { receiver, recordEnd }: Report): Maybe {
+  if (receiver !== 'current') return undefined;
+  const { turn, status } = state;
+  return record(state, {
+    received_until: rfc3339(turn.began),
+    received_position: recordEnd || status.received_position,
+  });
+}
+
+/** Takes the WAL to the target, unless nothing has changed. */
+function ship(state: State, { position, oldest, receiver, logBytes, segmentBytes }: Report): Maybe {
+  const { status, memory } = state;
+  const catchUp = record(state, allStored(status));
+  const isStarting = receiver === 'absent' && status.next_segment >= oldest && status.failure === '';
+  if (isStarting && !catchUp) return undefined;
+  const content = receiver === 'current' ? `${status.chain} ${status.node_id} ${position}` : '';
+  if (content !== '' && content === memory.shipped) return catchUp;
+  // A receiver pauses at `logBytes`, so it must not keep that much for a part.
+  const segmentsMax = Math.ceil(Math.min(limits.archive_part_bytes, logBytes / 4) / segmentBytes);
+  return once(state, { kind: 'ship', content, segmentsMax });
+}
+
+function shipRest(state: State, hasEnded: boolean): Maybe {
+  const { view, status, memory } = state;
+  const content = hasEnded ? ALL_SHIPPED : status.task_id;
+  const isDue = status.task_id !== '' && isUp(view, status.node_id) && memory.shipped !== content;
+  return isDue ? once(state, { kind: 'ship', content }) : undefined;
+}
+
+function awaitReceiver(state: State, report: Report): Maybe {
+  if (report.receiver === 'current') return undefined;
+  if (report.receiver === 'behind') return waiting(state, 'its WAL receiver does not keep up with the database');
+  if (state.status.next_segment >= report.oldest) return waiting(state, whyAbsent(state.view, state.volume.id));
+  // The database has removed a segment that no receiver has got.
+  return { status: newChain(state, report, 'gap'), memory: { waitsSince: undefined }, next: 0 };
+}
+
+/** Removes the parts that no base backup needs. */
+function tidy(state: State): Maybe {
+  const { view, volume, status, turn, memory, monotonic } = state;
+  const { at = -Infinity, snapshot } = memory.tidied ?? {};
+  const { last_snapshot: last } = volume.backup_status;
+  const isDue = snapshot !== last || monotonic - at >= limits.archive_tidy_ms;
+  if (!status.has_base || !(isDue || turn.needless) || isAnyRead(view)) return undefined;
+  if (turn.needless) return once(state, { kind: 'forget', snapshots: turn.needless });
+  const listing = once(state, { kind: 'list' });
+  return listing && { ...listing, memory: { tidied: { at: monotonic, snapshot: last } } };
+}
+
+/** Restores take no lock, and may read the WAL of another volume. */
+const isAnyRead = ({ volumes }: StoreView): boolean =>
+  [...volumes.values()].some(({ operation }) => operation?.kind === 'restore' || operation?.kind === 'test');
+
+const endOnSchedule = ({ turn, now }: State): Step => ({
+  memory: { waitsSince: undefined },
+  next: Math.max(limits.archive_look_ms, Math.min(turn.began - now, 0) + limits.archive_turn_ms),
+});
+
+/** The replication slot must go, or the database would keep its WAL for nobody. */
+function release({ view, volume, status: { service, chain } }: State): Maybe {
+  if (!volume.in_use || chain === '' || !view.services.byName(service)) return undefined;
+  const task = servingTask(view, volume, service);
+  return task ? { call: { kind: 'release', task } } : SLEEP;
+}

@@ -1,0 +1,105 @@
+/** Whether a volume can be backed up now, and how. Pure. */
+import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { stoppedNote } from '../../../model/service/stopped.js';
+import type { BackupSource, ContainerCommand, Repository } from '../../../model/volume/calls/backup.js';
+import { methodOf } from '../../../model/volume/methods/table.js';
+import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
+import { whyVolumeClosed } from '../../rules/objects/containers.js';
+import { serves } from '../../rules/tasks/task.js';
+import { refOf, shownNode, tasksOn } from '../../rules/volumes/find.js';
+import type { StoreView } from '../../store/types.js';
+import { driverOf } from './methods.js';
+import { isUp, whyNoRestart } from './nodes.js';
+import { ownRepository } from './repository.js';
+
+export interface BackupPlan {
+  policy: BackupPolicy;
+  repository: Repository;
+  /** What the first pass stores. With `stop`, a second one follows, during which no command can run. */
+  pass: { source: BackupSource; before?: ContainerCommand; after?: ContainerCommand };
+}
+
+export const maxPauseOf = ({ max_pause }: BackupPolicy): Millis =>
+  nanosToMillis(max_pause) || limits.backup_pause_default_ms;
+
+export const timeoutOf = ({ timeout }: BackupPolicy): Millis =>
+  nanosToMillis(timeout) || limits.backup_timeout_default_ms;
+
+/** Throws BACKUP_IMPOSSIBLE. */
+export function planBackup(view: StoreView, volume: Volume): BackupPlan {
+  const { backup: policy } = volume.policy;
+  if (!policy) throw impossible(volume, 'it has no x-backup in its stack file');
+  const why = whyNotTheData(view, volume);
+  if (why !== undefined) throw impossible(volume, why);
+  if (methodOf(policy).stopsTasks) checkStoppable(view, volume);
+  const target = view.backupTargets.byName(policy.target);
+  if (!target)
+    throw impossible(volume, `there is no target ${policy.target}. Create it with "swarm volume target create"`);
+  return { policy, repository: ownRepository(view, target, volume.id), pass: passOf(view, volume, policy) };
+}
+
+/** Throws BACKUP_IMPOSSIBLE if a pause would become an outage. */
+export function checkStoppable(view: StoreView, volume: Volume): void {
+  const why = whyNoRestart(view, volume);
+  if (why !== undefined) throw impossible(volume, why);
+}
+
+/** A backup of other data than the true one would be the one that a restore chooses, and would push out good ones. */
+function whyNotTheData(view: StoreView, volume: Volume): string | undefined {
+  const { shared, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
+  if (shared) return 'it was created with a driver or options, so back it up where its data is stored';
+  if (!has_data || node_id === '') return 'no task has started on it yet';
+  if (survey !== 'done') return 'the nodes have yet to say which of them have it';
+  if (!isUp(view, node_id)) return `its node ${shownNode(view, node_id)} is not ready`;
+  if (missing !== 'present')
+    return `its data is missing on ${shownNode(view, node_id)}. "swarm status" says what to do`;
+  // Other splits leave no doubt that the true copy continues what was backed up.
+  const split = copies.find(
+    ({ state, cause, since }) =>
+      state === 'split' && ['forked', 'guessed'].includes(cause) && since > status.last_good_at,
+  );
+  if (!split || status.last_good_at === '') return undefined;
+  const ref = refOf(view, volume);
+  return `it was split after its last backup, and ${shownNode(view, split.node_id)} may have the better data. Decide with "swarm volume use ${ref} NODE"`;
+}
+
+function passOf(view: StoreView, volume: Volume, policy: BackupPolicy): BackupPlan['pass'] {
+  const inTask = (command: string[]): ContainerCommand => ({
+    containerId: containerOf(runnerOf(view, volume, policy)),
+    command,
+  });
+  const archive = (): ArchiveStatus => {
+    const { archive: status } = volume.backup_status;
+    if (status?.task_id === runnerOf(view, volume, policy).id && status.generation === volume.generation) return status;
+    throw impossible(volume, status?.failure || 'its database has only just started. Try again in a moment');
+  };
+  return {
+    source: driverOf(policy).source({ volume, policy, inTask, archive }),
+    ...(policy.before.length > 0 && { before: inTask(policy.before) }),
+    ...(policy.after.length > 0 && { after: inTask(policy.after) }),
+  };
+}
+
+export const containerOf = ({ status }: Task): string => status.container_status?.container_id ?? '';
+
+/** Returns the task of the service that runs with the true copy. */
+export const servingTask = (view: StoreView, volume: Volume, service: string): Task | undefined =>
+  tasksOn(view, volume).find(
+    (task) => task.service_name === service && !task.run && serves(task, view) && containerOf(task) !== '',
+  );
+
+/** Returns the task in which the commands of the policy run. */
+function runnerOf(view: StoreView, volume: Volume, { service }: BackupPolicy): Task {
+  const closed = whyVolumeClosed(view, volume.name);
+  if (closed) throw impossible(volume, `its backup runs commands in a container, but ${closed}`);
+  const task = servingTask(view, volume, service);
+  if (task) return task;
+  if (view.services.byName(service)?.stopped)
+    throw impossible(volume, `its backup runs commands in a task, but ${stoppedNote([service])}`);
+  const node = shownNode(view, volume.node_id);
+  throw impossible(volume, `its backup runs commands in a task of ${service}, but none runs with it on ${node}`);
+}
+
+const impossible = ({ name }: Volume, why: string): Error => swarmError('BACKUP_IMPOSSIBLE', { name, why });

@@ -1,0 +1,37 @@
+/** The moment that `--before-revision` means. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import type { ServiceRevision, StackRevision, Volume } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+
+/**
+ * Returns when the revision was stored, which is before its first step, and so before its migration. The number counts
+ * in the stack of the volume's services, or in its only service if that has no stack. Throws RESTORE_IMPOSSIBLE.
+ */
+export function beforeRevision(view: StoreView, volume: Volume, number: number): string {
+  const impossible = (why: string): Error =>
+    swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: `${why}. Name a time with --at` });
+  const histories = historiesOf(view, volume);
+  const [only, ...others] = histories;
+  if (!only) throw impossible('no service uses it, so it has no revisions');
+  if (others.length > 0) throw impossible(`it is used by ${[...histories.keys()].join(' and ')}`);
+  const [owner, revisions] = only;
+  const revision = revisions.find((each) => each.number === number);
+  const kept = revisions.map((each) => each.number).join(', ') || 'none';
+  if (!revision) throw impossible(`${owner} has no revision ${number}. These are kept: ${kept}`);
+  if (revision.cause === 'found')
+    throw impossible(`no deploy has made revision ${number} of ${owner}, so its time is unknown`);
+  return revision.created_at;
+}
+
+/** By the words for their owner. */
+function historiesOf(view: StoreView, volume: Volume): Map<string, (StackRevision | ServiceRevision)[]> {
+  const histories = new Map<string, (StackRevision | ServiceRevision)[]>();
+  const services = [...volume.services, ...volume.spread_services].flatMap((name) => view.services.byName(name) ?? []);
+  for (const { id, spec } of services) {
+    const stack = spec.labels[STACK_LABEL];
+    if (stack === undefined) histories.set(`the service ${spec.name}`, view.serviceRevisions.byService(id));
+    else histories.set(`the stack ${stack}`, view.stackRevisions.byStack(stack));
+  }
+  return histories;
+}

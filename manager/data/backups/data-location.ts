@@ -1,0 +1,32 @@
+/** Checks before a backup that the tasks have their data in the volume. */
+import { swarmError } from '../../../lib/errors.js';
+import { ANONYMOUS_VOLUMES_LEVEL } from '../../../model/features/table.js';
+import type { BackupSource } from '../../../model/volume/calls/backup.js';
+import { strayAdvice, strayData, strayText } from '../../../model/volume/shadows.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { nodeLevel } from '../../rules/objects/levels.js';
+import { shownNode, tasksOn } from '../../rules/volumes/find.js';
+import type { Run } from '../volumes/run.js';
+
+/** Throws BACKUP_IMPOSSIBLE. Otherwise the empty database of each new task would push out the good backups. */
+export async function checkDataLocation(
+  { view, volume }: Run,
+  { kind }: BackupSource,
+  callNode: CallNode,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, node_id: nodeId } = volume;
+  const node = view.nodes.get(nodeId);
+  const tasks = tasksOn(view, volume).filter((task) => !task.run && task.job_iteration === null);
+  if (!node || nodeLevel(node) < ANONYMOUS_VOLUMES_LEVEL || tasks.length === 0) return;
+  const services = [...new Set(tasks.map(({ service_name }) => service_name))];
+  const stray = strayData(name, tasks, (await callNode(nodeId, 'anonymous-volumes', { services }, { signal })).volumes);
+  if (stray.length === 0) return;
+  const isEmpty = async (): Promise<boolean> =>
+    (await callNode(nodeId, 'volume-survey', { names: [name] }, { signal })).found.some(([, { empty }]) => empty);
+  // Only a dump looks good although the volume is mounted at an unrelated path.
+  const lost = stray.find(({ isShadow }) => isShadow) ?? (kind === 'dump' && (await isEmpty()) ? stray[0] : undefined);
+  if (!lost) return;
+  const why = `${strayText(lost, name)}. ${strayAdvice(lost, name, shownNode(view, nodeId))}`;
+  throw swarmError('BACKUP_IMPOSSIBLE', { name, why });
+}

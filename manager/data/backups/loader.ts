@@ -1,0 +1,68 @@
+/** Describes the container that turns a dump or a base backup into the files of a volume. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import type { Loader } from '../../../model/volume/calls/backup.js';
+import { volumeNamesOf } from '../../../model/volume/names.js';
+import type { Service, Volume } from '../../../proto/types.js';
+import { whyVolumeClosed } from '../../rules/objects/containers.js';
+import { withoutData } from '../../rules/objects/redact.js';
+import type { Context } from '../../rules/tasks/plan.js';
+import { newTask } from '../../rules/tasks/task.js';
+import { boundServices } from '../../rules/volumes/find.js';
+import { originOf, withPolicyFor, type Wish } from './choice.js';
+
+/** The container is like a new task of a service, on the node of the wish. Throws RESTORE_IMPOSSIBLE. */
+export type LoaderOf = (context: Context, volume: Volume, wish: Wish) => Loader;
+
+const impossible = ({ name }: Volume, why: string): Error => swarmError('RESTORE_IMPOSSIBLE', { name, why });
+
+export const loaderOfDump: LoaderOf = (context, volume, wish) => {
+  const { view } = context;
+  const refusal = (why: string): Error => impossible(volume, `its backup is a dump, ${why}`);
+  const model = withPolicyFor(view, volume, wish.backup);
+  const policy = model.policy.backup;
+  const service = policy && view.services.byName(policy.service);
+  if (!service) throw refusal('which only its service can load. Deploy the stack first, with "load" in its x-backup');
+  if (policy.load.length === 0)
+    throw refusal(
+      `which needs the command that loads it. Add "load" to the x-backup of ${model.name}, and deploy. The method can stay`,
+    );
+  const closed = whyVolumeClosed(view, model.name) ?? whyVolumeClosed(view, volume.name);
+  if (closed) throw refusal(`which a command in a container must load, but ${closed}`);
+  const loader = likeTaskOf(context, service, model, wish.node_id);
+  if (!loader) throw refusal(`but its service ${policy.service} no longer mounts it`);
+  return { ...loader, ready: policy.ready, load: policy.load };
+};
+
+/** The volume's own service comes first, since that will use the data. A new copy has only that of its origin. */
+export const loaderOfBase: LoaderOf = (context, volume, wish) => {
+  const { view } = context;
+  for (const model of [volume, originOf(view, volume, wish.backup) ?? volume]) {
+    const service = view.services.byName(model.policy.backup?.service ?? '') ?? boundServices(view, model)[0];
+    const loader = service && likeTaskOf(context, service, model, wish.node_id);
+    if (loader) return loader;
+  }
+  throw impossible(volume, 'only the image of its service can replay its WAL. Deploy the stack first');
+};
+
+/** Returns undefined if the task would not mount the volume. */
+function likeTaskOf(context: Context, service: Service, { name }: Volume, nodeId: string): Loader | undefined {
+  const { view } = context;
+  // The name of the volume may depend on the slot.
+  const slot = [...view.tasks.byVolume(name)].find(({ service_id }) => service_id === service.id)?.slot ?? 1;
+  const task = newTask(context, service, { slot, node_id: nodeId }, { desired_state: 'running' });
+  if (!volumeNamesOf(task).includes(name)) return undefined;
+  const { secrets, configs } = task.spec.container_spec;
+  const base64 = ({ data }: { data: Uint8Array }): string => Buffer.from(data).toString('base64');
+  return {
+    task,
+    volume: name,
+    secrets: secrets
+      .flatMap(({ secret_id }) => view.secrets.get(secret_id) ?? [])
+      .map((secret) => ({ secret: withoutData(secret), data: base64(secret.spec) })),
+    configs: configs
+      .flatMap(({ config_id }) => view.configs.get(config_id) ?? [])
+      .map((config) => ({ config: withoutData(config), data: base64(config.spec) })),
+    ready: [],
+    load: [],
+  };
+}

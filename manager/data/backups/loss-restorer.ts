@@ -1,0 +1,94 @@
+/**
+ * The loss restorer: restores volumes with `x-on-loss: restore` when their node stays down.
+ *
+ * - Owns: `restore_failure` of a volume.
+ * - Watches: volumes; nodes that go, come or are removed.
+ * - Writes: that field; the request for an automatic restore, and its end if the node returns.
+ * - Never: counts time for which this manager has not led. After a power cut, nodes would seem to be down for hours.
+ *   Nor the time of a planned reboot.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Volume } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { ended, updated } from '../../rules/volumes/operation.js';
+import type { Watches } from '../../store/watches.js';
+import { withStatus } from './backup.js';
+import { isLeftBehind, needsRestore, nextTryAt, withAutomaticRestore } from './loss.js';
+import { isGone } from './nodes.js';
+
+/** An obstacle may be any of nodes, tasks, targets and other volumes, so the loop looks again instead of watching. */
+const LOOK_AGAIN: Millis = 30_000;
+
+/** Its keys are ids of volumes. */
+export class LossRestorer extends KeyedLoop {
+  readonly name = 'loss-restorer';
+  /** By the node's id, in monotonic time. */
+  readonly #goneSince = new Map<string, Millis>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#goneSince.clear();
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    await this.options.store.update((view) => {
+      const volume = view.volumes.get(id);
+      const next = volume && this.#decide(volume);
+      return next && !sameMessage(volume, next) ? [updated(next)] : [];
+    });
+  }
+  protected enqueueAll(): void {
+    for (const volume of this.options.store.view.volumes.values()) this.#enqueueFor(volume);
+  }
+  protected readonly watches: Watches = {
+    volume: ({ action, object }) => action !== 'remove' && this.#enqueueFor(object),
+    node: (event) => {
+      if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
+      const { view } = this.options.store;
+      if (!isGone(view, event.object.id)) this.#goneSince.delete(event.object.id);
+      for (const volume of view.volumes.values()) if (volume.node_id === event.object.id) this.#enqueueFor(volume);
+    },
+  };
+  #enqueueFor({ id, policy, backup_status }: Volume): void {
+    if (policy.on_loss === 'restore' || backup_status.restore_failure !== '') this.enqueue(id);
+  }
+
+  #decide(volume: Volume): Volume {
+    const { store, clock, random } = this.options;
+    const { view } = store;
+    if (!needsRestore(view, volume)) return withStatus(this.#givenUp(volume), { restore_failure: '' });
+    const now = clock.now();
+    const patience = isLeftBehind(view, volume) ? 0 : this.#patienceWith(volume.node_id);
+    if (volume.operation) return volume;
+    const wait = Math.max(patience, nextTryAt(volume, now) - now);
+    this.enqueueAfter(volume.id, wait > 0 ? wait : LOOK_AGAIN);
+    if (wait > 0 || volume.survey !== 'done') return volume;
+    return withAutomaticRestore({ view, now, newId: () => newId(random) }, volume);
+  }
+
+  /** Once tasks are held, the procedure itself gives up, since it knows what it has left on the other node. */
+  #givenUp(volume: Volume): Volume {
+    const { operation, hold, node_id } = volume;
+    if (operation?.kind !== 'restore' || !operation.automatic || hold) return volume;
+    const { store, clock } = this.options;
+    const why = isGone(store.view, node_id) ? 'it is no longer wanted' : `${shownNode(store.view, node_id)} is back`;
+    return ended(volume, { state: 'cancelled', message: why }, clock.now());
+  }
+
+  /** Returns for how much longer the node is awaited. */
+  #patienceWith(nodeId: string): Millis {
+    const { store, clock } = this.options;
+    if (store.view.nodes.get(nodeId)?.reboot) {
+      this.#goneSince.delete(nodeId);
+      return LOOK_AGAIN;
+    }
+    const now = clock.monotonic();
+    const since = this.#goneSince.get(nodeId) ?? now;
+    this.#goneSince.set(nodeId, since);
+    return since + limits.restore_after_loss_ms - now;
+  }
+}

@@ -1,0 +1,89 @@
+/** What `x-on-loss: restore` does about a volume whose node is lost. Pure. */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { onLossOf } from '../../../model/volume/binding.js';
+import { copyOn, isReturned } from '../../../model/volume/copies.js';
+import type { Volume, VolumeOperation } from '../../../proto/types.js';
+import type { Context } from '../../rules/tasks/plan.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { withOperation } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
+import { claimsOn, companionsOf, isGone, isUp, nodeForRestore } from './nodes.js';
+
+const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
+
+/** Whether the volume asks for restores, and its tasks cannot get its data in another way. */
+export function needsRestore(view: StoreView, volume: Volume): boolean {
+  const { in_use, has_data, shared, services, node_id } = volume;
+  if (!in_use || !has_data || shared || services.length === 0) return false;
+  return onLossOf(volume, view.cluster()) === 'restore' && (isGone(view, node_id) || isLeftBehind(view, volume));
+}
+
+/**
+ * Whether the volume's automatic restore is unfinished, while that of a companion has succeeded. Then it must follow,
+ * even if its node is back.
+ */
+export function isLeftBehind(view: StoreView, volume: Volume): boolean {
+  const own = volume.operation ?? lastRelocation(volume);
+  if (!own || !isAutomaticRestore(own) || (own.state !== 'running' && own.state !== 'failed')) return false;
+  return companionsOf(view, volume).some((other) => {
+    const last = lastRelocation(other);
+    return last?.state === 'succeeded' && isAutomaticRestore(last) && copyOn(other, volume.node_id) !== undefined;
+  });
+}
+
+const lastRelocation = ({ history }: Volume): VolumeOperation | undefined =>
+  history.findLast(({ kind }) => kind === 'restore' || kind === 'move');
+
+/** Returns when the next automatic restore may begin, after those that have failed. */
+export function nextTryAt({ history }: Volume, now: Millis): Millis {
+  const failures = history.slice(history.findLastIndex((past) => past.state === 'succeeded') + 1);
+  const tries = failures.filter(isAutomaticRestore);
+  const last = tries.at(-1);
+  const pauses = limits.restore_retry_ms;
+  // A user who has cancelled one gets the longest pause, to do something else.
+  const pause = (last?.state === 'cancelled' ? undefined : pauses[tries.length - 1]) ?? Math.max(...pauses);
+  return last ? waitsUntil(parseTime(last.ended_at), pause, now) : now;
+}
+
+/** Returns the volume with an automatic restore, or with the reason why none can begin. */
+export function withAutomaticRestore({ view, now, newId }: Context, volume: Volume): Volume {
+  // Without a task that waits, the node may as well return.
+  if (claimsOn(view, volume).length === 0) return volume;
+  try {
+    checkRestorable(view, volume);
+    const { id: node_id } = nodeForRestore(view, volume);
+    const backup = volume.backup_status.restored;
+    return withOperation(volume, { id: newId(), kind: 'restore', automatic: true, node_id, backup }, now);
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    return { ...volume, backup_status: { ...volume.backup_status, restore_failure: error.message } };
+  }
+}
+
+/** To restore only some volumes of a task would not start it, and would keep it from starting when the node returns. */
+function checkRestorable(view: StoreView, volume: Volume): void {
+  const lost = companionsOf(view, volume).filter((other) => other.has_data && isGone(view, other.node_id));
+  const returned = volume.copies.find((copy) => isReturned(volume, copy) && isUp(view, copy.node_id));
+  const reasons = [
+    returned && `${shownNode(view, returned.node_id)} has joined with its data`,
+    whyNoBackup(view, volume, 'it'),
+    ...lost.map((other) => {
+      const subject = `its tasks also need ${other.name}, which`;
+      const onLoss = onLossOf(other, view.cluster());
+      if (onLoss === 'restore') return whyNoBackup(view, other, subject);
+      return onLoss === 'wait' ? `${subject} has "x-on-loss: wait"` : undefined;
+    }),
+  ];
+  const why = reasons.find((reason) => reason !== undefined);
+  if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+}
+
+function whyNoBackup(view: StoreView, { policy, backup_status: status }: Volume, subject: string): string | undefined {
+  const target = status.restored?.target ?? policy.backup?.target;
+  if (target === undefined) return `${subject} has no x-backup`;
+  if (!view.backupTargets.byName(target)) return `${subject} has its backups in ${target}, and there is no such target`;
+  return status.restored || status.last_good_at !== '' ? undefined : `${subject} has no good backup`;
+}

@@ -1,0 +1,128 @@
+/**
+ * Backs up the managers' own state to the targets that have a schedule for it.
+ *
+ * - Owns: `managers_status` of a target.
+ * - Watches: targets.
+ * - Writes: that field; `password_known_to`, where an older version has not recorded it.
+ * - Never: sends the state to another node than the leader's own, since it has all secrets.
+ */
+import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { messageOf } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Pieces } from '../../../lib/pieces.js';
+import { inTime } from '../../../lib/within.js';
+import { PASSWORDS_LEVEL } from '../../../model/features/table.js';
+import type { Repository } from '../../../model/volume/calls/backup.js';
+import { MANAGERS } from '../../../model/volume/repository.js';
+import { passwordKnownTo } from '../../../model/volume/target-passwords.js';
+import type { BackupStatus, BackupTarget } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import type { Watches } from '../../store/watches.js';
+import {
+  checkRepository,
+  isCheckDue,
+  isNew,
+  keepOf,
+  ownRepository,
+  timeLimit,
+  withGoodBackup,
+  withRepository,
+} from './repository.js';
+import { turnAfter, waitFor } from './schedule.js';
+
+export interface ManagersBackupOptions extends LoopOptions {
+  callNode: CallNode;
+  /** This manager's node, and its state as the file of `swarm backup`. */
+  own: { nodeId: string; backup: () => Promise<Pieces> };
+}
+
+/** The agent of a new leader needs a moment to connect to it. */
+const SETTLE: Millis = 15_000;
+
+/** Its keys are ids of targets. */
+export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
+  readonly name = 'managers-backup';
+  /** The failures of the last turn, by the target's id. A new leader waits for the next turn. */
+  readonly #retries = new Map<string, { failures: number; at: Millis }>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#retries.clear();
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, clock, log } = this.options;
+    const target = store.view.backupTargets.get(id);
+    if (!target?.spec.managers_schedule) return void this.#retries.delete(id);
+    const now = clock.now();
+    // The first backup is made at once, since it disturbs nothing.
+    const turn = turnAfter(target.spec.managers_schedule, target.managers_status.last_turn, now) ?? now;
+    if (turn <= now) this.#retries.delete(id);
+    const { failures = 0, at: retry = Infinity } = this.#retries.get(id) ?? {};
+    const wait = waitFor(Math.min(turn, retry), now);
+    if (wait === undefined) return;
+    if (wait > 0) return this.enqueueAfter(id, wait);
+    try {
+      await this.#backUp(target, now);
+      this.#retries.delete(id);
+    } catch (error) {
+      this.jobs.signal.throwIfAborted();
+      const failure = messageOf(error);
+      log.warn({ loop: this.name, target: target.spec.name, reason: failure }, 'the backup of the managers has failed');
+      this.#retries.set(id, {
+        failures: failures + 1,
+        at: clock.now() + (limits.backup_retry_ms[failures] ?? Infinity),
+      });
+      await this.#note(id, (status) => ({ ...status, failure, last_turn: rfc3339(now) }));
+    }
+  }
+  protected enqueueAll(): void {
+    for (const { id, spec } of this.options.store.view.backupTargets.values())
+      if (spec.managers_schedule !== '') this.enqueueAfter(id, SETTLE);
+  }
+  protected readonly watches: Watches = { backup_target: ({ object }) => this.enqueue(object.id) };
+
+  async #backUp(target: BackupTarget, began: Millis): Promise<void> {
+    const { store, clock, log, callNode, own } = this.options;
+    const { id, spec, managers_status: before } = target;
+    const repository = ownRepository(store.view, target, MANAGERS);
+    const caller = { callNode, clock, nodeId: own.nodeId, signal: this.jobs.signal };
+    const limit = timeLimit('backup', limits.backup_timeout_default_ms, caller.signal);
+    const { backup, warnings } = await inTime(clock, limit, async (signal) => {
+      const snapshot = await this.#store(repository, isNew(before, repository), signal);
+      const request = { repository, snapshot, keep: keepOf(spec.managers_keep) };
+      return callNode(own.nodeId, 'backup-confirm', request, { signal });
+    });
+    await this.#note(id, (status) => ({
+      ...withGoodBackup(withRepository(status, repository), backup, began),
+      last_turn: rfc3339(began),
+    }));
+    if (isCheckDue(withRepository(before, repository), clock.now())) {
+      const check = await checkRepository(caller, repository, before);
+      warnings.push(...check.warnings);
+      await this.#note(id, (status) => ({ ...status, ...check.found }));
+    }
+    log.info({ loop: this.name, target: spec.name, warnings }, 'the managers were backed up');
+  }
+
+  async #store(repository: Repository, create: boolean, signal: AbortSignal): Promise<string> {
+    const { store, callNode, own } = this.options;
+    const node = shownNode(store.view, own.nodeId);
+    const request = { repository, create, source: { kind: 'upload' } as const, node, generation: 0 };
+    return (await callNode(own.nodeId, 'backup-store', request, { signal, upload: await own.backup() })).snapshot;
+  }
+
+  #note(id: string, change: (status: BackupStatus) => BackupStatus): Promise<void> {
+    return this.options.store.update((view) => {
+      const target = view.backupTargets.get(id);
+      if (!target) return [];
+      // The volumes that tell who knows the password of an older target may go, and others may come.
+      const password_known_to = clusterLevel(view) < PASSWORDS_LEVEL ? 'unrecorded' : passwordKnownTo(view, target);
+      const object = { ...target, managers_status: change(target.managers_status), password_known_to };
+      return [{ action: 'update', kind: 'backup_target', object }];
+    });
+  }
+}

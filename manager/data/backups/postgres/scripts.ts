@@ -1,0 +1,110 @@
+/** What runs in the containers of PostgreSQL's image. The scripts need only a POSIX shell, and the tools of busybox. */
+import { limits } from '../../../../lib/limits.js';
+import { OPEN_SUFFIX, SPOOL } from '../../../../model/volume/archive.js';
+import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
+
+/** The exit code of a script whose database does not take connections yet. */
+export const NOT_YET = 75;
+
+/** Connects as the superuser of the official image, to the server that runs in PGDATA. */
+const CONNECT = `
+fail() { echo "$1" >&2; exit "\${2:-1}"; }
+for program in psql pg_basebackup pg_receivewal; do
+  command -v $program >/dev/null ||
+    fail "the image of its service has no $program. The method postgres needs the official image of PostgreSQL, or one that is built on it"
+done
+PGUSER=\${POSTGRES_USER:-postgres} PGPASSWORD=\${POSTGRES_PASSWORD:-$PGPASSWORD}
+[ -z "$POSTGRES_USER_FILE" ] || PGUSER=$(cat "$POSTGRES_USER_FILE")
+[ -z "$POSTGRES_PASSWORD_FILE" ] || PGPASSWORD=$(cat "$POSTGRES_PASSWORD_FILE" 2>/dev/null)
+if [ -r "$PGDATA/postmaster.pid" ]; then
+  { read -r _; read -r _; read -r _; read -r PGPORT; read -r PGHOST; } <"$PGDATA/postmaster.pid"
+  PGHOST=\${PGHOST:-localhost}
+fi
+unset PGHOSTADDR PGSERVICE PGOPTIONS
+export PGUSER PGPASSWORD PGPORT PGHOST PGDATABASE=postgres PGCONNECT_TIMEOUT=10 PGAPPNAME=swarm PGCLIENTENCODING=UTF8
+`;
+
+/** The statements come as input, so that no list of processes shows them. Nor does the server's log. */
+const SESSION = `
+statements=$(cat)
+${CONNECT}
+export PGOPTIONS='-c search_path=pg_catalog -c log_statement=none -c log_min_error_statement=panic -c statement_timeout=20s -c synchronous_commit=local -c default_transaction_read_only=off'
+sql() { psql --no-psqlrc --no-password --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 "$@"; }
+# The image's first server, which runs the scripts of a new database, listens on no address.
+hba=$(sql --command "SELECT CASE
+  WHEN current_setting('server_version_num')::int < 130000 THEN 'old'
+  WHEN pg_is_in_recovery() THEN 'standby'
+  WHEN current_setting('listen_addresses') = '' THEN 'closed'
+  ELSE current_setting('hba_file') END") || exit ${NOT_YET}
+case $hba in
+  old) fail 'the method postgres needs PostgreSQL 13 or newer' ;;
+  standby) fail 'PostgreSQL is in recovery, or is a standby' ${NOT_YET} ;;
+  closed) fail 'PostgreSQL listens on no address' ${NOT_YET} ;;
+esac
+# A full disk must not leave half a file.
+rewrite() {
+  { cp -p "$hba" "$hba.new" && printf '%s\\n' "$@" >"$hba.new" && mv "$hba.new" "$hba"; } 2>/dev/null && return
+  rm -f "$hba.new" 2>/dev/null
+  return 1
+}
+finish() { printf '%s\\n' "$statements" | sql "$@"; }
+`;
+
+const ADMIT = `host replication ${RECEIVER} all scram-sha-256`;
+const REJECT = `host all ${RECEIVER} all reject`;
+
+export const QUERY = `${SESSION}finish`;
+
+export const PREPARE = `${SESSION}
+edited=false
+if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${RECEIVER}[[:space:]]' "$hba"; then
+  rules=$(cat "$hba") && rewrite '${ADMIT}' '${REJECT}' "$rules" ||
+    fail "cannot change $hba. Begin it with the lines \\"${ADMIT}\\" and \\"${REJECT}\\". Base backups also need a line such as \\"local replication all scram-sha-256\\""
+  edited=true
+fi
+set -- $(df -Pk "\${PGDATA:-/}" | tail -n 1)
+finish --set edited=$edited --set free_kb="\${4:-0}"`;
+
+export const RELEASE = `${SESSION}
+if rules=$(grep -vxF -e '${ADMIT}' -e '${REJECT}' "$hba"); then rewrite "$rules"; fi
+finish`;
+
+/** With the log of its own time, it can be restored even without the archive. */
+export const BASE_BACKUP = `${CONNECT}
+exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm`;
+
+/**
+ * Streams the log for ever, and pauses while too much of it waits for the target. It uses no slot itself: the leader
+ * advances that when the target has a segment, so the loss of a receiver loses nothing.
+ */
+export const RECEIVE = `
+name=$1 host=$2 port=$3 folder=$4 from=$5 segment_bytes=$6 limit_kb=$7
+export PGPASSWORD="$(cat "$8")" PGAPPNAME=$name PGCONNECT_TIMEOUT=5
+say() { [ "$1" = "$said" ] || echo "$1" >&2; said=$1; }
+nap() { sleep 1 & wait $!; }
+has_room() {
+  set -- $(du -sk ${SPOOL} 2>/dev/null) $(df -Pk ${SPOOL} | tail -n 1)
+  [ "$1" -lt "$limit_kb" ] && [ "$6" -gt ${limits.archive_free_bytes_min / 1024} ]
+}
+trap 'kill $receiver 2>/dev/null; wait; exit 0' TERM INT
+while :; do
+  if has_room; then
+    mkdir -p "$folder"
+    # pg_receivewal continues with the last segment that it finds, and refuses one whose creation was cut off.
+    ls "$folder" | grep -q '^[0-9A-F]\\{24\\}' || : >"$folder/$from${OPEN_SUFFIX}"
+    for open in "$folder"/*${OPEN_SUFFIX}; do
+      [ ! -s "$open" ] || [ $(wc -c <"$open") -eq "$segment_bytes" ] || : >"$open"
+    done
+    say "receiving the log of $host"
+    pg_receivewal --no-password --no-loop --synchronous --directory "$folder" --username ${RECEIVER} \\
+      --dbname "host=$host port=$port keepalives_idle=10 keepalives_interval=5 keepalives_count=3" &
+    receiver=$!
+    while kill -0 $receiver 2>/dev/null && [ -d "$folder" ] && has_room; do nap; done
+    kill $receiver 2>/dev/null
+    wait $receiver
+    receiver=
+  else
+    say 'paused: too much of the log waits for the target, or the disk is nearly full'
+  fi
+  nap
+done`;

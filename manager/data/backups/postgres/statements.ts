@@ -1,0 +1,123 @@
+/** The input of psql for the scripts of scripts.ts. Each statement changes only what is not yet as it should be. Pure. */
+import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
+import { limits } from '../../../../lib/limits.js';
+import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
+import { FINGERPRINT_BYTES_MAX, rangeOf, type Fingerprint } from '../../../../model/volume/wal.js';
+import type { Wish } from '../driver.js';
+
+const MIB = 2 ** 20;
+const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+
+const SLOT = `pg_replication_slots WHERE slot_name = '${RECEIVER}'`;
+const ROLE = `pg_authid WHERE rolname = '${RECEIVER}'`;
+const LIMIT = `pg_settings WHERE name = 'max_slot_wal_keep_size'`;
+const SEGMENT_BYTES = `pg_size_bytes(current_setting('wal_segment_size'))`;
+
+/** Returns the password as PostgreSQL stores it (RFC 5803). It is always the same, so that it can be compared. */
+export function verifierOf(password: string): string {
+  const rounds = 4096;
+  const salt = createHash('sha256').update(`salt ${password}`).digest().subarray(0, 16);
+  const salted = pbkdf2Sync(password, salt, rounds, 32, 'sha256');
+  const key = (name: string): Buffer => createHmac('sha256', salted).update(name).digest();
+  const stored = createHash('sha256').update(key('Client Key')).digest('base64');
+  return `SCRAM-SHA-256$${rounds}:${salt.toString('base64')}$${stored}:${key('Server Key').toString('base64')}`;
+}
+
+/** The limit comes before the slot, so that there is never a slot without one. */
+export function preparation({ password, logBytes, keepFrom }: Wish): string {
+  const verifier = literal(verifierOf(password));
+  const byDisk = `greatest(${limits.archive_log_bytes_min / MIB}, least(${limits.archive_log_default_bytes / MIB}, :free_kb / 4096))`;
+  const wanted =
+    logBytes > 0 ? Math.ceil(logBytes / MIB) : `CASE setting WHEN '-1' THEN ${byDisk} ELSE setting::int END`;
+  return `
+\\o /dev/null
+SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${wanted} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
+SELECT :limit_mb < 0 AS unlimited, :limit_mb <> :old_mb AS differs \\gset
+\\if :unlimited
+  DO $$ BEGIN RAISE 'the command of its service sets max_slot_wal_keep_size to -1, so the WAL could fill the disk'; END $$;
+\\elif :differs
+  ALTER SYSTEM SET max_slot_wal_keep_size = :limit_mb;
+\\endif
+SELECT pg_reload_conf() WHERE :'differs' OR :edited OR NOT EXISTS (SELECT FROM ${ROLE});
+SELECT 'CREATE ROLE ${RECEIVER}' WHERE NOT EXISTS (SELECT FROM ${ROLE}) \\gexec
+SELECT format('ALTER ROLE ${RECEIVER} LOGIN REPLICATION PASSWORD %L', ${verifier}) FROM ${ROLE}
+  AND NOT (rolcanlogin AND rolreplication AND rolpassword IS NOT DISTINCT FROM ${verifier}) \\gexec
+SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT} AND (wal_status = 'lost' OR restart_lsn IS NULL);
+SELECT pg_create_physical_replication_slot('${RECEIVER}', true) WHERE NOT EXISTS (SELECT FROM ${SLOT});
+${/^[\dA-F]{24}$/.test(keepFrom) ? advance(keepFrom) : ''}
+\\o`;
+}
+
+/** The name of a segment has its timeline, the upper half of its position, and its number within that. */
+function advance(segment: string): string {
+  const start = `('${segment.slice(8, 16)}/' || to_hex(${parseInt(segment.slice(16), 16)} * ${SEGMENT_BYTES}))::pg_lsn`;
+  return `SELECT pg_replication_slot_advance(slot_name, ${start}) FROM ${SLOT} AND restart_lsn < ${start};`;
+}
+
+/** What `examination` prints. */
+export interface Examined {
+  version: number;
+  system: string;
+  folder: string;
+  port: number;
+  position: string;
+  segment: string;
+  /** The offset of `position` in that segment. */
+  end: number;
+  /** Of the WAL up to there, and whether it has the known fingerprint. Null: there is no such file. */
+  digest: string | null;
+  matches: boolean | null;
+  /** Without its timeline. */
+  oldest: string;
+  /** Null: the receiver is not connected. */
+  current: boolean | null;
+  limit_mb: number;
+  segment_bytes: number;
+}
+
+/** Newer versions take the end of a segment for a part of the next one, which no receiver has yet. 13 cannot subtract. */
+const LAST_BYTE = `(SELECT to_hex(at >> 32) || '/' || to_hex(at & 4294967295) FROM (SELECT (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint AS at) AS last)::pg_lsn`;
+
+/** Its arguments are SQL. */
+const digestOf = (segment: string, start: string | number, length: string | number): string =>
+  `encode(sha256(pg_read_binary_file('pg_wal/' || ${segment}, ${start}, ${length}, true)), 'hex')`;
+
+/** Gives the receiver some seconds to get all that is written now. */
+export function examination(receiver: string, known: Fingerprint | undefined): string {
+  const session = `pg_stat_replication WHERE usename = '${RECEIVER}' AND application_name = ${literal(receiver)}`;
+  const isCurrent = `(SELECT bool_or(coalesce(flush_lsn >= :'position', false)) FROM ${session})`;
+  const length = `least(:end, ${FINGERPRINT_BYTES_MAX})`;
+  const matches = known
+    ? `${digestOf(literal(known.segment), rangeOf(known).start, rangeOf(known).length)} = ${literal(known.digest)}`
+    : 'true';
+  return `
+SELECT pg_current_wal_flush_lsn() AS position \\gset
+SELECT pg_walfile_name(${LAST_BYTE}) AS segment, (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint % ${SEGMENT_BYTES} + 1 AS end \\gset
+\\if :{?limit_mb}
+\\else
+  SELECT setting AS limit_mb FROM ${LIMIT} \\gset
+\\endif
+\\o /dev/null
+${[0.1, 0.5, 3].map((seconds) => `SELECT pg_sleep(${seconds}) WHERE NOT ${isCurrent};`).join('\n')}
+\\o
+SELECT json_build_object(
+  'version', current_setting('server_version_num')::int / 10000,
+  'system', (SELECT system_identifier::text FROM pg_control_system()),
+  'folder', current_setting('data_directory'),
+  'port', current_setting('port')::int,
+  'position', :'position',
+  'segment', :'segment',
+  'end', :end,
+  'digest', ${digestOf(":'segment'", `:end - ${length}`, length)},
+  'matches', ${matches},
+  'oldest', (SELECT min(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'),
+  'current', ${isCurrent},
+  'limit_mb', :limit_mb,
+  'segment_bytes', ${SEGMENT_BYTES});`;
+}
+
+/** The limit stays, since it may be the user's own. */
+export const REMOVAL = `
+SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT};
+DROP ROLE IF EXISTS ${RECEIVER};
+SELECT pg_reload_conf();`;

@@ -1,0 +1,250 @@
+import { parseTime, rfc3339, type Clock } from '../../../lib/clock.js';
+import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Random } from '../../../lib/random.js';
+import { archiveOf } from '../../../model/volume/archive.js';
+import type { ArchivePart } from '../../../model/volume/calls/archive.js';
+import type { Repository } from '../../../model/volume/calls/backup.js';
+import { MANAGERS, type RepositoryName } from '../../../model/volume/repository.js';
+import { spansOf, withStoredUntil } from '../../../model/volume/spans.js';
+import { reservedFor } from '../../../model/volume/target-passwords.js';
+import { makeBackupChoice } from '../../../proto/blank.js';
+import type { BackupRepository } from '../../../proto/gen/swarm/v1/BackupRepository.js';
+import type { ListBackupsRequest } from '../../../proto/gen/swarm/v1/ListBackupsRequest.js';
+import type { ListBackupsResponse } from '../../../proto/gen/swarm/v1/ListBackupsResponse.js';
+import type { RestoreVolumeRequest } from '../../../proto/gen/swarm/v1/RestoreVolumeRequest.js';
+import { makeVolume } from '../../../proto/objects.js';
+import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { resolveNode } from '../../rules/objects/resolve.js';
+import { formerRecordOf, resolveVolume, shownNode } from '../../rules/volumes/find.js';
+import { checkFree, updated, withOperation } from '../../rules/volumes/operation.js';
+import { withIdleServices } from '../../rules/volumes/records.js';
+import type { Store, StoreView } from '../../store/types.js';
+import { planBackup } from './backup-plan.js';
+import { beforeRevision } from './before-revision.js';
+import { findRepository, originOf, repositoryOf, targetFor, targetOfManagers } from './choice.js';
+import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from './nodes.js';
+import { addressOf, clusterIdOf, isNew } from './repository.js';
+import { searchBackup } from './search.js';
+
+interface Options {
+  store: Store;
+  clock: Clock;
+  random: Random;
+  callNode: CallNode;
+}
+
+/** The engine's rule for names, and what the id of a record adds to it. */
+const VOLUME_ID = /^(?<name>[a-zA-Z0-9][\w.-]{1,254})(@.+)?$/;
+
+/** Serves the users' requests to make, list and restore backups of volumes. */
+export class BackupApi {
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  backUp(ref: string, accept = false): Promise<Volume> {
+    const { clock, random } = this.#options;
+    return this.#write((view) => {
+      const volume = resolveVolume(view, ref);
+      checkFree(volume);
+      planBackup(view, volume);
+      return withOperation(volume, { id: newId(random), kind: 'backup', accept }, clock.now());
+    });
+  }
+
+  async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {
+    const { store, clock, random, callNode } = this.#options;
+    const { ref, test, replace } = request;
+    const known = recordOf(store.view, ref);
+    // Refusals come before the question whether to replace data, and before the slow look at the target.
+    const node = placeOf(store.view, known, request);
+    const backup = await this.#choice(known, wishOf(store.view, known, request), node.id, signal);
+    const kind = test ? 'test' : 'restore';
+    // The restore would fail in the same way, but only after the question.
+    const mayFail =
+      backup.at !== ''
+        ? needsConsent(store.view, known, request)
+        : known.backup_status.suspect && backup.snapshot === '';
+    const wish = { kind, automatic: false, node_id: node.id, backup } as const;
+    if (mayFail) await searchBackup({ view: store.view, callNode, clock, signal }, known, wish);
+    return this.#write((view) => {
+      const volume = recordOf(view, ref);
+      const { id: node_id } = placeOf(view, volume, request);
+      if (needsConsent(view, volume, request))
+        throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
+      return withOperation(volume, { id: newId(random), kind, node_id, backup, replace }, clock.now());
+    });
+  }
+  /** Completes a user's choice. Asks the target unless this cluster has made the repository. */
+  async #choice(volume: Volume, wish: BackupChoice, nodeId: string, signal: AbortSignal): Promise<BackupChoice> {
+    const { view } = this.#options.store;
+    const repository = repositoryOf(view, volume, wish);
+    const { name } = repository.target;
+    if (repository.volumeId === MANAGERS)
+      throw impossible(volume, 'the backups of the managers are for "swarm restore"');
+    const { clusterId, volumeId } = isNew((originOf(view, volume, wish) ?? volume).backup_status, repository)
+      ? findRepository(name, await this.#repositoriesOf(repository.target, nodeId, signal), repository)
+      : repository;
+    return { ...wish, target: name, cluster_id: clusterId, volume_id: volumeId, snapshot: wish.snapshot.toLowerCase() };
+  }
+
+  async list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
+    const { view } = this.#options.store;
+    const volume = request.ref === '' ? undefined : findVolume(view, request.ref);
+    const volumeId = volume?.id ?? request.ref;
+    const target = targetFor(view, volume, request.target || (volumeId === MANAGERS ? targetOfManagers(view) : ''));
+    // Everybody may list, so a worker gets only keys that it needs anyway. Perhaps no manager reaches its target.
+    const isItsOwn = volume?.in_use && volume.policy.backup?.target === target.spec.name && !reservedFor(view, target);
+    const { id: nodeId } = nodeForTarget(view, isItsOwn ? volume.node_id : '');
+    const cluster = request.cluster_id || (volume && request.target === '' ? clusterIdOf(view) : '');
+    const own = { target: target.spec, clusterId: cluster, volumeId };
+    const isKnown = volume !== undefined && cluster !== '' && !isNew(volume.backup_status, own);
+    const all = isKnown ? [own] : await this.#repositoriesOf(target.spec, nodeId, signal);
+    const waiting = all.filter(
+      (each) => each.clusterId.startsWith(cluster) && (volumeId === '' || each.volumeId === volumeId),
+    );
+    if (volume && request.target + request.cluster_id === '') waiting.push(...ofFormerCopies(view, volume, own));
+    if (waiting.length === 0 && volumeId !== '')
+      findRepository(target.spec.name, all, { clusterId: cluster || clusterIdOf(view), volumeId });
+    const repositories: BackupRepository[] = [];
+    const readSome = async (): Promise<void> => {
+      for (let name = waiting.shift(); name; name = waiting.shift())
+        repositories.push(...(await this.#read({ ...name, target: target.spec }, nodeId, signal)));
+    };
+    await Promise.all(Array.from({ length: limits.backup_lists_max }, readSome));
+    return { repositories };
+  }
+  /** One repository that cannot be read must not hide the others. */
+  async #read(repository: Repository, nodeId: string, signal: AbortSignal): Promise<BackupRepository[]> {
+    const place = { cluster_id: repository.clusterId, volume_id: repository.volumeId, address: addressOf(repository) };
+    try {
+      const found = await this.#options.callNode(nodeId, 'backup-list', { repository, withSuspect: true }, { signal });
+      const backups = found.backups.map(({ snapshot: id, time, kind, bytes, node, suspect = false }) => ({
+        id,
+        time,
+        kind,
+        bytes,
+        node,
+        suspect,
+      }));
+      if (!found.backups.some(({ base }) => base)) return [{ ...place, backups, spans: [], err: '' }];
+      // The backups are worth showing, even if their log cannot be read.
+      const log = await this.#partsOf(repository, nodeId, signal).then(
+        (parts) => ({ parts, err: '' }),
+        (error: unknown) => ({ parts: [], err: `its WAL: ${messageOf(error)}` }),
+      );
+      return [{ ...place, backups, spans: spansOf(found.backups, log.parts), err: log.err }];
+    } catch (error) {
+      signal.throwIfAborted();
+      // The index still has the managers' backups after a user has deleted them, to free the target for volumes.
+      const isEnded = repository.volumeId === MANAGERS && repository.target.managers_schedule === '';
+      if (isEnded && hasCode(error, 'REPOSITORY_MISSING')) return [];
+      return [{ ...place, backups: [], spans: [], err: messageOf(error) }];
+    }
+  }
+
+  async #partsOf(repository: Repository, nodeId: string, signal: AbortSignal): Promise<ArchivePart[]> {
+    const { store, callNode } = this.#options;
+    const { parts } = await callNode(nodeId, 'archive-list', { repository: archiveOf(repository) }, { signal });
+    return withStoredUntil(parts, store.view.volumes.get(repository.volumeId)?.backup_status.archive);
+  }
+
+  async #repositoriesOf(target: BackupTargetSpec, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
+    return (await this.#options.callNode(nodeId, 'target-list', { target }, { signal })).repositories;
+  }
+
+  async #write(decide: (view: StoreView) => Volume): Promise<Volume> {
+    let object = makeVolume({});
+    await this.#options.store.update((view) => {
+      object = decide(view);
+      return [view.volumes.get(object.id) ? updated(object) : { action: 'create', kind: 'volume', object }];
+    });
+    return object;
+  }
+}
+
+/** Returns undefined if the store does not know the volume, but a target might. */
+function findVolume(view: StoreView, ref: string): Volume | undefined {
+  try {
+    return resolveVolume(view, ref);
+  } catch (error) {
+    if (hasCode(error, 'NOT_FOUND') && (ref === MANAGERS || VOLUME_ID.test(ref))) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the stored record, or a new one: a new cluster may restore a volume before any service mounts it. */
+const recordOf = (view: StoreView, ref: string): Volume =>
+  withIdleServices(
+    view,
+    findVolume(view, ref) ?? makeVolume({ id: ref, name: VOLUME_ID.exec(ref)?.groups?.['name'] ?? ref }),
+  );
+
+const needsConsent = (view: StoreView, volume: Volume, { test, replace }: RestoreVolumeRequest): boolean =>
+  !test && !replace && volume.has_data && volume.missing !== 'gone' && !isGone(view, volume.node_id);
+
+/** Returns the repositories of the copies that replicas had, and that have become other copies of this volume. */
+function ofFormerCopies(view: StoreView, { id, name }: Volume, own: Repository): Repository[] {
+  return [...view.volumes.byName(name)].flatMap((other) => {
+    const repository = { ...own, volumeId: other.id };
+    return other.id === id || other.node_id !== '' || isNew(other.backup_status, repository) ? [] : [repository];
+  });
+}
+
+/** The last backup of a copy that a user has chosen is that of its former record, until the volume has a later one. */
+function withUsualOrigin(view: StoreView, volume: Volume, wish: BackupChoice): BackupChoice {
+  const former = formerRecordOf(view, volume);
+  const mayMeanOwn = wish.snapshot + wish.at !== '' && volume.backup_status.last_good_at !== '';
+  return former && wish.volume_id + wish.cluster_id === '' && !mayMeanOwn ? { ...wish, volume_id: former.id } : wish;
+}
+
+/**
+ * Until a backup follows a restore, the last one has the data that the user has abandoned. So a plain restore after a
+ * loss repeats that choice, as an automatic one does. While the data is there, it means the last backup.
+ */
+function withLastChoice(view: StoreView, volume: Volume, wish: BackupChoice): BackupChoice {
+  const { restored, suspect } = volume.backup_status;
+  const { target, cluster_id, volume_id, snapshot, at, allow_partial } = wish;
+  const isLost = volume.missing !== 'present' || isGone(view, volume.node_id);
+  if (!restored || suspect || !isLost || target + cluster_id + volume_id + snapshot + at !== '') return wish;
+  return { ...restored, allow_partial: allow_partial || restored.allow_partial };
+}
+
+/** Returns the user's choice, with a revision as its moment. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE. */
+function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: RestoreVolumeRequest): BackupChoice {
+  const wish = withUsualOrigin(view, volume, backup ?? makeBackupChoice());
+  if ([wish.snapshot, wish.at, before_revision].filter(Boolean).length > 1)
+    throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });
+  if (before_revision > 0)
+    return { ...wish, at: beforeRevision(view, originOf(view, volume, wish) ?? volume, before_revision) };
+  if (wish.at === '') return withLastChoice(view, volume, wish);
+  const at = parseTime(wish.at);
+  if (Number.isNaN(at))
+    throw swarmError('INVALID_FIELD', {
+      field: 'time',
+      value: wish.at,
+      expected: 'a time such as 2026-01-02T15:04:05Z',
+    });
+  return { ...wish, at: rfc3339(at) };
+}
+
+/** Returns the node for the restore. Throws VOLUME_BUSY and RESTORE_IMPOSSIBLE. */
+function placeOf(view: StoreView, volume: Volume, { node: ref, test }: RestoreVolumeRequest): Node {
+  checkFree(volume);
+  if (volume.shared && !test)
+    throw impossible(volume, 'it was created with a driver or options, so its data is not in a folder of a node');
+  const wish = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');
+  if (wish === '') return nodeForRestore(view, volume);
+  const node = resolveNode(view, wish);
+  // A test puts nothing in place, so any node that works is as good as the volume's own.
+  const why = test ? whyUnusable(node) : whyUnfit(view, volume, node);
+  if (why !== undefined) throw impossible(volume, why);
+  return node;
+}
+
+const impossible = ({ name }: Volume, why: string): Error => swarmError('RESTORE_IMPOSSIBLE', { name, why });

@@ -1,0 +1,168 @@
+/** The steps of a restore. */
+import { must } from '../../../lib/assert.js';
+import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { copyOn, split, stale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
+import { lastingName } from '../../../model/volume/names.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import { resolveNode } from '../../rules/objects/resolve.js';
+import { withChainEnded } from '../../rules/volumes/archive-status.js';
+import { refOf, shownNode } from '../../rules/volumes/find.js';
+import { markOf } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
+import type { Outcome, Procedure, Run } from '../volumes/run.js';
+import type { Adopted } from '../volumes/transfer.js';
+import { flushArchive } from './archive/flush.js';
+import { withStatus } from './backup.js';
+import { needsRestore } from './loss.js';
+import { companionsOf, futureNodeOf, isGone, isUp, whyUnfit } from './nodes.js';
+import { described, discard, reservations, stage, type StageOptions } from './stage.js';
+
+const ADOPTING = 'putting the data in place';
+
+export const restoreProcedure = (options: StageOptions): Procedure => ({
+  run: (run) => restore(run, options),
+  failed: afterFailure,
+  cleanUp: (run, signal) => discard(run, options, signal),
+  keepsHold: true,
+});
+
+async function restore(run: Run, options: StageOptions): Promise<Outcome> {
+  const { volume, operation, view, clock, signal } = run;
+  const { node_id: nodeId } = operation;
+  // A stack that is deployed meanwhile must not start on an empty volume.
+  if (!volume.has_data) await run.hold(limits.restore_timeout_ms);
+  if (operation.attempts > 1) await discard(run, options, signal);
+  const staged = await stage(run, options);
+  await keepLastCommits(run, options);
+  checkNeeded(view, volume);
+  checkFit(view, volume, nodeId);
+  run.report({ step: 'stopping the tasks' });
+  await run.hold(limits.restore_pause_ms);
+  run.report({ step: ADOPTING });
+  const { setAside, mark } = await adopt(run, staged.staging, options);
+  const done = `restored on ${shownNode(view, nodeId)} from ${described(staged, clock.now())}`;
+  const earlier = volume.hold && setAside !== '' ? [`An earlier attempt was cut off: ${mayHaveReplaced(run)}`] : [];
+  const { restored } = volume.backup_status;
+  const isRepeated = restored !== null && sameMessage(restored, staged.choice);
+  const notes = [
+    ...(isRepeated ? ['That repeats the last restore, since no backup has followed it'] : []),
+    ...reservations(staged, operation.backup?.at ?? ''),
+    ...oldData(view, volume, nodeId, setAside),
+    ...earlier,
+    ...stillMissing(view, volume, nodeId),
+  ];
+  return {
+    message: [done, ...notes].join('. '),
+    change: (stored, view) => {
+      checkNeeded(view, stored);
+      const now = rfc3339(clock.now());
+      // A lost node has what was written since the backup, and its task may still be writing. If it has returned
+      // meanwhile, nobody has agreed to give that up.
+      const leaves = operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost');
+      const filled = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
+        nodeId,
+        mark,
+        setAside,
+        leaves,
+        now,
+      });
+      return withStatus(withChainEnded(filled, 'it was restored'), { restored: staged.choice, restore_failure: '' });
+    },
+  };
+}
+
+/** Stores the log of the data that is replaced, so that its last moments can be restored too. It may fail. */
+async function keepLastCommits({ volume, view, clock, signal }: Run, { callNode }: StageOptions): Promise<void> {
+  const stored = view.volumes.get(volume.id);
+  if (stored?.backup_status.archive && isUp(view, stored.node_id))
+    await Promise.allSettled([flushArchive({ view, callNode, clock, signal }, stored)]);
+}
+
+/** A copy is stale because the true one has its writes. If that one is lost, a backup from before may lack them. */
+function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Volume {
+  if (volume.missing === 'present' && !isGone(view, volume.node_id)) return volume;
+  const isNewer = ({ state, settled_at, since }: VolumeCopy): boolean =>
+    state !== 'split' && parseTime(settled_at || since) > parseTime(time);
+  return { ...volume, copies: volume.copies.map((copy) => (isNewer(copy) ? { ...copy, ...split('lost') } : copy)) };
+}
+
+async function adopt(run: Run, staging: string, { callNode }: StageOptions): Promise<Adopted> {
+  const { volume, operation, view, signal } = run;
+  // If the commit fails, the record must still know the true copy's node by its mark.
+  const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
+  const request = { volume: volume.name, staging, labels: labelsOf(view, volume), mark };
+  try {
+    const result = await callNode(operation.node_id, 'staging-adopt', request, { signal });
+    return { setAside: result.setAside, mark: result.mark === mark ? mark : '' };
+  } catch (error) {
+    if (!hasCode(error, 'NODE_CALL_BROKEN') || operation.node_id !== volume.node_id) throw error;
+    throw swarmError('RESTORE_UNCLEAR', { why: messageOf(error), left: mayHaveReplaced(run) }, { cause: error });
+  }
+}
+
+const mayHaveReplaced = ({ volume: { name } }: Run): string =>
+  `if it has replaced the data, "swarm volume ls" shows the old data in a volume whose name begins with ${name}.old-`;
+
+/** A restore may take hours, in which somebody may have drained the node or changed a constraint. */
+function checkFit(view: StoreView, volume: Volume, nodeId: string): void {
+  const why = whyUnfit(view, volume, resolveNode(view, nodeId));
+  if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+}
+
+/** The data on a node that has returned is newer than any backup. */
+function checkNeeded(view: StoreView, volume: Volume): void {
+  if (volume.operation?.automatic && !needsRestore(view, volume))
+    throw swarmError('CANCELLED', { why: `${shownNode(view, volume.node_id)} is back with the data` });
+}
+
+/** If the last step has begun, the node may have the restored data under the volume's name. No task may start on it. */
+function afterFailure(volume: Volume, message: string): Volume {
+  const operation = must(volume.operation, 'the operation that fails');
+  const { automatic, node_id, progress, requested_at: since } = operation;
+  const mayHaveCopy = progress?.step === ADOPTING && node_id !== volume.node_id && !copyOn(volume, node_id);
+  const next = mayHaveCopy ? withCopy(volume, { node_id, state: 'stale', since, mark: markOf(operation) }) : volume;
+  return withStatus(next, automatic ? { restore_failure: message } : {});
+}
+
+/** Returns the labels with which a task would create the volume, such as that of its stack. */
+function labelsOf(view: StoreView, { name }: Volume): Record<string, string> {
+  const mounts = [...view.tasks.byVolume(name)].flatMap((task) =>
+    task.spec.container_spec.mounts.filter(
+      ({ type, source }) => type === 'volume' && lastingName(source, task) === name,
+    ),
+  );
+  return mounts.at(-1)?.volume_options?.labels ?? {};
+}
+
+/** Says where the data is that the restore has replaced. */
+function oldData(
+  view: StoreView,
+  { name, node_id: old, has_data, missing }: Volume,
+  nodeId: string,
+  setAside: string,
+): string[] {
+  const places = setAside === '' ? [] : [`${shownNode(view, nodeId)}:${setAside}`];
+  if (has_data && missing !== 'gone' && old !== nodeId && view.nodes.get(old))
+    places.unshift(`${shownNode(view, old)}:${name}`);
+  if (places.length === 0) return [];
+  const isAway = has_data && old !== nodeId && view.nodes.get(old)?.status.state === 'down';
+  return [
+    `The old data stays in ${places.join(' and ')} until you remove it`,
+    ...(isAway ? [`A task may still write to it on ${shownNode(view, old)}, so the volume is split`] : []),
+  ];
+}
+
+/** Says which other volumes the tasks still lack on the node. */
+function stillMissing(view: StoreView, volume: Volume, nodeId: string): string[] {
+  return companionsOf(view, volume)
+    .filter((other) => other.has_data && futureNodeOf(other) !== nodeId)
+    .map((other) => {
+      const [ref, node] = [refOf(view, other), shownNode(view, nodeId)].map(shellQuote);
+      const command = isGone(view, other.node_id) ? `restore ${ref} --node ${node}` : `move ${ref} ${node}`;
+      return `Its tasks also need ${other.name} there: use "swarm volume ${command}"`;
+    });
+}

@@ -1,0 +1,79 @@
+/** When a scheduled backup is due. Pure. */
+import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { nextTime } from '../../../model/service/schedule.js';
+import { methodOf, runsCommands } from '../../../model/volume/methods/table.js';
+import type { BackupPolicy, Volume } from '../../../proto/types.js';
+import type { Context } from '../../rules/tasks/plan.js';
+import { endedWithService, hasEnded } from '../../rules/tasks/task.js';
+import { LOOK_AGAIN, settledUntil } from '../../rules/tasks/turns.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+import { withOperation } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
+import { maxPauseOf } from './backup-plan.js';
+import { withStatus } from './backup.js';
+import { isUp } from './nodes.js';
+
+/** How often a backup that waits for another one, or for its service, looks whether it may begin. */
+export const LOOK_SOON: Millis = 10_000;
+
+/**
+ * Returns the first time of the schedule that has not been handled. All times that have passed count as one turn,
+ * however late. Undefined: no leader has followed the schedule, or only one whose clock was far ahead.
+ */
+export function turnAfter(schedule: string, lastTurn: string, now: Millis): Millis | undefined {
+  const settled = lastTurn === '' ? undefined : settledUntil({ schedule, settled: lastTurn }, schedule, now);
+  return settled === undefined ? undefined : nextTime(schedule, settled);
+}
+
+/** Returns how long to wait for a time of the wall clock, which may be set meanwhile. Undefined: it never comes. */
+export const waitFor = (time: Millis, now: Millis): Millis | undefined =>
+  time === Infinity ? undefined : Math.min(time - now, LOOK_AGAIN);
+
+export const isScheduled = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.schedule);
+
+/** Returns the next value of the record, or how long to wait. With neither, only a change in the store matters. */
+export function followSchedule(context: Context, volume: Volume): { next?: Volume; wait?: Millis | undefined } {
+  const { view, now, newId } = context;
+  const { backup: policy } = volume.policy;
+  if (!policy || !isScheduled(volume) || volume.operation) return {};
+  const turn = turnAfter(policy.schedule, volume.backup_status.last_turn, now);
+  const handled = withStatus(volume, { last_turn: rfc3339(now) });
+  if (turn === undefined) return { next: handled };
+  const due = Math.min(turn, retryAt(volume, policy, now));
+  if (due > now) return { wait: waitFor(due, now) };
+  if (!volume.has_data) return turn <= now ? { next: handled } : {};
+  // The turn is kept for when the node is back.
+  if (!isUp(view, volume.node_id) || volume.survey !== 'done') return {};
+  if (methodOf(policy).stopsTasks && stopsService(view, policy.service)) return { wait: LOOK_SOON };
+  if (awaitsStart(view, volume, policy)) return { wait: LOOK_SOON };
+  return { next: withOperation(turn <= now ? handled : volume, { id: newId(), kind: 'backup', automatic: true }, now) };
+}
+
+/** Returns when the backup of the last turn is tried again. Infinity: not at all. */
+function retryAt({ history, backup_status: status }: Volume, policy: BackupPolicy, now: Millis): Millis {
+  const tries = history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= status.last_turn);
+  const last = tries.at(-1);
+  const pause = limits.backup_retry_ms[tries.length - 1];
+  if (!last?.automatic || last.state !== 'failed' || pause === undefined) return Infinity;
+  // A pause that was too short would be too short again, and the service would be stopped for nothing.
+  if (nanosToMillis(last.paused) >= maxPauseOf(policy)) return Infinity;
+  return waitsUntil(parseTime(last.ended_at), pause, now);
+}
+
+/** Whether a backup may be about to stop a task of the service. Its replicas must not all stop at the same time. */
+function stopsService(view: StoreView, service: string): boolean {
+  return [...view.volumes.values()].some(
+    ({ operation, policy: { backup } }) =>
+      operation?.kind === 'backup' && backup?.service === service && methodOf(backup).stopsTasks,
+  );
+}
+
+/** Whether the backup runs commands in a service that is stopped, or has not come up since. Then it keeps its turn. */
+function awaitsStart(view: StoreView, volume: Volume, policy: BackupPolicy): boolean {
+  if (!runsCommands(policy)) return false;
+  const { service } = policy;
+  if (view.services.byName(service)?.stopped) return true;
+  const tasks = [...view.tasks.byVolume(volume.name)].filter((task) => task.service_name === service && !task.run);
+  return endedWithService(tasks.findLast((task) => task.running_since !== '' || hasEnded(task)));
+}

@@ -1,0 +1,152 @@
+/** Asks the target for the backup that a restore means, and for the log that follows it. */
+import { parseTime } from '../../../lib/clock.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { archiveOf, partsFor, partsSince } from '../../../model/volume/archive.js';
+import type { ArchivePart } from '../../../model/volume/calls/archive.js';
+import type { Base, Replay, Repository, StoredBackup } from '../../../model/volume/calls/backup.js';
+import {
+  archivedUntil,
+  covers,
+  spanOf,
+  spansOf,
+  spansText,
+  toSecond,
+  withStoredUntil,
+} from '../../../model/volume/spans.js';
+import { furtherOf } from '../../../model/volume/wal.js';
+import type { Volume } from '../../../proto/types.js';
+import { resolveNode } from '../../rules/objects/resolve.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { flushArchive, type Flusher } from './archive/flush.js';
+import { chooseBackup, originOf, repositoryOf, withPolicyFor, type Chosen, type Wish } from './choice.js';
+import { isUp, whyUnreadable } from './nodes.js';
+import { isNew } from './repository.js';
+
+export interface Found extends Chosen {
+  repository: Repository;
+  log?: FoundLog;
+}
+
+export interface FoundLog {
+  replay: Replay;
+  /** RFC 3339: the parts have at least all that was committed up to then. "": unknown. */
+  until: string;
+  /** The WAL position that the archive has recorded for them. "": an older version has written it. */
+  position: string;
+  /** The chain has later parts, but lacks what follows this segment. "": it has no such hole. */
+  holeAfter: string;
+  /** RFC 3339: the database has then begun another chain, which has no base backup. "": it has not. */
+  leftAt: string;
+  /** Why the target may lack some of what the receiver has. "": it does not. */
+  unflushed: string;
+}
+
+/** Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target. */
+export async function searchBackup(caller: Flusher, volume: Volume, wish: Wish): Promise<Found> {
+  const { view, callNode, signal } = caller;
+  const repository = repositoryOf(view, volume, wish.backup);
+  const why = whyUnreadable(withPolicyFor(view, volume, wish.backup), resolveNode(view, wish.node_id));
+  if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+  const { backups } = await callNode(wish.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
+  const found = { ...chooseBackup(view, volume, wish, backups), repository };
+  const { base } = found.backup;
+  if (!base || wish.backup.snapshot !== '') return found;
+  return { ...found, log: await new LogSearch(caller, { volume, wish, repository, backups, base }).run() };
+}
+
+interface Sought {
+  volume: Volume;
+  wish: Wish;
+  repository: Repository;
+  backups: readonly StoredBackup[];
+  base: Base;
+}
+
+class LogSearch {
+  readonly #caller: Flusher;
+  readonly #sought: Sought;
+  /** The record whose receiver writes to this repository. */
+  readonly #origin: Volume | undefined;
+
+  constructor(caller: Flusher, sought: Sought) {
+    this.#caller = caller;
+    this.#sought = sought;
+    const origin = originOf(caller.view, sought.volume, sought.wish.backup);
+    this.#origin = origin && !isNew(origin.backup_status, sought.repository) ? origin : undefined;
+  }
+
+  async run(): Promise<FoundLog> {
+    const { volume, wish, backups, base } = this.#sought;
+    const { at, allow_partial } = wish.backup;
+    const stored = at === '' ? [] : await this.#parts();
+    if (at !== '' && covers(spanOf(base, stored), at)) return this.#logOf(stored, '');
+    const unflushed = await this.#flush();
+    const parts = await this.#parts();
+    const span = spanOf(base, parts);
+    const isAfterSpan = parseTime(at) > parseTime(span.until);
+    if (at !== '' && !covers(span, at) && !(isAfterSpan && allow_partial)) {
+      const values = { name: volume.name, at: toSecond(at), spans: spansText(spansOf(backups, parts)) };
+      const advice = isAfterSpan ? '. For all that they have from before that moment, add --allow-partial' : '';
+      throw swarmError('RESTORE_NO_MOMENT', values, { suggestion: (unflushed && `. ${unflushed}`) + advice });
+    }
+    if (at === '' && unflushed !== '' && !allow_partial && this.#isWorthWaiting()) {
+      const why = `${unflushed}. Try again, or give that up with --allow-partial`;
+      throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+    }
+    return this.#logOf(parts, unflushed);
+  }
+
+  async #parts(): Promise<ArchivePart[]> {
+    const { callNode, signal } = this.#caller;
+    const { wish, repository } = this.#sought;
+    const { parts } = await callNode(wish.node_id, 'archive-list', { repository: archiveOf(repository) }, { signal });
+    return withStoredUntil(parts, this.#origin?.backup_status.archive);
+  }
+
+  /** Returns the sentence for `unflushed`. */
+  async #flush(): Promise<string> {
+    const { view, signal } = this.#caller;
+    const nodeId = this.#origin?.backup_status.archive?.node_id;
+    if (!this.#origin || !nodeId) return '';
+    const lacks = `The receiver on ${shownNode(view, nodeId)} may have later commits`;
+    if (!isUp(view, nodeId)) return `${lacks}, but its node is down`;
+    try {
+      await flushArchive(this.#caller, this.#origin);
+      return '';
+    } catch (error) {
+      signal.throwIfAborted();
+      return `${lacks}, but cannot store them: ${messageOf(error)}`;
+    }
+  }
+
+  /** Commits that a restore leaves out cannot be added later. But without a user, the second attempt gives them up. */
+  #isWorthWaiting(): boolean {
+    const { volume, wish } = this.#sought;
+    const isRepeated = wish.automatic && volume.backup_status.restore_failure !== '';
+    const nodeId = this.#origin?.backup_status.archive?.node_id ?? '';
+    return wish.kind === 'restore' && !isRepeated && isUp(this.#caller.view, nodeId);
+  }
+
+  #logOf(all: readonly ArchivePart[], unflushed: string): FoundLog {
+    const { wish, base } = this.#sought;
+    const { at } = wish.backup;
+    const { archive } = this.#origin?.backup_status ?? {};
+    const parts = partsFor(base, all);
+    const enough = parts.findIndex(({ until }) => parseTime(until) >= parseTime(at));
+    const needed = enough < 0 ? parts : parts.slice(0, enough + 1);
+    const isPresent = archive?.chain === base.chain;
+    const recorded = [
+      ...all.filter(({ chain }) => chain === base.chain),
+      { position: isPresent ? archive.stored_position : '' },
+    ];
+    const hasHole = enough < 0 && partsSince(base, all).length > parts.length;
+    return {
+      replay: { parts: needed.map(({ snapshot }) => snapshot), at },
+      until: archivedUntil(base, all),
+      position: (enough < 0 ? recorded : needed).map(({ position = '' }) => position).reduce(furtherOf, ''),
+      holeAfter: hasHole ? (parts.at(-1)?.last ?? base.first) : '',
+      unflushed,
+      leftAt: archive && !isPresent && !archive.has_base ? archive.began_at : '',
+    };
+  }
+}

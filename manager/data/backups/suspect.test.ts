@@ -1,0 +1,179 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { DAY, HOUR, MINUTE } from '../../../lib/clock.js';
+import { metricsText, printers } from '../../../lib/metrics.js';
+import { MARKS_LEVEL } from '../../../model/features/table.js';
+import { volumeBackupProblems } from '../../../model/volume/backup-health.js';
+import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
+import type { VolumePolicyInput } from '../../../proto/gen/swarm/v1/VolumePolicy.js';
+import { makeBackupTarget, makeNode, makeService } from '../../../proto/objects.js';
+import { BACKUP_METRICS } from '../../metrics/backups.js';
+import { BackupWorld, NEVER, VAULT } from './testing/backup-world.js';
+
+const FULL = 'x'.repeat(4000);
+const DUMP: BackupPolicyInput = { method: 'dump', dump: ['pg_dump'], load: ['psql'] };
+const GOOD = /^succeeded: stored the backup \w+ in \w+$/;
+const SUSPECT = /^succeeded: stored the backup \w+ in \w+, but it is suspect/;
+
+const problemsIn = ({ cluster }: BackupWorld): string[] =>
+  volumeBackupProblems(cluster.volume(), cluster.clock.now()).map(({ kind }) => kind);
+
+function backUpWith(world: BackupWorld, data: string, options: { accept?: boolean } = {}): Promise<string> {
+  world.nodes.data.set('h1:data', data);
+  world.nodes.dump = data;
+  return world.backUp('data', options);
+}
+
+/** Returns a world whose only backup is aaaaaaa1, with FULL. */
+async function backedUp(backup: BackupPolicyInput = {}, more: VolumePolicyInput = {}): Promise<BackupWorld> {
+  const world = await BackupWorld.withDatabase({ method: 'live', keep: { last: 2 }, ...backup }, more);
+  assert.match(await backUpWith(world, FULL), GOOD);
+  return world;
+}
+
+async function changePolicy({ cluster }: BackupWorld, change: BackupPolicyInput): Promise<void> {
+  const db = cluster.view.services.get('db')!;
+  const volumes = db.spec.volumes.map((policy) => ({ ...policy, backup: { ...policy.backup, ...change } }));
+  await cluster.write({
+    action: 'update',
+    kind: 'service',
+    object: makeService({ ...db, spec: { ...db.spec, volumes } }),
+  });
+  await cluster.clock.advance(MINUTE);
+}
+
+test('suspect: empty backups are stored and reported, and push out only each other', async () => {
+  const world = await backedUp();
+  const before = world.cluster.volume().backup_status;
+  for (let run = 0; run < 3; run++)
+    assert.match(await backUpWith(world, ''), /suspect: it has only 0B, and the last good one has 3.906KiB$/);
+  const { repositories } = await world.answer(world.backups.list({ ref: 'data', target: '', cluster_id: '' }, NEVER));
+  assert.deepEqual(
+    repositories[0]?.backups.map(({ suspect }) => suspect),
+    [false, true, true],
+  );
+  assert.deepEqual([world.nodes.good(), problemsIn(world)], [[FULL], ['suspect']]);
+  assert.deepEqual({ ...world.cluster.volume().backup_status, suspect: null }, before);
+  assert.match(
+    await metricsText(printers(BACKUP_METRICS, world.cluster.view)),
+    /^swarm_backup_suspect{volume="data".* 1$/m,
+  );
+});
+
+test('suspect: the measure is a quarter of the last good backup, and one of that size ends the problem', async () => {
+  const world = await backedUp();
+  assert.match(await backUpWith(world, FULL.slice(0, 999)), SUSPECT);
+  assert.match(await backUpWith(world, FULL.slice(0, 999)), SUSPECT);
+  assert.match(await backUpWith(world, FULL.slice(0, 1000)), GOOD);
+  assert.deepEqual(problemsIn(world), []);
+});
+
+test('suspect: with "stop", the second pass is the one that is judged', async () => {
+  const world = await backedUp({ method: 'stop' });
+  world.nodes.before = () => void (world.cluster.volume().hold && world.nodes.data.set('h1:data', ''));
+  assert.match(await backUpWith(world, FULL), SUSPECT);
+  assert.equal(world.runsOn, 'h1');
+});
+
+test('suspect: so is the output of gzip without input, also as the first backup', async () => {
+  const world = await BackupWorld.withDatabase(DUMP);
+  assert.match(await backUpWith(world, 'z'.repeat(20)), /but it is suspect: it has only 20B$/);
+  assert.equal(world.cluster.volume().backup_status.last_good_at, '');
+  await assert.rejects(world.restore({ test: true }), /There is no good one\. For the suspect one, use/);
+});
+
+test('suspect: a size that a user has accepted is the new measure, and an empty volume stays accepted', async () => {
+  const world = await backedUp();
+  assert.match(await backUpWith(world, 'rows'), SUSPECT);
+  assert.match(await backUpWith(world, 'rows', { accept: true }), GOOD);
+  assert.match(await backUpWith(world, 'rows'), GOOD);
+  assert.match(await backUpWith(world, '', { accept: true }), GOOD);
+  for (const data of ['', '', 'rows']) assert.match(await backUpWith(world, data), GOOD);
+  assert.match(await backUpWith(world, ''), SUSPECT);
+});
+
+test('suspect: empty backups that an older version has confirmed are not accepted ones', async () => {
+  const world = await backedUp();
+  Object.assign(world.nodes.repositories.get('c/data')![0]!, { data: '', bytes: 0 });
+  assert.match(await backUpWith(world, ''), SUSPECT);
+});
+
+test('suspect: it is not tried again, and is overdue only when the next turn is missed', async () => {
+  const world = await backedUp({ schedule: '@daily' });
+  world.nodes.data.set('h1:data', '');
+  await world.pass(2 * DAY + 5 * HOUR);
+  assert.deepEqual([world.nodes.requests('backup-store').length, problemsIn(world)], [3, ['suspect']]);
+  await world.cluster.setNode('h1', 'down');
+  await world.pass(DAY);
+  assert.deepEqual(problemsIn(world), ['overdue', 'suspect']);
+});
+
+test('suspect: another method or target begins with a measure of its own', async () => {
+  const world = await backedUp();
+  await changePolicy(world, DUMP);
+  assert.match(await backUpWith(world, FULL.slice(0, 500)), GOOD);
+  const object = makeBackupTarget({ id: 'n', spec: { ...VAULT, name: 'nas', address: '/nas' } });
+  await world.cluster.write({ action: 'create', kind: 'backup_target', object });
+  await changePolicy(world, { target: 'nas' });
+  world.nodes.repositories.clear();
+  assert.match(await backUpWith(world, 'z'.repeat(20)), SUSPECT);
+  const [problem] = volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now());
+  assert.doesNotMatch(problem!.advice!, /--snapshot/, 'the last good backup is not in this target');
+  assert.match(await backUpWith(world, FULL.slice(0, 100)), GOOD);
+});
+
+test('suspect: managers that were restored from an old backup judge by the repository', async () => {
+  const world = await backedUp();
+  await world.cluster.putVolume({ backup_status: {} });
+  assert.match(await backUpWith(world, 'rows'), SUSPECT);
+  await world.cluster.putVolume({ backup_status: {} });
+  assert.match(await world.restore({ test: true }), /^failed: the last backup of data is suspect/);
+});
+
+test('suspect: an older node is not asked to confirm it, and a restore still does not pass it by', async () => {
+  const world = await backedUp({ keep: { last: 1 } });
+  const node = world.cluster.view.nodes.get('h1')!;
+  const object = makeNode({ ...node, description: { ...node.description, feature_level: MARKS_LEVEL - 1 } });
+  await world.cluster.write({ action: 'update', kind: 'node', object });
+  world.nodes.older.add('h1');
+  assert.match(await backUpWith(world, ''), /suspect: .* Warning: h1 runs an older version/);
+  assert.deepEqual([world.nodes.good(), problemsIn(world)], [[FULL], ['suspect']]);
+  await assert.rejects(world.restore({ replace: true }), /use "swarm volume restore --snapshot aaaaaaa1 data"$/);
+});
+
+test('suspect: a restore and its test are refused with both choices, before any question', async () => {
+  const world = await backedUp();
+  await backUpWith(world, 'rows');
+  await assert.rejects(world.restore(), {
+    code: 'BACKUP_SUSPECT',
+    message:
+      /"swarm volume restore --snapshot aaaaaaa1 data"\. For the suspect one, use "swarm volume restore --snapshot aaaaaaa2 data"$/,
+  });
+  await assert.rejects(world.restore({ test: true, node: 'h2' }), /restore --test --node h2 --snapshot aaaaaaa1 data"/);
+  assert.match(await world.restore({ test: true, backup: { snapshot: 'aaaaaaa2' } }), /^succeeded: the suspect backup/);
+  assert.equal(world.cluster.volume().backup_status.tested_at, '');
+  for (const [snapshot, data] of Object.entries({ aaaaaaa1: FULL, aaaaaaa2: 'rows' })) {
+    await world.restore({ replace: true, backup: { snapshot } });
+    assert.equal(world.nodes.data.get('h1:data'), data);
+  }
+});
+
+test('suspect: a new cluster refuses too, and names the origin in its commands', async () => {
+  const old = await backedUp();
+  await backUpWith(old, '');
+  const world = await BackupWorld.open();
+  world.nodes.repositories.set('old/data', old.nodes.repositories.get('c/data')!);
+  assert.match(
+    await world.restore({ ref: 'other', backup: { cluster_id: 'old', volume_id: 'data' } }),
+    /^failed: .* "swarm volume restore --node h1 --target vault --cluster old --from data --snapshot aaaaaaa1 other"/,
+  );
+});
+
+test('suspect: the restore for a lost node takes the last good backup, and says so', async () => {
+  const world = await backedUp({}, { on_loss: 'restore' });
+  await backUpWith(world, '');
+  await world.cluster.setNode('h1', 'down');
+  await world.pass(11 * MINUTE);
+  assert.match(world.result(), /from the backup aaaaaaa1 .* the later backup aaaaaaa2 is suspect, with only 0B/);
+  assert.equal(world.nodes.data.get(`${world.runsOn}:data`), FULL);
+});

@@ -1,0 +1,73 @@
+/** When a scheduled test of a restore begins, and when it gives way to a backup. Pure. */
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { formatWait } from '../../../lib/format.js';
+import { limits } from '../../../lib/limits.js';
+import { isScheduledTest } from '../../../model/volume/restore-tests.js';
+import { makeBackupChoice } from '../../../proto/blank.js';
+import type { Volume, VolumeOperation } from '../../../proto/types.js';
+import type { Context } from '../../rules/tasks/plan.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+import { ended, withOperation } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
+import { withStatus } from './backup.js';
+import { repositoryOf } from './choice.js';
+import { isUp } from './nodes.js';
+import { isNew } from './repository.js';
+import { followSchedule, LOOK_SOON, turnAfter, waitFor } from './schedule.js';
+
+type Step = ReturnType<typeof followSchedule>;
+
+export const hasTests = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.test_schedule);
+
+/** Like `followSchedule`, for a volume that has no backup to begin. The first test follows the first good backup. */
+export function followTests(context: Context, volume: Volume): Step {
+  const { view, now, newId } = context;
+  const { operation, policy, node_id, backup_status: status } = volume;
+  if (operation) return isScheduledTest(operation) ? giveWay(context, volume, operation) : {};
+  if (!policy.backup || !hasTests(volume) || !hasGoodBackup(view, volume)) return {};
+  const turn = turnAfter(policy.backup.test_schedule, status.test_turn, now) ?? now;
+  const due = Math.min(turn, retryAt(volume, now));
+  if (due > now) return { wait: waitFor(due, now) };
+  // The turn is kept for when the node is back.
+  if (!isUp(view, node_id) || volume.survey !== 'done') return {};
+  if (!hasRoom(view, node_id)) return { wait: LOOK_SOON };
+  const test_turn = turn <= now ? rfc3339(now) : status.test_turn;
+  const handled = withStatus(volume, { test_turn, untested_since: status.untested_since || test_turn });
+  return { next: withOperation(handled, { id: newId(), kind: 'test', automatic: true, node_id }, now) };
+}
+
+/** A good backup in an earlier target does not count. A log that lacks its base backup gets that first. */
+function hasGoodBackup(view: StoreView, volume: Volume): boolean {
+  const { policy, backup_status: status } = volume;
+  if (status.archive?.has_base === false) return false;
+  if (status.last_snapshot === '' || !view.backupTargets.byName(policy.backup?.target ?? '')) return false;
+  return !isNew(status, repositoryOf(view, volume, makeBackupChoice()));
+}
+
+/** Returns when the test of the last turn is tried again. Infinity: not at all. */
+function retryAt({ history, backup_status: status }: Volume, now: Millis): Millis {
+  const tries = history.filter((past) => isScheduledTest(past) && past.requested_at >= status.test_turn);
+  const last = tries.at(-1);
+  const pause = limits.restore_test_retry_ms[tries.length - 1];
+  if (!last || status.untested_since === '' || pause === undefined) return Infinity;
+  return waitsUntil(parseTime(last.ended_at), pause, now);
+}
+
+/** A node runs one at a time, since each takes as much of its disk and memory as the service does. */
+function hasRoom(view: StoreView, nodeId: string): boolean {
+  const running = [...view.volumes.values()].flatMap(({ operation }) =>
+    operation && isScheduledTest(operation) ? [operation.node_id] : [],
+  );
+  return running.length < limits.volume_operations_max && !running.includes(nodeId);
+}
+
+function giveWay(context: Context, volume: Volume, { requested_at }: VolumeOperation): Step {
+  const { now } = context;
+  const ms = limits.restore_test_undisturbed_ms;
+  const until = waitsUntil(parseTime(requested_at), ms, now);
+  if (until > now) return { wait: waitFor(until, now) };
+  const { next, wait } = followSchedule(context, { ...volume, operation: null });
+  if (!next?.operation) return { wait };
+  const message = `it has given way to a backup, since it took more than ${formatWait(ms)}`;
+  return { next: ended(volume, { state: 'cancelled', message }, now) };
+}

@@ -1,0 +1,132 @@
+import { rfc3339, sleep, type Clock } from '../../../../lib/clock.js';
+import { swarmError } from '../../../../lib/errors.js';
+import type { Repository, StoredBackup } from '../../../../model/volume/calls/backup.js';
+import type { CallName, RequestOf, ResultOf } from '../../../../model/volume/calls/calls.js';
+import type { CallNode } from '../../../access/tunnels/node-calls.js';
+
+type Snapshot = StoredBackup & { data: string; counts: boolean };
+type Handlers = { [Name in CallName]?: (request: RequestOf<Name>, node: string) => ResultOf<Name> };
+
+/** For tests: nodes whose volumes each hold one text, and a target in memory. Each call takes a second. */
+export class FakeNodes {
+  /** By "NODE:VOLUME". */
+  readonly data = new Map<string, string>();
+  /** By "CLUSTER/VOLUME". */
+  readonly repositories = new Map<string, Snapshot[]>();
+  /** Those that a user has deleted. The index still has them. */
+  readonly deleted = new Set<string>();
+  readonly calls: { name: CallName; node: string; request: object }[] = [];
+  /** Runs at the beginning of each call. It may throw, or return the time that the call takes. */
+  before: (name: CallName, request: object) => number | undefined = () => undefined;
+  /** The nodes that do not know suspect backups. */
+  readonly older = new Set<string>();
+  /** The calls that a test answers itself. */
+  more: Handlers = {};
+  damage = '';
+  /** What a dump prints. */
+  dump = 'rows '.repeat(100);
+  readonly #clock: Clock;
+  #snapshots = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  readonly call: CallNode = async (node, name, request, { signal }) => {
+    if (name !== 'volume-survey' && name !== 'anonymous-volumes') {
+      this.calls.push({ name, node, request });
+      await sleep(this.#clock, this.before(name, request) ?? 1000, signal);
+    }
+    return (this.more[name] ?? this.#handlers[name]!)(request, node);
+  };
+
+  requests<Name extends CallName>(name: Name): RequestOf<Name>[] {
+    return this.calls.filter((call) => call.name === name).map(({ request }) => request as RequestOf<Name>);
+  }
+  /** Returns the data of the backups that count. */
+  good(repository = 'c/data'): string[] {
+    return (this.repositories.get(repository) ?? [])
+      .filter(({ counts, suspect }) => counts && !suspect)
+      .map(({ data }) => data);
+  }
+  /** Makes all calls of this name fail from now on. */
+  fail(failing: CallName, detail = 'the target is down'): void {
+    this.before = (name) => {
+      if (name === failing) throw swarmError('UNREACHABLE', { addr: 'vault', detail });
+    };
+  }
+  heal(): void {
+    this.before = () => undefined;
+  }
+
+  #open({ clusterId, volumeId }: Repository, create = false): Snapshot[] {
+    const key = `${clusterId}/${volumeId}`;
+    if (create && !this.repositories.has(key)) this.repositories.set(key, []);
+    const snapshots = this.repositories.get(key);
+    if (!snapshots) throw swarmError('REPOSITORY_MISSING', { address: key });
+    return snapshots;
+  }
+
+  readonly #handlers: Handlers = {
+    'volume-survey': ({ names = [] }, node) => ({
+      found: names
+        .filter((name) => this.data.has(`${node}:${name}`))
+        .map((name) => [name, { shared: false, empty: false, modified: 0 }]),
+    }),
+    'anonymous-volumes': () => ({ volumes: [] }),
+    'target-check': () => ({ warnings: [] }),
+    'target-list': () => ({
+      repositories: [...this.repositories.keys(), ...this.deleted].map((key) => {
+        const [clusterId = '', volumeId = ''] = key.split('/');
+        return { clusterId, volumeId };
+      }),
+    }),
+    'backup-store': ({ repository, create, source, generation }, node) => {
+      const data =
+        source.kind === 'files'
+          ? this.data.get(`${node}:${source.volume}`)!
+          : source.kind === 'dump'
+            ? this.dump
+            : source.kind;
+      const snapshot = (++this.#snapshots).toString(16).padStart(8, 'a').padEnd(64, '0');
+      const facts = { time: rfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
+      const base = source.kind === 'base' && { base: { ...source.base, ended: facts.time } };
+      this.#open(repository, create).push({ snapshot, ...facts, ...base, data, counts: false });
+      return { snapshot, bytes: data.length, addedBytes: 0, warnings: [] };
+    },
+    'backup-confirm': ({ repository, snapshot, keep, suspect }, node) => {
+      const snapshots = this.#open(repository);
+      const backup = snapshots.find((each) => each.snapshot === snapshot)!;
+      backup.counts = true;
+      if (suspect && !this.older.has(node)) backup.suspect = true;
+      // Of all retentions, it knows only one that has nothing but `last`.
+      const alike = snapshots.filter((each) => each.counts && each.suspect === backup.suspect);
+      if (Object.values(keep).filter((count) => count > 0).length === 1)
+        for (const old of alike.slice(0, -keep.last)) snapshots.splice(snapshots.indexOf(old), 1);
+      return { backup, warnings: [] };
+    },
+    'backup-list': ({ repository, withSuspect }, node) => ({
+      backups: this.#open(repository).filter(
+        ({ counts, suspect }) => counts && (!suspect || (withSuspect && !this.older.has(node))),
+      ),
+    }),
+    'backup-check': () => ({ damage: this.damage }),
+    'backup-restore': ({ repository, backup, staging }, node) => {
+      const { data } = this.#open(repository).find(({ snapshot }) => snapshot === backup.snapshot)!;
+      this.data.set(`${node}:${staging}`, data);
+      return { bytes: data.length };
+    },
+    'staging-adopt': ({ volume, staging }, node) => {
+      const old = this.data.get(`${node}:${volume}`);
+      const setAside = old === undefined ? '' : `${volume}.old-${this.requests('staging-adopt').length}`;
+      if (old !== undefined) this.data.set(`${node}:${setAside}`, old);
+      this.data.set(`${node}:${volume}`, this.data.get(`${node}:${staging}`)!);
+      this.data.delete(`${node}:${staging}`);
+      return { setAside };
+    },
+    'staging-discard': ({ volume }, node) => {
+      for (const key of this.data.keys()) if (key.startsWith(`${node}:${volume}.incoming-`)) this.data.delete(key);
+      return {};
+    },
+  };
+}

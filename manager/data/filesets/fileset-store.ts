@@ -1,0 +1,142 @@
+/**
+ * The filesets on this manager's disk.
+ *
+ * Owns: its folder, which it makes when the first fileset arrives. Never: keeps one that it has not verified and
+ * flushed, or fills the disk.
+ */
+import { createHash } from 'node:crypto';
+import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { appendFile, mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { diskSpace, isDiskFull } from '../../../lib/disk.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { readFileset, verifyFileset } from '../../../model/project/fileset.js';
+import { damaged, isDigest, type Manifest } from '../../../model/project/manifest.js';
+import type { FilesetChunk } from '../../../proto/gen/swarm/v1/FilesetChunk.js';
+import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
+
+const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32);
+/** The name of its file. */
+export const keyOf = ({ stack, digest }: FilesetRef): string =>
+  `${shortHash(stack)}.${isDigest(digest) ? digest : shortHash(digest)}`;
+
+/** Content that cannot be compressed grows a little. */
+const PACKED_BYTES_MAX = 1.01 * (limits.fileset_bytes_max + limits.fileset_manifest_bytes_max);
+
+export class FilesetStore {
+  readonly #folder: string;
+  readonly #clock: Clock;
+  /** When each file was last needed, by the monotonic clock. It has the drafts too. */
+  readonly #usedAt = new Map<string, Millis>();
+  #downloads = 0;
+
+  constructor(folder: string, clock: Clock) {
+    this.#folder = folder;
+    this.#clock = clock;
+    for (const name of existsSync(folder) ? readdirSync(folder) : []) this.#use(name);
+  }
+
+  get isEmpty(): boolean {
+    return this.#usedAt.size === 0;
+  }
+  /** Counts as a use. Asks the disk, since somebody may have emptied the folder. */
+  has(fileset: FilesetRef): boolean {
+    const key = keyOf(fileset);
+    if (!this.#usedAt.has(key) || !existsSync(this.#pathOf(key))) return false;
+    this.#use(key);
+    return true;
+  }
+
+  /** Throws FILESET_MISSING. */
+  async read(fileset: FilesetRef, offset: number): Promise<FilesetChunk> {
+    if (offset === 0) await this.#checked(fileset, verifyFileset);
+    if (!this.has(fileset)) throw swarmError('FILESET_MISSING', { stack: fileset.stack });
+    const file = await open(this.#pathOf(keyOf(fileset)));
+    try {
+      const { size } = await file.stat();
+      const buffer = Buffer.alloc(Math.max(0, Math.min(limits.fileset_chunk_bytes, size - offset)));
+      const { bytesRead } = await file.read({ buffer, position: offset });
+      return { data: buffer.subarray(0, bytesRead), is_last: offset + bytesRead >= size };
+    } finally {
+      await file.close();
+    }
+  }
+  /** Throws FILESET_MISSING. */
+  manifest(fileset: FilesetRef): Promise<Manifest> {
+    return this.#checked(fileset, (packed, digest) => readFileset(packed, digest, ({ manifest }) => manifest));
+  }
+
+  /** Adds a chunk of an upload. One that came before is no error. Throws FILESET_DAMAGED, FILESET_NO_ROOM. */
+  async append(fileset: FilesetRef, upload: string, offset: number, { data, is_last }: FilesetChunk): Promise<void> {
+    if (this.has(fileset)) return;
+    const draft = `${keyOf(fileset)}.draft-${shortHash(upload)}`;
+    const path = this.#pathOf(draft);
+    try {
+      await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+      if (offset + data.length > PACKED_BYTES_MAX) throw damaged('they are too large');
+      if (diskSpace(this.#folder).free - data.length < limits.fileset_free_bytes)
+        throw swarmError('FILESET_NO_ROOM', {});
+      this.#use(draft);
+      if (offset === 0) await writeFile(path, '', { mode: 0o600 });
+      const size = existsSync(path) ? (await stat(path)).size : 0;
+      if (size < offset) throw damaged('a part of the upload is missing. Deploy again');
+      await appendFile(path, data.subarray(size - offset), { flush: is_last });
+      if (is_last) await this.#adopt(fileset, draft);
+    } catch (error) {
+      await this.#remove(draft);
+      throw isDiskFull(error) ? swarmError('FILESET_NO_ROOM', {}, { cause: error }) : error;
+    }
+  }
+  /** Stores the copy of another manager. */
+  async save(fileset: FilesetRef, packed: AsyncIterable<Buffer>): Promise<void> {
+    const upload = `download ${++this.#downloads}`;
+    let offset = 0;
+    for await (const data of packed) {
+      await this.append(fileset, upload, offset, { data, is_last: false });
+      offset += data.length;
+    }
+    await this.append(fileset, upload, offset, { data: Buffer.alloc(0), is_last: true });
+  }
+
+  /** Removes what nothing has used for some time. */
+  async sweep(): Promise<void> {
+    const before = this.#clock.monotonic() - limits.fileset_keep_ms;
+    for (const [name, usedAt] of this.#usedAt) if (usedAt < before) await this.#remove(name);
+  }
+
+  async #adopt(fileset: FilesetRef, draft: string): Promise<void> {
+    await verifyFileset(createReadStream(this.#pathOf(draft)), fileset.digest);
+    await rename(this.#pathOf(draft), this.#pathOf(keyOf(fileset)));
+    const folder = await open(this.#folder);
+    await folder.sync().finally(() => folder.close());
+    this.#usedAt.delete(draft);
+    this.#use(keyOf(fileset));
+  }
+  /** A damaged file is removed, so that another manager's copy takes its place. */
+  async #checked<Result>(
+    fileset: FilesetRef,
+    read: (packed: AsyncIterable<Buffer>, digest: string) => Promise<Result>,
+  ): Promise<Result> {
+    const missing = (cause?: unknown): Error => swarmError('FILESET_MISSING', { stack: fileset.stack }, { cause });
+    if (!this.has(fileset)) throw missing();
+    try {
+      return await read(createReadStream(this.#pathOf(keyOf(fileset))), fileset.digest);
+    } catch (error) {
+      if (!hasCode(error, 'FILESET_DAMAGED')) throw error;
+      await this.#remove(keyOf(fileset));
+      throw missing(error);
+    }
+  }
+  #use(name: string): void {
+    this.#usedAt.set(name, this.#clock.monotonic());
+  }
+  async #remove(name: string): Promise<void> {
+    this.#usedAt.delete(name);
+    await rm(this.#pathOf(name), { force: true });
+  }
+  #pathOf(name: string): string {
+    return join(this.#folder, name);
+  }
+}

@@ -1,0 +1,32 @@
+import { filesetsOf } from '../../../model/project/mounts.js';
+import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
+import type { StoreView } from '../../store/types.js';
+
+/** Returns the filesets that a task, a service or a rollback may need, each once. Those of services come first. */
+export function neededFilesets(view: StoreView): FilesetRef[] {
+  const specs = [
+    ...[...view.services.values()].flatMap(({ spec, previous_spec }) => (previous_spec ? [spec, previous_spec] : spec)),
+    ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
+    ...[...view.serviceRevisions.values()].map(({ spec }) => spec),
+  ];
+  const all = [
+    ...specs.flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
+    ...[...view.tasks.values()].flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
+  ];
+  return [...new Map(all.map((one) => [`${one.digest} ${one.stack}`, one])).values()];
+}
+
+/** Whether a task of the node mounts the fileset, or the container in which the node restores a backup does. */
+export function mayRead(view: StoreView, nodeId: string, { stack, digest }: FilesetRef): boolean {
+  const restoring = [...view.volumes.values()].filter(
+    ({ operation }) => operation?.node_id === nodeId && (operation.kind === 'restore' || operation.kind === 'test'),
+  );
+  const loaders = restoring
+    .flatMap((volume) => [volume, view.volumes.get(volume.operation?.backup?.volume_id ?? '')])
+    .flatMap((volume) => (volume ? [volume.policy.backup?.service ?? '', ...volume.services] : []))
+    .flatMap((name) => view.services.byName(name)?.spec ?? []);
+  return [
+    ...[...view.tasks.byNode(nodeId)].flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
+    ...loaders.flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
+  ].some((one) => one.stack === stack && one.digest === digest);
+}

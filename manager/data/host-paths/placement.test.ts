@@ -1,0 +1,255 @@
+/** The surveyor, the scheduler and the orchestrator together. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { rfc3339 } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { atOnce } from '../../../lib/slices.js';
+import { HOST_PATHS_LEVEL } from '../../../model/features/table.js';
+import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
+import { previewDrain } from '../../services/scheduler/drain-preview.js';
+import { explainTask } from '../../services/scheduler/explain.js';
+import { preview } from '../../services/scheduler/preview.js';
+import { Hosts, mounting } from '../../testing/host-path-cluster.js';
+import { JOB, specOf } from '../../testing/volume-cluster.js';
+import { planMove } from '../volumes/move-plan.js';
+import { findHostPaths } from './find.js';
+import { withFreshPaths } from './preview.js';
+
+const POLL = limits.host_path_poll_max_ms;
+const everywhere = (path: string): string[] => ['h1', 'h2', 'h3'].map((node) => `${node}:${path}`);
+const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
+const { signal } = new AbortController();
+
+/** The service db runs on h2, where /d has files. On the other nodes, /d is empty. */
+async function withData(mounts = ['/d']) {
+  const hosts = await Hosts.start();
+  hosts.put('empty', everywhere('/d'));
+  hosts.put('files', ['h2:/d']);
+  await hosts.cluster.deploy('db', mounting(mounts));
+  assert.equal(hosts.cluster.shown('db'), 'running on h2');
+  return { hosts, c: hosts.cluster };
+}
+
+test('host paths: a task waits for a path that no node has, and starts when one has it', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  await c.deploy('web', mounting(['/etc/app.conf:ro']));
+  assert.equal(c.shown('web'), 'pending: awaits_path');
+  assert.match(c.task('web').status.err, /^bind source path does not exist on h1, h2.* h3: \/etc\/app\.conf\. /);
+  hosts.put('file', ['h3:/etc/app.conf']);
+  await c.settle(POLL);
+  assert.equal(c.shown('web'), 'running on h3');
+  assert.equal(c.tasks('web').length, 1);
+
+  await c.setSpec('h3', { availability: 'drain' });
+  assert.match(c.task('web').status.err, /Node h3 has it, but is drained/);
+  assert.doesNotMatch(c.task('web').status.err, /create/);
+});
+
+test('host paths: replicas and global tasks only need the path, and see one that was just made', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  const replicas = (count: number) => mounting(['/d'], { mode: { replicated: { replicas: count } } });
+  hosts.put('files', ['h1:/d']);
+  await c.deploy('web', replicas(2));
+  assert.equal(c.shown('web'), 'running on h1, running on h1');
+  hosts.put('empty', ['h2:/d']);
+  await c.deploy('web', replicas(3));
+  assert.equal(c.shown('web'), 'running on h1, running on h1, running on h2');
+  await c.deploy('agent', mounting(['/d'], { mode: { global: {} } }));
+  assert.equal(c.shown('agent'), 'running on h1, running on h2, pending on h3: awaits_path');
+  await c.setDown('h1');
+  assert.equal(c.shown('web'), 'running on h2, running on h2, running on h2');
+});
+
+for (const mount of ['/d', '/d:create']) {
+  test(`host paths: a writer of ${mount} returns after an update, a drain, a loss and a removal`, async () => {
+    const { hosts, c } = await withData([mount]);
+    hosts.put('files', ['h1:/d']);
+    await c.deploy('db', mounting([mount], { image: 'app:2' }));
+    assert.equal(c.shown('db'), 'running on h2');
+
+    const [fate] = atOnce(previewDrain(c.view, c.view.nodes.get('h2')!, 0)).tasks;
+    await c.setSpec('h2', { availability: 'drain', drain_deadline: rfc3339(c.clock.now()) });
+    assert.equal(c.shown('db'), 'pending: awaits_volume');
+    assert.deepEqual([fate?.fate, fate?.reason], ['awaits_volume', c.task('db').status.err]);
+    const { nodes } = atOnce(explainTask(c.view, c.task('db'), 0));
+    assert.deepEqual(nodes[0]?.refusals, ['the data in /d is on h2']);
+    await c.setSpec('h2', {});
+
+    const { id } = c.task('db');
+    await c.setDown('h2');
+    await c.settle(3_600_000);
+    assert.equal(c.shown('db'), 'running on h2: awaits_volume');
+    await c.setUp('h2');
+    assert.deepEqual([c.shown('db'), c.task('db').id], ['running on h2', id]);
+
+    await c.remove('db');
+    await c.setDown('h2');
+    await c.settle(3_600_000);
+    const found = await findHostPaths(hosts.options, { paths: ['/d/', '/other'] }, signal);
+    assert.deepEqual(found.paths[0], { path: '/d/', node_ids: ['h1', 'h2', 'h3'] });
+    assert.deepEqual([found.paths[1]?.node_ids, found.unanswered_node_ids], [[], ['h2']]);
+    await c.deploy('db', mounting([mount]));
+    assert.match(c.task('db').status.err, /^the data in \/d is on node h2, which is down\./);
+    await c.setUp('h2');
+    assert.equal(c.shown('db'), 'running on h2');
+  });
+}
+
+test('host paths: a constraint moves a writer only to a copy, which is its home from then on', async () => {
+  const { hosts, c } = await withData();
+  const spec = specOf('db', mounting(['/d'], on('h3')));
+  const fresh = await withFreshPaths(hosts.options, c.view, [spec], signal);
+  const [planned] = atOnce(preview(fresh, { specs: [spec], remove_services: [] }, 0)).services;
+  await c.deploy('db', mounting(['/d'], on('h3')));
+  assert.equal(c.shown('db'), 'running on h2, pending: awaits_path');
+  assert.match(c.task('db').status.err, /^the data in \/d is on h2, and not on h3\. .*copy \/d to h3/);
+  assert.equal(planned?.unplaced_reason, c.task('db').status.err);
+  hosts.put('files', ['h3:/d']);
+  await c.settle(POLL);
+  assert.equal(c.shown('db'), 'running on h3');
+  await c.remove('db');
+  await c.deploy('renamed', mounting(['/d']));
+  assert.equal(c.shown('renamed'), 'running on h3');
+});
+
+test('host paths: an empty folder needs no copy, unless it was filled since the last look', async () => {
+  for (const [content, shown] of [
+    ['empty', 'running on h3'],
+    ['files', 'running on h2, pending: awaits_path'],
+  ] as const) {
+    const hosts = await Hosts.start();
+    hosts.put('empty', everywhere('/d'));
+    await hosts.cluster.deploy('db', mounting(['/d'], on('h2')));
+    hosts.put(content, ['h2:/d']);
+    await hosts.cluster.deploy('db', mounting(['/d'], on('h3')));
+    assert.equal(hosts.cluster.shown('db'), shown);
+  }
+});
+
+test('host paths: services that share a new folder start together, where all of them can', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('empty', everywhere('/m'));
+  hosts.put('file', ['h3:/conf']);
+  await c.deployAll({ web: mounting(['/m:ro']), worker: mounting(['/m']), server: mounting(['/m', '/conf:ro']) });
+  assert.deepEqual(
+    ['web', 'worker', 'server'].map((name) => c.shown(name)),
+    Array(3).fill('running on h3'),
+  );
+  await c.deploy('apart', mounting(['/m'], on('h1')));
+  assert.equal(c.shown('apart'), 'running on h1');
+});
+
+test('host paths: a job follows the service whose data it works on', async () => {
+  const { hosts, c } = await withData();
+  await c.deploy('dump', mounting(['/d'], JOB));
+  assert.equal(c.shown('dump'), 'running on h2');
+  await c.remove('dump');
+  hosts.put('files', ['h1:/d']);
+  await c.deploy('db', mounting(['/d'], on('h1')));
+  await c.deploy('dump', mounting(['/d'], JOB));
+  assert.equal(c.shown('dump'), 'running on h1');
+});
+
+test('host paths: each slot returns to the folder with its number', async () => {
+  const hosts = await Hosts.start();
+  hosts.put('files', ['h3:/d1', 'h1:/d2']);
+  await hosts.cluster.deploy('db', mounting(['/d{{.Task.Slot}}:create'], { mode: { replicated: { replicas: 2 } } }));
+  assert.equal(hosts.cluster.shown('db'), 'running on h3, running on h1');
+});
+
+test('host paths: a task fails over if other nodes have the same files', async () => {
+  const setUps: Record<string, (hosts: Hosts) => Record<string, string> | void> = {
+    'a network file system': (hosts) => hosts.put('files', everywhere('/d'), { shared: true }),
+    'one that h2 exports': (hosts) => hosts.put('files', ['h1:/d', 'h3:/d'], { shared: true }),
+    'a single file': (hosts) => hosts.put('file', everywhere('/d')),
+    'a socket': (hosts) => hosts.put('special', everywhere('/d')),
+    'the label': () => ({ [SHARED_PATHS_LABEL]: '/mnt, /d' }),
+  };
+  for (const [name, setUp] of Object.entries(setUps)) {
+    const hosts = await Hosts.start();
+    const c = hosts.cluster;
+    hosts.put('files', everywhere('/d'));
+    const labels = setUp(hosts) ?? {};
+    for (const node of ['h1', 'h3']) await c.setSpec(node, { availability: 'pause' });
+    await c.deploy('db', mounting(['/d'], { labels }));
+    for (const node of ['h1', 'h3']) await c.setSpec(node, {});
+    await c.setDown('h2');
+    assert.equal(c.shown('db'), 'running on h1', name);
+    await c.setSpec('h1', { availability: 'drain' });
+    assert.equal(c.shown('db'), 'running on h3', name);
+  }
+});
+
+test('host paths: the label ends a wait', async () => {
+  const { c } = await withData();
+  await c.setDown('h2');
+  await c.deploy('db', mounting(['/d'], { labels: { [SHARED_PATHS_LABEL]: '/' } }));
+  assert.equal(c.shown('db'), 'running on h1');
+});
+
+test('host paths: a node that has only the mount point of a network file system gets no task', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', everywhere('/d'), { shared: true });
+  await c.deploy('db', mounting(['/d']));
+  assert.equal(c.shown('db'), 'running on h1');
+  await c.remove('db');
+  hosts.put('empty', ['h1:/d', 'h2:/d']);
+  await c.setDown('h1').then(() => c.setUp('h1'));
+  await c.deploy('db', mounting(['/d']));
+  assert.equal(c.shown('db'), 'running on h3');
+});
+
+test('host paths: a task does not leave its volume for a path, nor its folder with a volume', async () => {
+  const { hosts, c } = await withData(['/d', 'data']);
+  assert.throws(() => planMove(c.view, c.volume('data'), 'h1'), /cannot run there: the data in \/d is on h2/);
+  hosts.put('file', ['h1:/conf']);
+  await c.deploy('db', mounting(['/conf:ro', 'data']));
+  assert.equal(c.shown('db'), 'running on h2, pending: awaits_path');
+  assert.match(c.task('db').status.err, /does not exist on h2: \/conf\. Node h1 has it/);
+});
+
+test('host paths: tasks may try a node that is old or silent', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  await hosts.setLevel('h2', HOST_PATHS_LEVEL - 1);
+  hosts.silent.add('h3');
+  await c.deploy('web', mounting(['/d'], { mode: { replicated: { replicas: 2 } } }));
+  await c.settle(limits.host_path_answer_ms);
+  assert.equal(c.shown('web'), 'running on h2, running on h3');
+});
+
+test('host paths: an upgrade restarts nothing, and records where tasks run', async () => {
+  const hosts = await Hosts.start(HOST_PATHS_LEVEL - 1);
+  const c = hosts.cluster;
+  hosts.put('files', everywhere('/d'));
+  await c.deployAll({ a: mounting(['/d']), b: mounting(['/d']) });
+  const before = [...c.view.tasks.values()];
+  assert.deepEqual([c.shown('b'), hosts.questions], ['running on h2', 0]);
+  await c.change({
+    action: 'update',
+    kind: 'cluster',
+    object: { ...c.view.cluster()!, feature_level: HOST_PATHS_LEVEL },
+  });
+  assert.deepEqual([...c.view.tasks.values()], before);
+  await c.remove('b');
+  await c.deploy('b', mounting(['/d']));
+  assert.equal(c.shown('b'), 'running on h2');
+});
+
+test('host paths: the record of a deleted folder goes, and then nobody is asked any more', async () => {
+  const { hosts, c } = await withData();
+  await c.remove('db');
+  hosts.put('missing', ['h2:/d']);
+  await c.settle(limits.host_path_recheck_ms);
+  assert.deepEqual(
+    [...c.view.nodes.values()].flatMap(({ host_paths }) => host_paths),
+    [],
+  );
+  const { questions } = hosts;
+  await c.settle(3_600_000);
+  assert.equal(hosts.questions, questions);
+});

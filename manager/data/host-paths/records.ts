@@ -1,0 +1,126 @@
+/** Decides what `Node.host_paths` should say, from the tasks and from the answers of the nodes. Pure. */
+import { limits } from '../../../lib/limits.js';
+import { bindsOf, followsData } from '../../../model/host-paths/binds.js';
+import { UNKNOWN, type PathFinding } from '../../../model/host-paths/calls.js';
+import { askedAfterFor, entryOf, isBare, isSettled } from '../../../model/host-paths/entries.js';
+import { taskReason } from '../../../model/reasons.js';
+import { isTerminal, isWanted } from '../../../model/task/state.js';
+import type { HostPath, Node, Task } from '../../../proto/types.js';
+import { hasStarted } from '../../rules/volumes/find.js';
+import { lastWriter } from '../../rules/volumes/host-path-homes.js';
+import { causeOf } from '../../rules/volumes/host-path-terms.js';
+import type { StoreView } from '../../store/types.js';
+
+export interface Need {
+  /** The latest cause among the tasks that mount the path. */
+  specVersion: number;
+  /** One of them waits for its paths. */
+  isAwaited: boolean;
+}
+
+/** Says that a task has written to a path. With a `service`, the data there is that service's. */
+interface Write {
+  path: string;
+  service: string | undefined;
+}
+
+/** What the tasks in the store say about paths. */
+export class Usage {
+  readonly #view: StoreView;
+  /** By the id of the one node that matters, or "" for all, and then by path. */
+  readonly #needs = new Map<string, Map<string, Need>>();
+  /** By the id of the node. */
+  readonly #writes = new Map<string, Write[]>();
+  /** By path, and then by the name of a service that has its data on one node: the id of that node. */
+  readonly #homes = new Map<string, Map<string, string>>();
+
+  constructor(view: StoreView) {
+    this.#view = view;
+  }
+
+  add(task: Task): void {
+    const service = this.#view.services.get(task.service_id);
+    for (const bind of bindsOf(task)) {
+      const { path } = bind;
+      if (isWanted(task)) this.#need(task, path);
+      if (!bind.writes || !hasStarted(task)) continue;
+      const isBound = service !== undefined && followsData(service.spec, bind, task);
+      // An older task must not bring back a record that was dropped.
+      const counts = isBound ? lastWriter(this.#view, service, path) === task : !isTerminal(task.status.state);
+      if (!counts) continue;
+      const name = isBound || isWanted(task) ? service?.spec.name : undefined;
+      inner(this.#writes, task.node_id, () => []).push({ path, service: name });
+      if (isBound) inner(this.#homes, path, () => new Map()).set(task.service_name, task.node_id);
+    }
+  }
+
+  /** Returns the paths that the node must be asked about. */
+  needsOf({ id }: Node): Map<string, Need> {
+    const needs = new Map(this.#needs.get(''));
+    for (const [path, need] of this.#needs.get(id) ?? []) needs.set(path, merged(need, needs.get(path)));
+    return needs;
+  }
+
+  /** Returns the node's entries. `answers`: what it has just said, if it was asked. */
+  entriesOf(node: Node, answers: ReadonlyMap<string, PathFinding> = new Map()): HostPath[] {
+    const needs = this.needsOf(node);
+    const entries = new Map(node.host_paths.map((entry) => [entry.path, entry]));
+    for (const [path, answer] of answers)
+      entries.set(path, answered(node, path, answer, needs.get(path)?.specVersion ?? 0));
+    for (const { path, service } of this.#writes.get(node.id) ?? []) {
+      const entry = entries.get(path) ?? blank(path);
+      const isNew = service !== undefined && !entry.services.includes(service);
+      entries.set(path, { ...entry, written: true, services: isNew ? [...entry.services, service] : entry.services });
+    }
+    const all = [...entries.values()].map((entry) => ({ ...entry, services: this.#servicesOf(node, entry) }));
+    const hasService = ({ services }: HostPath): boolean => services.some((name) => this.#view.services.byName(name));
+    const unused = all.filter(
+      (entry) => !needs.has(entry.path) && entry.written && (!isBare(entry) || hasService(entry)),
+    );
+    unused.sort((a, b) => Number(hasService(b)) - Number(hasService(a)));
+    return [...all.filter(({ path }) => needs.has(path)), ...unused.slice(0, limits.host_paths_unused_max)].sort(
+      (a, b) => (a.path < b.path ? -1 : 1),
+    );
+  }
+
+  #need(task: Task, path: string): void {
+    const reason = taskReason(task.status);
+    const need = {
+      specVersion: causeOf(task, this.#view),
+      isAwaited: reason === 'awaits_path' || reason === 'awaits_volume',
+    };
+    const needs = inner(this.#needs, task.slot === 0 ? task.node_id : '', () => new Map<string, Need>());
+    needs.set(path, merged(need, needs.get(path)));
+  }
+
+  /** Leaves out the services that have moved to another node, and the oldest of those that were removed. */
+  #servicesOf({ id }: Node, { path, services }: HostPath): string[] {
+    const here = services.filter((name) => (this.#homes.get(path)?.get(name) ?? id) === id);
+    const forgotten = here
+      .filter((name) => !this.#view.services.byName(name))
+      .slice(0, -limits.volume_former_services_max);
+    return here.filter((name) => !forgotten.includes(name));
+  }
+}
+
+function inner<Value>(map: Map<string, Value>, key: string, make: () => Value): Value {
+  const value = map.get(key) ?? make();
+  map.set(key, value);
+  return value;
+}
+
+const merged = (one: Need, other: Need | undefined): Need => ({
+  specVersion: Math.max(one.specVersion, other?.specVersion ?? 0),
+  isAwaited: one.isAwaited || (other?.isAwaited ?? false),
+});
+
+const blank = (path: string): HostPath => ({ path, ...UNKNOWN, written: false, services: [], asked_after: 0 });
+
+/** Without an answer, the last one stays. But a folder that a task writes to may have been filled since. */
+export function answered(node: Node, path: string, answer: PathFinding, specVersion: number): HostPath {
+  const last = entryOf(node, path) ?? blank(path);
+  const kept: Partial<PathFinding> = last.written && isBare(last) ? { content: 'files' } : {};
+  const entry = { ...last, ...(answer.content === 'unknown' ? kept : answer) };
+  const asked_after = isSettled(entry) ? 0 : Math.max(last.asked_after, askedAfterFor(node, specVersion));
+  return { ...entry, asked_after };
+}

@@ -1,0 +1,60 @@
+/** Asks a node about its volumes, in the way that its version supports. */
+import { isShared, type EngineVolume } from '../../../engine/archives/volume-folder.js';
+import type { Clock } from '../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { inTime } from '../../../lib/within.js';
+import type { TaskContainers } from '../../../model/cluster-api.js';
+import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { nodeEngine } from '../../access/tunnels/node-engine.js';
+import type { Answer } from './answer.js';
+
+export type Question = RequestOf<'volume-survey'> & { names: string[] };
+
+/** Rejects if the node does not answer in time. */
+export type AskNode = (nodeId: string, question: Question, signal: AbortSignal) => Promise<Answer>;
+
+interface Options {
+  callNode: CallNode;
+  clock: Clock;
+}
+
+/** Throws NODE_TOO_OLD, and the errors of the call. */
+export async function surveyNode({ callNode, clock }: Options, ...call: Parameters<AskNode>): Promise<Answer> {
+  const [nodeId, question, signal] = call;
+  const began = clock.now();
+  const { found, now = began } = await callNode(nodeId, 'volume-survey', question, { signal });
+  const corrected = found.map(([name, finding]): [string, VolumeFinding] => [
+    name,
+    { ...finding, modified: finding.modified && finding.modified + began - now },
+  ]);
+  return { nodeId, found: new Map(corrected) };
+}
+
+export function askNode(options: Options & { dial: TaskContainers['dial'] }): AskNode {
+  const { clock, dial } = options;
+  /** The engine tells which volumes exist, but not what is in them. */
+  const askEngine: AskNode = async (nodeId, { names }, signal) => {
+    const { engine, close } = nodeEngine(() => dial(nodeId, signal));
+    const found = new Map<string, VolumeFinding>();
+    try {
+      for (const name of names) {
+        const volume = await engine.find<EngineVolume>(`/volumes/${encodeURIComponent(name)}`, { signal });
+        if (volume) found.set(name, { shared: isShared(volume), empty: false, modified: 0 });
+      }
+    } finally {
+      close();
+    }
+    return { nodeId, found };
+  };
+  const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+  return (nodeId, question, callers) =>
+    inTime(clock, { ms: limits.volume_survey_ms, late, signal: callers }, (signal) =>
+      surveyNode(options, nodeId, question, signal).catch((error: unknown) => {
+        if (hasCode(error, 'NODE_TOO_OLD')) return askEngine(nodeId, question, signal);
+        throw error;
+      }),
+    );
+}

@@ -1,0 +1,131 @@
+/** What the records of a name say after a user has chosen one copy, with `swarm volume use`. Pure. */
+import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { graceOf } from '../../../model/service/defaults.js';
+import {
+  copyOn,
+  decided,
+  isFollowed,
+  isOfReplica,
+  isReturned,
+  stale,
+  withCopiesOf,
+  withCopy,
+  withoutTrueCopy,
+  withTrueCopy,
+  type Fate,
+} from '../../../model/volume/copies.js';
+import { makeBackupChoice } from '../../../proto/blank.js';
+import type { Volume } from '../../../proto/types.js';
+import { isLost } from '../../rules/tasks/task.js';
+import { formerRecordOf, resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
+import { checkIdle } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
+
+/** `nodeId`: "" for an empty volume. `mark`: the one that the copy has now, if it got a new one. */
+export interface Choice {
+  nodeId: string;
+  mark?: string;
+}
+
+/**
+ * Returns the record that the choice concerns. Replicas that have always had their own copies have one for each node, and
+ * then the node says which. Throws as `resolveVolume`, and VOLUME_NO_COPY.
+ */
+export function recordToChooseIn(view: StoreView, ref: string, nodeId: string): Volume {
+  const records = [...view.volumes.byName(ref)];
+  if (nodeId === '' || records.length < 2 || records.some(isFollowed)) return resolveVolume(view, ref);
+  const there = records.find(({ node_id, has_data }) => node_id === nodeId && has_data);
+  if (!there) throw swarmError('VOLUME_NO_COPY', { name: ref, node: shownNode(view, nodeId) });
+  return there;
+}
+
+/** Whether the choice of this node only confirms the true copy. */
+export const keepsCopy = ({ node_id, missing }: Volume, nodeId: string): boolean =>
+  nodeId !== '' && nodeId === node_id && missing === 'present';
+
+/** Throws VOLUME_BUSY, VOLUME_UNBOUND and VOLUME_TAKEN. */
+export function checkChoice(view: StoreView, stored: Volume, nodeId: string): void {
+  const volume = withReplicas(view, stored, nodeId);
+  const { name, spread_services, shared, operation } = volume;
+  // A backup only reads the true copy, and one begins by itself after the restore that has caused a split.
+  if (operation?.kind !== 'backup' || !keepsCopy(volume, nodeId)) checkIdle(volume);
+  if (shared || isOfReplica(volume)) throw swarmError('VOLUME_UNBOUND', { name });
+  const rival = rivalOf(view, volume, nodeId);
+  if (rival?.in_use && !(isOfReplica(rival) && spread_services.length > 0))
+    throw swarmError('VOLUME_TAKEN', { name, node: shownNode(view, nodeId), id: rival.id });
+  if (rival) checkIdle(rival);
+}
+
+/** Returns all records that change. */
+export function recordsAfter(view: StoreView, stored: Volume, choice: Choice, now: Millis): Volume[] {
+  const { nodeId } = choice;
+  const time = rfc3339(now);
+  // Two records must not claim the same data.
+  const rival = rivalOf(view, stored, nodeId);
+  const unused = isAmongReplicas(view, stored, nodeId) ? othersOf(view, stored).filter(isUnusedCopy) : [];
+  const gathered = unused.reduce((each, other) => withCopiesOf(each, other, stale(time), time), stored);
+  const next = chosen(view, withReplicas(view, gathered, nodeId), choice, now);
+  const origin = rival ?? view.volumes.get(copyOn(stored, nodeId)?.former_id ?? '');
+  return [
+    nodeId === stored.node_id ? next : withBackupsOf(view, origin, next, stored),
+    ...(rival ? [withoutTrueCopy(rival, time)] : []),
+    ...unused.map((other) => ({ ...withoutTrueCopy(other, time), copies: [] })),
+  ];
+}
+
+const othersOf = (view: StoreView, { id, name }: Volume): Volume[] =>
+  [...view.volumes.byName(name)].filter((other) => other.id !== id);
+
+/** Returns another record whose true copy is the one that the node has under this name. */
+const rivalOf = (view: StoreView, volume: Volume, nodeId: string): Volume | undefined =>
+  othersOf(view, volume).find(({ node_id }) => nodeId !== '' && node_id === nodeId);
+
+const isUnusedCopy = ({ node_id, in_use, operation, shared }: Volume): boolean =>
+  node_id !== '' && !in_use && !operation && !shared;
+
+/** Whether the user chooses the copy of one replica, and no service has ever been bound to any. */
+const isAmongReplicas = (view: StoreView, volume: Volume, nodeId: string): boolean =>
+  nodeId !== '' && nodeId === volume.node_id && ![...view.volumes.byName(volume.name)].some(isFollowed);
+
+/** Makes it the copy to which the services return, with one replica or with `x-shared`. */
+function withReplicas(view: StoreView, volume: Volume, nodeId: string): Volume {
+  if (!isAmongReplicas(view, volume, nodeId)) return volume;
+  const specs = [...view.tasks.byVolume(volume.name)].flatMap((task) => view.services.get(task.service_id)?.spec ?? []);
+  const names = new Set(specs.filter(({ mode }) => mode.replicated).map(({ name }) => name));
+  return { ...volume, spread_services: [...names].slice(-limits.volume_former_services_max) };
+}
+
+function chosen(view: StoreView, volume: Volume, choice: Choice, now: Millis): Volume {
+  const { nodeId, mark = volume.mark } = choice;
+  /** The user gives up what a task writes while it is stopped, but not what one writes that nobody can stop. */
+  const givenUp = (node_id: string): Fate => {
+    const tasks = tasksOn(view, { ...volume, node_id }).filter((task) => !isLost(task, view));
+    const stop = tasks.length > 0 ? graceOf(tasks.map(({ spec }) => spec)) + limits.volume_stop_ms : 0;
+    return stale(rfc3339(now + stop));
+  };
+  const returned = copyOn(volume, nodeId);
+  // A host that has joined again has left nothing on the node that it was.
+  const isLeft = view.nodes.get(volume.node_id) !== undefined && !(returned && isReturned(volume, returned));
+  const succession = { ...choice, leaves: givenUp(volume.node_id), now: rfc3339(now) };
+  const next: Volume =
+    nodeId === volume.node_id
+      ? { ...volume, mark, missing: 'present' }
+      : { ...withTrueCopy({ ...volume, has_data: volume.has_data && isLeft }, succession), has_data: nodeId !== '' };
+  const copies = next.copies.map((copy) => (copy.state === 'stale' ? copy : { ...copy, ...givenUp(copy.node_id) }));
+  return decided({ ...next, copies });
+}
+
+/**
+ * The copy of a replica was backed up under its own record, `origin`. Until the next backup, a restore must take that
+ * one, and not one of the copy that the user has given up.
+ */
+function withBackupsOf(view: StoreView, origin: Volume | undefined, next: Volume, before: Volume): Volume {
+  const former = formerRecordOf(view, before);
+  const left = former && copyOn(next, before.node_id);
+  const volume = left ? withCopy(next, { ...left, former_id: former.id }) : next;
+  const [target, snapshot] = [origin?.policy.backup?.target, origin?.backup_status.last_snapshot];
+  const restored = origin && target && snapshot ? makeBackupChoice({ target, snapshot, volume_id: origin.id }) : null;
+  return restored || former ? { ...volume, backup_status: { ...volume.backup_status, restored } } : volume;
+}

@@ -1,0 +1,58 @@
+import type { Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import type { Random } from '../../../lib/random.js';
+import { taskName } from '../../../model/task/name.js';
+import { moveWarnings } from '../../../model/warnings/volume-move.js';
+import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
+import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
+import type { Volume } from '../../../proto/types.js';
+import { resolveNode } from '../../rules/objects/resolve.js';
+import { resolveVolume, shownNode } from '../../rules/volumes/find.js';
+import { checkFree, updated, withOperation } from '../../rules/volumes/operation.js';
+import type { Store, StoreView } from '../../store/types.js';
+import { planMove } from './move-plan.js';
+
+/** Stores a move, which the leader then carries out. If such a move is under way, it changes nothing. */
+export async function moveVolume(
+  { store, clock, random }: { store: Store; clock: Clock; random: Random },
+  { ref, node, max_pause }: MoveVolumeRequest,
+): Promise<Volume> {
+  if (max_pause < 0)
+    throw swarmError('INVALID_FIELD', { field: 'max_pause', value: max_pause, expected: 'it must not be negative' });
+  let answer = resolveVolume(store.view, ref);
+  await store.update((view) => {
+    answer = resolveVolume(view, ref);
+    const nodeId = node === '' ? '' : resolveNode(view, node).id;
+    if (isMovingTo(answer, nodeId)) return [];
+    checkFree(answer);
+    const { volumes, nodeId: node_id } = planMove(view, answer, nodeId);
+    const wish = { id: newId(random), kind: 'move' as const, node_id, max_pause, volumes: volumes.map(({ id }) => id) };
+    const moving = volumes.map((volume) => withOperation(volume, wish, clock.now()));
+    answer = moving[0] ?? answer;
+    return moving.map(updated);
+  });
+  return answer;
+}
+
+/** Returns what `moveVolume` would move, to where, and what would stay behind. */
+export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): MovePreview {
+  const volume = resolveVolume(view, ref);
+  const asked = node === '' ? '' : resolveNode(view, node).id;
+  const isUnderWay = isMovingTo(volume, asked);
+  if (!isUnderWay) checkFree(volume);
+  const { nodeId, volumes, followers } = planMove(view, volume, (isUnderWay && volume.operation?.node_id) || asked);
+  const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
+  const tasks = followers.map(({ task }) => task);
+  const move = { to: asked || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
+  return {
+    to_node: to,
+    volumes: volumes.map(({ name }) => name),
+    tasks: followers.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
+    warnings: from ? moveWarnings({ ...move, from }) : [],
+  };
+}
+
+/** `nodeId` "": to any node. */
+const isMovingTo = ({ operation }: Volume, nodeId: string): boolean =>
+  operation?.kind === 'move' && [operation.node_id, ''].includes(nodeId);

@@ -1,0 +1,106 @@
+/** What a node is asked about all its volumes, and what follows from its answer. Pure. */
+import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import { copyOn, isFollowed, isReturned } from '../../../model/volume/copies.js';
+import { makeVolume, sameMessage } from '../../../proto/objects.js';
+import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import { freeId, shownNode, tasksOn } from '../../rules/volumes/find.js';
+import { isRelocating } from '../../rules/volumes/needs.js';
+import { updated } from '../../rules/volumes/operation.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import { isAsAsked, isUnclaimed, namesOn, suits, withAnswer, type Answer } from './answer.js';
+import type { Question } from './ask-node.js';
+
+/** `reads`: the node looks for late writes in its stale copies, which may take seconds. */
+export function questionFor(volumes: readonly Volume[], nodeId: string, { reads }: { reads: boolean }): Question {
+  const names = [...new Set(volumes.flatMap((volume) => namesOn(volume, nodeId)))];
+  const stale = volumes.flatMap(({ name, copies }) =>
+    copies.flatMap((copy) => (copy.node_id === nodeId && copy.state === 'stale' ? copy.name || name : [])),
+  );
+  return { names, unread: names.filter((name) => !reads || !stale.includes(name)), marked: true };
+}
+
+/** Whether the node has a true copy that a service needs, and that no running task has. */
+export const isAtRestOn = (view: StoreView, volume: Volume, nodeId: string): boolean =>
+  volume.node_id === nodeId &&
+  volume.in_use &&
+  volume.has_data &&
+  isFollowed(volume) &&
+  !tasksOn(view, volume).some(({ status }) => status.state === 'running');
+
+/**
+ * Returns the copies whose marks must go. A store from an earlier backup takes one of them for the true copy, and must
+ * see that it is not. A copy that a survey has found keeps its mark until a user has decided.
+ */
+export function outdatedMarks(volume: Volume): VolumeCopy[] {
+  if (volume.survey !== 'done' || isRelocating(volume)) return [];
+  const isReplaced = ({ state, cause }: VolumeCopy): boolean =>
+    state === 'stale' || (state === 'split' && cause !== 'found' && cause !== 'written');
+  return volume.copies.filter((copy) => copy.mark !== '' && isReplaced(copy) && !isReturned(volume, copy));
+}
+
+export type Marking = RequestOf<'volume-mark'>;
+
+/** Each marking names the mark that it replaces, so one that comes late cannot undo a user's choice. */
+export function markingsOn(volumes: readonly Volume[], { nodeId, found }: Answer, newMark: () => string): Marking[] {
+  return volumes.flatMap((volume): Marking[] => {
+    const { name, node_id, mark, has_data, missing, survey } = volume;
+    const present = found.get(name)?.mark;
+    if (outdatedMarks(volume).some((copy) => copy.node_id === nodeId && copy.mark === present) && present)
+      return [{ name, mark: '', replaces: present }];
+    const isSettled = has_data && missing === 'present' && survey === 'done' && isFollowed(volume);
+    const lacksMark = node_id === nodeId && mark === '' && present === '';
+    return isSettled && lacksMark ? [{ name, mark: newMark(), replaces: '' }] : [];
+  });
+}
+
+interface Taken {
+  answer: Answer;
+  /** The records when the node was asked, by their ids. */
+  asked: ReadonlyMap<string, Volume>;
+  /** RFC 3339. */
+  now: string;
+}
+
+/** Returns the changes for the records of a name. Undefined: they have changed since, so the node must be asked again. */
+export function takeAnswer(view: StoreView, name: string, { answer, asked, now }: Taken): StoreChange[] | undefined {
+  const { nodeId, found } = answer;
+  const records = [...view.volumes.byName(name)];
+  // The volume surveyor asks all nodes itself.
+  if (records.some(({ survey, awaited_nodes }) => survey === 'after_recovery' || awaited_nodes.length > 0)) return [];
+  const isKnownThere = (volume: Volume): boolean =>
+    volume.node_id === nodeId || volume.copies.some(({ node_id }) => node_id === nodeId);
+  const concerned = records.filter((volume) => isKnownThere(volume) || found.has(name));
+  const isCurrent = (volume: Volume): boolean =>
+    volume.survey === 'done' && !isRelocating(volume) && isAsAsked(volume, asked.get(volume.id), nodeId);
+  if (!concerned.every(isCurrent)) return undefined;
+  const mark = found.get(name)?.mark ?? '';
+  const owner = ownerOf(view, records, nodeId, mark);
+  const changes = concerned.flatMap((volume) => {
+    if (!isKnownThere(volume) && volume !== owner) return [];
+    const next = withAnswer(view, volume, answer, now);
+    // A survey of all nodes gives a record its first true copy.
+    const isFirst = volume.node_id === '' && !copyOn(volume, nodeId) && copyOn(next, nodeId);
+    return sameMessage(volume, next) ? [] : [updated(isFirst ? { ...volume, survey: 'due' } : next)];
+  });
+  return owner || mark === '' ? changes : [...changes, ...recordFor(view, name, answer)];
+}
+
+/** Returns the record to which a copy on the node belongs, if no record knows it yet. */
+function ownerOf(view: StoreView, records: readonly Volume[], nodeId: string, mark: string): Volume | undefined {
+  const followed = records.filter(isFollowed);
+  return (
+    followed.find((volume) => mark !== '' && volume.mark === mark) ??
+    followed.find((volume) => suits(view, volume, nodeId)) ??
+    followed[0]
+  );
+}
+
+/** A service that is deployed again must find the data that it had, although a restored store has never heard of it. */
+function recordFor(view: StoreView, name: string, { nodeId, found }: Answer): StoreChange[] {
+  const { mark = '', empty = true } = found.get(name) ?? {};
+  const isTaken = (id: string): boolean => view.volumes.get(id) !== undefined;
+  const id = isTaken(name) ? freeId(`${name}@${shownNode(view, nodeId)}`, isTaken) : name;
+  if (empty || !isUnclaimed(view, makeVolume({ id, name }), nodeId)) return [];
+  const object = makeVolume({ id, name, node_id: nodeId, generation: 1, has_data: true, mark });
+  return [{ action: 'create', kind: 'volume', object }];
+}

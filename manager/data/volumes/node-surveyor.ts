@@ -1,0 +1,183 @@
+/**
+ * The node surveyor: compares the records of volumes with what a node has, whenever that may have changed unseen. So it
+ * asks each node that returns or joins, and a new leader asks all of them.
+ *
+ * - Owns: `missing` of a volume; the marks of copies at rest; `unsurveyed_nodes` of the cluster.
+ * - Watches: nodes; volumes; tasks with volumes.
+ * - Writes: these fields; copies that are gone, unknown or written; records for marked volumes that have none.
+ * - Never: makes another copy the true one; changes the files of a volume.
+ */
+import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { hasCode, messageOf, SwarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import { mayBeReproducible } from '../../../model/project/mounts.js';
+import { isTerminal } from '../../../model/task/state.js';
+import { tracksVolumes } from '../../../model/volume/binding.js';
+import { isFollowed } from '../../../model/volume/copies.js';
+import { volumeNamesOf } from '../../../model/volume/names.js';
+import type { Node, Task, Volume } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { nodeLevel } from '../../rules/objects/levels.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import type { Answer } from './answer.js';
+import type { AskNode } from './ask-node.js';
+import { isAtRestOn, markingsOn, outdatedMarks, questionFor, takeAnswer, type Marking } from './node-survey.js';
+import { canBeAsked } from './survey.js';
+
+/** The agents of a dead manager have found another one by then. */
+const AFTER_ELECTION_MS: Millis = 5000;
+const ASK_AGAIN_MS: Millis = 5000;
+
+/** Its keys are ids of nodes. */
+export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNode: CallNode }> {
+  readonly name = 'node-surveyor';
+  protected override readonly concurrency = 8;
+  /** When each node last read the files of its stale copies, by the monotonic clock. Without an entry, it must. */
+  readonly #readAt = new Map<string, Millis>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#readAt.clear();
+  }
+
+  /** Asks the node soon, also about the files of its stale copies. */
+  survey(nodeId: string): void {
+    this.#readAt.delete(nodeId);
+    this.enqueue(nodeId);
+  }
+
+  protected async reconcile(nodeId: string): Promise<void> {
+    const { store, clock, log } = this.options;
+    const node = store.view.nodes.get(nodeId);
+    if (!node || !canBeAsked(node) || !isNeeded(store.view)) return void this.#readAt.delete(nodeId);
+    const reads = clock.monotonic() - (this.#readAt.get(nodeId) ?? -Infinity) >= limits.volume_recheck_ms;
+    if (reads) this.#readAt.set(nodeId, clock.monotonic());
+    try {
+      if (!(await this.#compare(nodeId, reads))) this.#askAgain(nodeId);
+    } catch (error) {
+      if (!(error instanceof SwarmError)) throw error;
+      if (this.jobs.signal.aborted) return;
+      log.debug({ loop: this.name, node: nodeId, reason: messageOf(error) }, 'a node has not told its volumes');
+      this.#askAgain(nodeId);
+    }
+    // No container keeps anybody from removing such a volume, and no task would notice it.
+    const isWatched = [...store.view.volumes.values()].some((volume) => isAtRestOn(store.view, volume, nodeId));
+    this.enqueueAfter(nodeId, isWatched ? limits.volume_watch_ms : limits.volume_recheck_ms);
+  }
+  #askAgain(nodeId: string): void {
+    this.#readAt.delete(nodeId);
+    this.enqueueAfter(nodeId, ASK_AGAIN_MS);
+  }
+
+  /** Returns false if a record has changed meanwhile, so that the answer says nothing about it. */
+  async #compare(nodeId: string, reads: boolean): Promise<boolean> {
+    const { store, clock, ask } = this.options;
+    const asked = new Map([...store.view.volumes.values()].map((volume) => [volume.id, volume]));
+    const question = questionFor([...asked.values()], nodeId, { reads });
+    const answer = await this.#withMarks(await ask(nodeId, question, this.jobs.signal), [...asked.values()]);
+    const outdated = new Set<string>();
+    for (const name of new Set([...[...asked.values()].map((volume) => volume.name), ...answer.found.keys()])) {
+      const take = (view: StoreView) => takeAnswer(view, name, { answer, asked, now: rfc3339(clock.now()) });
+      if (take(store.view)?.length === 0) continue;
+      await store.update((view) => {
+        const changes = take(view);
+        if (!changes) outdated.add(name);
+        return changes ?? [];
+      });
+    }
+    const isWhole = outdated.size === 0;
+    if (isWhole && store.view.cluster()?.unsurveyed_nodes.includes(nodeId))
+      await store.update((view) => noteSurveyed(view, nodeId));
+    return isWhole;
+  }
+
+  /** Marks true copies that have no mark, and takes it from replaced ones. Returns what the node has after that. */
+  async #withMarks(answer: Answer, volumes: readonly Volume[]): Promise<Answer> {
+    const found = new Map(answer.found);
+    for (const marking of markingsOn(volumes, answer, () => newId(this.options.random))) {
+      const finding = found.get(marking.name);
+      if (finding) found.set(marking.name, { ...finding, ...(await this.#mark(answer.nodeId, marking)) });
+    }
+    return { ...answer, found };
+  }
+  async #mark(nodeId: string, marking: Marking): Promise<{ mark?: string }> {
+    const { callNode, log } = this.options;
+    try {
+      return await callNode(nodeId, 'volume-mark', marking, { signal: this.jobs.signal });
+    } catch (error) {
+      // What the node has said about its other volumes counts also if its disk is full.
+      if (!hasCode(error, 'FILE_UNWRITABLE')) throw error;
+      log.warn({ node: nodeId, volume: marking.name, reason: messageOf(error) }, 'cannot mark a volume');
+      return {};
+    }
+  }
+
+  protected enqueueAll(): void {
+    const { view } = this.options.store;
+    if (isNeeded(view)) for (const { id } of view.nodes.values()) this.enqueueAfter(id, AFTER_ELECTION_MS);
+  }
+  protected readonly watches: Watches = {
+    node: (event) => {
+      const old = event.action === 'update' ? event.old : undefined;
+      if (event.action !== 'remove' && hasReturned(event.object, old)) this.survey(event.object.id);
+    },
+    task: (event) => {
+      if (event.action !== 'update') return;
+      const [{ status, node_id }, before] = [event.object, event.old.status];
+      if (before.state !== status.state) this.#noteTask(event.object);
+      // Its service may be gone, and then only a survey gives the volume a record.
+      if (before.written_volumes.length < status.written_volumes.length) this.enqueue(node_id);
+    },
+    volume: (event) => event.action === 'update' && this.#noteVolume(event.object, event.old),
+  };
+
+  /** A task that ends may have found its volume missing, or have written to another copy than the true one. */
+  #noteTask(task: Task): void {
+    const { view } = this.options.store;
+    const { node_id: nodeId, status } = task;
+    const volumes = volumeNamesOf(task).flatMap((name) => [...view.volumes.byName(name)].filter(isFollowed));
+    const own = volumes.filter(({ node_id }) => node_id === nodeId);
+    if (nodeId === '' || volumes.length === 0) return;
+    if (!isTerminal(status.state))
+      return void (own.some(({ missing }) => missing !== 'present') && this.enqueue(nodeId));
+    if (own.length < volumes.length) this.survey(nodeId);
+    else if (task.running_since === '') this.enqueue(nodeId);
+    else this.enqueueAfter(nodeId, limits.volume_watch_ms);
+  }
+
+  #noteVolume(volume: Volume, old: Volume): void {
+    const { view } = this.options.store;
+    const { node_id, survey, operation, history } = volume;
+    const lacksMark = (each: Volume): boolean =>
+      each.mark === '' && each.has_data && isFollowed(each) && each.survey === 'done';
+    // A user has ended the survey, so some nodes may never have been asked.
+    if (old.awaited_nodes.length > 0 && survey === 'done') for (const { id } of view.nodes.values()) this.survey(id);
+    if (old.node_id !== node_id && old.node_id !== '') this.survey(old.node_id);
+    if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.enqueue(node_id);
+    if (old.operation && !operation && history.at(-1)?.state !== 'succeeded')
+      for (const id of [node_id, old.operation.node_id]) this.survey(id);
+    const before = outdatedMarks(old).map((copy) => copy.mark);
+    for (const copy of outdatedMarks(volume)) if (!before.includes(copy.mark)) this.enqueue(copy.node_id);
+  }
+}
+
+/** A cluster without volumes asks nobody. */
+function isNeeded(view: StoreView): boolean {
+  if (!tracksVolumes(view.cluster())) return false;
+  if (view.volumes.size > 0 || (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0) return true;
+  return [...view.tasks.values()].some(({ spec }) => spec.container_spec.project_mounts.some(mayBeReproducible));
+}
+
+/** An upgraded node can keep marks. */
+const hasReturned = (node: Node, old: Node | undefined): boolean =>
+  canBeAsked(node) && (!old || !canBeAsked(old) || nodeLevel(old) !== nodeLevel(node));
+
+function noteSurveyed(view: StoreView, nodeId: string): StoreChange[] {
+  const cluster = view.cluster();
+  if (!cluster?.unsurveyed_nodes.includes(nodeId)) return [];
+  const unsurveyed_nodes = cluster.unsurveyed_nodes.filter((id) => id !== nodeId && view.nodes.get(id));
+  return [{ action: 'update', kind: 'cluster', object: { ...cluster, unsurveyed_nodes } }];
+}

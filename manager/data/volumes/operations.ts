@@ -1,0 +1,116 @@
+/**
+ * Carries out the operations on volumes: moves, backups and restores.
+ *
+ * - Owns: `hold` of a volume, and its `operation` from the request to the end.
+ * - Watches: volumes.
+ * - Writes: these fields, and what a procedure commits with them.
+ * - Never: lets a hold outlast its limit; stops or starts a task, which the orchestrator does for a hold.
+ */
+import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { unlessAborted } from '../../../lib/within.js';
+import type { Volume, VolumeOperation } from '../../../proto/types.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { released, sharingOperation, updated } from '../../rules/volumes/operation.js';
+import type { Watches } from '../../store/watches.js';
+import { Run, type Procedure } from './run.js';
+
+export type Procedures = Partial<Record<VolumeOperation['kind'], Procedure>>;
+
+export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Procedures }> {
+  readonly name = 'volume-operations';
+  /** By the volume's id. */
+  readonly #runs = new Map<string, Run>();
+  readonly #queued = new Set<string>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#queued.clear();
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store } = this.options;
+    const stored = store.view.volumes.get(id);
+    const operation = stored?.operation;
+    const present = this.#runs.get(id);
+    if (present) {
+      if (present.operation.id !== operation?.id)
+        present.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
+      return;
+    }
+    const procedure = operation && this.options.procedures[operation.kind];
+    // One run serves all records of an operation.
+    if (!procedure || sharingOperation(store.view, stored)[0]?.id !== id) return;
+    if (!this.#hasRoomFor(operation)) return void this.#queued.add(id);
+    await store.update((view) =>
+      sharingOperation(view, stored).map((volume) => updated(this.#begun(volume, procedure))),
+    );
+    const volume = store.view.volumes.get(id);
+    if (volume?.operation?.id === operation.id) this.#start(volume, procedure);
+  }
+  protected enqueueAll(): void {
+    for (const { id, operation } of this.options.store.view.volumes.values()) if (operation) this.enqueue(id);
+  }
+  protected readonly watches: Watches = {
+    volume: ({ object }) => (object.operation || this.#runs.has(object.id)) && this.enqueue(object.id),
+  };
+
+  /**
+   * Scheduled backups and tests each have their own turns, so that no restore waits for them. An operation that has
+   * begun may hold tasks.
+   */
+  #hasRoomFor(operation: VolumeOperation): boolean {
+    const alike = [...this.#runs.values()].filter((run) => queueOf(run.operation) === queueOf(operation));
+    return operation.attempts > 0 || alike.length < limits.volume_operations_max;
+  }
+
+  #begun(stored: Volume, { keepsHold = false }: Procedure): Volume {
+    const volume = keepsHold ? stored : released(stored, this.options.clock.now());
+    return {
+      ...volume,
+      operation: volume.operation && { ...volume.operation, attempts: volume.operation.attempts + 1 },
+    };
+  }
+
+  #start(volume: Volume, procedure: Procedure): void {
+    const { id } = volume;
+    const work = (stopping: AbortSignal): Promise<void> => {
+      const run = new Run(volume, this.options);
+      this.#runs.set(id, run);
+      stopping.addEventListener('abort', () => run.abort(stopping.reason as Error));
+      return this.#carryOut(run, procedure, stopping);
+    };
+    this.jobs.start(id, work, () => {
+      this.#runs.delete(id);
+      for (const next of [id, ...this.#queued]) this.enqueue(next);
+      this.#queued.clear();
+    });
+  }
+
+  async #carryOut(run: Run, procedure: Procedure, stopping: AbortSignal): Promise<void> {
+    const { log } = this.options;
+    const facts = { loop: this.name, volume: run.volume.id, kind: run.operation.kind };
+    try {
+      if (run.operation.attempts > limits.volume_attempts_max)
+        throw swarmError('CANCELLED', { why: `the leader has changed ${limits.volume_attempts_max} times meanwhile` });
+      // A procedure that is slow to notice the abort must not keep the tasks stopped.
+      const outcome = await unlessAborted(procedure.run(run), run.signal);
+      await run.succeed(outcome);
+      log.info({ ...facts, result: outcome.message }, 'an operation on a volume has succeeded');
+    } catch (error) {
+      run.abort(error as Error);
+      if (stopping.aborted) return; // the next leader begins it again
+      const cause = error instanceof SwarmError ? { reason: error.message } : { err: error };
+      log.warn({ ...facts, ...cause }, 'an operation on a volume has failed');
+      await this.jobs.retry(() => run.fail(messageOf(error), procedure)); // tasks may wait for this write
+    }
+    run.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
+    await procedure
+      .cleanUp?.(run, stopping)
+      .catch((error: unknown) =>
+        log.warn({ ...facts, reason: messageOf(error) }, 'cannot remove what an operation has left'),
+      );
+  }
+}
+
+const queueOf = ({ kind, automatic }: VolumeOperation): string => (automatic && kind !== 'restore' ? kind : 'urgent');

@@ -1,0 +1,192 @@
+/** One attempt of an operation: what its procedure may do to the store. */
+import { must } from '../../../lib/assert.js';
+import {
+  millisToNanos,
+  nanosToMillis,
+  parseTime,
+  rfc3339,
+  type Cancel,
+  type Clock,
+  type Millis,
+} from '../../../lib/clock.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { formatWait } from '../../../lib/format.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import type { Task, Volume, VolumeOperation, VolumeProgress } from '../../../proto/types.js';
+import { isLost } from '../../rules/tasks/task.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+import { tasksOn } from '../../rules/volumes/find.js';
+import { staysDuringHold } from '../../rules/volumes/needs.js';
+import { ended, markOf, released, sharingOperation, updated } from '../../rules/volumes/operation.js';
+import type { Store, StoreView } from '../../store/types.js';
+
+export type VolumeChange = (volume: Volume, view: StoreView) => Volume;
+
+export interface Outcome {
+  /** For the user: what was done. */
+  message: string;
+  /** Committed together with the end of the operation and of its hold. If it throws, the operation has failed. */
+  change?: VolumeChange;
+}
+
+/** The steps of one kind of operation. A new leader runs them again from the start. */
+export interface Procedure {
+  run(run: Run): Promise<Outcome>;
+  /** Committed together with a failure. */
+  failed?(volume: Volume, message: string): Volume;
+  /** Removes what the attempt has left on nodes. Runs after its end, whatever that was, while tasks are free. */
+  cleanUp?(run: Run, signal: AbortSignal): Promise<void>;
+  /** Whether the next attempt keeps the hold of the one before, since that one may have replaced the data. */
+  keepsHold?: boolean;
+}
+
+export interface RunOptions {
+  store: Store;
+  clock: Clock;
+  log: Log;
+}
+
+export class Run {
+  /** The record and its operation when the attempt began. */
+  readonly volume: Volume;
+  readonly operation: VolumeOperation;
+  /** That record, and those that share its operation. Each change and each hold applies to all of them. */
+  readonly volumes: readonly Volume[];
+  /** For the copy that this attempt fills. */
+  readonly mark: string;
+  readonly view: StoreView;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly #store: Store;
+  readonly #abort = new AbortController();
+  #progress: VolumeProgress;
+  #cancelReport: Cancel | undefined;
+  #cancelDeadline: Cancel | undefined;
+
+  constructor(volume: Volume, { store, clock, log }: RunOptions) {
+    this.volume = volume;
+    this.operation = must(volume.operation, 'the operation of a run');
+    this.#progress = must(this.operation.progress, 'the progress of an operation');
+    this.volumes = sharingOperation(store.view, volume);
+    this.mark = markOf(this.operation);
+    this.#store = store;
+    this.view = store.view;
+    this.clock = clock;
+    this.log = log;
+    if (volume.hold) this.#limitHold(parseTime(volume.hold.since), nanosToMillis(volume.hold.max));
+  }
+
+  /** Aborted when the operation is cancelled, its hold has lasted too long, or this manager ceases to lead. */
+  get signal(): AbortSignal {
+    return this.#abort.signal;
+  }
+  abort(reason: Error): void {
+    this.#abort.abort(reason);
+    this.#cancelReport?.();
+    this.#cancelDeadline?.();
+  }
+
+  /** Shows progress to the user. Can be called at any rate. A new step begins at 0 bytes. */
+  report(progress: Partial<VolumeProgress>): void {
+    const isNewStep = progress.step !== undefined && progress.step !== this.#progress.step;
+    this.#progress = { ...this.#progress, ...(isNewStep && { bytes: 0, total_bytes: 0 }), ...progress };
+    // Nobody watches a scheduled backup, which may take hours.
+    const isWorthIt = isNewStep || !this.operation.automatic;
+    if (!isWorthIt || this.#cancelReport || this.signal.aborted) return;
+    this.#cancelReport = this.clock.after(limits.volume_progress_ms, () => {
+      this.#cancelReport = undefined;
+      this.update((volume) => volume).catch((error: unknown) =>
+        this.log.debug({ volume: this.volume.id, reason: messageOf(error) }, 'progress was not stored'),
+      );
+    });
+  }
+
+  /** Changes the record, unless the operation is over. Throws VOLUME_CHANGED if the true copy is another one by now. */
+  update(change: VolumeChange): Promise<void> {
+    return this.#store.update((view) => {
+      this.signal.throwIfAborted();
+      const volumes = this.#stored(view);
+      if (volumes.length < Math.max(1, this.operation.volumes.length))
+        throw swarmError('CANCELLED', { why: 'the operation has ended' });
+      const changed = volumes.find(({ generation }, at) => generation !== this.volumes[at]?.generation);
+      if (changed) throw swarmError('VOLUME_CHANGED', { name: changed.name });
+      return volumes.map((volume) => updated(change(volume, view)));
+    });
+  }
+
+  /**
+   * Stops the tasks that use the true copy, and resolves when they have ended. They start again after `release`, with
+   * the end of the operation, or after `max`, which aborts the run. A job that uses the volume may finish first.
+   */
+  async hold(max: Millis): Promise<void> {
+    const { name } = this.volume;
+    const job = (): Task | undefined => this.#users().find(({ job_iteration }) => job_iteration !== null);
+    while (!this.view.volumes.get(this.volume.id)?.hold) {
+      await this.#until(
+        () => !job(),
+        () => swarmError('VOLUME_JOB_RUNS', { name, job: job()?.service_name ?? '', limit: formatWait(max) }),
+        max,
+      );
+      const hold = { since: rfc3339(this.clock.now()), max: millisToNanos(max) };
+      await this.update((volume) => (job() ? volume : { ...volume, hold }));
+    }
+    if (!this.#cancelDeadline) this.#limitHold(this.clock.now(), max);
+    await this.#until(() => this.#users().length === 0);
+  }
+  async release(): Promise<void> {
+    await this.update((volume) => released(volume, this.clock.now()));
+    this.#cancelDeadline?.();
+    this.#cancelDeadline = undefined;
+  }
+
+  succeed({ message, change = (volume) => volume }: Outcome): Promise<void> {
+    return this.update((volume, view) =>
+      ended(change(volume, view), { state: 'succeeded', message }, this.clock.now()),
+    );
+  }
+  /** Does nothing if the operation has ended in another way. */
+  fail(message: string, procedure: Procedure): Promise<void> {
+    return this.#store.update((view) =>
+      this.#stored(view).map((volume) =>
+        updated(ended(procedure.failed?.(volume, message) ?? volume, { state: 'failed', message }, this.clock.now())),
+      ),
+    );
+  }
+
+  /** Returns the records that still have this operation, with the latest progress. */
+  #stored(view: StoreView): Volume[] {
+    return sharingOperation(view, this.volume).map((volume) => ({
+      ...volume,
+      operation: volume.operation && { ...volume.operation, progress: this.#progress },
+    }));
+  }
+
+  /** Tasks of a node that is down report no end. */
+  #users(): Task[] {
+    return this.volumes
+      .flatMap((volume) => tasksOn(this.view, volume).filter((task) => !staysDuringHold(task, volume)))
+      .filter((task) => !isLost(task, this.view));
+  }
+
+  #limitHold(since: Millis, max: Millis): void {
+    const now = this.clock.now();
+    this.#cancelDeadline = this.clock.after(Math.max(0, waitsUntil(since, max, now) - now), () =>
+      this.abort(swarmError('VOLUME_PAUSE_OVER', { name: this.volume.name, limit: formatWait(max) })),
+    );
+  }
+
+  /** Resolves when the store meets the condition. Rejects with `late` after `ms`. */
+  async #until(isMet: () => boolean, late?: () => Error, ms = 0): Promise<void> {
+    this.signal.throwIfAborted();
+    if (isMet()) return;
+    const cancels: Cancel[] = [];
+    await new Promise<void>((resolve, reject) => {
+      const abort = (): void => reject(this.signal.reason as Error);
+      this.signal.addEventListener('abort', abort);
+      cancels.push(() => this.signal.removeEventListener('abort', abort));
+      cancels.push(this.#store.watch(() => isMet() && resolve()));
+      if (late) cancels.push(this.clock.after(ms, () => reject(late())));
+    }).finally(() => cancels.forEach((cancel) => cancel()));
+  }
+}

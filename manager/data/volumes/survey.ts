@@ -1,0 +1,91 @@
+/** How the answers of all nodes decide which copy of a volume is the true one. Pure. */
+import { onLossOf } from '../../../model/volume/binding.js';
+import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import { isFollowed, split, withTrueCopy } from '../../../model/volume/copies.js';
+import type { Node, Volume, VolumeCopy } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { isUnclaimed, suits, withAnswer, type Answer } from './answer.js';
+
+export const canBeAsked = ({ status, description }: Node): boolean =>
+  status.state === 'ready' && description?.tunnels === true;
+
+/** Returns the nodes to ask. All of them, if another one may have data that the store does not know. */
+export function nodesToAsk(view: StoreView, volume: Volume): string[] {
+  const isOpen = volume.survey === 'after_recovery' || (volume.survey === 'due' && volume.services.length > 0);
+  const known = [volume.node_id, ...volume.copies.map(({ node_id }) => node_id)];
+  return [...view.nodes.values()]
+    .filter((node) => canBeAsked(node) && (isOpen || known.includes(node.id)))
+    .map(({ id }) => id);
+}
+
+export interface Round {
+  answers: readonly Answer[];
+  /** RFC 3339. */
+  now: string;
+  /** Whether nodes have had the time to find the manager after a recovery. */
+  isLate: boolean;
+}
+
+/** Returns the record after a survey. That is still open if the record has `awaited_nodes`. */
+export function surveyed(view: StoreView, stored: Volume, round: Round): Volume {
+  const { answers, now } = round;
+  // It has never had data. Only the result of a restore or a test has kept its record.
+  if (stored.generation === 0 && !stored.in_use && stored.survey === 'done') return { ...stored, history: [] };
+  const volume = answers.reduce((each, answer) => withAnswer(view, each, answer, now), stored);
+  const recoveredAt = view.cluster()?.recovered_at ?? '';
+  const isWaited = stored.survey === 'after_recovery' || stored.awaited_nodes.length > 0;
+  const news = volume.copies.filter((copy) => isNews(copy, isWaited ? recoveredAt : now));
+  const awaited_nodes = awaitedNodes(view, volume, news, round);
+  if (awaited_nodes.length > 0) return { ...volume, awaited_nodes };
+  const done: Volume = { ...volume, survey: 'done', awaited_nodes };
+  const findingOn = (id: string) => answers.find(({ nodeId }) => nodeId === id)?.found.get(volume.name);
+  const rivals = news.flatMap(({ node_id: nodeId }) => {
+    const finding = findingOn(nodeId);
+    return finding ? [{ ...finding, nodeId }] : [];
+  });
+  if (volume.node_id === '') {
+    const isUsable = ({ nodeId }: Pick<Answer, 'nodeId'>): boolean => suits(view, volume, nodeId);
+    const shared = answers.some(
+      (answer) => findingOn(answer.nodeId)?.shared && isUsable(answer) && isUnclaimed(view, volume, answer.nodeId),
+    );
+    const usable = rivals.filter((rival) => isUsable(rival) || stored.survey === 'after_recovery');
+    return shared ? { ...done, shared } : withNewest({ ...done, shared }, usable, now);
+  }
+  const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
+  if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
+  // A copy loses its mark when it is replaced. Of those that have one, the true one has changed last.
+  const ownTime = (volume.missing === 'present' ? findingOn(volume.node_id)?.modified : undefined) ?? -1;
+  const isLater = ({ mark, modified }: Rival): boolean => (mark !== '' || volume.mark === '') && modified > ownTime;
+  return withNewest(done, rivals.filter(isLater), now);
+}
+
+/** Whether a survey since this time has found the copy, or has found that it was used. */
+const isNews = ({ state, cause, name, since }: VolumeCopy, time: string): boolean =>
+  state === 'split' && (cause === 'found' || cause === 'written') && name === '' && since >= time;
+
+/**
+ * A store from a backup lacks later moves and restores, and later volumes. Any node may have the data then, so the survey
+ * waits for each, however long it is down.
+ */
+function awaitedNodes(view: StoreView, volume: Volume, news: readonly VolumeCopy[], round: Round): string[] {
+  const isStrict = isFollowed(volume) && onLossOf(volume, view.cluster()) !== 'empty';
+  // The node surveyor takes a node off the cluster's list, but leaves a record that waits to this survey.
+  const listed = [...(view.cluster()?.unsurveyed_nodes ?? []), ...volume.awaited_nodes];
+  const unsurveyed = [...listed, ...news.map(({ node_id }) => node_id)];
+  const isNeeded = ({ id, status, description }: Node): boolean => {
+    if (description?.tunnels === false && status.state === 'ready') return false; // it is too old to answer
+    if (volume.survey !== 'after_recovery') return isStrict && volume.node_id === '' && unsurveyed.includes(id);
+    return isStrict || (status.state !== 'down' && !round.isLate);
+  };
+  if (volume.survey === 'done' || volume.shared) return [];
+  const answered = new Set(round.answers.map(({ nodeId }) => nodeId));
+  return [...view.nodes.values()].flatMap((node) => (!answered.has(node.id) && isNeeded(node) ? node.id : [])).sort();
+}
+
+type Rival = VolumeFinding & { nodeId: string };
+
+/** Makes the copy that has changed last the true one. That is a guess, so the others stay split. */
+function withNewest(volume: Volume, rivals: readonly Rival[], now: string): Volume {
+  const [newest] = rivals.toSorted((a, b) => b.modified - a.modified);
+  return newest ? withTrueCopy(volume, { nodeId: newest.nodeId, leaves: split('guessed'), now }) : volume;
+}

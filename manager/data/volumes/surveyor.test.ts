@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { rfc3339 } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
+import type { CallNode, CallOptions } from '../../access/tunnels/node-calls.js';
+import { doubtVolumes } from '../../cluster/recovery/volumes.js';
+import { VolumeStore } from '../../testing/volumes.js';
+import { askNode } from './ask-node.js';
+import { VolumeSurveyor } from './surveyor.js';
+
+type Disks = Record<string, Partial<VolumeFinding> | 'silent'>;
+
+/** `disks`: what each node has under the name "data". */
+async function surveying(disks: Disks, volume: VolumeInput, service: { on?: string } = {}): Promise<VolumeStore> {
+  const world = await VolumeStore.open();
+  const callNode = (nodeId: string, _: string, __: object, { signal }: CallOptions) => {
+    const disk = disks[nodeId];
+    if (disk === 'silent')
+      return new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error)));
+    return Promise.resolve({ found: disk ? [['data', { shared: false, empty: false, modified: 1, ...disk }]] : [] });
+  };
+  const ask = askNode({ ...world.options, callNode: callNode as CallNode, dial: () => assert.fail('no tunnel') });
+  await world.putService('db', service);
+  new VolumeSurveyor({ ...world.options, ask, onSkipped: () => undefined }).start();
+  await world.putVolume({ services: ['db'], in_use: true, survey: 'due', ...volume });
+  return world;
+}
+const ON_H1 = { node_id: 'h1', has_data: true, generation: 1 };
+
+test('survey: the copy that has changed last becomes true, others with data are split, and empty ones do not count', async () => {
+  const world = await surveying({ h1: { modified: 5 }, h2: { modified: 9 }, h3: { empty: true, modified: 20 } }, {});
+  assert.deepEqual(world.records(), ['data on h2 for db; split on h1']);
+  assert.deepEqual([world.volume().survey, world.volume().has_data], ['done', true]);
+});
+
+test('survey: a copy that the constraints forbid is not the data of the service', async () => {
+  assert.deepEqual((await surveying({ h1: {} }, {}, { on: 'h2' })).records(), ['data on no node for db']);
+});
+
+test('survey: a volume that somebody has created with a driver is shared', async () => {
+  assert.ok((await surveying({ h1: { shared: true }, h2: { shared: true } }, {})).volume().shared);
+  assert.ok((await surveying({ h1: { shared: true } }, ON_H1)).volume().shared);
+});
+
+test('survey: a silent node delays it only for a while, and keeps its volume', async () => {
+  const world = await surveying({ h1: 'silent', h2: { modified: 9 } }, ON_H1);
+  assert.equal(world.volume().survey, 'due');
+  await world.clock.advance(limits.volume_survey_ms);
+  assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h1 for db; split on h2']]);
+});
+
+test('survey: a volume that was removed by hand is forgotten, and a stale copy does not take its place', async () => {
+  const copies = ['h2', 'h3'].map((node_id) => ({ node_id }));
+  const world = await surveying({ h2: {} }, { ...ON_H1, copies });
+  assert.deepEqual([world.volume().has_data, world.records()], [false, ['data on no node for db; stale on h2']]);
+});
+
+test('survey: a volume with backups is not forgotten, so that no task starts without its data', async () => {
+  const world = await surveying({}, { ...ON_H1, backup_status: { last_good_at: rfc3339(0) } });
+  assert.deepEqual([world.volume().has_data, world.records()], [true, ['data on h1 for db']]);
+});
+
+test('survey: unused volumes are checked once a day', async () => {
+  const world = await surveying({}, { ...ON_H1, survey: 'done', in_use: false });
+  assert.equal(world.volume().node_id, 'h1');
+  await world.clock.advance(limits.volume_recheck_ms);
+  assert.equal(world.volume().node_id, '');
+});
+
+test('survey: after a recovery, it waits for the nodes, and finds a move that the store lacks', async () => {
+  const disks: Disks = { h1: { modified: 5 }, h2: 'silent' };
+  const world = await surveying(disks, {
+    ...ON_H1,
+    survey: 'done',
+    operation: { id: 'o', kind: 'move' },
+    hold: { since: rfc3339(0) },
+  });
+  await world.write(...doubtVolumes(world.view, world.clock.now()));
+  assert.deepEqual([world.volume().operation, world.volume().hold], [null, null]);
+  await world.clock.advance(30_000);
+  assert.equal(world.volume().survey, 'after_recovery');
+  disks['h2'] = { modified: 9 };
+  await world.clock.advance(10_000);
+  assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h2 for db; split on h1']]);
+});
+
+test('survey: after a recovery, a copy that a restore of older data has replaced stays stale', async () => {
+  const copies = [{ node_id: 'h2', since: rfc3339(10) }];
+  const world = await surveying(
+    { h1: { modified: 5 }, h2: { modified: 9 }, h3: 'silent' },
+    { ...ON_H1, copies, survey: 'after_recovery' },
+  );
+  await world.clock.advance(limits.volume_recovery_ms + 20_000);
+  assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h1 for db; stale on h2']]);
+});
+
+test('survey: an awaited node must answer this survey, although it has answered another one since', async () => {
+  const disks: Disks = { h2: 'silent' };
+  const world = await surveying(disks, { awaited_nodes: ['h2'], policy: { on_loss: 'wait' } });
+  await world.clock.advance(limits.volume_survey_ms);
+  assert.deepEqual([world.volume().survey, world.volume().awaited_nodes], ['due', ['h2']]);
+  disks['h2'] = { mark: 'm' };
+  await world.clock.advance(limits.volume_survey_ms + 5_000);
+  assert.deepEqual([world.volume().survey, world.records()], ['done', ['data on h2 for db']]);
+});

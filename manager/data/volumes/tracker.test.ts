@@ -1,0 +1,163 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { bindingsOf } from '../../../model/volume/binding.js';
+import { VolumeStore } from '../../testing/volumes.js';
+import { VolumeTracker } from './tracker.js';
+
+async function tracked(level?: number): Promise<VolumeStore> {
+  const world = await VolumeStore.open(level);
+  new VolumeTracker(world.options).start();
+  return world;
+}
+const JOB = { mode: { replicated_job: {} } };
+const replicas = (count: number) => ({ mode: { replicated: { replicas: count } } });
+/** Returns the ids of the records that the task is bound to. */
+function boundTo({ view }: VolumeStore, id: string) {
+  const task = view.tasks.get(id)!;
+  return bindingsOf(task, view.services.get(task.service_id)!.spec, view).map(({ volume }) => volume?.id);
+}
+
+test('volume records: a new service gets one without a node, and its task waits for a survey', async () => {
+  const world = await tracked();
+  await world.putService('db');
+  const task = await world.addTask('db');
+  assert.deepEqual(world.records(), ['data on no node for db']);
+  assert.deepEqual([world.volume().survey, world.volume().has_data], ['due', false]);
+  assert.deepEqual(boundTo(world, task), ['data']);
+});
+
+test('volume records: at an upgrade, services keep the data that they have, and a job follows them', async () => {
+  const world = await tracked(1);
+  await world.putService('backup', JOB);
+  await world.endTask(await world.addTask('backup', 'h3'), 'complete');
+  await world.putService('db');
+  await world.endTask(await world.addTask('db', 'h2'));
+  const task = await world.addTask('db', 'h1');
+  await world.putService('other');
+  await world.addTask('other', 'h2');
+  assert.deepEqual([world.records(), boundTo(world, task)], [[], []]);
+
+  await world.write({ action: 'update', kind: 'cluster', object: { ...world.view.cluster()!, feature_level: 2 } });
+  assert.deepEqual(world.records(), ['data on h1 for db, backup', 'data@other on h2 for other']);
+  assert.ok(world.volume().has_data);
+});
+
+test('volume records: a removed service finds its data again, even if its constraints now forbid that node', async () => {
+  const world = await tracked();
+  await world.putService('db', { volumes: [{ source: 'data', on_loss: 'restore' }] });
+  await world.addTask('db', 'h1');
+  await world.putVolume({ survey: 'done' });
+  await world.removeService('db');
+  assert.deepEqual([world.volume().in_use, world.volume().policy.on_loss], [false, 'restore']);
+
+  await world.putService('db', { on: 'h2' });
+  await world.addTask('db');
+  assert.deepEqual(world.records(), ['data on h1 for db']);
+  assert.deepEqual([world.volume().survey, world.volume().policy.on_loss], ['due', 'inherit']);
+});
+
+test('volume records: one without data goes with its service', async () => {
+  const world = await tracked();
+  await world.putService('db');
+  await world.addTask('db');
+  await world.removeService('db');
+  assert.deepEqual(world.records(), []);
+});
+
+test('volume records: services share one, unless their constraints keep them apart', async () => {
+  const world = await tracked();
+  for (const [name, spec] of Object.entries({ pg1: { on: 'h1' }, pg2: { on: 'h2' }, viewer: {} })) {
+    await world.putService(name, spec);
+    await world.addTask(name);
+  }
+  assert.deepEqual(world.records(), ['data on no node for pg1, viewer', 'data@pg2 on no node for pg2']);
+});
+
+test('volume records: a job goes to the data of a service, even against its own constraints', async () => {
+  const world = await tracked();
+  await world.putService('db');
+  await world.addTask('db', 'h1');
+  await world.putService('backup', { ...JOB, on: 'h2' });
+  await world.putService('export', { mode: { replicated_job: { max_concurrent: 3 } } });
+  assert.deepEqual(boundTo(world, await world.addTask('backup')), ['data']);
+  assert.deepEqual(boundTo(world, await world.addTask('export')), ['data']);
+  assert.deepEqual(world.records(), ['data on h1 for db, backup']);
+});
+
+test('volume records: replicas, global services and parallel jobs have one on each node, and are not bound', async () => {
+  for (const spec of [replicas(2), { mode: { global: {} } }, { mode: { replicated_job: { max_concurrent: 2 } } }]) {
+    const world = await tracked();
+    await world.putService('web', spec);
+    await world.addTask('web', 'h1');
+    const task = await world.addTask('web', 'h2');
+    assert.deepEqual([world.records(), boundTo(world, task)], [['data@h1 on h1', 'data@h2 on h2'], []]);
+  }
+});
+
+test('volume records: a job for the volume of replicas goes to one that runs', async () => {
+  const world = await tracked();
+  await world.putService('web', replicas(2));
+  await world.addTask('web', 'h1');
+  await world.addTask('web', 'h2', { slot: 2 });
+  await world.putService('backup', JOB);
+  const task = await world.addTask('backup');
+  assert.deepEqual(boundTo(world, task), ['data@h1']);
+  await world.setNode('h1', 'down');
+  assert.deepEqual(boundTo(world, task), ['data@h2']);
+});
+
+test('volume records: a service that is scaled up and down returns to its data, and the other copy is split', async () => {
+  const world = await tracked();
+  await world.putService('web');
+  const first = await world.addTask('web', 'h1');
+  await world.putService('web', replicas(2));
+  await world.addTask('web', 'h2', { slot: 2 });
+  assert.deepEqual(world.records(), ['data on h1', 'data@h2 on h2']);
+  await world.endTask(first);
+  await world.putService('web', replicas(1));
+  assert.deepEqual(world.records(), ['data on h1 for web; split on h2']);
+});
+
+test('volume records: a name with the slot has one for each slot; one with the node or the task has none', async () => {
+  const world = await tracked();
+  const sources = { kafka: 'log-{{.Task.Slot}}', cache: 'c-{{.Node.Hostname}}', scratch: 's-{{.Task.ID}}' };
+  for (const [name, source] of Object.entries(sources)) {
+    await world.putService(name, { ...replicas(2), source });
+    await world.addTask(name, 'h1');
+    await world.addTask(name, 'h2', { slot: 2 });
+  }
+  assert.deepEqual(world.records(), ['log-1 on h1 for kafka', 'log-2 on h2 for kafka']);
+});
+
+test('volume records: a global service that mounts the volume of a database does not weaken it', async () => {
+  const world = await tracked();
+  await world.putService('db', { volumes: [{ source: 'data', on_loss: 'wait' }] });
+  await world.addTask('db');
+  await world.putService('agent', { mode: { global: {} }, volumes: [{ source: 'data', on_loss: 'empty' }] });
+  for (const node of ['h1', 'h2']) await world.addTask('agent', node);
+  await world.putVolume({ node_id: 'h1' });
+  assert.deepEqual(world.records(), ['data on h1 for db', 'data@h2 on h2']);
+  assert.equal(world.volume().policy.on_loss, 'wait');
+});
+
+test('volume records: commands of a backup run in the service, not in a job with the same policy', async () => {
+  const world = await tracked();
+  const volumes = [{ source: 'data', backup: { target: 'vault' } }];
+  await world.putService('migrate', { ...JOB, volumes });
+  await world.addTask('migrate');
+  await world.putService('db', { volumes, ...replicas(1) });
+  await world.addTask('db');
+  assert.equal(world.volume().policy.backup?.service, 'db');
+});
+
+test("volume records: a user's copy is stale once a task runs, and a removed node has no copies", async () => {
+  const world = await tracked();
+  await world.putService('db');
+  await world.endTask(await world.addTask('db', 'h1'));
+  await world.putVolume({ copies: [{ node_id: 'h2', state: 'copied' }] });
+  assert.deepEqual(world.records(), ['data on h1 for db; copied on h2']);
+  await world.addTask('db', 'h1');
+  assert.deepEqual(world.records(), ['data on h1 for db; stale on h2']);
+  await world.write({ action: 'remove', kind: 'node', object: world.view.nodes.get('h2')! });
+  assert.deepEqual(world.records(), ['data on h1 for db']);
+});

@@ -1,0 +1,59 @@
+/**
+ * The volume tracker: gives each local volume that a task mounts a record.
+ *
+ * - Owns: which records exist, and their `services`, `spread_services`, `bypassed`, `in_use`, `has_data` and `policy`.
+ * - Watches: tasks and services with local volumes; volumes; nodes that go, come or are removed; the feature level.
+ * - Writes: volumes.
+ * - Never: changes which copy is the true one for a bound service.
+ */
+import { rfc3339 } from '../../../lib/clock.js';
+import { tracksVolumes } from '../../../model/volume/binding.js';
+import { volumeNamesOf } from '../../../model/volume/names.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { KeyedLoop, CONCURRENT_KEYS } from '../../loops/keyed-loop.js';
+import { trackVolume } from '../../rules/volumes/records.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { Watches } from '../../store/watches.js';
+
+/** Its keys are names of volumes. */
+export class VolumeTracker extends KeyedLoop {
+  readonly name = 'volume-tracker';
+  protected override readonly concurrency = CONCURRENT_KEYS;
+
+  protected async reconcile(name: string): Promise<void> {
+    await this.options.store.update((view) =>
+      tracksVolumes(view.cluster()) ? fitTransaction(trackVolume(view, name, rfc3339(this.options.clock.now()))) : [],
+    );
+  }
+  protected enqueueAll(): void {
+    const { tasks, volumes } = this.options.store.view;
+    this.enqueueEach(tasks.values(), (task) => this.#enqueueFor(task));
+    for (const { name } of volumes.values()) this.enqueue(name);
+  }
+  protected readonly watches: Watches = {
+    task: ({ object }) => this.#enqueueFor(object),
+    volume: ({ object }) => this.enqueue(object.name),
+    service: (event) => this.#enqueueService(event.object, event.action === 'update' ? event.old : undefined),
+    cluster: (event) => {
+      if (event.action === 'update' && tracksVolumes(event.object) !== tracksVolumes(event.old)) this.enqueueAll();
+    },
+    node: (event) => {
+      if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
+      const isThere = ({ node_id }: { node_id: string }): boolean => node_id === event.object.id;
+      for (const volume of this.options.store.view.volumes.values())
+        if (isThere(volume) || volume.copies.some(isThere)) this.enqueue(volume.name);
+    },
+  };
+  #enqueueFor(task: Task): void {
+    for (const name of volumeNamesOf(task)) this.enqueue(name);
+  }
+  /** A service may have no task, as one that is scaled to 0. */
+  #enqueueService({ id, spec, spec_version }: Service, old: Service | undefined): void {
+    const hasMounts = [spec, old?.spec].some((each) => each?.task_template.container_spec.mounts.length);
+    if (!hasMounts || old?.spec_version.index === spec_version.index) return;
+    const { tasks, volumes } = this.options.store.view;
+    for (const task of tasks.byService(id)) this.#enqueueFor(task);
+    for (const { name, services, spread_services } of volumes.values())
+      if (services.includes(spec.name) || spread_services.includes(spec.name)) this.enqueue(name);
+  }
+}

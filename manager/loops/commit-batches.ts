@@ -1,0 +1,33 @@
+import { hasCode } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Store, StoreChange, StoreView } from '../store/types.js';
+
+/**
+ * Commits many independent writes in order, in as few transactions as the limits allow. `decide` returns at most
+ * `changesPerItem` changes for each item and has no side effects. A batch that is too large for one raft entry is
+ * halved. Any other error ends the function: earlier batches are stored, later ones are not.
+ */
+export async function commitBatches<T>(
+  store: Store,
+  items: readonly T[],
+  decide: (view: StoreView, batch: readonly T[]) => StoreChange[],
+  changesPerItem = 1,
+): Promise<void> {
+  const size = Math.max(1, Math.floor(limits.transaction_changes_max / changesPerItem));
+  for (let at = 0; at < items.length; at += size) await commit(store, items.slice(at, at + size), decide);
+}
+
+async function commit<T>(
+  store: Store,
+  batch: readonly T[],
+  decide: (view: StoreView, batch: readonly T[]) => StoreChange[],
+): Promise<void> {
+  try {
+    await store.update((view) => decide(view, batch));
+  } catch (error) {
+    if (!hasCode(error, 'RAFT_ENTRY_TOO_LARGE') || batch.length === 1) throw error;
+    const half = batch.length >> 1;
+    await commit(store, batch.slice(0, half), decide);
+    await commit(store, batch.slice(half), decide);
+  }
+}

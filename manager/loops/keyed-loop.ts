@@ -1,0 +1,219 @@
+import { assert } from '../../lib/assert.js';
+import { Backoff } from '../../lib/backoff.js';
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { SwarmError } from '../../lib/errors.js';
+import type { Log } from '../../lib/log.js';
+import type { Random } from '../../lib/random.js';
+import { eachInSteps, Slicer, type Steps } from '../../lib/slices.js';
+import { signed } from '../store/origin.js';
+import type { LeaderLoop, Store } from '../store/types.js';
+import { dispatch, type Watches } from '../store/watches.js';
+import { SideJobs } from './side-jobs.js';
+
+const RETRY_FIRST_MS = 100;
+const RETRY_MOST_MS = 10_000;
+/** The `concurrency` of a loop whose keys do not depend on each other. Raft stores their writes in one round. */
+export const CONCURRENT_KEYS = 16;
+
+/** The dependencies of every leader loop. */
+export interface LoopOptions {
+  store: Store;
+  clock: Clock;
+  random: Random;
+  log: Log;
+  /** Called with an unexpected error. The process should end. */
+  onFatal: (error: unknown) => void;
+  /** How long a loop that starts now only watches the store, before it begins to work. Default: 0. */
+  startDelay?: () => Millis;
+}
+
+/**
+ * The base of the leader's loops. A loop has a queue of keys, such as ids of services, and calls `reconcile` for each
+ * in the order they were enqueued. It never polls, and lets other events run after each slice of its work.
+ *
+ * A key that is enqueued twice runs once, and a key that is enqueued while it runs runs again. After a retryable error, or
+ * a write with unknown outcome, the key runs again with growing pauses. Any other expected error is logged, and the key
+ * waits until it is enqueued again.
+ */
+export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> implements LeaderLoop {
+  abstract readonly name: string;
+  protected readonly options: Options;
+  /** For slow work. Each start makes a new one, and `stop` aborts it. */
+  protected jobs: SideJobs;
+  /**
+   * While nothing runs, the first key waits this long for others. Default: only until the caller has received its
+   * answer.
+   */
+  protected readonly debounce: Millis | undefined;
+  /** How many keys may run at once. The same key never runs twice at once. */
+  protected readonly concurrency: number = 1;
+  readonly #queue = new Set<string>();
+  /** The keys that run. */
+  readonly #active = new Set<string>();
+  /** What `enqueueEach` has left to do. */
+  #walks: Steps[] = [];
+  readonly #timers = new Map<string, { at: Millis; cancel: Cancel }>();
+  readonly #backoffs = new Map<string, Backoff>();
+  #started = false;
+  /** No key runs before this time. */
+  #notBefore: Millis = 0;
+  #unwatch: Cancel | undefined;
+  #running: Promise<void> | undefined;
+  #endDebounce: () => void = () => undefined;
+  /** Ends the wait for a key that can run. */
+  #wake: () => void = () => undefined;
+
+  constructor(options: Options) {
+    this.options = { ...options, store: signed(options.store, () => ({ loop: this.name })) };
+    this.jobs = new SideJobs(options);
+  }
+  /** Brings the key's object to its wanted state. Decides by what is stored, not by what happened. */
+  protected abstract reconcile(key: string): Promise<void>;
+  /** Enqueues every key that may need work: at the start, and after the whole store was replaced. */
+  protected abstract enqueueAll(): void;
+  /** For each kind that matters: enqueues the keys that a change affects. */
+  protected abstract readonly watches: Watches;
+
+  /** Runs the key soon. While the loop is not started, it only keeps the key. */
+  enqueue(key: string): void {
+    this.#queue.add(key);
+    this.#pump();
+  }
+  /** Enqueues the key after `ms`, or earlier if an earlier time was requested since the key last ran. */
+  enqueueAfter(key: string, ms: Millis): void {
+    const { clock } = this.options;
+    const at = clock.monotonic() + ms;
+    const waiting = this.#timers.get(key);
+    if (waiting && waiting.at <= at) return;
+    waiting?.cancel();
+    const cancel = clock.after(ms, () => {
+      this.#timers.delete(key);
+      this.enqueue(key);
+    });
+    this.#timers.set(key, { at, cancel });
+  }
+  /** For many objects: calls `enqueueFor` for each of them soon, in slices. An object may be out of date by then. */
+  protected enqueueEach<T>(objects: Iterable<T>, enqueueFor: (object: T) => void): void {
+    this.#walks.push(eachInSteps(objects, enqueueFor));
+    this.#pump();
+  }
+  start(): void {
+    assert(!this.#started, `the loop ${this.name} is started once`);
+    const { store, clock, startDelay } = this.options;
+    this.jobs = new SideJobs(this.options);
+    this.#notBefore = clock.monotonic() + (startDelay?.() ?? 0);
+    this.#unwatch = store.watch((commit) => {
+      if (commit.reset) this.enqueueAll();
+      for (const event of commit.events) dispatch(this.watches, event);
+    });
+    this.#started = true;
+    this.#pump();
+    this.enqueueAll();
+  }
+  /** Resolves when nothing runs. Nothing runs again until the next `start`. */
+  async stop(): Promise<void> {
+    this.#unwatch?.();
+    this.#unwatch = undefined;
+    this.#started = false;
+    this.#queue.clear();
+    this.#walks = [];
+    this.#backoffs.clear();
+    this.#endDebounce();
+    await Promise.all([this.jobs.stop(), this.#running]);
+    for (const timer of this.#timers.values()) timer.cancel();
+    this.#timers.clear();
+  }
+
+  #pump(): void {
+    if (!this.#started) return;
+    this.#wake();
+    this.#running ??= this.#run()
+      .catch(this.options.onFatal)
+      .finally(() => {
+        this.#running = undefined;
+        if (this.#queue.size + this.#walks.length > 0) this.#pump();
+      });
+  }
+  async #run(): Promise<void> {
+    await this.#debounce();
+    const slicer = new Slicer(this.options.clock);
+    for (;;) {
+      if (slicer.isFull) await slicer.pause();
+      if (this.#started && slicer.step(() => this.#walk() || this.#beginKey())) continue;
+      if (this.#active.size === 0) return;
+      await new Promise<void>((resolve) => (this.#wake = resolve));
+    }
+  }
+  /** Returns whether there was a step to take. */
+  #walk(): boolean {
+    const [walk] = this.#walks;
+    if (walk?.next().done) this.#walks.shift();
+    return walk !== undefined;
+  }
+  /** Returns whether there was a key that could begin. */
+  #beginKey(): boolean {
+    if (this.#active.size >= this.concurrency) return false;
+    for (const key of this.#queue) {
+      if (this.#active.has(key)) continue;
+      this.#queue.delete(key);
+      this.#timers.get(key)?.cancel();
+      this.#timers.delete(key);
+      this.#active.add(key);
+      void this.#runOne(key).finally(() => {
+        this.#active.delete(key);
+        this.#wake();
+      });
+      return true;
+    }
+    return false;
+  }
+  async #debounce(): Promise<void> {
+    const { clock } = this.options;
+    // Lets pending promise callbacks run first, including those that answer callers.
+    await new Promise((resolve) => process.nextTick(resolve));
+    const early = this.#notBefore - clock.monotonic();
+    const debounce = early > 0 ? Math.max(early, this.debounce ?? 0) : this.debounce;
+    if (debounce === undefined || !this.#started) return;
+    return new Promise((resolve) => {
+      const cancel = clock.after(debounce, resolve);
+      this.#endDebounce = () => {
+        cancel();
+        resolve();
+      };
+    });
+  }
+  async #runOne(key: string): Promise<void> {
+    const { name } = this;
+    const { log, onFatal } = this.options;
+    try {
+      await this.reconcile(key);
+      this.#backoffs.delete(key);
+    } catch (error) {
+      if (!this.#started) return log.debug({ loop: name, key, err: error }, 'ended by the stop of its loop');
+      if (!(error instanceof SwarmError)) return onFatal(error);
+      if (!isTransient(error)) return log.error({ loop: name, key, err: error }, 'failed; waits for the next change');
+      this.#queue.delete(key); // even if it was enqueued meanwhile, or a failing key would run without a pause
+      const wait = this.#backoffOf(key).next();
+      // When a lead ends, a thousand keys may fail with this error. Raft has already logged it.
+      const level = isAboutTheLead(error) ? 'debug' : 'warn';
+      log[level]({ loop: name, key, err: error, wait_ms: wait }, 'failed; will be tried again');
+      this.enqueueAfter(key, wait);
+    }
+  }
+  #backoffOf(key: string): Backoff {
+    const backoff = this.#backoffs.get(key);
+    if (backoff) return backoff;
+    const made = new Backoff({ first: RETRY_FIRST_MS, most: RETRY_MOST_MS, random: this.options.random });
+    this.#backoffs.set(key, made);
+    return made;
+  }
+}
+
+/** Whether a retry may succeed. */
+export function isTransient(error: SwarmError): boolean {
+  return error.retryable || error.code === 'RAFT_OUTCOME_UNKNOWN';
+}
+
+function isAboutTheLead({ code }: SwarmError): boolean {
+  return code === 'RAFT_NOT_LEADER' || code === 'RAFT_TRANSFERRING' || code === 'RAFT_STOPPED';
+}

@@ -1,0 +1,98 @@
+/** Serves the users' requests for silences. Each service, stack and node has at most one, and so has the cluster. */
+import { nanosToMillis, rfc3339, type Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { nameSuggestion } from '../../../lib/suggestion.js';
+import { activeSilences, checkSilence } from '../../../model/health/muting.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { nodeName } from '../../../model/node/name.js';
+import { makeSilence } from '../../../proto/alert-objects.js';
+import type { SetSilenceRequest } from '../../../proto/gen/swarm/v1/SetSilenceRequest.js';
+import type { Silence } from '../../../proto/types.js';
+import type { Store, StoreView } from '../../store/types.js';
+
+type Target = Pick<Silence, 'scope' | 'name'>;
+
+const CLUSTER: Target = { scope: 'cluster', name: '' };
+const idOf = ({ scope, name }: Target): string => (scope === 'cluster' ? scope : `${scope}/${name}`);
+
+export class SilenceApi {
+  readonly #store: Store;
+  readonly #clock: Clock;
+
+  constructor({ store, clock }: { store: Store; clock: Clock }) {
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  list(): Silence[] {
+    return activeSilences({ view: this.#store.view, now: this.#clock.now() });
+  }
+
+  async set({ target: ref, duration, comment }: SetSilenceRequest, author = ''): Promise<Silence> {
+    checkSilence(duration, comment);
+    const target = ref === '' ? CLUSTER : find('service, stack or node', ref, targetsIn(this.#store.view));
+    const until = rfc3339(this.#clock.now() + nanosToMillis(duration));
+    const silence = makeSilence({ id: idOf(target), ...target, until, comment, author });
+    await this.#store.update(
+      ({ silences }) => {
+        const old = silences.get(silence.id);
+        if (old) return [{ action: 'update', kind: 'silence', object: { ...silence, version: old.version } }];
+        if (silences.size >= limits.silences_max)
+          throw swarmError('LIMIT_REACHED', { what: 'the number of silences', limit: limits.silences_max });
+        return [{ action: 'create', kind: 'silence', object: silence }];
+      },
+      { author },
+    );
+    return this.#store.view.silences.get(silence.id) ?? silence;
+  }
+
+  /** Its subject may be gone by now. */
+  async end(ref: string, author = ''): Promise<Silence> {
+    const ended = find('silence of', ref || idOf(CLUSTER), this.list());
+    await this.#store.update(
+      ({ silences }) => {
+        const object = silences.get(ended.id);
+        return object ? [{ action: 'remove', kind: 'silence', object }] : [];
+      },
+      { author },
+    );
+    return ended;
+  }
+}
+
+function targetsIn(view: StoreView): Target[] {
+  const specs = [...view.services.values()].map(({ spec }) => spec);
+  const all = (scope: Target['scope'], names: string[]): Target[] =>
+    [...new Set(names)].map((name) => ({ scope, name }));
+  return [
+    ...all(
+      'service',
+      specs.map(({ name }) => name),
+    ),
+    ...all(
+      'stack',
+      specs.flatMap(({ labels }) => labels[STACK_LABEL] ?? []),
+    ),
+    ...all('node', [...view.nodes.values()].map(nodeName)),
+  ];
+}
+
+function find<T extends Target>(kind: string, ref: string, all: readonly T[]): T {
+  const exact = all.find((target) => idOf(target) === ref);
+  const [match, ...more] = exact ? [exact] : all.filter(({ name }) => name === ref);
+  if (!match)
+    throw swarmError(
+      'NOT_FOUND',
+      { kind, ref },
+      {
+        suggestion: nameSuggestion(
+          ref,
+          all.map(({ name }) => name),
+        ),
+      },
+    );
+  if (more.length === 0) return match;
+  const suggestion = `: write ${[match, ...more].map(idOf).join(' or ')}`;
+  throw swarmError('AMBIGUOUS', { kind: 'name', ref, count: more.length + 1 }, { suggestion });
+}

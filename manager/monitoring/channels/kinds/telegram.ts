@@ -1,0 +1,29 @@
+import { cut } from '../../../../lib/cut.js';
+import { HTTP, request } from '../http.js';
+import type { ChannelKind } from '../types.js';
+
+const BOT = /^(.*\/bot[^/]+)(?:\/sendMessage)?\/?$/i;
+/** Telegram finds "@name" in plain text too. An invisible word joiner prevents that. */
+const MENTION = /(?<![\p{L}\p{N}_])@/gu;
+
+export const telegram: ChannelKind = {
+  protocols: HTTP,
+  recognizes: ({ hostname }) => hostname === 'api.telegram.org',
+  problem: ({ pathname, searchParams }) =>
+    BOT.test(pathname) && searchParams.get('chat_id') ? undefined : 'it must end with /botTOKEN/sendMessage?chat_id=ID',
+  gap: 3_000, // 20 a minute in a group
+  send(attempt) {
+    const { searchParams: query, pathname } = attempt.url;
+    const url = new URL(attempt.url);
+    url.pathname = pathname.replace(BOT, '$1/sendMessage');
+    url.search = '';
+    const thread = query.get('message_thread_id');
+    const body = JSON.stringify({
+      chat_id: query.get('chat_id'),
+      ...(thread && { message_thread_id: Number(thread) }),
+      text: cut(attempt.message.text.replace(MENTION, '@\u2060'), 4_096),
+      link_preview_options: { is_disabled: true },
+    });
+    return request(attempt, { url, body });
+  },
+};

@@ -1,0 +1,34 @@
+/** Checks what an agent may publish of its tasks' lines. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { anything, fields, id, list, oneOf, plainText, rule, shown, type Check } from '../../../proto/check.js';
+import type { LogLine } from '../../../proto/gen/swarm/v1/LogLine.js';
+import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.js';
+
+const TIMESTAMP_BYTES = 64; // RFC 3339 with nanoseconds needs about thirty
+const line = fields<LogLine>({
+  task_id: id,
+  node_id: anything, // the manager knows the node by its certificate
+  timestamp: plainText(TIMESTAMP_BYTES),
+  stream: oneOf(['stdout', 'stderr']),
+  data: rule(
+    `${limits.log_published_line_bytes_max} bytes at most`,
+    ({ length }) => length <= limits.log_published_line_bytes_max,
+  ),
+});
+const size: Check<LogPublication['lines']> = rule(
+  `${limits.log_publication_bytes_max} bytes at most`,
+  (lines) => lines.reduce((sum, { data }) => sum + data.length, 0) <= limits.log_publication_bytes_max,
+);
+const publication = fields<LogPublication>({
+  subscription_id: id,
+  lines: (lines, field) => size(lines, field) ?? list(line, Infinity)(lines, field),
+  ended_task_ids: list(id, Infinity),
+  err: anything,
+});
+
+/** Throws INVALID_FIELD. */
+export function checkPublication(published: LogPublication): void {
+  const fault = publication(published, '');
+  if (fault) throw swarmError('INVALID_FIELD', { ...fault, value: shown(fault.value) });
+}

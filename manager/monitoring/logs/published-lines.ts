@@ -1,0 +1,122 @@
+/**
+ * Log lines from agents of earlier versions, which open no connections for managers. The leader requests the lines over
+ * the agent's session, and the agent calls `PublishLogs`. For nodes whose description has `tunnels`, task-lines.ts
+ * reads the lines.
+ */
+import type { EngineLogLine } from '../../../engine/streams/logs.js';
+import { cut } from '../../../lib/cut.js';
+import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Random } from '../../../lib/random.js';
+import { unlessAborted } from '../../../lib/within.js';
+import type { LogOptions } from '../../../proto/gen/swarm/v1/LogOptions.js';
+import type { LogPublication } from '../../../proto/gen/swarm/v1/LogPublication.js';
+import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
+import type { Task } from '../../../proto/types.js';
+import type { Store } from '../../store/types.js';
+import { checkPublication } from './publication.js';
+import { away, type TaskLines } from './task-lines.js';
+
+interface Options {
+  store: Store;
+  random: Random;
+  agents: { sendTo(nodeId: string, message: ManagerMessageInput): boolean };
+}
+
+/** The stream of an agent. `over` ends its call. */
+interface Answer {
+  publications: AsyncIterator<LogPublication>;
+  first: LogPublication;
+  over: (error?: Error) => void;
+}
+
+const ERR_BYTES = limits.status_text_bytes_max;
+
+interface Request {
+  nodeId: string;
+  answered: (answer: Answer) => void;
+}
+
+export class PublishedLines implements TaskLines {
+  readonly #options: Options;
+  /** Requests that no agent has answered yet. */
+  readonly #requests = new Map<string, Request>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  async *read(task: Task, options: LogOptions, signal: AbortSignal): AsyncGenerator<EngineLogLine[]> {
+    const { agents, random, store } = this.#options;
+    const { id: taskId, node_id: nodeId } = task;
+    const id = newId(random);
+    const lost = new AbortController();
+    const unwatch = store.watch(({ events }) => {
+      for (const { action, kind, object } of events) {
+        if (kind !== 'node' || object.id !== nodeId) continue;
+        if (action === 'remove') lost.abort(away(store.view, nodeId, 'it was removed from the swarm'));
+        else if (object.status.state === 'down') lost.abort(away(store.view, nodeId, 'it is down'));
+      }
+    });
+    const either = AbortSignal.any([signal, lost.signal]);
+    const answered = new Promise<Answer>((resolve) => {
+      this.#requests.set(id, { nodeId, answered: resolve });
+    });
+    // Also ends the call of an agent that answers at the moment at which the reader leaves.
+    const end = (error?: Error): void => void answered.then(({ over }) => over(error));
+    let isWhole = false;
+    try {
+      if (!agents.sendTo(nodeId, { log_request: { subscription_id: id, task_ids: [taskId], options } }))
+        throw away(store.view, nodeId, 'it runs an older version, and has no connection to this manager');
+      const answer = await unlessAborted(answered, either);
+      yield [];
+      let next: IteratorResult<LogPublication> = { value: answer.first };
+      for (; !next.done; next = await unlessAborted(answer.publications.next(), either)) {
+        const { lines, err, ended_task_ids: ended } = checked(next.value, taskId);
+        if (lines.length > 0) yield lines;
+        if (err !== '') throw swarmError('ENGINE_REFUSED', { action: 'its node says', detail: cut(err, ERR_BYTES) });
+        isWhole = ended.includes(taskId);
+        if (isWhole) return;
+      }
+      throw away(store.view, nodeId, 'its log stream ended early');
+    } catch (error) {
+      end(error as Error);
+      throw error instanceof SwarmError ? error : away(store.view, nodeId, messageOf(error));
+    } finally {
+      unwatch();
+      this.#requests.delete(id);
+      if (!isWhole) agents.sendTo(nodeId, { log_cancel: { subscription_id: id } });
+      end();
+    }
+  }
+
+  /**
+   * Accepts an agent's stream, and reads it no faster than its reader does. Throws the stream's errors, and CANCELLED
+   * if no reader waits for it.
+   */
+  async publish(nodeId: string, stream: AsyncIterable<LogPublication>): Promise<void> {
+    const publications = stream[Symbol.asyncIterator]();
+    const first = await publications.next();
+    if (first.done) return;
+    const id = first.value.subscription_id;
+    const request = this.#requests.get(id);
+    if (request?.nodeId !== nodeId) throw swarmError('CANCELLED', { why: 'nobody waits for these lines' });
+    this.#requests.delete(id);
+    await new Promise<void>((resolve, reject) => {
+      const over = (error?: Error): void => (error ? reject(error) : resolve());
+      request.answered({ publications, first: first.value, over });
+    });
+  }
+}
+
+function checked(publication: LogPublication, taskId: string): LogPublication {
+  checkPublication(publication);
+  const other = publication.lines.find(({ task_id }) => task_id !== taskId);
+  if (!other) return publication;
+  throw swarmError('INVALID_FIELD', {
+    field: 'task_id',
+    value: other.task_id,
+    expected: 'the task that was asked for',
+  });
+}

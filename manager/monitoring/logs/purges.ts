@@ -1,0 +1,56 @@
+/** The records of purged logs: how they are stored, and what they hide. Pure. */
+import { DAY, parseTime, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { stampAt } from '../../../lib/log-stamp.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { hasService, periodOf, purgedUntil } from '../../../model/logs/filter.js';
+import { DEFAULT_LOG_AGE, retentionOf } from '../../../model/logs/retention.js';
+import type { TimelineEntry } from '../../../model/timeline/types.js';
+import type { LogGap } from '../../../proto/gen/swarm/v1/LogGap.js';
+import type { LogPurge } from '../../../proto/gen/swarm/v1/LogPurge.js';
+import type { Cluster } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import type { Search } from './search/request.js';
+
+/** Last lines are read a moment before their entry gets its time. */
+const NOTE_DELAY: Millis = 1_000;
+
+/** After this time, neither a node nor the timeline has a line that a record is about. */
+const lifeOf = ({ spec }: Cluster): Millis => Math.max(retentionOf(spec.log_retention).age, DEFAULT_LOG_AGE) + DAY;
+
+/** Returns the cluster's records with new ones. Old ones make room if necessary. Throws LIMIT_REACHED. */
+export function withPurges(cluster: Cluster, names: readonly string[], now: Millis): LogPurge[] {
+  const added = [...new Set(names)].map((service_name) => {
+    const [before, until] = [purgedUntil(cluster.log_purges, service_name), stampAt(now)];
+    return { service_name, until: until > before ? until : before }; // the clocks of managers differ
+  });
+  const all = [...cluster.log_purges.filter(({ service_name }) => !names.includes(service_name)), ...added];
+  const dropped = all.splice(0, Math.max(0, all.length - limits.log_purges_max));
+  if (dropped.some(({ until }) => parseTime(until) > now - lifeOf(cluster)))
+    throw swarmError('LIMIT_REACHED', { what: 'the number of recently purged services', limit: limits.log_purges_max });
+  return all;
+}
+
+/** Returns what a search would have found without the purges. These gaps are on all nodes, and name none. */
+export function purgeGaps(view: StoreView, { scope, filter }: Search, now: Millis): LogGap[] {
+  const cluster = view.cluster();
+  if (!cluster) return [];
+  const { since } = periodOf(filter);
+  // A removed service has no labels, but those of a stack begin with its name.
+  const stackOf = (name: string): string =>
+    view.services.byName(name)?.spec.labels[STACK_LABEL] ?? (name.startsWith(`${scope.stack}_`) ? scope.stack : '');
+  const ofTasks = scope.task_ids.map((id) => view.tasks.get(id)?.service_name);
+  const isAsked = (service_name: string): boolean =>
+    hasService(scope, { service_name, stack: stackOf(service_name) }) &&
+    (scope.task_ids.length === 0 || scope.service_names.length > 0 || ofTasks.includes(service_name));
+  return cluster.log_purges
+    .filter(({ service_name, until }) => until > since && isAsked(service_name))
+    .filter(({ until }) => parseTime(until) > now - lifeOf(cluster))
+    .map(({ service_name, until }) => ({ node_id: '', service_name, since, until, cause: 'purged' }));
+}
+
+/** Whether the entry has the last lines of a task, and these are purged. */
+export const isPurged = (view: StoreView, { type, service, time }: TimelineEntry): boolean =>
+  type === 'task.last_lines' &&
+  parseTime(time) < parseTime(purgedUntil(view.cluster()?.log_purges ?? [], service)) + NOTE_DELAY;

@@ -1,0 +1,79 @@
+import { Metadata } from '@grpc/grpc-js';
+import { swarmError } from '../../../lib/errors.js';
+import { limitedHolder } from '../../../model/access/roles.js';
+import type { Sink } from '../../../model/cluster-api.js';
+import type { ServiceLogsRequest } from '../../../proto/gen/swarm/v1/ServiceLogsRequest.js';
+import type { ServiceLogsResponseInput } from '../../../proto/gen/swarm/v1/ServiceLogsResponse.js';
+import { Control } from '../../../proto/load.js';
+import type { Caller } from '../../../proto/rpc/caller.js';
+import { relay } from '../../../proto/rpc/client.js';
+import type { Dialer } from '../../../proto/rpc/transport.js';
+import { whyRefused } from '../../rules/objects/callers.js';
+import { findContainer } from '../../rules/objects/containers.js';
+import { resolveService, resolveTask } from '../../rules/objects/resolve.js';
+import type { Store, StoreView } from '../../store/types.js';
+import type { MergedLogs } from './merged-logs.js';
+import type { LogClients } from './readers.js';
+
+/** Marks a call that a manager forwards for its caller. */
+const FORWARDED = 'swarm-forwarded';
+
+type Reader = Sink<ServiceLogsResponseInput>;
+
+/** Rejects like MergedLogs.send, and with NOT_FOUND. */
+export function serveLogs(
+  { store, logs }: { store: Store; logs: Pick<MergedLogs, 'send'> },
+  { ref, stack, options }: ServiceLogsRequest,
+  reader: Reader,
+  signal: AbortSignal,
+  caller: Caller,
+): Promise<void> {
+  if (!options) throw swarmError('MISSING_FIELD', { field: 'options', expected: 'which lines are wanted' });
+  return logs.send(stack ? { stack } : logSelector(store, ref), options, reader, signal, clientsOf(store.view, caller));
+}
+
+/** A manager that forwards a request does so for its administrators. */
+export function clientsOf(view: StoreView, caller: Caller): LogClients {
+  if (caller.kind === 'user') return limitedHolder(caller) ? 'readers' : 'administrators';
+  const isReader = caller.kind === 'local' ? caller.isReader : whyRefused(view, caller, 'managers') !== undefined;
+  return isReader ? 'readers' : 'administrators';
+}
+
+/** Whether there are agents of earlier versions. They send their lines to the leader only. */
+export const hasOlderAgents = (view: StoreView): boolean =>
+  [...view.nodes.values()].some(({ status, description }) => status.state !== 'down' && description?.tunnels !== true);
+
+/** Forwards the merged lines of the leader at `addr`, no faster than the caller reads them. */
+export function forwardLogs(
+  { addr, dialer }: { addr: string; dialer: Dialer },
+  request: ServiceLogsRequest,
+  reader: Reader,
+  signal: AbortSignal,
+): Promise<void> {
+  const client = dialer.connect(Control, addr, { keepalive: 'often' });
+  const metadata = new Metadata();
+  metadata.set(FORWARDED, 'yes');
+  const lines = client.ServiceLogs(request, metadata);
+  return relay(client, 'ServiceLogs', lines, reader, signal).finally(() => client.close());
+}
+
+export function isForwarded(metadata: Metadata): boolean {
+  return metadata.get(FORWARDED).length > 0;
+}
+
+/** `ref`: the name or id of a service or, if there is none, of a task. */
+function logSelector(store: Store, ref: string): { serviceId: string } | { taskId: string } {
+  try {
+    return { serviceId: resolveService(store.view, ref).id };
+  } catch (notAService) {
+    try {
+      const { id, status } = resolveTask(store.view, ref);
+      // The new task of an update may still wait for a node. Until it has one, the old task of the same name has the
+      // lines.
+      const other = status.container_status ? undefined : findContainer(store.view, ref);
+      return { taskId: other?.taskId ?? id };
+    } catch {
+      throw notAService; // users usually mean a service
+    }
+  }
+}

@@ -1,0 +1,49 @@
+/** Applies a pattern on the manager's own thread, which also sends raft's heartbeats. */
+import { createContext, Script } from 'node:vm';
+import { nextTurn, type Clock } from '../../../../lib/clock.js';
+import { swarmError } from '../../../../lib/errors.js';
+import { limits } from '../../../../lib/limits.js';
+import { SLICE_MS } from '../../../../lib/slices.js';
+import type { Pattern } from '../../../../model/logs/pattern.js';
+
+/** Returns the lines that match. Throws LOG_PATTERN_SLOW, and then for all later calls too. */
+export type Sieve = <Line extends { data: Buffer }>(lines: readonly Line[]) => Promise<Line[]>;
+
+/** All calls of a sieve together take one slice in each turn of the event loop. */
+export function sieveOf(pattern: Pattern, clock: Clock): Sieve {
+  let queue: Promise<unknown> = Promise.resolve();
+  const sift: Sieve = async (lines) => {
+    const found: (typeof lines)[number][] = [];
+    for (let at = 0; at < lines.length; await nextTurn()) {
+      const end = clock.monotonic() + SLICE_MS;
+      interruptible(() => {
+        for (let line = lines[at]; line; line = lines[at]) {
+          if (pattern(line.data)) found.push(line);
+          at++;
+          if (clock.monotonic() >= end) return;
+        }
+      });
+    }
+    return found;
+  };
+  return (lines) => {
+    const found = queue.then(() => sift(lines));
+    queue = found;
+    return found;
+  };
+}
+
+let runner: { script: Script; context: object } | undefined;
+
+/** Only the timeout of a script can stop a match in the middle of a long line. */
+function interruptible(work: () => void): void {
+  const { script, context } = (runner ??= { script: new Script('work()'), context: createContext() });
+  try {
+    script.runInContext(Object.assign(context, { work }), { timeout: limits.log_match_on_manager_ms });
+  } catch (error) {
+    const isLate = (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
+    throw isLate ? swarmError('LOG_PATTERN_SLOW', { seconds: limits.log_match_on_manager_ms / 1000 }) : error;
+  } finally {
+    Object.assign(context, { work: undefined });
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Tells the other managers when a user works in a container, so that `swarm events` shows it on every manager at
+ * once. Also adds it to the timeline.
+ *
+ * Owns: a connection to each of them, opened when needed. Never: waits for an answer, or retries.
+ */
+import type { Cancel, Millis } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { messageOf } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import type { ImageLoad, TaskContainers } from '../../../model/cluster-api.js';
+import { builtStackOf } from '../../../model/image/built.js';
+import { nodeName } from '../../../model/node/name.js';
+import type { Note } from '../../../model/timeline/types.js';
+import type { TunnelsHandlers } from '../../../proto/gen/swarm/v1/Tunnels.js';
+import type { Visit } from '../../../proto/gen/swarm/v1/Visit.js';
+import { Tunnels } from '../../../proto/load.js';
+import { unary } from '../../../proto/rpc/client.js';
+import { unary as handler } from '../../../proto/rpc/handlers.js';
+import type { Dialer } from '../../../proto/rpc/transport.js';
+import { managerAddrs } from '../../cluster/members/addresses.js';
+import { findContainer } from '../../rules/objects/containers.js';
+import { writeNotes } from '../../store/origin.js';
+import type { Store, StoreView } from '../../store/types.js';
+import { aboutTask } from './derive/told.js';
+
+interface Options {
+  store: Store;
+  dialer: Dialer;
+  /** host:port at which others reach this manager. */
+  advertiseAddr: string;
+  log: Log;
+}
+
+const ANSWER: Millis = 3_000;
+
+type Client = InstanceType<typeof Tunnels>;
+
+export class AuditEvents implements Pick<TaskContainers, 'announce' | 'onAuditEvent' | 'noteLoad'> {
+  readonly #options: Options;
+  readonly #listeners = new Set<(visit: Visit) => void>();
+  readonly #clients = new Map<string, Client>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  readonly handlers: Pick<TunnelsHandlers, 'NoteVisit'> = {
+    NoteVisit: handler((visit) => {
+      for (const listener of this.#listeners) listener(visit);
+      return {};
+    }),
+  };
+
+  announce(visit: Visit): void {
+    const { store, advertiseAddr, log } = this.#options;
+    writeNotes(store, noteOf(store.view, visit)).catch((error: unknown) =>
+      log.warn({ reason: messageOf(error) }, 'cannot add to the timeline who works in a container'),
+    );
+    const others = managerAddrs(store.view, undefined).filter((addr) => addr !== advertiseAddr);
+    for (const addr of others) {
+      unary(this.#client(addr), 'NoteVisit', visit, { timeoutMs: ANSWER }).catch((error: unknown) =>
+        log.debug({ addr, reason: messageOf(error) }, 'cannot tell a manager who works in a container'),
+      );
+    }
+    for (const addr of this.#clients.keys()) if (!others.includes(addr)) this.#forget(addr);
+  }
+
+  noteLoad(load: ImageLoad): void {
+    const { store, log } = this.#options;
+    writeNotes(store, loadNote(store.view, load)).catch((error: unknown) =>
+      log.warn({ reason: messageOf(error) }, 'cannot add to the timeline who loads an image'),
+    );
+  }
+
+  onAuditEvent(listener: (visit: Visit) => void): Cancel {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  close(): void {
+    for (const addr of this.#clients.keys()) this.#forget(addr);
+  }
+
+  #client(addr: string): Client {
+    const client = this.#clients.get(addr) ?? this.#options.dialer.connect(Tunnels, addr);
+    this.#clients.set(addr, client);
+    return client;
+  }
+  #forget(addr: string): void {
+    this.#clients.get(addr)?.close();
+    this.#clients.delete(addr);
+  }
+}
+
+function noteOf(view: StoreView, { action, container_id: id, attributes, time }: Visit): Note {
+  const { user: author = '', task: name = '', node = '', command } = attributes;
+  const task = view.tasks.get(findContainer(view, id)?.taskId ?? '');
+  return {
+    // A run has entries of its own, and its command attaches before the start.
+    type: task?.run && task.desired_state === 'ready' ? 'touched' : 'task.visited',
+    ...(task ? aboutTask(view, task) : { subject: { kind: 'task', name }, node }),
+    time,
+    author,
+    facts: { action, ...(command && { command }) },
+    event: { type: 'task', action, id, attributes },
+  };
+}
+
+/** Returns one entry, since an archive may have any number of names. */
+function loadNote(view: StoreView, { images, nodeId, author }: ImageLoad): Note {
+  const [name = '', ...others] = images;
+  const node = view.nodes.get(nodeId);
+  return {
+    type: 'image.sent',
+    subject: { kind: 'image', name: cut(name, limits.status_text_bytes_max) },
+    stack: builtStackOf(name) ?? '',
+    node: node ? nodeName(node) : nodeId,
+    author,
+    facts: others.length > 0 ? { others: cut(others.join(', '), limits.status_text_bytes_max) } : {},
+  };
+}

@@ -1,0 +1,39 @@
+/** Incidents, silences and channels. Of a channel, only the name is told: its address is a secret. */
+import { sameMessage } from '../../../../proto/objects.js';
+import type { EventOf, Told } from './told.js';
+
+export function ofIncident(event: EventOf<'incident'>): Told[] {
+  const { action, object } = event;
+  if (event.action === 'update' && event.old.severity === object.severity) return [];
+  const { id, rule, severity, title, text, since, until, labels } = object;
+  const { stack = '', service = '', node = '' } = labels;
+  const type = ({ create: 'incident.opened', update: 'incident.worsened', remove: 'incident.closed' } as const)[action];
+  return [
+    {
+      type,
+      subject: { kind: 'incident', id, name: rule },
+      stack,
+      service,
+      node,
+      facts: { rule, severity, title, since, text: action !== 'remove' && text, until: action === 'remove' && until },
+    },
+  ];
+}
+
+export function ofSilence({ action, object }: EventOf<'silence'>): Told[] {
+  const { id, scope, name, until, comment } = object;
+  const common = { subject: { kind: 'silence', id, name }, ...(scope !== 'cluster' && { [scope]: name }) };
+  return [
+    action === 'remove'
+      ? { ...common, type: 'silence.removed' }
+      : { ...common, type: 'silence.created', facts: { until, comment } },
+  ];
+}
+
+export function ofChannel(event: EventOf<'alert_channel'>): Told[] {
+  const { action, object } = event;
+  if (action === 'update' && sameMessage(event.old.spec, object.spec)) return [];
+  return [
+    { type: `alert_channel.${action}d`, subject: { kind: 'alert_channel', id: object.id, name: object.spec.name } },
+  ];
+}

@@ -1,0 +1,35 @@
+/** The certificates of sites. Their keys are not told. */
+import { STACK_LABEL } from '../../../../model/labels.js';
+import { issuerName } from '../../../../model/route/certificate-report.js';
+import type { Context, EventOf, Told } from './told.js';
+
+export function ofCertificate(event: EventOf<'certificate'>, { view }: Context): Told[] {
+  if (event.action === 'remove') return [];
+  const { id, host, issued, setback } = event.object;
+  const old = event.action === 'update' ? event.old : undefined;
+  // The order of an index may differ between managers.
+  const [owner] = [...view.services.byRouteHost(host)]
+    .map(({ spec }) => spec)
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const about = {
+    subject: { kind: 'certificate', id, name: host },
+    service: owner?.name ?? '',
+    stack: owner?.labels[STACK_LABEL] ?? '',
+  };
+  if (issued?.issuer_id && issued.chain !== old?.issued?.chain) {
+    const facts = { issuer: issuerName(view.issuers.get(issued.issuer_id)?.directory ?? ''), until: issued.not_after };
+    return [{ type: old?.issued?.issuer_id ? 'certificate.renewed' : 'certificate.issued', ...about, facts }];
+  }
+  if (!setback || setback.at === old?.setback?.at) return [];
+  return [{ type: 'certificate.failed', ...about, facts: { message: setback.problem } }];
+}
+
+/** An outage is told once, however long it lasts. */
+export function ofIssuer(event: EventOf<'issuer'>): Told[] {
+  const { id, directory, setback } = event.object;
+  if (event.action !== 'update' || !setback) return [];
+  const before = event.old.setback ?? (setback.count > 1 ? event.old.past_setback : null);
+  if (setback.problem === before?.problem) return [];
+  const subject = { kind: 'issuer', id, name: issuerName(directory) };
+  return [{ type: 'issuer.failed', subject, facts: { message: setback.problem } }];
+}

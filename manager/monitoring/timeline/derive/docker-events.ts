@@ -1,0 +1,20 @@
+/** Writes as events of the Docker API. */
+import {
+  dockerEvent,
+  faceOf,
+  faceOfNode,
+  faceOfService,
+  type DockerEvent,
+} from '../../../../model/timeline/docker-events.js';
+import type { StoreEvent } from '../../../store/types.js';
+import { asUsersSee } from './resources.js';
+
+export function dockerEventOf(write: StoreEvent): DockerEvent | undefined {
+  const { kind, action, object } = write;
+  if (kind === 'service')
+    return dockerEvent(action, faceOfService(object), action === 'update' ? faceOfService(write.old) : undefined);
+  if (kind === 'node')
+    return dockerEvent(action, faceOfNode(object), action === 'update' ? faceOfNode(write.old) : undefined);
+  const seen = kind === 'network' ? write : (kind === 'secret' || kind === 'config') && asUsersSee(write);
+  return seen ? dockerEvent(seen.action, faceOf(kind, seen.object)) : undefined;
+}

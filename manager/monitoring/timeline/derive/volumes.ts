@@ -1,0 +1,65 @@
+/** Operations on volumes, and the targets of backups. */
+import { STACK_LABEL } from '../../../../model/labels.js';
+import { differences } from '../../../../model/words/differences.js';
+import { hidden, message } from '../../../../model/words/rows.js';
+import { sameMessage } from '../../../../proto/objects.js';
+import type { BackupTarget, BackupTargetSpec, Volume, VolumeOperation } from '../../../../proto/types.js';
+import type { StoreView } from '../../../store/types.js';
+import { nodeNamed, type Context, type EventOf, type Told } from './told.js';
+
+export function ofVolume(event: EventOf<'volume'>, { view }: Context): Told[] {
+  const { action, object: now } = event;
+  if (action === 'remove') return [];
+  const [service = ''] = now.services;
+  const common = {
+    subject: { kind: 'volume', id: now.id, name: now.name },
+    service,
+    stack: view.services.byName(service)?.spec.labels[STACK_LABEL] ?? '',
+    node: nodeNamed(view, now.node_id),
+  };
+  return storyOf(action === 'update' ? event.old : undefined, now, view).map((told) => ({ ...common, ...told }));
+}
+
+function storyOf(old: Volume | undefined, now: Volume, view: StoreView): Told[] {
+  const factsOf = ({ kind, automatic, node_id, message }: VolumeOperation): NonNullable<Told['facts']> => ({
+    operation: kind,
+    automatic,
+    to: nodeNamed(view, node_id),
+    message,
+  });
+  const told: Told[] = [];
+  if (old?.has_data && old.node_id !== '' && now.node_id !== '' && old.node_id !== now.node_id)
+    told.push({
+      type: 'volume.relocated',
+      facts: { from: nodeNamed(view, old.node_id), to: nodeNamed(view, now.node_id) },
+    });
+  const ended = now.history.find(({ id }) => id === old?.operation?.id);
+  if (ended && ended.state !== 'running') told.push({ type: `volume.${ended.state}`, facts: factsOf(ended) });
+  if (now.operation && now.operation.id !== old?.operation?.id)
+    told.push({ type: 'volume.started', facts: factsOf(now.operation) });
+  return told;
+}
+
+const target = message<BackupTargetSpec>({
+  name: hidden,
+  credentials: hidden,
+  known_hosts: hidden,
+  ca_certificate: hidden,
+});
+
+export function ofBackupTarget(event: EventOf<'backup_target'>): Told[] {
+  const { action, object: now } = event;
+  const subject = { kind: 'backup_target', id: now.id, name: now.spec.name };
+  if (action === 'remove') return [{ subject, type: 'backup_target.removed' }];
+  if (action === 'create')
+    return [{ subject, type: 'backup_target.created', differences: differences(target, null, now.spec) }];
+  if (sameMessage(event.old.spec, now.spec))
+    return managersBackup(event.old, now).map((told) => ({ subject, ...told }));
+  return [{ subject, type: 'backup_target.updated', differences: differences(target, event.old.spec, now.spec) }];
+}
+
+export function managersBackup({ managers_status: old }: BackupTarget, { managers_status: now }: BackupTarget): Told[] {
+  if (now.last_good_at !== old.last_good_at) return [{ type: 'managers_backup.succeeded' }];
+  const hasFailed = now.failure !== '' && (now.failure !== old.failure || now.last_turn !== old.last_turn);
+  return hasFailed ? [{ type: 'managers_backup.failed', facts: { message: now.failure } }] : [];
+}

@@ -1,0 +1,23 @@
+import { limits } from '../../../lib/limits.js';
+import type { TimelineEntry } from '../../../model/timeline/types.js';
+import type { TimelineEntryInput } from '../../../proto/gen/swarm/v1/TimelineEntry.js';
+import { codec } from '../../../proto/messages.js';
+
+const entryCodec = codec<TimelineEntryInput, TimelineEntry>('TimelineEntry');
+
+/** Returns the entry as it is after a reading from the disk, with every field present. */
+export const makeEntry = (input: TimelineEntryInput): TimelineEntry => entryCodec.canonical(input);
+
+/** Splits entries so that each part fits into a message. */
+export function* chunksOf(entries: readonly TimelineEntry[]): Generator<TimelineEntry[]> {
+  let chunk: TimelineEntry[] = [];
+  let bytes = 0;
+  for (const entry of entries) {
+    chunk.push(entry);
+    bytes += entryCodec.encode(entry).length;
+    if (bytes < limits.timeline_page_bytes) continue;
+    yield chunk;
+    [chunk, bytes] = [[], 0];
+  }
+  if (chunk.length > 0) yield chunk;
+}

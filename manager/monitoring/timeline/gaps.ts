@@ -1,0 +1,50 @@
+/**
+ * Fetches from other managers what this one has not seen: after a snapshot, a crash, or the loss of its database. It
+ * asks again for what nobody has, since its holder may return.
+ *
+ * Never: calls a manager without a gap; fetches beyond the commits that this manager has applied.
+ */
+import { MINUTE, SECOND } from '../../../lib/clock.js';
+import type { Fetcher } from '../../../lib/history/catch-up.js';
+import { Turns } from '../../../lib/turns.js';
+import type { Budget } from '../../../model/timeline/types.js';
+import type { Archive } from './archive.js';
+import { BEGINNING, type Position } from './keys.js';
+import type { Run } from './partition.js';
+import { missing, type Span } from './spans.js';
+
+/** What managers ask of each other. */
+export interface TimelineCalls {
+  /** Returns the first part of the span that it knows, if any. */
+  fetch(budget: Budget, span: Span, signal: AbortSignal): Promise<Run | undefined>;
+}
+
+export function gapFetcher(archive: Archive, position: () => Position): Fetcher<TimelineCalls> {
+  const gaps = async (): Promise<{ budget: Budget; span: Span }[]> => {
+    const whole = { after: BEGINNING, through: position() };
+    const all = await archive.contents();
+    return all.flatMap(({ budget, known }) => missing(known, whole).map((span) => ({ budget, span })));
+  };
+  const fillFrom = async (peer: TimelineCalls, signal: AbortSignal): Promise<void> => {
+    for (const { budget, span } of await gaps()) {
+      for (let { after } = span; after < span.through && archive.hasRoom && !signal.aborted;) {
+        const run = await peer.fetch(budget, { after, through: span.through }, signal);
+        if (!run) break;
+        await archive.add(budget, run);
+        after = run.span.through;
+      }
+    }
+  };
+  return {
+    history: 'the timeline',
+    pause: { first: SECOND, most: 5 * MINUTE },
+    async fetch(catchUp) {
+      if ((await gaps()).length === 0) return true;
+      // One after the other, so that each gap is fetched once.
+      const turns = new Turns();
+      await catchUp.withPeers((peer, signal) => turns.take(() => fillFrom(peer, signal)));
+      await archive.write();
+      return (await gaps()).length === 0;
+    },
+  };
+}

@@ -1,0 +1,26 @@
+/** Adds to the timeline that this manager has begun to lead. The store does not say who leads. */
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { writeNotes } from '../../store/origin.js';
+import type { Watches } from '../../store/watches.js';
+import { nodeNamed } from './derive/told.js';
+
+export class NewLeader extends KeyedLoop<LoopOptions & { nodeId: string }> {
+  readonly name = 'new-leader';
+
+  protected enqueueAll(): void {
+    this.enqueue(this.options.nodeId);
+  }
+  /** The founder of a swarm leads before its agent has reported its name. */
+  protected readonly watches: Watches = {
+    node: (event) => {
+      if (event.action !== 'update' || event.object.id !== this.options.nodeId) return;
+      if (!event.old.description && event.object.description) this.enqueueAll();
+    },
+  };
+  protected async reconcile(id: string): Promise<void> {
+    const { store } = this.options;
+    if (!store.view.nodes.get(id)?.description) return;
+    const name = nodeNamed(store.view, id);
+    await writeNotes(store, { type: 'leader.elected', subject: { kind: 'node', id, name }, node: name });
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * A page is a run of entries that is compressed and sealed as one record. Entries repeat most of their neighbours, and
+ * sealed data does not compress, so records of single entries would take several times the room.
+ */
+import { must } from '../../../lib/assert.js';
+import { parseTime } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import type { TimelineEntry } from '../../../model/timeline/types.js';
+import type { TimelinePage } from '../../../proto/gen/swarm/v1/TimelinePage.js';
+import type { TimelinePageHead } from '../../../proto/gen/swarm/v1/TimelinePageHead.js';
+import { codec } from '../../../proto/messages.js';
+import { positionOf } from './keys.js';
+
+export type Head = TimelinePageHead;
+
+/** `content`: an encoded TimelinePage. */
+export interface Page {
+  head: Head;
+  content: Buffer;
+}
+
+/** Entries expire by the page, so a page does not collect them for longer than this. */
+const PAGE_MS = 24 * 3_600_000;
+
+const pageCodec = codec<TimelinePage, TimelinePage>('TimelinePage');
+
+export const entriesOf = (content: Buffer): TimelineEntry[] => pageCodec.decode(content).entries;
+
+export const hasRoom = ({ content_bytes, earliest }: Head, { time }: TimelineEntry): boolean =>
+  content_bytes < limits.timeline_page_bytes && parseTime(time) - parseTime(earliest) < PAGE_MS;
+
+/**
+ * Adds entries from the beginning of the list to `page`, or to a new one, and returns how many. A page ends only
+ * between two commits.
+ */
+export function fill(page: Page | undefined, entries: readonly TimelineEntry[]): { page: Page; taken: number } {
+  const { key, time } = must(entries[0], 'an entry for a page');
+  const head = {
+    first: key,
+    last: key,
+    earliest: time,
+    latest: time,
+    content_bytes: 0,
+    stored_bytes: 0,
+    ...page?.head,
+  };
+  const added: Buffer[] = [];
+  for (const entry of entries) {
+    if (!hasRoom(head, entry) && positionOf(entry.key) !== positionOf(head.last)) break;
+    // Encoded messages can be joined, which joins their lists.
+    const bytes = pageCodec.encode({ entries: [entry] });
+    added.push(bytes);
+    head.content_bytes += bytes.length;
+    head.last = entry.key;
+    if (entry.time < head.earliest) head.earliest = entry.time;
+    if (entry.time > head.latest) head.latest = entry.time;
+  }
+  return { page: { head, content: Buffer.concat(page ? [page.content, ...added] : added) }, taken: added.length };
+}

@@ -1,0 +1,38 @@
+/** Which commits a manager has seen. Each list of spans is sorted, and its spans do not touch. Pure. */
+import type { TimelineSpan } from '../../../proto/gen/swarm/v1/TimelineSpan.js';
+
+export type Span = TimelineSpan;
+
+export const contains = ({ after, through }: Span, key: string): boolean => after < key && key <= through;
+
+const isEmpty = ({ after, through }: Span): boolean => through <= after;
+const min = (a: string, b: string): string => (a < b ? a : b);
+const max = (a: string, b: string): string => (a > b ? a : b);
+
+/** Returns the parts of `known` that are in `span`. */
+export const within = (known: readonly Span[], span: Span): Span[] =>
+  known
+    .map(({ after, through }) => ({ after: max(after, span.after), through: min(through, span.through) }))
+    .filter((part) => !isEmpty(part));
+
+/** Returns the parts of `span` that are not known. */
+export function missing(known: readonly Span[], span: Span): Span[] {
+  const parts = within(known, span);
+  const starts = [span.after, ...parts.map(({ through }) => through)];
+  return starts
+    .map((after, i) => ({ after, through: parts[i]?.after ?? span.through }))
+    .filter((part) => !isEmpty(part));
+}
+
+export function including(known: readonly Span[], span: Span): Span[] {
+  const before = known.filter(({ through }) => through < span.after);
+  const later = known.filter(({ after }) => after > span.through);
+  const joined = known
+    .slice(before.length, known.length - later.length)
+    .reduce((all, one) => ({ after: min(all.after, one.after), through: max(all.through, one.through) }), span);
+  return [...before, { after: joined.after, through: joined.through }, ...later];
+}
+
+/** Returns what is known after `position`. */
+export const since = (known: readonly Span[], position: string): Span[] =>
+  within(known, { after: position, through: known.at(-1)?.through ?? position });

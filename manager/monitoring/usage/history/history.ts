@@ -1,0 +1,92 @@
+/**
+ * The resource history of one manager. It runs on every manager, not only on the leader.
+ *
+ * Owns: the archive, and the exchange with the other managers. Watches: the minutes that the leader finishes.
+ * Writes: only to its own database. Never: needs a majority; stops the manager; sends a minute again.
+ */
+import { MINUTE, type Millis } from '../../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../../lib/errors.js';
+import { CatchUp, type CatchUpOptions } from '../../../../lib/history/catch-up.js';
+import type { OpenDb } from '../../../../lib/history/sealed-db.js';
+import type { ClusterApi } from '../../../../model/cluster-api.js';
+import type { UsageBlock } from '../../../../proto/gen/swarm/v1/UsageBlock.js';
+import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
+import { whyRefused } from '../../../rules/objects/callers.js';
+import type { StoreView } from '../../../store/types.js';
+import type { Minute } from '../minute.js';
+import { answer } from './answer.js';
+import { Archive, ONE_MINUTE } from './archive.js';
+import { Block, roundDown, TIERS } from './block.js';
+import { blockFetcher, type UsageCalls } from './copies.js';
+import { blockOf } from './minute-block.js';
+import { queryOf } from './query.js';
+
+export interface UsageHistoryOptions extends CatchUpOptions<UsageCalls> {
+  openDb: OpenDb;
+  view: StoreView;
+}
+
+export class UsageHistory implements UsageCalls {
+  readonly #options: UsageHistoryOptions;
+  readonly #archive: Archive;
+  readonly #catchUp: CatchUp<UsageCalls>;
+  /** The latest minute that has arrived since the start. */
+  #latest: Millis = -Infinity;
+
+  /** Create it before the manager's keys can change. */
+  constructor(options: UsageHistoryOptions) {
+    this.#options = options;
+    this.#archive = new Archive(options.openDb, () => void this.catchUp());
+    this.#catchUp = new CatchUp(options, blockFetcher(this.#archive));
+  }
+
+  /** Fetches what the other managers have, now and from time to time. Never rejects. */
+  catchUp(): Promise<void> {
+    return this.#catchUp.wake();
+  }
+
+  /** Stores a minute that this manager has summed up as the leader, and sends it to the others. Never rejects. */
+  async record(minute: Minute): Promise<void> {
+    const { view, log } = this.#options;
+    try {
+      const block = blockOf(minute, view);
+      const message = block.toMessage();
+      const sent = this.#catchUp.withPeers((peer, signal) => peer.addMinute(message, signal));
+      await Promise.all([sent, this.#add(block)]);
+    } catch (error) {
+      if (!hasCode(error, 'HISTORY_UNAVAILABLE')) log.error({ err: error }, 'cannot add to the resource history');
+    }
+  }
+
+  /** The method of the control API. */
+  readonly getUsage: ClusterApi['getUsage'] = async (request, { caller, signal }) => {
+    const { view, clock } = this.#options;
+    const refusal = whyRefused(view, caller, 'managers');
+    if (refusal) throw refusal;
+    return answer(this.#archive, view, queryOf(request, clock.now()), signal);
+  };
+
+  async addMinute(minute: UsageBlock): Promise<void> {
+    await this.#add(Block.from(minute, ONE_MINUTE));
+  }
+  async listBlocks(): Promise<UsagePlace[]> {
+    return (await Promise.all(TIERS.map((tier) => this.#archive.places(tier)))).flat();
+  }
+  async getBlock({ start, step }: UsagePlace): Promise<UsageBlock> {
+    const tier = TIERS.find((each) => each.step === step);
+    if (!tier)
+      throw swarmError('INVALID_FIELD', { field: 'step', value: `${step}`, expected: 'that of a listed block' });
+    return (await this.#archive.read(tier, roundDown(start, tier.span))).toMessage();
+  }
+
+  async close(): Promise<void> {
+    await this.#catchUp.stop();
+    await this.#archive.close();
+  }
+
+  async #add(minute: Block): Promise<void> {
+    await this.#archive.addMinute(minute);
+    if (minute.start > this.#latest + MINUTE) void this.catchUp();
+    this.#latest = Math.max(this.#latest, minute.start);
+  }
+}

@@ -1,0 +1,32 @@
+/** Both ends of the calls in which managers copy the resource history. */
+import type { Peer } from '../../../../lib/history/catch-up.js';
+import type { UsageCopiesHandlers } from '../../../../proto/gen/swarm/v1/UsageCopies.js';
+import { UsageCopies } from '../../../../proto/load.js';
+import { unary } from '../../../../proto/rpc/client.js';
+import { unary as handler } from '../../../../proto/rpc/handlers.js';
+import type { Dialer } from '../../../../proto/rpc/transport.js';
+import { peerAddrs } from '../../../cluster/members/addresses.js';
+import type { StoreView } from '../../../store/types.js';
+import type { UsageCalls } from './copies.js';
+
+/** A block has megabytes, and the way to another manager may be slow. */
+const BLOCK_TIMEOUT_MS = 60_000;
+
+export function usagePeers(view: StoreView, dialer: Dialer): Peer<UsageCalls>[] {
+  return peerAddrs(view, dialer.identity.current.nodeId).map((addr) => {
+    const client = dialer.connect(UsageCopies, addr);
+    return {
+      addr,
+      addMinute: async (minute, signal) => void (await unary(client, 'AddMinute', minute, { signal })),
+      listBlocks: async (signal) => (await unary(client, 'ListBlocks', {}, { signal })).places,
+      getBlock: (place, signal) => unary(client, 'GetBlock', place, { signal, timeoutMs: BLOCK_TIMEOUT_MS }),
+      close: () => client.close(),
+    };
+  });
+}
+
+export const usageHandlers = (copy: UsageCalls): UsageCopiesHandlers => ({
+  AddMinute: handler((minute, { signal }) => copy.addMinute(minute, signal).then(() => ({}))),
+  ListBlocks: handler(async (_, { signal }) => ({ places: await copy.listBlocks(signal) })),
+  GetBlock: handler((place, { signal }) => copy.getBlock(place, signal)),
+});

@@ -1,0 +1,151 @@
+/** What a request asks for: which series, and in which steps. Pure. */
+import { DAY, MINUTE, parseTime, type Millis } from '../../../../lib/clock.js';
+import { hasCode, swarmError } from '../../../../lib/errors.js';
+import { groupBy } from '../../../../lib/group-by.js';
+import { limits } from '../../../../lib/limits.js';
+import { nameSuggestion } from '../../../../lib/suggestion.js';
+import { STACK_LABEL } from '../../../../model/labels.js';
+import { nodeName } from '../../../../model/node/name.js';
+import { KEPT_MEASURES, SERIES_KINDS, type KeptMeasure, type SeriesKind } from '../../../../model/usage/history.js';
+import type { GetUsageRequest } from '../../../../proto/gen/swarm/v1/GetUsageRequest.js';
+import { resolveNode, resolveService } from '../../../rules/objects/resolve.js';
+import type { StoreView } from '../../../store/types.js';
+import { keyOf, roundDown, subjectOf } from './block.js';
+
+export interface Query {
+  ref: string;
+  kinds: readonly SeriesKind[];
+  since: Millis;
+  until: Millis;
+  points: number;
+  measures: readonly KeptMeasure[];
+}
+
+const POINTS_DEFAULT = 300;
+
+/** Throws INVALID_FIELD. */
+export function queryOf(request: Partial<GetUsageRequest>, now: Millis): Query {
+  const { ref = '', kind = '', points = 0, measures = [] } = request;
+  const since = timeOf('since', request.since ?? '');
+  const until = request.until ? Math.min(timeOf('until', request.until), now) : now;
+  if (since >= until) {
+    const expected = request.until ? 'a time in the past, and before "until"' : 'a time in the past';
+    throw swarmError('INVALID_FIELD', { field: 'since', value: request.since ?? '', expected });
+  }
+  return {
+    ref,
+    kinds: kind === '' ? SERIES_KINDS : [wordOf('kind', kind, SERIES_KINDS)],
+    since,
+    until,
+    points: Math.min(points || POINTS_DEFAULT, limits.usage_line_points_max),
+    measures: measures.length === 0 ? KEPT_MEASURES : measures.map((each) => wordOf('measure', each, KEPT_MEASURES)),
+  };
+}
+
+function timeOf(field: string, value: string): Millis {
+  const at = parseTime(value);
+  if (at >= 0) return at;
+  throw swarmError('INVALID_FIELD', { field, value, expected: 'a time after 1970, such as 2026-01-31T22:00:00Z' });
+}
+
+function wordOf<Word extends string>(field: string, value: string, words: readonly Word[]): Word {
+  const word = words.find((each) => each === value);
+  if (word) return word;
+  throw swarmError('INVALID_FIELD', { field, value, expected: `one of ${words.join(', ')}` });
+}
+
+export interface Steps {
+  start: Millis;
+  step: Millis;
+  count: number;
+}
+
+/** They divide a day, so a chart keeps its points while it moves with the time. Longer steps are whole days. */
+const ROUND_MINUTES = [1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 60, 90, 120, 180, 240, 360, 480, 720];
+
+/** Returns the shortest round steps, in multiples of `unit`, of which at most `points` cover the time. */
+export function stepsOf({ since, until, points }: Pick<Query, 'since' | 'until' | 'points'>, unit: Millis): Steps {
+  const withStep = (step: Millis): Steps => {
+    const start = roundDown(since, step);
+    return { start, step, count: Math.ceil((until - start) / step) };
+  };
+  const round = ROUND_MINUTES.map((minutes) => withStep(minutes * MINUTE));
+  const start = roundDown(since, DAY);
+  const step = Math.ceil((until - start) / points / DAY) * DAY;
+  const inDays = { start, step, count: Math.ceil((until - start) / step) };
+  return round.find(({ step, count }) => step % unit === 0 && count <= points) ?? inDays;
+}
+
+/** A series of an answer: the sum of these keys. */
+export interface Selected {
+  kind: string;
+  name: string;
+  stack: string;
+  keys: string[];
+}
+
+/** Returns the keys of a series' requests that the history has. */
+export const requestKeysOf = ({ kind, keys }: Selected, stored: ReadonlyMap<string, string>): string[] =>
+  kind === 'node' ? [] : keys.map((key) => keyOf('requests', subjectOf(key).name)).filter((key) => stored.has(key));
+
+/** `stored`: the keys that the history has for the time, each with its stack. Throws NOT_FOUND, AMBIGUOUS. */
+export function select({ ref, kinds }: Query, stored: ReadonlyMap<string, string>, view: StoreView): Selected[] {
+  const known = new Map<string, string>();
+  for (const node of view.nodes.values()) known.set(keyOf('node', nodeName(node)), '');
+  for (const { spec } of view.services.values()) known.set(keyOf('service', spec.name), spec.labels[STACK_LABEL] ?? '');
+  for (const [key, stack] of stored) {
+    const { kind, name } = subjectOf(key);
+    if (kind !== 'requests') known.set(key, stack);
+    // A service that never had a task still gets requests.
+    else if (!known.has(keyOf('service', name))) known.set(keyOf('service', name), '');
+  }
+
+  const singles = [...known].map(([key, stack]): Selected => ({ ...subjectOf(key), stack, keys: [key] }));
+  const members = groupBy(singles, ({ stack }) => stack);
+  members.delete('');
+  const stacks = [...members].map(([name, services]): Selected => ({
+    kind: 'stack',
+    name,
+    stack: '',
+    keys: services.flatMap(({ keys }) => keys),
+  }));
+  const all = kinds.flatMap((kind) => [...singles, ...stacks].filter((series) => series.kind === kind));
+  if (ref === '') return all.filter(({ kind }) => kind !== 'stack' || kinds.length === 1);
+
+  const nameOf = ({ kind, name }: Selected): string => {
+    const node = kind === 'node' && view.nodes.get(name);
+    return node ? nodeName(node) : name;
+  };
+  const named = all.filter((series) => nameOf(series) === ref);
+  if (named.length > 0)
+    return named.flatMap((series) => [series, ...((series.kind === 'stack' && members.get(ref)) || [])]);
+  const key = keysById(view, ref, kinds).find((each) => known.has(each));
+  const found = singles.filter(({ keys }) => keys[0] === key);
+  if (found.length > 0) return found;
+  const suggestion = nameSuggestion(
+    ref,
+    all.map(({ name }) => name),
+  );
+  throw swarmError(
+    'NOT_FOUND',
+    { kind: kinds.length > 1 ? 'service, stack or node' : kinds.join(), ref },
+    { suggestion },
+  );
+}
+
+/** Returns the keys that the service or node with this id may have. Nodes that share a name have their ids as names. */
+function keysById(view: StoreView, ref: string, kinds: readonly SeriesKind[]): string[] {
+  const service = kinds.includes('service') && ifFound(() => resolveService(view, ref));
+  if (service) return [keyOf('service', service.spec.name)];
+  const node = kinds.includes('node') && ifFound(() => resolveNode(view, ref));
+  return node ? [keyOf('node', node.id), keyOf('node', nodeName(node))] : [];
+}
+
+function ifFound<Found>(resolve: () => Found): Found | undefined {
+  try {
+    return resolve();
+  } catch (error) {
+    if (hasCode(error, 'NOT_FOUND')) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,81 @@
+/** Sums up the samples of one minute. Pure. */
+import type { Millis } from '../../../lib/clock.js';
+import { bothSides, scaled, sumOfSides, type Sides, type Tally } from '../../../model/usage/requests.js';
+import { addUse, meanOf, peakOf, SAMPLE_EVERY, type Use } from '../../../model/usage/use.js';
+import type { HostSample } from '../../../proto/gen/swarm/v1/HostSample.js';
+import type { Frame } from './frame.js';
+
+export interface MeanAndPeak {
+  mean: Use;
+  /** The highest of the minute's samples, each of which is a mean of ten seconds. */
+  peak: Use;
+}
+export interface NodeMinute extends MeanAndPeak {
+  /** The minute's last sample: load, size of the memory, and how full the disks are. */
+  last: HostSample;
+}
+/** The requests of a service, per second. */
+export interface RequestMinute {
+  mean: Tally;
+  /** Those that were measured. */
+  periods: readonly Tally[];
+}
+
+/**
+ * A minute of the nodes that report to this manager. What has no sample in it has no entry. Minutes of managers with
+ * different nodes add up: the means exactly, the peaks to an upper bound.
+ */
+export interface Minute {
+  /** Its beginning, by this manager's clock: a multiple of 60,000. */
+  at: Millis;
+  nodes: ReadonlyMap<string, NodeMinute>;
+  /** The sum of each service's tasks, by the service's id. */
+  services: ReadonlyMap<string, MeanAndPeak>;
+  /** Of the services with routes, by their ids. */
+  requests: ReadonlyMap<string, RequestMinute>;
+}
+
+export class MinuteSums {
+  readonly #nodes = new Map<string, NodeMinute>();
+  /** By service. */
+  readonly #means = new Map<string, Use>();
+  /** By slot, then by service. */
+  readonly #sums = new Map<number, Map<string, Use>>();
+  readonly #requests = new Map<string, RequestMinute>();
+
+  /** A node's share of a mean is taken over the samples that it has sent, so a lost one does not count as 0. */
+  add(nodeId: string, frames: readonly Frame[]): void {
+    const hosts = frames.flatMap(({ host }) => host ?? []);
+    const uses = hosts.flatMap(({ use }) => use ?? []);
+    const last = hosts.at(-1);
+    if (last) this.#nodes.set(nodeId, { mean: meanOf(uses), peak: peakOf(uses), last });
+
+    const shares = frames.map((frame) => {
+      const share = frame.addTo(new Map());
+      const sums = this.#sums.get(frame.slot) ?? new Map<string, Use>();
+      this.#sums.set(frame.slot, sums);
+      for (const [id, use] of share) sums.set(id, addUse(sums.get(id) ?? {}, use));
+      return share;
+    });
+    for (const id of new Set(shares.flatMap((share) => [...share.keys()]))) {
+      const mean = meanOf(shares.flatMap((share) => share.get(id) ?? []));
+      this.#means.set(id, addUse(this.#means.get(id) ?? {}, mean));
+    }
+  }
+
+  addRequests(serviceId: string, periods: readonly Sides[]): void {
+    const rates = (sides: Sides, count: number): Tally => scaled(bothSides(sides), 1000 / (count * SAMPLE_EVERY));
+    const mean = rates(sumOfSides(periods), periods.length);
+    this.#requests.set(serviceId, { mean, periods: periods.map((period) => rates(period, 1)) });
+  }
+
+  result(at: Millis): Minute {
+    const services = new Map<string, MeanAndPeak>();
+    for (const [id, mean] of this.#means) {
+      const sums = [...this.#sums.values()].flatMap((slot) => slot.get(id) ?? []);
+      // If each slot lacks the sample of some node, all their sums may be below the mean.
+      services.set(id, { mean, peak: peakOf([mean, ...sums]) });
+    }
+    return { at, nodes: this.#nodes, services, requests: this.#requests };
+  }
+}

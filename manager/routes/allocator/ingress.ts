@@ -1,0 +1,43 @@
+import { newId } from '../../../lib/id.js';
+import type { Random } from '../../../lib/random.js';
+import { makeNetwork } from '../../../proto/objects.js';
+import type { Cluster, Network } from '../../../proto/types.js';
+import { stateOf, type Others } from '../../rules/networks/network-state.js';
+import { ingressOf } from '../../store/references.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+
+const INGRESS_NAME = 'ingress'; // as in Docker
+
+function ingressNetwork(id: string, ipv6_enabled: boolean): Network {
+  const spec = { name: INGRESS_NAME, driver_config: { name: 'overlay' }, ingress: true, ipv6_enabled };
+  return makeNetwork({ id, spec });
+}
+const created = (object: Network): StoreChange => ({ action: 'create', kind: 'network', object });
+
+/**
+ * Returns the first objects of a new cluster: the cluster itself, and the network of the routing mesh. With `founder`,
+ * the addresses that the first host uses, its subnet is chosen here: the allocator runs before that node has reported.
+ */
+export function clusterWithIngress(
+  cluster: Cluster,
+  random: Random,
+  { ipv6, founder }: { ipv6: boolean; founder?: Pick<Others, 'hosts' | 'routed'> },
+): StoreChange[] {
+  const object: Cluster = { ...cluster, ingress_made: true };
+  const network = ingressNetwork(newId(random), ipv6);
+  const others = founder && { taken: [], wished: [], ...founder };
+  const state = others ? stateOf(network, cluster, others, { lastVni: 0, lastSubnet: '' }) : null;
+  return [{ action: 'create', kind: 'cluster', object }, created({ ...network, state })];
+}
+
+/**
+ * Creates the mesh's network, once, in a cluster that is older than the mesh. If a user removes the network, it is not
+ * created again.
+ */
+export function ingressChanges(view: StoreView, newNetworkId: () => string): StoreChange[] {
+  const cluster = view.cluster();
+  if (!cluster || cluster.ingress_made) return [];
+  const isThere = ingressOf(view.networks.values()) !== undefined || view.networks.byName(INGRESS_NAME) !== undefined;
+  const noted: StoreChange = { action: 'update', kind: 'cluster', object: { ...cluster, ingress_made: true } };
+  return isThere ? [noted] : [noted, created(ingressNetwork(newNetworkId(), false))];
+}

@@ -1,0 +1,76 @@
+/** What a task gets while it is `new`: an address in each of its networks, all of them or none. */
+import { must } from '../../../lib/assert.js';
+import { hasAddresses, isInMesh, isUsable, storedNetworks } from '../../../model/network/needs.js';
+import { taskReason } from '../../../model/reasons.js';
+import type { NetworkAttachmentConfig, Service, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import type { Draft } from './draft.js';
+import { addressesIn, MESH, type Awaited } from './waiting.js';
+
+/** Whether the task waits for addresses. */
+export function isWaiting(task: Task): boolean {
+  const { desired_state: desired, status } = task;
+  return status.state === 'new' && (desired === 'ready' || desired === 'running') && !hasAddresses(task);
+}
+
+export interface TaskWish {
+  /** With its addresses, or with the reason why it has none. Undefined if nothing changes. */
+  task: Task | undefined;
+  /** What it waits for, if it gets no addresses. */
+  awaited: Awaited[];
+}
+
+/**
+ * Decides about a task that `isWaiting`. `endpointOf`: whether the service's endpoint is complete, and the shortage
+ * that prevents that.
+ */
+export function allocated(
+  task: Task,
+  view: StoreView,
+  draft: Draft,
+  endpointOf: (service: Service) => { isReady: boolean; shortage: string },
+): TaskWish {
+  const service = view.services.get(task.service_id);
+  // Without a message, it waits for something that will happen anyway.
+  const waits = (awaited: Awaited[], message = ''): TaskWish => ({
+    task: message === '' ? undefined : told(task, message),
+    awaited: [task.service_id, ...awaited],
+  });
+  if (!service && !task.run) return waits([]);
+  const wanted = attachmentsOf(task, draft);
+  for (const { target } of wanted) {
+    const network = view.networks.get(target);
+    if (!network) return waits([target], `network ${target} not found`);
+    if (!isUsable(network))
+      return waits([addressesIn(network)], network.state ? `network ${network.spec.name}: ${network.state.err}` : '');
+  }
+  const endpoint = service && endpointOf(service);
+  if (endpoint && !endpoint.isReady) return waits([], endpoint.shortage);
+  const taken = draft.take(wanted.map(({ target }) => target));
+  if ('exhausted' in taken) {
+    const { of, message } = draft.shortageIn(must(view.networks.get(taken.exhausted), 'a network'));
+    return waits([of], message);
+  }
+  const networks = wanted.map(({ target, aliases, driver_opts }, at) => ({
+    network_id: target,
+    addresses: must(taken.addresses[at], 'the addresses of a network'),
+    aliases,
+    driver_opts,
+  }));
+  // A task that also waits for other services shows that instead.
+  const err = taskReason(task.status) === 'awaits_dependencies' ? task.status.message : '';
+  const status = { ...task.status, err };
+  return { task: { ...task, networks, status }, awaited: [] };
+}
+
+/** Returns the networks of the task's specification, followed by the mesh's. */
+function attachmentsOf(task: Task, draft: Draft): NetworkAttachmentConfig[] {
+  const wanted = storedNetworks(task.spec);
+  if (!isInMesh(task)) return wanted;
+  return [...wanted, { target: draft.roomiestOfMesh() ?? MESH, aliases: [], driver_opts: {} }];
+}
+
+/** The reason code stays, because the task still waits for the same thing. */
+function told(task: Task, err: string): Task | undefined {
+  return task.status.err === err ? undefined : { ...task, status: { ...task.status, err } };
+}

@@ -1,0 +1,69 @@
+/** A certificate that has arrived, and the time of its renewal. */
+import { DAY, HOUR, MINUTE, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import type { Random } from '../../../lib/random.js';
+import type { SitePem } from '../../../model/route/certificate-pem.js';
+import { lifetimeOf, renewalByLifetime, validityOf } from '../../../model/route/certificate-times.js';
+import type { IssuedCertificate, SiteCertificate } from '../../../proto/types.js';
+import { AuthorityKeyIdentifierExtension, X509Certificate } from '../../../proto/x509.js';
+import type { Advice } from './authority.js';
+import { withExpense } from './pace.js';
+
+const ADVICE_EVERY: Millis = 12 * HOUR;
+
+export function issuedFrom(
+  site: SitePem,
+  { key, issuer_id, profile }: Pick<IssuedCertificate, 'key' | 'issuer_id' | 'profile'>,
+): IssuedCertificate {
+  const times = { not_before: rfc3339(site.notBefore), not_after: rfc3339(site.notAfter) };
+  const renew_at = rfc3339(renewalByLifetime(site));
+  return {
+    chain: site.chain,
+    key,
+    issuer_id,
+    profile,
+    ...times,
+    renew_at,
+    renewal_id: '',
+    advice_at: '',
+    by_dns: false,
+  };
+}
+
+/** No issuer has signed it, so it is due at once. */
+export const inherited = (site: SitePem): IssuedCertificate =>
+  issuedFrom(site, { key: site.pem.slice(site.chain.length), issuer_id: '', profile: '' });
+
+/** RFC 9773, section 4.1: the id of the issuer's key, and the serial number as in DER. */
+export function expectingAdvice(issued: IssuedCertificate, { leaf }: SitePem, now: Millis): IssuedCertificate {
+  const keyId = new X509Certificate(leaf.raw).getExtension(AuthorityKeyIdentifierExtension)?.keyId;
+  if (keyId === undefined) return issued;
+  const serial = /^[89A-F]/i.test(leaf.serialNumber) ? `00${leaf.serialNumber}` : leaf.serialNumber;
+  const renewal_id = [keyId, serial].map((hex) => Buffer.from(hex, 'hex').toString('base64url')).join('.');
+  return { ...issued, renewal_id, advice_at: rfc3339(now + HOUR) };
+}
+
+export const withIssued = (record: SiteCertificate, issued: IssuedCertificate, now: Millis): SiteCertificate => ({
+  ...record,
+  issued,
+  order: null,
+  setback: null,
+  obstacle: '',
+  issuances: withExpense(record.issuances, issued.issuer_id, now),
+});
+
+export const askingAgain = (issued: IssuedCertificate, askAt: Millis | undefined, now: Millis): IssuedCertificate => ({
+  ...issued,
+  advice_at: rfc3339(Math.min(Math.max(askAt ?? now + ADVICE_EVERY, now + MINUTE), now + DAY)),
+});
+
+/** Draws a time in the window, unless the present one lies there. No advice can make the certificate expire. */
+export function withAdvice(issued: IssuedCertificate, advice: Advice, now: Millis, random: Random): IssuedCertificate {
+  const { start, end, askAt } = advice;
+  const asked = askingAgain(issued, askAt, now);
+  const planned = parseTime(issued.renew_at);
+  if (end <= start || (planned >= start && planned <= end)) return asked;
+  const validity = validityOf(issued);
+  const drawn = start + ((end - start) * random.int(1_000)) / 1_000;
+  const latest = validity.notAfter - lifetimeOf(validity) / 10;
+  return { ...asked, renew_at: rfc3339(Math.max(now, Math.min(drawn, latest))) };
+}

@@ -1,0 +1,108 @@
+/** How long the leader waits: after failures, and to stay within the limits of Let's Encrypt. */
+import { delayAfter } from '../../../lib/backoff.js';
+import { DAY, HOUR, MINUTE, parseTime, rfc3339, SECOND, type Millis } from '../../../lib/clock.js';
+import { lifetimeOf, validityOf } from '../../../model/route/certificate-times.js';
+import type { Expense } from '../../../proto/gen/swarm/v1/Expense.js';
+import type { Setback } from '../../../proto/gen/swarm/v1/Setback.js';
+import type { Issuer, SiteCertificate } from '../../../proto/types.js';
+
+interface Limit {
+  count: number;
+  within: Millis;
+}
+/** The authority allows 5 failures an hour, and counts each a little later than we do. */
+export const VALIDATIONS: Limit = { count: 4, within: 65 * MINUTE };
+const ISSUANCES: Limit = { count: 5, within: 7 * DAY };
+/** As at the authority, all may be used at once, and they come back one by one. */
+const ORDERS: Limit = { count: 300, within: 3 * HOUR };
+const ORDER_COST = ORDERS.within / ORDERS.count;
+
+export interface Hold {
+  until: Millis;
+  why: string;
+}
+
+const timeOrNever = (text: string | undefined): Millis => (text ? parseTime(text) : 0);
+const timesAt = ({ id }: Pick<Issuer, 'id'>, expenses: readonly Expense[]): Millis[] =>
+  expenses.filter(({ issuer_id }) => issuer_id === id).map(({ at }) => parseTime(at));
+
+function freeAt(times: readonly Millis[], { count, within }: Limit): Millis {
+  const oldest = times.at(-count);
+  return oldest === undefined ? 0 : oldest + within;
+}
+
+export const lastValidation = (record: SiteCertificate, issuer: Issuer): Millis =>
+  timesAt(issuer, record.validations).at(-1) ?? 0;
+
+/** Returns the limit that holds back a new order longest. Its time may have passed. */
+export function holdOf(record: SiteCertificate, issuer: Issuer): Hold {
+  const { issued, validations } = record;
+  const issuances = timesAt(issuer, record.issuances);
+  const isRenewal = issued?.issuer_id === issuer.id;
+  // Private authorities may give certificates for a day. The weekly limit must not let these expire.
+  const regular = isRenewal ? (issuances.at(-1) ?? 0) + lifetimeOf(validityOf(issued)) / 3 : Infinity;
+  const holds: [Hold, ...Hold[]] = [
+    {
+      until: freeAt(timesAt(issuer, validations), VALIDATIONS),
+      why: `it waits, since ${VALIDATIONS.count} validations have failed within an hour`,
+    },
+    {
+      until: Math.min(freeAt(issuances, ISSUANCES), regular),
+      why: `it waits, since it got ${ISSUANCES.count} certificates within a week`,
+    },
+    {
+      until: isRenewal ? 0 : timeOrNever(issuer.orders_paid_at) + ORDER_COST - ORDERS.within,
+      why: `it waits for its turn, since the authority allows ${ORDERS.count} new orders in 3 hours`,
+    },
+  ];
+  return holds.reduce((longest, hold) => (hold.until > longest.until ? hold : longest));
+}
+
+export const withOrderPaid = (issuer: Issuer, now: Millis): Issuer => ({
+  ...issuer,
+  orders_paid_at: rfc3339(Math.max(now, timeOrNever(issuer.orders_paid_at)) + ORDER_COST),
+});
+
+/** Keeps as many for each issuer as any limit counts. */
+export function withExpense(expenses: readonly Expense[], issuerId: string, now: Millis): Expense[] {
+  const recent = expenses.filter(({ at }) => parseTime(at) > now - ISSUANCES.within);
+  const own = [...recent.filter(({ issuer_id }) => issuer_id === issuerId), { issuer_id: issuerId, at: rfc3339(now) }];
+  return [...recent.filter(({ issuer_id }) => issuer_id !== issuerId), ...own.slice(-ISSUANCES.count)];
+}
+
+/** Between two looks at something that has not changed for this long. */
+export const pauseAfter = (waited: Millis): Millis => Math.min(Math.max(waited / 10, SECOND), MINUTE);
+
+/** Both take the number of failures in a row. */
+export const pauseOfName = (count: number): Millis => delayAfter(count, MINUTE, 4 * HOUR, 4);
+export const pauseOfIssuer = (count: number): Millis => delayAfter(count, 10 * SECOND, 10 * MINUTE);
+
+export interface Failure {
+  problem: string;
+  /** The digest of the settings that were used. */
+  settings: string;
+  /** What the authority has asked for. */
+  retryAt?: Millis | undefined;
+  /** The digest of the self-check before the validation that has failed. */
+  sight?: string;
+  byDns?: boolean;
+}
+
+export function setbackAfter(
+  last: Setback | null,
+  { problem, settings, retryAt = 0, sight = '', byDns = false }: Failure,
+  pauseOf: (count: number) => Millis,
+  now: Millis,
+): Setback {
+  const count = last?.settings === settings ? last.count + 1 : 1;
+  const retry_at = rfc3339(Math.max(now + pauseOf(count), retryAt));
+  return { problem, count, at: rfc3339(now), retry_at, settings, sight, by_dns: byDns };
+}
+
+/** Returns the end of the wait. Other settings end it at once. */
+export const retryAtOf = (setback: Setback | null, settings: string): Millis =>
+  setback?.settings === settings ? parseTime(setback.retry_at) : 0;
+
+/** An authority may answer about the account, and still fail at each order. That is one outage. */
+export const lastOutage = ({ setback, past_setback: past }: Issuer, now: Millis): Setback | null =>
+  setback ?? (past && now < parseTime(past.retry_at) + 10 * MINUTE ? past : null);

@@ -1,0 +1,60 @@
+/** Stores the outcome of a step, and logs what is new in it. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Log } from '../../../lib/log.js';
+import { issuerAt } from '../../../model/route/certificate-report.js';
+import type { Issuer, SiteCertificate } from '../../../proto/types.js';
+import type { LoopOptions } from '../../loops/keyed-loop.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import { digestOf } from '../outbound/digest.js';
+
+/** An object without an id is new. */
+export interface Writes {
+  record?: SiteCertificate;
+  issuer?: Issuer;
+  removed?: SiteCertificate;
+}
+
+/** Writes nothing if an object has changed since the step began. The loop then decides again. */
+export async function write({ store, log }: LoopOptions, writes: Writes): Promise<void> {
+  const old = writes.record && store.view.certificates.get(writes.record.id);
+  await store.update((view) => changesOf(view, writes));
+  if (writes.record) tell(log, writes.record, old);
+  const { directory, setback } = writes.issuer ?? {};
+  if (setback?.count === 1) log.warn({ directory, reason: setback.problem }, 'cannot use the ACME authority');
+}
+
+function changesOf(view: StoreView, { record, issuer, removed }: Writes): StoreChange[] {
+  const changes: StoreChange[] = [];
+  if (removed && view.certificates.get(removed.id) === removed)
+    changes.push({ action: 'remove', kind: 'certificate', object: removed });
+  if (record) {
+    const stored = view.certificates.byHost(record.host);
+    if (!isBasedOn(record, stored)) return [];
+    if (!stored) changes.push({ action: 'create', kind: 'certificate', object: { ...record, id: idOf(record.host) } });
+    else if (!isDeepStrictEqual(record, stored))
+      changes.push({ action: 'update', kind: 'certificate', object: record });
+  }
+  if (issuer) {
+    const stored = issuerAt(issuer.directory, view);
+    if (!isBasedOn(issuer, stored)) return [];
+    changes.push({
+      action: stored ? 'update' : 'create',
+      kind: 'issuer',
+      object: { ...issuer, id: issuer.id || idOf(issuer.directory) },
+    });
+  }
+  return changes;
+}
+
+/** A write with an unknown outcome may still arrive. With the same id, the store refuses the second one. */
+const idOf = (name: string): string => digestOf([name]);
+
+const isBasedOn = <T extends Issuer | SiteCertificate>(changed: T, stored: T | undefined): boolean =>
+  stored ? stored.version.index === changed.version.index : changed.id === '';
+
+function tell(log: Log, { host, issued, setback }: SiteCertificate, old: SiteCertificate | undefined): void {
+  if (issued?.issuer_id && issued.chain !== old?.issued?.chain)
+    log.info({ host, not_after: issued.not_after }, 'got the certificate of a site');
+  if (setback && setback.at !== old?.setback?.at)
+    log.warn({ host, reason: setback.problem, retry_at: setback.retry_at }, 'got no certificate for a site');
+}

@@ -1,0 +1,47 @@
+/** Sends the changes of many names in few requests, so that a name that is refused holds up no other. */
+import { limits } from '../../../lib/limits.js';
+import type { NamePlan } from './plan.js';
+import { DnsFailure, type RecordChange } from './provider.js';
+
+const sizeOf = ({ remove, add }: RecordChange): number => remove.length + add.length;
+
+/** For each name whose change was not made: why it was refused, or undefined if it has not had its turn. */
+export type Undone = Map<string, string | undefined>;
+
+/** Throws any DnsFailure but a refusal. */
+export async function apply(
+  plans: readonly NamePlan[],
+  send: (change: RecordChange) => Promise<void>,
+): Promise<Undone> {
+  const batches = batchesOf(plans.filter((plan) => sizeOf(plan) > 0));
+  const undone: Undone = new Map();
+  for (let refusals = 0; refusals < limits.dns_refusals_max;) {
+    const batch = batches.shift();
+    if (!batch) break;
+    try {
+      await send({ remove: batch.flatMap(({ remove }) => remove), add: batch.flatMap(({ add }) => add) });
+    } catch (error) {
+      if (!(error instanceof DnsFailure) || error.kind !== 'refused') throw error;
+      refusals++;
+      const [first] = batch;
+      if (first && batch.length === 1) undone.set(first.name, error.message);
+      else batches.unshift(batch.slice(0, batch.length >> 1), batch.slice(batch.length >> 1));
+    }
+  }
+  for (const { name } of batches.flat()) undone.set(name, undefined);
+  return undone;
+}
+
+function batchesOf(plans: readonly NamePlan[]): NamePlan[][] {
+  const batches: NamePlan[][] = [];
+  let room = 0;
+  for (const plan of plans) {
+    if (sizeOf(plan) > room) {
+      batches.push([]);
+      room = limits.dns_batch_records_max;
+    }
+    batches.at(-1)?.push(plan);
+    room -= sizeOf(plan);
+  }
+  return batches;
+}

@@ -1,0 +1,56 @@
+/** What the swarm needs of a provider of DNS. provider.suite.ts has the tests that each one passes. */
+import type { Millis } from '../../../lib/clock.js';
+import { canonicalAddress } from '../../../lib/ip.js';
+import type { DnsRecord } from '../../../proto/gen/swarm/v1/DnsRecord.js';
+import type { DnsZoneSpec } from '../../../proto/types.js';
+
+export type { DnsRecord };
+
+export interface RecordChange {
+  remove: readonly DnsRecord[];
+  add: readonly DnsRecord[];
+}
+
+/** Of one zone. Both methods throw DnsFailure, or the reason of the signal. */
+export interface DnsProvider {
+  /** Returns all records of the types A, AAAA, CNAME, NS and TXT. */
+  list(signal: AbortSignal): Promise<DnsRecord[]>;
+  /**
+   * Removes and then adds single values, all or none. Other values of the same name stay. It may be repeated: a record
+   * to remove may be missing, and one to add may be there.
+   */
+  change(change: RecordChange, signal: AbortSignal): Promise<void>;
+}
+
+export type Zone = Pick<DnsZoneSpec, 'name' | 'access'>;
+export type ConnectDns = (zone: Zone) => Promise<DnsProvider>;
+
+/** Its message is for every role, and so contains no part of the access. */
+export class DnsFailure extends Error {
+  /** `denied`: the credential is not accepted. `refused`: this change is not, but others may be. */
+  readonly kind: 'denied' | 'refused' | 'unavailable';
+  /** The provider has asked for no request within this time. */
+  readonly pause: Millis;
+
+  constructor(kind: DnsFailure['kind'], message: string, pause: Millis = 0) {
+    super(message);
+    this.kind = kind;
+    this.pause = pause;
+  }
+}
+
+/** Every provider takes a TTL of a minute. */
+export const txt = (name: string, value: string): DnsRecord => ({ name, type: 'TXT', value, ttl: 60, proxied: false });
+
+const normalName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
+
+/** Returns the record as the swarm writes it, or none if its type does not matter. */
+export function normalRecord(record: DnsRecord): DnsRecord[] {
+  const [name, type] = [normalName(record.name), record.type.toUpperCase()];
+  if (type === 'A' || type === 'AAAA') return [{ ...record, name, type, value: canonicalAddress(record.value) }];
+  if (type === 'CNAME' || type === 'NS') return [{ ...record, name, type, value: normalName(record.value) }];
+  return type === 'TXT' ? [{ ...record, name, type }] : [];
+}
+
+/** Splits the value of a TXT record into strings of the length that DNS allows. The swarm writes only ASCII. */
+export const stringsOf = (value: string): string[] => value.match(/.{1,255}/gs) ?? [''];

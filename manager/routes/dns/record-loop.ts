@@ -1,0 +1,155 @@
+/**
+ * Keeps the names of each zone on the nodes whose proxies work. Its keys are the ids of zones.
+ *
+ * - Owns: the status of zones, and the records at their providers that have this cluster's mark.
+ * - Watches: zones, the routes of services, and nodes.
+ * - Never: changes a record of others without a takeover; removes the last address of a name that is wanted.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { delayAfter } from '../../../lib/backoff.js';
+import { MINUTE, parseTime, rfc3339, SECOND, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { approvedHosts } from '../../../model/access/unapproved-hosts.js';
+import { offersOf, publishedIn, standingsOf } from '../../../model/dns/addresses.js';
+import type { DnsZone, Node, Service } from '../../../proto/types.js';
+import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../../loops/keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+import { nextLook, nextPool, withCacheTimes } from './pool.js';
+import { DnsFailure, type ConnectDns, type DnsProvider } from './provider.js';
+import { runRound, type Round } from './round.js';
+import { wishesOf, type Wish } from './wishes.js';
+
+interface Options extends LoopOptions {
+  connect: ConnectDns;
+  /** Rejects unless a majority still follows this manager. */
+  confirmLead: () => Promise<unknown>;
+}
+
+/** What the loop remembers of a provider. A new leader, or a new credential, begins without it. */
+interface Contact {
+  access: DnsZone['spec']['access'];
+  provider: DnsProvider;
+  /** What the last round was about. The next one begins when that changes, or at `dueAt`. */
+  subject: unknown;
+  dueAt: Millis;
+  /** The provider wants no request before this time. */
+  notBefore: Millis;
+  failures: number;
+}
+
+const offerOf = (node: Node) => offersOf([node]).map(({ addresses, obstacle }) => [addresses, obstacle]);
+const claimOf = (service: Service) => [service.spec.routes.map(({ host }) => host), approvedHosts(service)];
+
+export class RecordLoop extends KeyedLoop<Options> {
+  readonly name = 'dns';
+  protected override readonly concurrency = CONCURRENT_KEYS;
+  /** The services of a stack, or the nodes of a rack, make one round. */
+  protected override readonly debounce = 100;
+  readonly #contacts = new Map<string, Contact>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#contacts.clear();
+  }
+
+  protected enqueueAll(): void {
+    for (const { id } of this.options.store.view.dnsZones.values()) this.enqueue(id);
+  }
+
+  protected readonly watches: Watches = {
+    dns_zone: (event) => {
+      if (event.action !== 'update') this.enqueueAll(); // a closer zone takes names from another
+      this.enqueue(event.object.id);
+    },
+    node: (event) => {
+      if (this.options.store.view.dnsZones.size === 0) return;
+      const isSame = event.action === 'update' && event.old.spec_version?.index === event.object.spec_version?.index;
+      if (!isSame || !isDeepStrictEqual(offerOf(event.old), offerOf(event.object))) this.enqueueAll();
+    },
+    service: (event) => {
+      if (this.options.store.view.dnsZones.size === 0) return;
+      if (event.action !== 'update' || !isDeepStrictEqual(claimOf(event.old), claimOf(event.object))) this.enqueueAll();
+    },
+  };
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, clock } = this.options;
+    const zone = store.view.dnsZones.get(id);
+    if (!zone) return void this.#contacts.delete(id);
+    const wishes = wishesOf(store.view, zone);
+    const isUsed = zone.status.names.length > 0 || [...wishes.values()].some((wish) => wish !== 'unmanaged');
+    const addresses = isUsed
+      ? nextPool(zone.status.addresses, standingsOf(store.view.nodes.values()), clock.now())
+      : [];
+    // Stored first, so that a new leader knows of every address that may be out there. The write enqueues the zone again.
+    if (!isDeepStrictEqual(addresses, zone.status.addresses))
+      return this.#write(id, (one) => ({ ...one, status: { ...one.status, addresses } }));
+    const look = nextLook(addresses, clock.now()) - clock.now() + clock.monotonic();
+
+    const contact = await this.#contactOf(zone);
+    const subject = [zone.spec, zone.takeovers, wishes, publishedIn(addresses)];
+    const isDue = clock.monotonic() >= contact.dueAt || !isDeepStrictEqual(subject, contact.subject);
+    if (isDue && clock.monotonic() >= contact.notBefore) {
+      const pause = await this.#round(zone, wishes, contact);
+      Object.assign(contact, { subject, dueAt: clock.monotonic() + pause });
+    }
+    this.enqueueAfter(id, Math.max(0, Math.min(look, Math.max(contact.dueAt, contact.notBefore)) - clock.monotonic()));
+  }
+
+  async #contactOf({ id, spec }: DnsZone): Promise<Contact> {
+    const known = this.#contacts.get(id);
+    if (known && isDeepStrictEqual(known.access, spec.access)) return known;
+    const provider = await this.options.connect(spec);
+    const contact = { access: spec.access, provider, subject: undefined, dueAt: 0, notBefore: 0, failures: 0 };
+    this.#contacts.set(id, contact);
+    return contact;
+  }
+
+  /** Returns the pause until the next one. */
+  async #round(zone: DnsZone, wishes: Map<string, Wish>, contact: Contact): Promise<Millis> {
+    const { store, clock, log, confirmLead } = this.options;
+    await confirmLead();
+    try {
+      const given = { zone, wishes, owner: store.view.cluster()?.id ?? '' };
+      const round = await this.jobs.run((signal) => runRound(contact.provider, given, { clock, signal }));
+      await this.#write(zone.id, (present) => afterRound(present, zone, round));
+      contact.failures = round.rest === 'refused' ? contact.failures + 1 : 0;
+      if (round.rest === 'untried') return 30 * SECOND;
+      if (round.rest === 'refused') return delayAfter(contact.failures, 10 * SECOND, limits.dns_check_ms);
+      const ends = round.names.filter((one) => one.state === 'unused').map((one) => parseTime(one.unused_since));
+      return Math.min(limits.dns_check_ms, ...ends.map((since) => since + limits.dns_unused_ms - clock.now()));
+    } catch (error) {
+      if (!(error instanceof DnsFailure)) throw error;
+      contact.notBefore = clock.monotonic() + error.pause;
+      if (error.message !== zone.status.failure)
+        log.warn({ zone: zone.spec.name, reason: error.message }, 'cannot keep the records of a zone');
+      await this.#write(zone.id, (present) => afterFailure(present, error, clock.now()));
+      // A dead node may be waiting to leave.
+      return delayAfter(++contact.failures, SECOND, error.kind === 'denied' ? MINUTE : 15 * SECOND);
+    }
+  }
+
+  #write(id: string, change: (zone: DnsZone) => DnsZone): Promise<void> {
+    return this.options.store.update((view) => {
+      const zone = view.dnsZones.get(id);
+      const object = zone && change(zone);
+      return object && !isDeepStrictEqual(object, zone) ? [{ action: 'update', kind: 'dns_zone', object }] : [];
+    });
+  }
+}
+
+/** `before`: the zone at the start of the round. Takeovers that came since have not been tried. */
+function afterRound(zone: DnsZone, before: DnsZone, { names, listed, cachedUntil }: Round): DnsZone {
+  const isOpen = (name: string): boolean =>
+    names.some((one) => one.name === name && (one.state === 'waiting' || one.state === 'failed'));
+  const takeovers = zone.takeovers.filter(
+    (one) => isOpen(one.name) || !before.takeovers.some((tried) => isDeepStrictEqual(tried, one)),
+  );
+  const addresses = withCacheTimes(zone.status.addresses, listed, cachedUntil);
+  return { ...zone, takeovers, status: { addresses, names, failure: '', failing_since: '', is_denied: false } };
+}
+
+function afterFailure(zone: DnsZone, { message, kind }: DnsFailure, now: Millis): DnsZone {
+  const failing_since = zone.status.failing_since || rfc3339(now);
+  return { ...zone, status: { ...zone.status, failure: message, failing_since, is_denied: kind === 'denied' } };
+}

@@ -1,0 +1,106 @@
+import type { Clock } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import type { Random } from '../../../lib/random.js';
+import type { CreateNetworkRequest } from '../../../proto/gen/swarm/v1/CreateNetworkRequest.js';
+import type { GetNetworkResponse } from '../../../proto/gen/swarm/v1/GetNetworkResponse.js';
+import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
+import type { RemoveNetworkRequest } from '../../../proto/gen/swarm/v1/RemoveNetworkRequest.js';
+import { makeNetwork, makeService } from '../../../proto/objects.js';
+import type { Network } from '../../../proto/types.js';
+import {
+  checkNetworkUnused,
+  networksInUse,
+  servicesIn,
+  stillThere,
+  tasksLeftIn,
+} from '../../rules/networks/network-users.js';
+import { filterNetworks } from '../../rules/objects/filters.js';
+import { resolveNetwork } from '../../rules/objects/resolve.js';
+import { checkNetworkFree, validateNetworkSpec } from '../../rules/validate/network-spec.js';
+import type { Store, StoreView } from '../../store/types.js';
+import { asExtension, checkSubnetLeft } from './extensions.js';
+import { membersOf, usageOf } from './members.js';
+
+/** Serves the users' requests for networks. The allocator fills in missing settings, and all addresses. */
+export class NetworkApi {
+  readonly #store: Store;
+  readonly #random: Random;
+  readonly #clock: Clock;
+
+  constructor(options: { store: Store; random: Random; clock: Clock }) {
+    this.#store = options.store;
+    this.#random = options.random;
+    this.#clock = options.clock;
+  }
+
+  list(request: ListRequest): Network[] {
+    const { view } = this.#store;
+    return filterNetworks(view.networks.values(), request, () => networksInUse(view));
+  }
+
+  /** Includes everything that has an address in the network. */
+  get(ref: string): GetNetworkResponse {
+    const { view } = this.#store;
+    const network = resolveNetwork(view, ref);
+    const members = membersOf(view, network);
+    return {
+      network,
+      members,
+      ...usageOf(network, members),
+      // Whole specifications of many services would not fit into one message.
+      services: servicesIn(view, network).map(({ id, spec: { name }, endpoint }) =>
+        makeService({ id, spec: { name }, endpoint }),
+      ),
+    };
+  }
+
+  /**
+   * Throws INVALID_SPEC, LIMIT_REACHED, NAME_CONFLICT and INGRESS_EXISTS; NETWORK_GOING and NETWORK_HELD if it
+   * conflicts with a removed network; NODES_TOO_OLD and NO_SUBNET_LEFT for an extension.
+   */
+  async create(request: CreateNetworkRequest): Promise<Network> {
+    const wanted = makeNetwork({ id: newId(this.#random), spec: request.spec });
+    const object = wanted.spec.extension ? asExtension(this.#store.view, wanted) : wanted;
+    validateNetworkSpec(object.spec);
+    if (object.spec.extension) checkSubnetLeft(this.#store.view, object);
+    await this.#store.update((view) => {
+      const stored = [...view.networks.values()];
+      checkNetworkFree(
+        view,
+        object,
+        stored.filter((network) => !network.pending_delete),
+      );
+      const inTheWay = stored.find((network) => network.pending_delete && !isFreeBeside(view, object, network));
+      if (inTheWay) throw stillThere(view, inTheWay, this.#clock.now());
+      return [{ action: 'create', kind: 'network', object }];
+    });
+    return resolveNetwork(this.#store.view, object.id);
+  }
+
+  /**
+   * Throws IN_USE, INGRESS_IN_USE. With `when_unused`, tasks may still be in the network. Then NetworkRemover deletes
+   * it after the last one. That always holds for an extension, since new tasks leave it only once it is being removed.
+   */
+  async remove(request: RemoveNetworkRequest): Promise<void> {
+    const { id } = resolveNetwork(this.#store.view, request.ref);
+    await this.#store.update((view) => {
+      const stored = resolveNetwork(view, id);
+      const left = tasksLeftIn(view, stored);
+      checkNetworkUnused(view, stored, request.when_unused || stored.spec.extension ? [] : left);
+      if (left.length === 0) return [{ action: 'remove', kind: 'network', object: stored }];
+      return [{ action: 'update', kind: 'network', object: { ...stored, pending_delete: true } }];
+    });
+  }
+}
+
+/** Whether the two have no conflict in anything that must be unique: name, subnet, VXLAN identifier, ingress. */
+function isFreeBeside(view: StoreView, wanted: Network, other: Network): boolean {
+  try {
+    checkNetworkFree(view, wanted, [other]);
+    return true;
+  } catch (error) {
+    if (error instanceof SwarmError) return false;
+    throw error;
+  }
+}

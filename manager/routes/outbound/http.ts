@@ -1,0 +1,48 @@
+/** One HTTP request with limits on its time and on the size of its answer. It follows no redirect. */
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { RequestOptions } from 'node:https';
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { VERSION } from '../../../lib/version.js';
+
+export interface Reply {
+  status: number;
+  headers: IncomingHttpHeaders;
+  /** Ends soon after `bytesMax`. */
+  text: string;
+}
+
+export interface Request extends Pick<RequestOptions, 'method' | 'agent' | 'ca' | 'lookup'> {
+  headers?: Record<string, string>;
+  body?: string;
+  timeout: Millis;
+  bytesMax: number;
+  signal: AbortSignal;
+}
+
+/** Rejects with the error of the connection, or with one whose code is ETIMEDOUT. */
+export async function exchange(clock: Clock, url: URL, request: Request): Promise<Reply> {
+  const { headers, body, timeout, bytesMax, ...options } = request;
+  const client = await (url.protocol === 'https:' ? import('node:https') : import('node:http'));
+  const call = client.request(url, { ...options, headers: { 'user-agent': `swarm-ts/${VERSION}`, ...headers } });
+  let answer: IncomingMessage | undefined;
+  const cancel = clock.after(timeout, () => {
+    const late = Object.assign(new Error(`no answer within ${timeout / 1000} seconds`), { code: 'ETIMEDOUT' });
+    (answer ?? call).destroy(late);
+  });
+  try {
+    answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      call.on('response', resolve).on('error', reject).end(body);
+    });
+    let text = '';
+    for await (const piece of answer.setEncoding('utf8')) {
+      text += String(piece);
+      if (text.length > bytesMax) break;
+    }
+    return { status: answer.statusCode ?? 0, headers: answer.headers, text };
+  } finally {
+    cancel();
+  }
+}
+
+export const codeOf = (error: unknown): string =>
+  error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';

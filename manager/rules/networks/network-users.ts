@@ -1,0 +1,123 @@
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
+import { plural } from '../../../lib/format.js';
+import { holdsAddresses, usesMesh } from '../../../model/network/needs.js';
+import { taskName } from '../../../model/task/name.js';
+import { isReceiver } from '../../../model/volume/archive.js';
+import type { AttachedContainer, Network, Node, Service, Task } from '../../../proto/types.js';
+import { extensionsOf, isUser } from '../../store/references.js';
+import type { StoreView } from '../../store/types.js';
+import { nodeName } from '../objects/resolve.js';
+import { waitsUntil } from '../tasks/wait.js';
+import { attachedFault } from './attached.js';
+
+/** A refusal lists at most this many names of each kind. */
+const NAMED_MOST = 10;
+
+/** Returns the services that are in the network, or publish ports through it. */
+export function servicesIn(view: StoreView, { id, spec }: Network): Service[] {
+  if (!spec.ingress) return [...view.services.byNetwork(id)].filter((service) => isUser(service, 'network', id));
+  return [...view.services.values()].filter((service) => usesMesh(service.spec));
+}
+
+/**
+ * Returns the services that need the network. None needs an extension: new tasks get their addresses elsewhere. The
+ * receiver of a database's log leaves after that database, so only its task counts.
+ */
+const dependentsOf = (view: StoreView, network: Network): Service[] =>
+  network.spec.extension ? [] : servicesIn(view, network).filter(({ spec }) => !isReceiver(spec.labels));
+
+/** Returns the ids of the networks that `network rm` would refuse: see checkNetworkUnused. */
+export function networksInUse(view: StoreView): Set<string> {
+  const used = new Set<string>();
+  for (const network of view.networks.values()) if (servicesIn(view, network).length > 0) used.add(network.id);
+  for (const task of view.tasks.values()) {
+    if (holdsAddresses(task)) for (const { network_id: id } of task.networks) used.add(id);
+  }
+  for (const node of view.nodes.values()) for (const { network_id: id } of believed(node, view)) used.add(id);
+  return used;
+}
+
+/** Returns the tasks that are still in the network, although their services are not. */
+export function tasksLeftIn(view: StoreView, network: Network): Task[] {
+  const users = new Set(dependentsOf(view, network).map(({ id }) => id));
+  return [...view.tasks.values()].filter(
+    (task) =>
+      !users.has(task.service_id) &&
+      holdsAddresses(task) &&
+      task.networks.some(({ network_id }) => network_id === network.id),
+  );
+}
+
+/**
+ * Throws IN_USE with the names of the network's users: services, including those that may be rolled back to it; `tasks`
+ * that are still in it; containers that users attached; its extensions. Throws INGRESS_IN_USE while a service publishes ports through
+ * it.
+ */
+export function checkNetworkUnused(view: StoreView, network: Network, tasks: readonly Task[]): void {
+  const { id, spec } = network;
+  const services = dependentsOf(view, network);
+  const [first] = services;
+  if (spec.ingress && first) throw swarmError('INGRESS_IN_USE', { service: first.spec.name });
+  const containers = [...view.nodes.values()].flatMap((node) =>
+    believed(node, view)
+      .filter((container) => container.network_id === id)
+      .map(({ name }) => `${name} on node ${nodeName(node) || node.id}`),
+  );
+  const names = services.map((service) => service.spec.name);
+  const left = tasks.map((task) => withLostNode(task, view));
+  const extensions =
+    spec.ingress && !spec.extension ? extensionsOf(view.networks.values()).map((one) => one.spec.name) : [];
+  const parts = [
+    listed('service', names),
+    listed('task', left),
+    listed('container', containers),
+    listed('extension', extensions),
+  ].filter(Boolean);
+  if (parts.length > 0) throw swarmError('IN_USE', { kind: 'network', name: spec.name, users: parts.join('; ') });
+}
+
+/** Adds the task's node if it is down. Such a task stays in the network until its node is back, or removed. */
+function withLostNode(task: Task, view: StoreView): string {
+  const node = view.nodes.get(task.node_id);
+  const isDown = node?.status.state === 'down';
+  return `${taskName(task)}${isDown ? ` on node ${nodeName(node) || node.id}, which is down` : ''}`;
+}
+
+/** A node whose host or engine was restarted returns earlier. */
+const LOST_AFTER: Millis = 60_000;
+
+/**
+ * Returns why this removed network cannot be replaced yet. NETWORK_GOING: it will disappear by itself. NETWORK_HELD: a
+ * user must act.
+ */
+export function stillThere(view: StoreView, network: Network, now: Millis): SwarmError {
+  const { name } = network.spec;
+  const left = tasksLeftIn(view, network);
+  const tasks = listed(
+    'task',
+    left.map((task) => withLostNode(task, view)),
+  );
+  const nodes = new Set(left.flatMap(({ node_id: id }) => view.nodes.get(id) ?? []));
+  const lost = [...nodes].filter((node) => isLostForLong(node, now)).map((node) => nodeName(node) || node.id);
+  if (lost.length > 0) return swarmError('NETWORK_HELD', { name, tasks, nodes: lost.toSorted().join(' ') });
+  return swarmError('NETWORK_GOING', { name, tasks });
+}
+
+function isLostForLong({ status }: Node, now: Millis): boolean {
+  if (status.state !== 'down') return false;
+  return status.down_since === '' || waitsUntil(parseTime(status.down_since), LOST_AFTER, now) <= now;
+}
+
+/**
+ * Returns the node's attached containers, without impossible ones. Otherwise a node could block a network by reporting
+ * them.
+ */
+const believed = (node: Node, view: StoreView): AttachedContainer[] =>
+  node.attached.filter((container) => !attachedFault(container, node, view));
+
+function listed(what: string, names: readonly string[]): string {
+  if (names.length === 0) return '';
+  const more = names.length > NAMED_MOST ? ` and ${names.length - NAMED_MOST} more` : '';
+  return `${plural(names.length, what)}: ${names.toSorted().slice(0, NAMED_MOST).join(', ')}${more}`;
+}

@@ -1,0 +1,142 @@
+import { must } from '../../../lib/assert.js';
+import {
+  bitsOf,
+  blockOf,
+  formatAddress,
+  parseAddress,
+  parseBlock,
+  parseCidr,
+  sizeOf,
+  type Block,
+} from '../../../lib/ip.js';
+import type { IpamConfig } from '../../../proto/types.js';
+
+/** Limit for the addresses of an IPv6 subnet: more are never needed, and this many fit into numbers. */
+const OFFSETS_MAX = 2 ** 32;
+// In an attachable network, each node has a range for containers that are started by hand: a thirty-second part of the
+// subnet. It has at least eight addresses, so that an engine can start some containers at once, and no more than an
+// engine needs.
+const RANGE_BITS = 5;
+const RANGE_PREFIX_LEAST = 26;
+const RANGE_PREFIX_MOST = 29;
+
+/**
+ * The addresses of one subnet of a network, and which of them are assigned. They are numbers from the start of the
+ * subnet, or of the range to which its user has limited them. The gateway, the first address and (with IPv4) the last
+ * address of the subnet are never assigned.
+ */
+export class Pool {
+  readonly #subnet: Block;
+  readonly #origin: bigint;
+  readonly #end: number;
+  readonly #reserved: ReadonlySet<number>;
+  /**
+   * Start of the part from which nodes' ranges are cut. Single addresses come from before it, as long as there are any.
+   */
+  readonly #zone: number;
+  readonly #rangePrefix: number;
+  /** The number of objects that have each address: one, unless there is an error. */
+  readonly #holders = new Map<number, number>();
+  #used = 0;
+  /** The address that was assigned last. */
+  #cursor = -1;
+  /** Number of addresses in a node's range, or 0 if there are no ranges. */
+  readonly rangeSize: number;
+  /** Number of addresses that can be assigned. */
+  readonly total: number;
+
+  /** `config` is complete, as it is stored. */
+  constructor(config: IpamConfig, isAttachable: boolean) {
+    this.#subnet = must(parseBlock(config.subnet), 'a subnet');
+    const range = config.ip_range === '' ? this.#subnet : blockOf(must(parseCidr(config.ip_range), 'a range'));
+    this.#origin = range.base;
+    const size = Number(sizeOf(range));
+    this.#end = Math.min(size, OFFSETS_MAX);
+    const gateway = must(parseAddress(config.gateway), 'a gateway');
+    const nobodys = [this.#subnet.base, gateway.value];
+    if (this.#subnet.family === 4) nobodys.push(this.#subnet.base + sizeOf(this.#subnet) - 1n);
+    this.#reserved = new Set(nobodys.map((value) => Number(value - this.#origin)).filter((at) => this.#isInside(at)));
+    this.total = this.#end - this.#reserved.size;
+    this.#rangePrefix = Math.min(RANGE_PREFIX_MOST, Math.max(RANGE_PREFIX_LEAST, range.prefix + RANGE_BITS));
+    const hasRanges = isAttachable && this.#subnet.family === 4;
+    this.rangeSize = hasRanges ? 2 ** (32 - this.#rangePrefix) : 0;
+    this.#zone = this.#end - (hasRanges ? Math.floor(size / 2 / this.rangeSize) * this.rangeSize : 0);
+  }
+  /** Number of addresses that are assigned, or part of a node's range. */
+  get used(): number {
+    return this.#used;
+  }
+  /** Whether this address may be assigned. */
+  isOurs(offset: number): boolean {
+    return this.#isInside(offset) && !this.#reserved.has(offset);
+  }
+
+  /**
+   * Notes that one more or one less object has the address ("10.0.1.5/24"), or all of a node's range ("10.0.1.240/29").
+   */
+  count(text: string, sign: 1 | -1): void {
+    const { first, size } = this.#placeOf(text);
+    for (let offset = first; offset < first + size; offset++) this.#count(offset, sign);
+  }
+  /** Lets searches begin after this address. A range changes nothing. */
+  continueAfter(text: string): void {
+    const { first, size } = this.#placeOf(text);
+    if (size === 1) this.#cursor = first;
+  }
+  /**
+   * Returns the free addresses, from the one after the last that was assigned, and then from the start. So a freed
+   * address is reused late.
+   */
+  *free(): Generator<number, undefined> {
+    yield* this.#freeIn(0, this.#zone);
+    yield* this.#freeIn(this.#zone, this.#end);
+  }
+  /** Returns the first address of the uppermost range without any assigned address. */
+  nextRange(isTaken: (offset: number) => boolean): number | undefined {
+    const size = this.rangeSize;
+    for (let first = this.#end - size; size > 0 && first >= this.#zone; first -= size) {
+      let isFree = true;
+      for (let offset = first; offset < first + size && isFree; offset++)
+        isFree = !this.#holders.has(offset) && !isTaken(offset);
+      if (isFree) return first;
+    }
+    return undefined;
+  }
+  addressAt(offset: number): string {
+    return `${this.#text(offset)}/${this.#subnet.prefix}`;
+  }
+  rangeAt(offset: number): string {
+    return `${this.#text(offset)}/${this.#rangePrefix}`;
+  }
+
+  #isInside(offset: number): boolean {
+    return offset >= 0 && offset < this.#end;
+  }
+  /** The size is 0 for an address of the other family. */
+  #placeOf(text: string): { first: number; size: number } {
+    const parsed = parseCidr(text);
+    if (parsed?.address.family !== this.#subnet.family) return { first: 0, size: 0 };
+    const { address, prefix } = parsed;
+    const size = prefix === this.#subnet.prefix ? 1 : 2 ** (bitsOf(address.family) - prefix);
+    return { first: Number(address.value - this.#origin), size };
+  }
+  *#freeIn(from: number, to: number): Generator<number, undefined> {
+    const start = this.#cursor >= from && this.#cursor < to ? this.#cursor + 1 : from;
+    for (const [first, end] of [
+      [start, to],
+      [from, start],
+    ] as const)
+      for (let offset = first; offset < end; offset++)
+        if (!this.#holders.has(offset) && !this.#reserved.has(offset)) yield offset;
+  }
+  #count(offset: number, sign: 1 | -1): void {
+    const before = this.#holders.get(offset) ?? 0;
+    const after = before + sign;
+    if (after === 0) this.#holders.delete(offset);
+    else this.#holders.set(offset, after);
+    if (this.isOurs(offset)) this.#used += Number(after > 0) - Number(before > 0);
+  }
+  #text(offset: number): string {
+    return formatAddress({ family: this.#subnet.family, value: this.#origin + BigInt(offset) });
+  }
+}

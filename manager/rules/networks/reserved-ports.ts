@@ -1,0 +1,30 @@
+/**
+ * Ports that the cluster itself needs on its nodes. If the mesh published a service on one of them, the cluster would
+ * lose the port on every node at once. The managers could then no longer communicate to undo it.
+ */
+import { DATA_PATH_PORT_DEFAULT, encryptionOf, wireguardPortOf } from '../../../model/network/encryption.js';
+import { isEncrypted } from '../../../model/network/needs.js';
+import { listenersOfManagers } from '../../../model/node/listeners.js';
+import { parseAddr } from '../../../proto/rpc/address.js';
+import type { StoreView } from '../../store/types.js';
+
+export const dataPathPortOf = (view: StoreView): number => view.cluster()?.data_path_port || DATA_PATH_PORT_DEFAULT;
+
+export const needsWireguard = (view: StoreView): boolean =>
+  encryptionOf(view.cluster()) !== 'off' || [...view.networks.values()].some(isEncrypted);
+
+/**
+ * Returns what the cluster needs its ports for, by their keys, such as "tcp/2377". `at`: the address at which a service
+ * would publish, or "" for all.
+ */
+export function reservedPorts(view: StoreView, at = ''): Map<string, string> {
+  const ofNetworks = dataPathPortOf(view);
+  const uses = new Map([[`udp/${ofNetworks}`, 'packets of networks between the nodes']]);
+  if (needsWireguard(view))
+    uses.set(`udp/${wireguardPortOf(ofNetworks)}`, 'packets of encrypted networks between the nodes');
+  for (const { flag, address, port } of listenersOfManagers(view.nodes.values()))
+    if (at === '' || address === '' || address === at) uses.set(`tcp/${port}`, `${flag} of a manager`);
+  for (const { manager_status } of view.nodes.values())
+    if (manager_status?.addr) uses.set(`tcp/${parseAddr(manager_status.addr).port}`, 'the managers');
+  return uses;
+}

@@ -1,0 +1,134 @@
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { eachInSteps, type Steps } from '../../../lib/slices.js';
+import { nameSuggestion } from '../../../lib/suggestion.js';
+import type { TaskContainer } from '../../../model/cluster-api.js';
+import { EXEC_LABEL, isExecOff } from '../../../model/labels.js';
+import { localVolumes, volumesOn } from '../../../model/service/local-volumes.js';
+import { containerName, mayName, taskName } from '../../../model/task/name.js';
+import { sourceOf } from '../../../model/task/run.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { nodeName, resolveNode, resolveService } from './resolve.js';
+
+/** A shorter beginning of an id could also mean another container on the user's host. */
+const ID_DIGITS_MIN = 12;
+
+/** See TaskContainers.find. */
+export function findContainer(view: StoreView, ref: string): TaskContainer | undefined {
+  const service = view.services.byName(ref);
+  const found = service
+    ? runningOf(view, service.id)
+    : [...view.tasks.values()].filter((task) => isMeant(view, task, ref));
+  if (service && found.length > 1) return undefined;
+  // Tasks in a slot share their name. A node that is down may have last reported one of them as running.
+  const running = found.filter(isRunning);
+  const staying = running.filter(isWanted);
+  const task = staying.findLast(({ canary }) => !canary) ?? staying.at(-1) ?? running.at(-1) ?? found.at(-1);
+  return task && containerOf(view, task);
+}
+
+/** See TaskContainers.node. */
+export function findNode(view: StoreView, ref: string): Node | undefined {
+  try {
+    return resolveNode(view, ref);
+  } catch {
+    return undefined; // the caller then asks the leader, which gives the reason
+  }
+}
+
+/** See TaskContainers.list. */
+export function* listContainers(view: StoreView, refs: readonly string[]): Steps<TaskContainer[]> {
+  const found = new Map<string, TaskContainer>();
+  const add = (container: TaskContainer): unknown => found.set(container.taskId, container);
+  if (refs.length > 0) yield* eachInSteps(refs, (ref) => containersOf(view, ref).forEach(add));
+  else
+    yield* eachInSteps(
+      view.tasks.values(),
+      (task) => isRunning(task) && isWanted(task) && add(containerOf(view, task)),
+    );
+  return [...found.values()];
+}
+
+function containersOf(view: StoreView, ref: string): TaskContainer[] {
+  const container = findContainer(view, ref);
+  if (container) return [container];
+  try {
+    return runningOf(view, resolveService(view, ref).id).map((task) => containerOf(view, task));
+  } catch (error) {
+    if (!hasCode(error, 'NOT_FOUND')) throw error;
+    const tasks = [...view.tasks.values()];
+    if (tasks.some((task) => mayName(ref, task) && shownName(view, task) === ref)) return []; // it has no container yet
+    const suggestion = nameSuggestion(ref, knownNames(view, tasks));
+    throw swarmError('NOT_FOUND', { kind: 'service, task or container', ref }, { suggestion });
+  }
+}
+
+function* knownNames(view: StoreView, tasks: readonly Task[]): Iterable<string> {
+  for (const { spec } of view.services.values()) yield spec.name;
+  for (const task of tasks) yield shownName(view, task);
+}
+
+const isRunning = ({ status }: Task): boolean => status.state === 'running';
+
+/**
+ * Returns the service's running tasks: those that stay, if there are any. Without a healthy task, returns those that
+ * are not healthy yet, since their users need to find out why.
+ */
+function runningOf(view: StoreView, serviceId: string): Task[] {
+  const tasks = [...view.tasks.byService(serviceId)].filter((task) => idOf(task) !== '');
+  const running = tasks.filter(isRunning);
+  const staying = running.filter(isWanted);
+  const starting = tasks.filter(({ status }) => status.state === 'starting');
+  return [staying, running].find((found) => found.length > 0) ?? starting;
+}
+
+function isMeant(view: StoreView, task: Task, ref: string): boolean {
+  const id = idOf(task);
+  if (id === '') return false;
+  if (ref === id || ref === task.id || (id.startsWith(ref) && isDigits(ref))) return true;
+  return mayName(ref, task) && [taskName(task), containerName(task), shownName(view, task)].includes(ref);
+}
+
+/** Returns a name such as "web.2". For a global service, the node's name replaces the number. */
+function shownName(view: StoreView, task: Task): string {
+  const node = task.slot > 0 || task.run ? undefined : view.nodes.get(task.node_id);
+  return node ? `${task.service_name}.${nodeName(node)}` : taskName(task);
+}
+
+const idOf = ({ status }: Task): string => status.container_status?.container_id ?? '';
+const isDigits = (ref: string): boolean => ref.length >= ID_DIGITS_MIN && /^[0-9a-f]+$/.test(ref);
+
+function containerOf(view: StoreView, task: Task): TaskContainer {
+  const node = view.nodes.get(task.node_id);
+  return {
+    id: idOf(task),
+    task: shownName(view, task),
+    taskId: task.id,
+    nodeId: task.node_id,
+    node: node ? nodeName(node) : task.node_id,
+    closed: whyClosed(view, task),
+  };
+}
+
+/** Returns why nobody may work in the task's container. */
+export function whyClosed(view: StoreView, task: Task): string | undefined {
+  const labels = view.services.get(sourceOf(task))?.spec.labels ?? task.service_labels;
+  return (
+    whyAllClosed(view) ?? (isExecOff(labels) ? `the label ${EXEC_LABEL}=off of its service forbids it` : undefined)
+  );
+}
+const whyAllClosed = (view: StoreView): string | undefined =>
+  view.cluster()?.spec.exec_off ? 'it is turned off for this swarm ("swarm update --exec=on" allows it)' : undefined;
+
+/**
+ * Returns why a volume with this name may not be copied, since it has data of containers. Undefined if everyone who may
+ * work in containers may copy it.
+ */
+export function whyVolumeClosed(view: StoreView, name: string): string | undefined {
+  const isUsedBy = ({ id, spec }: Service): boolean =>
+    localVolumes(spec.task_template).includes(name) ||
+    [...view.tasks.byService(id)].some((task) => volumesOn(view.nodes.get(task.node_id), task).includes(name));
+  const closed = [...view.services.values()].find((service) => isExecOff(service.spec.labels) && isUsedBy(service));
+  return whyAllClosed(view) ?? (closed && `the label ${EXEC_LABEL}=off of service ${closed.spec.name} forbids it`);
+}

@@ -1,0 +1,81 @@
+/** The rules about feature levels, as pure functions of what is stored. */
+import { swarmError } from '../../../lib/errors.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import type { Features } from '../../../model/features/features.js';
+import type { Feature } from '../../../model/features/table.js';
+import type { Cluster, Node } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { nodeName } from './resolve.js';
+import { roleOf } from './role.js';
+
+export const clusterLevel = (view: StoreView): number => view.cluster()?.feature_level ?? 0;
+export const nodeLevel = (node: Node): number => node.description?.feature_level ?? 0;
+
+/** Includes those that are about to join, and those that have not left yet. */
+const managersIn = (view: StoreView): Node[] => [...view.nodes.values()].filter((node) => roleOf(node) === 'manager');
+
+/** What such a manager has reported last may be outdated: it could return with an older version. */
+const isAway = ({ status, manager_status }: Node): boolean =>
+  status.state !== 'ready' || manager_status?.reachability === 'unreachable';
+
+/** Returns the level that the cluster should have: the lowest of its managers, but never less than it has. */
+export function nextLevel(view: StoreView): number {
+  const managers = managersIn(view);
+  if (managers.length === 0 || managers.some(isAway)) return clusterLevel(view);
+  return Math.max(clusterLevel(view), Math.min(...managers.map(nodeLevel)));
+}
+
+/** Throws FEATURE_UNAVAILABLE if `message` uses a feature above the cluster's level. `type`: its name in proto/. */
+export function checkAvailable(features: Features, view: StoreView, type: string, message: object): void {
+  const level = clusterLevel(view);
+  const missing = features.above(level, type, message);
+  const needed = missing[0]?.level;
+  if (needed === undefined) return;
+  const remedy = remedyFor(managersIn(view), needed);
+  throw swarmError('FEATURE_UNAVAILABLE', { features: namesOf(missing), needed, level, remedy });
+}
+
+function remedyFor(managers: readonly Node[], needed: number): string {
+  const list = (nodes: Node[]): string => nodes.map(nameOf).sort().join(', ');
+  const [old, away] = [list(managers.filter((node) => nodeLevel(node) < needed)), list(managers.filter(isAway))];
+  const steps = [
+    ...(old ? [`Upgrade swarm-ts on these managers: ${old}`] : []),
+    ...(away ? [`Bring back or remove these managers, which are down: ${away}`] : []),
+  ];
+  return steps.join('. ') || 'The level is about to rise: try again';
+}
+
+/** Throws MANAGER_TOO_OLD if a node of this level may not become a manager. Without `node`: it is not stored yet. */
+export function checkMayManage(view: StoreView, level: number, node?: Node): void {
+  const needed = clusterLevel(view);
+  if (level >= needed) return;
+  throw swarmError('MANAGER_TOO_OLD', { node: node ? `node ${nameOf(node)}` : 'this host', level, needed });
+}
+
+/** Throws STATE_TOO_NEW if this version would drop parts of a cluster's state, or stop at them. */
+export function checkReadable(cluster: Pick<Cluster, 'feature_level'> | undefined): void {
+  const needed = cluster?.feature_level ?? 0;
+  if (needed > FEATURE_LEVEL) throw swarmError('STATE_TOO_NEW', { needed, level: FEATURE_LEVEL });
+}
+
+export interface StoredSpec {
+  /** Its object, such as "service web". */
+  what: string;
+  /** Its name in the .proto files. */
+  type: string;
+  spec: object;
+}
+
+/**
+ * Throws CALLER_TOO_OLD if a stored specification has features above the caller's level. An update replaces the whole
+ * specification by the caller's copy, which lacks them. They are not merged back in, since a caller that cannot see
+ * them cannot know what its change means for them.
+ */
+export function checkCallerKnows(features: Features, level: number, { what, type, spec }: StoredSpec): void {
+  const unknown = features.above(level, type, spec);
+  const needed = unknown[0]?.level;
+  if (needed !== undefined) throw swarmError('CALLER_TOO_OLD', { what, features: namesOf(unknown), level, needed });
+}
+
+export const nameOf = (node: Node): string => nodeName(node) || node.id;
+const namesOf = (features: readonly Feature[]): string => features.map(({ name }) => name).join(', ');

@@ -1,0 +1,135 @@
+import { swarmError } from '../../../lib/errors.js';
+import { mapLazily } from '../../../lib/listing.js';
+import { idSuggestion, nameSuggestion } from '../../../lib/suggestion.js';
+import { containerName, mayName, taskName } from '../../../model/task/name.js';
+import type {
+  AlertChannel,
+  BackupTarget,
+  Config,
+  DnsZone,
+  Grant,
+  Network,
+  Node,
+  Secret,
+  Service,
+  Task,
+} from '../../../proto/types.js';
+import { isRemoved } from '../../store/references.js';
+import type { StoreView, Table } from '../../store/types.js';
+
+interface Candidate {
+  id: string;
+}
+
+/**
+ * Finds the object that a user means by `ref`, as Docker does: by its id, else by its name, else by the beginning of
+ * its id. Two equally good matches are an error, never a guess.
+ */
+function resolve<T extends Candidate>(
+  kind: string,
+  ref: string,
+  byId: T | undefined,
+  all: Iterable<T>,
+  nameOf: (object: T) => string,
+  stateOf?: (object: T) => string,
+): T {
+  if (ref === '')
+    throw swarmError('MISSING_FIELD', {
+      field: `${kind} reference`,
+      expected: 'an id, a name or the beginning of an id',
+    });
+  if (byId) return byId;
+  const named: T[] = [];
+  const prefixed: T[] = [];
+  const candidates = [...all];
+  for (const object of candidates) {
+    if (nameOf(object) === ref) named.push(object);
+    else if (object.id.startsWith(ref)) prefixed.push(object);
+  }
+  const matches = named.length > 0 ? named : prefixed;
+  if (matches.length > 1) {
+    const known = matches.map((object) => ({ id: object.id, name: nameOf(object), state: stateOf?.(object) }));
+    throw swarmError('AMBIGUOUS', { kind, ref, count: matches.length }, { suggestion: idSuggestion(ref, known) });
+  }
+  const match = matches[0];
+  if (match) return match;
+  throw swarmError('NOT_FOUND', { kind, ref }, { suggestion: nameSuggestion(ref, mapLazily(candidates, nameOf)) });
+}
+
+type NamedTable<T> = Table<T> & { byName(name: string): T | undefined };
+
+function resolveNamed<T extends Candidate & { spec: { name: string } }>(
+  kind: string,
+  table: NamedTable<T>,
+  ref: string,
+): T {
+  return resolve(kind, ref, table.get(ref) ?? table.byName(ref), table.values(), ({ spec }) => spec.name);
+}
+
+function resolvePayload<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
+  const byId = table.get(ref);
+  const exact = byId && !isRemoved(byId) ? byId : table.byName(ref);
+  const candidates = exact ? [] : [...table.values()].filter((payload) => !isRemoved(payload));
+  return resolve(kind, ref, exact, candidates, ({ spec }) => spec.name);
+}
+
+export const resolveService = (view: StoreView, ref: string): Service => resolveNamed('service', view.services, ref);
+export const resolveSecret = (view: StoreView, ref: string): Secret => resolvePayload('secret', view.secrets, ref);
+export const resolveConfig = (view: StoreView, ref: string): Config => resolvePayload('config', view.configs, ref);
+export const resolveNetwork = (view: StoreView, ref: string): Network => resolveNamed('network', view.networks, ref);
+export const resolveAlertChannel = (view: StoreView, ref: string): AlertChannel =>
+  resolveNamed('alert channel', view.alertChannels, ref);
+export const resolveDnsZone = (view: StoreView, ref: string): DnsZone => resolveNamed('DNS zone', view.dnsZones, ref);
+export const resolveBackupTarget = (view: StoreView, ref: string): BackupTarget =>
+  resolveNamed('backup target', view.backupTargets, ref);
+
+/** A name means all of its grants. */
+export function resolveGrants(grants: readonly Grant[], ref: string, kind: string): Grant[] {
+  const byId = grants.find(({ id }) => id === ref);
+  const named = grants.filter(({ name }) => name === ref);
+  return !byId && named.length > 0 ? named : [resolve(kind, ref, byId, grants, ({ name }) => name)];
+}
+
+/** Also finds a node by its hostname if it has another name, since clients of Docker know it by the hostname. */
+export function resolveNode(view: StoreView, ref: string): Node {
+  const known = view.nodes.get(ref);
+  if (known) return known;
+  const isUsed = (nameOf: (node: Node) => string): boolean =>
+    [...view.nodes.values()].some((one) => nameOf(one) === ref);
+  const nameOf = !isUsed(nodeName) && isUsed(hostname) ? hostname : nodeName;
+  return resolve('node', ref, undefined, view.nodes.values(), nameOf, shownState);
+}
+
+/**
+ * Finds a task. A name means the current task of its slot: the newest wanted one, else the newest. Earlier tasks of the
+ * slot can be found by id. The name of a task's container, its id, or at least 12 digits of that id also mean the task.
+ */
+export function resolveTask(view: StoreView, ref: string): Task {
+  const known = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => isContainers(task, ref));
+  if (known) return known;
+  const named = [...view.tasks.values()].filter((task) => mayName(ref, task) && taskName(task) === ref);
+  const wanted = named.filter(({ desired_state: desired }) => desired === 'ready' || desired === 'running');
+  const newest = (wanted.length > 0 ? wanted : named).reduce<Task | undefined>(
+    (a, b) => (a && a.created_at >= b.created_at ? a : b),
+    undefined,
+  );
+  return resolve('task', ref, newest, view.tasks.values(), taskName);
+}
+
+function isContainers(task: Task, ref: string): boolean {
+  if (mayName(ref, task) && containerName(task) === ref) return true;
+  return task.status.container_status?.container_id.startsWith(ref) === true && /^[0-9a-f]{12,64}$/.test(ref);
+}
+
+/** Returns the node's given name, else its hostname. */
+export function nodeName(node: Node): string {
+  return node.spec.name || hostname(node);
+}
+
+/**
+ * The state as `swarm node ls` shows it. It distinguishes the node of a reinstalled host from the dead node that the
+ * host was before.
+ */
+const shownState = ({ status: { state } }: Node): string => state.charAt(0).toUpperCase() + state.slice(1);
+
+const hostname = (node: Node): string => node.description?.hostname ?? '';

@@ -1,0 +1,65 @@
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { Kind } from '../../store/types.js';
+
+interface Versioned {
+  id: string;
+  version: { index: number };
+  /** If this is stored: the version at which the specification last changed. Null: it has never changed. */
+  spec_version?: { index: number } | null;
+}
+
+/**
+ * Throws OUT_OF_DATE unless the change is based on the stored specification. Later writes by the cluster itself, such
+ * as the status of an update, do not matter, because no user can overwrite them.
+ */
+export function assertVersion(stored: Versioned, version: number, kind: Kind): void {
+  const { index: present } = stored.version;
+  const { spec_version: changed } = stored;
+  const since = changed === undefined ? present : (changed?.index ?? 1);
+  if (version < since || version > present) throw outOfDate(stored, version, kind);
+}
+
+const outOfDate = ({ id, version: { index } }: Versioned, version: number, kind: Kind): SwarmError =>
+  swarmError('OUT_OF_DATE', { kind, id, stored: index, expected: version });
+
+/**
+ * A user's change of a service clears these versions. From then on, a change that is based on an older version is
+ * refused.
+ */
+export const noVersions = { versions_before_runs: [], versions_before_scaling: [] };
+
+/**
+ * The same for a service. Some changes of its specification by the managers are no reason to refuse: a scheduled run,
+ * which increases `force_update`, and the number of replicas, which follows the load. `current` adds them to a
+ * specification based on `version`, as if the user had just read it. It throws OUT_OF_DATE if the user has changed the
+ * number of replicas too.
+ */
+export function assertServiceVersion(
+  stored: Service,
+  version: number,
+): { current: (spec: ServiceSpec) => ServiceSpec } {
+  const isOld = version < stored.spec_version.index;
+  const scaled = stored.versions_before_scaling.findLast(({ spec_version }) => spec_version <= version);
+  if (isOld && scaled) return { current: (spec) => withScale(stored, version, scaled.replicas, spec) };
+  const [oldest, ...later] = stored.versions_before_runs;
+  if (oldest === undefined || version < oldest || !isOld) {
+    assertVersion(stored, version, 'service');
+    return { current: (spec) => spec };
+  }
+  const runs = [...later, stored.spec_version.index].filter((run) => run > version).length;
+  return {
+    current: ({ task_template: task, ...spec }) => ({
+      ...spec,
+      task_template: { ...task, force_update: task.force_update + runs },
+    }),
+  };
+}
+
+/** `read`: the number of replicas that the user has seen. */
+function withScale(stored: Service, version: number, read: number, spec: ServiceSpec): ServiceSpec {
+  const { mode } = stored.spec;
+  const wanted = spec.mode.replicated?.replicas;
+  if (wanted !== read && wanted !== mode.replicated?.replicas) throw outOfDate(stored, version, 'service');
+  return { ...spec, mode };
+}

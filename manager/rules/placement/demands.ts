@@ -1,0 +1,106 @@
+import { knownFeatures } from '../../../model/features/features.js';
+import type { Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { pathTermsOf } from '../volumes/host-path-terms.js';
+import { available, staying } from './filters/available.js';
+import { constraints } from './filters/constraints.js';
+import { featureLevel } from './filters/features.js';
+import type { Demand, Filter, Networks } from './filters/filter.js';
+import { hostPaths } from './filters/host-paths.js';
+import { images } from './filters/images.js';
+import { encryption, extensions, freeSubnets, networking, requiredEncryption } from './filters/networks.js';
+import { maxReplicas, ports } from './filters/occupancy.js';
+import { optIns } from './filters/opt-ins.js';
+import { ownerNode } from './filters/owner-node.js';
+import { platforms } from './filters/platforms.js';
+import { plugins } from './filters/plugins.js';
+import { resources } from './filters/resources.js';
+import type { NodeInfo } from './node-info.js';
+
+/**
+ * In the order of evaluation, which is swarmkit's, except for the filters that swarmkit does not have. A refused node
+ * counts for the first filter that refuses it.
+ */
+const filters: readonly Filter[] = [
+  available,
+  ownerNode,
+  staying,
+  resources,
+  plugins,
+  optIns,
+  featureLevel(knownFeatures),
+  networking,
+  encryption,
+  extensions,
+  freeSubnets,
+  constraints,
+  platforms,
+  images,
+  ports,
+  maxReplicas,
+];
+
+const NO_NETWORKS: Networks = { get: () => undefined, values: () => [] };
+
+/** Demands that one kind of task has on its node. */
+export class Demands {
+  /** Tasks with the same key have the same demands. */
+  readonly key: string;
+  /** The same, for the demands that do not depend on the node's tasks. */
+  readonly nodeKey: string;
+  readonly #demands: readonly Demand[];
+  readonly #ofNode: readonly Demand[];
+  readonly #ofTasks: readonly Demand[];
+
+  /** Includes those of the task's bind mounts, and of the swarm. `ofPod`: what its members demand. */
+  static of(task: Task, view: StoreView, ofPod?: Demand): Demands {
+    const paths = pathTermsOf(task, view);
+    return new Demands(task, view.networks, [
+      paths && hostPaths(paths),
+      ofPod,
+      requiredEncryption(task, view.cluster()),
+    ]);
+  }
+  /** `networks`: the stored ones. Not needed for tasks without networks. `more`: demands that depend on other tasks. */
+  constructor(task: Task, networks: Networks = NO_NETWORKS, more: readonly (Demand | undefined)[] = []) {
+    const made = [...filters.map((filter) => filter(task, networks)), ...more];
+    const keys = made.map((demand) => (demand ? `+${demand.key}` : ''));
+    this.key = keys.join('\t');
+    this.nodeKey = keys.filter((_, at) => made[at]?.isOfNode).join('\t');
+    this.#demands = made.filter((demand) => demand !== undefined);
+    this.#ofNode = this.#demands.filter((demand) => demand.isOfNode);
+    this.#ofTasks = this.#demands.filter((demand) => !demand.isOfNode);
+  }
+  /** Whether the task could run on the node at this time. */
+  fits(node: NodeInfo): boolean {
+    return this.suits(node) && this.hasRoom(node);
+  }
+  /** Whether the task could run on the node if no other tasks were there. */
+  suits(node: NodeInfo): boolean {
+    return this.#ofNode.every((demand) => demand.fits(node));
+  }
+  /** Whether the tasks on the node leave enough room for the task. */
+  hasRoom(node: NodeInfo): boolean {
+    return this.#ofTasks.every((demand) => demand.fits(node));
+  }
+  /** Returns every reason of every filter why the task could not run on the node. */
+  refusals(node: NodeInfo): string[] {
+    return this.#demands.flatMap((demand) => (demand.fits(node) ? [] : demand.refusals(node)));
+  }
+  /**
+   * Returns for example "insufficient resources on 2 nodes; ...", with the most frequent reason first. Returns "" if
+   * every node fits.
+   */
+  explain(nodes: Iterable<NodeInfo>): string {
+    const refused = this.#demands.map((demand) => ({ demand, count: 0 }));
+    for (const node of nodes) {
+      const refusing = refused.find(({ demand }) => !demand.fits(node));
+      if (refusing) refusing.count++;
+    }
+    return refused
+      .filter(({ count }) => count > 0)
+      .sort((a, b) => b.count - a.count)
+      .map(({ demand, count }) => demand.explain(count))
+      .join('; ');
+  }
+}

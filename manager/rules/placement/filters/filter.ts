@@ -1,0 +1,27 @@
+import { counted } from '../../../../lib/format.js';
+import type { Task } from '../../../../proto/types.js';
+import type { StoreView } from '../../../store/types.js';
+import type { NodeInfo } from '../node-info.js';
+
+/** A filter's demand on nodes, for one kind of task. */
+export interface Demand {
+  /** Demands of the same filter with the same key are equal. */
+  readonly key: string;
+  /** Whether the result depends on the node alone, not on its tasks. */
+  readonly isOfNode: boolean;
+  /** Whether the node meets the demand. It runs for many nodes, so it must be fast. */
+  fits(node: NodeInfo): boolean;
+  /** Returns all reasons against a node that does not fit, with figures. */
+  refusals(node: NodeInfo): string[];
+  /** Returns why `count` nodes do not fit, in Docker's wording if there is one. */
+  explain(count: number): string;
+}
+
+/** Returns the filter's demand for such a task. Undefined: none. */
+export type Filter = (task: Task, networks: Networks) => Demand | undefined;
+
+/** The stored networks. */
+export type Networks = Pick<StoreView['networks'], 'get' | 'values'>;
+
+/** Returns for example "1 node" or "2 nodes". */
+export const nodes = (count: number): string => counted(count, 'node');

@@ -1,0 +1,41 @@
+import type { Node, Task } from '../../../../proto/types.js';
+import type { NodeInfo } from '../node-info.js';
+import { nodes, type Filter } from './filter.js';
+
+const recordOf = (node: Node, image: string) => node.images.find(({ name }) => name === image);
+
+/** The node can run the image, if it may not pull it. manager/services/images finds that out. */
+export const images: Filter = (task) => {
+  const { image, never_pull } = task.spec.container_spec;
+  if (!never_pull) return undefined;
+  return {
+    key: image,
+    isOfNode: true,
+    fits: ({ node }) => recordOf(node, image)?.obstacle === '',
+    refusals: ({ node }) => [recordOf(node, image)?.obstacle ?? 'the node has not said yet whether it has the image'],
+    explain: (count) => `image missing or for another platform on ${nodes(count)}`,
+  };
+};
+
+/** Whether the node had the task's image when it was last asked. */
+export const hasImage = (node: Node, { spec: { container_spec } }: Task): boolean =>
+  container_spec.never_pull && recordOf(node, container_spec.image)?.presence === 'present';
+
+/**
+ * Whether the nodes are about to be asked for the task's image for the first time. A refusal during that moment would
+ * make an update go on as if there were no room for the task.
+ */
+export function isImageUnchecked({ spec }: Task, all: ReadonlyMap<string, NodeInfo>): boolean {
+  const { image, never_pull } = spec.container_spec;
+  if (!never_pull) return false;
+  const ready = [...all.values()].filter(({ node }) => node.status.state === 'ready');
+  return ready.length > 0 && ready.every(({ node }) => !recordOf(node, image));
+}
+
+/** Returns the node as if it could run those of the images that were not checked yet. */
+export function assumingImages(node: Node, names: readonly string[]): Node {
+  const assumed = names
+    .filter((name) => !recordOf(node, name))
+    .map((name) => ({ name, obstacle: '', presence: 'undetermined' as const }));
+  return assumed.length === 0 ? node : { ...node, images: [...node.images, ...assumed] };
+}

@@ -1,0 +1,81 @@
+import { formatBlock, parseBlock } from '../../../../lib/ip.js';
+import { EXTENSIONS_LEVEL } from '../../../../model/features/table.js';
+import { canEncrypt, encryptionOf, encryptionStateOf } from '../../../../model/network/encryption.js';
+import { obstacleOn, routeInWords } from '../../../../model/network/host-subnets.js';
+import { isEncrypted, isInMesh, needsAddresses, storedNetworks } from '../../../../model/network/needs.js';
+import type { Cluster, Task } from '../../../../proto/types.js';
+import { ingressOf } from '../../../store/references.js';
+import { nodeLevel } from '../../objects/levels.js';
+import { nodes, type Demand, type Filter } from './filter.js';
+
+const networked: Demand = {
+  key: 'networked',
+  isOfNode: true,
+  fits: ({ node }) => !node.description?.network_problem,
+  refusals: ({ node }) => [`no task in an overlay network can start on it: ${node.description?.network_problem ?? ''}`],
+  explain: (count) => `cannot use overlay networks on ${nodes(count)}`,
+};
+
+const encrypts: Demand = {
+  key: 'encrypts',
+  isOfNode: true,
+  fits: ({ node }) => canEncrypt(node.description),
+  refusals: () => [
+    'it cannot encrypt overlay networks, which a network of the task requires ("swarm check" on it says why)',
+  ],
+  explain: (count) => `cannot encrypt overlay networks on ${nodes(count)}`,
+};
+
+const encryptsAll: Demand = {
+  ...encrypts,
+  key: 'encrypts all',
+  fits: ({ node }) => encryptionStateOf(node) !== 'unable',
+  refusals: () => ['it cannot encrypt overlay networks, which the swarm requires ("swarm status" says why)'],
+};
+
+const knowsExtensions: Demand = {
+  key: 'extension',
+  isOfNode: true,
+  fits: ({ node }) => nodeLevel(node) >= EXTENSIONS_LEVEL,
+  refusals: () => ['its swarmd is too old for an extension of the ingress network, in which the task has its address'],
+  explain: (count) => `swarmd too old for a larger ingress network on ${nodes(count)}`,
+};
+
+/**
+ * If the task is in an overlay network, the node has what such networks need. A user may have removed a program from
+ * it.
+ */
+export const networking: Filter = (task) => (needsAddresses(task) ? networked : undefined);
+
+/** If a network of the task must be encrypted, the node can encrypt overlay traffic. It is never sent unencrypted. */
+export const encryption: Filter = (task, networks) => {
+  const used = storedNetworks(task.spec).flatMap(({ target }) => networks.get(target) ?? []);
+  const mesh = isInMesh(task) ? ingressOf(networks.values()) : undefined;
+  return [...used, ...(mesh ? [mesh] : [])].some(isEncrypted) ? encrypts : undefined;
+};
+
+/** The same for all networks, if the swarm requires encryption. */
+export const requiredEncryption = (task: Task, cluster: Cluster | undefined): Demand | undefined =>
+  encryptionOf(cluster) === 'required' && needsAddresses(task) ? encryptsAll : undefined;
+
+/** If the task has its address in an extension of the ingress network, the node's version can use that. */
+export const extensions: Filter = (task, networks) =>
+  task.networks.some(({ network_id }) => networks.get(network_id)?.spec.extension) ? knowsExtensions : undefined;
+
+/** No route of the node's host keeps it from creating a network of the task. */
+export const freeSubnets: Filter = (task, networks) => {
+  const subnets = task.networks.flatMap(({ network_id }) => networks.get(network_id)?.state?.ipam[0]?.subnet ?? []);
+  if (subnets.length === 0) return undefined;
+  const blocks = subnets.flatMap((subnet) => parseBlock(subnet) ?? []);
+  return {
+    key: subnets.join(),
+    isOfNode: true,
+    fits: ({ node }) => blocks.every((block) => !obstacleOn(node, block)),
+    refusals: ({ node }) =>
+      blocks.flatMap((block) => {
+        const route = obstacleOn(node, block);
+        return route ? `the task's subnet ${formatBlock(block)} overlaps with ${routeInWords(route)}` : [];
+      }),
+    explain: (count) => `a network's subnet overlaps with a route on ${nodes(count)}`,
+  };
+};

@@ -1,0 +1,23 @@
+/** Checks one task on one node. It iterates over the node's tasks each time, so use it for a few checks only. */
+import { occupies } from '../../../model/task/state.js';
+import type { Node, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { Demands } from './demands.js';
+import { NodeInfo } from './node-info.js';
+
+/** Returns the node with its tasks, except those with these ids. */
+export function nodeWithout(view: StoreView, node: Node, ids: readonly string[]): NodeInfo {
+  const info = new NodeInfo(node);
+  for (const task of view.tasks.byNode(node.id)) if (occupies(task) && !ids.includes(task.id)) info.add(task);
+  return info;
+}
+
+/**
+ * Whether the node has room for the task, or would have it without `leaving`. The task that it follows is never
+ * counted.
+ */
+export function fitsOn(view: StoreView, task: Task, nodeId: string, leaving?: Task): boolean {
+  const node = view.nodes.get(nodeId);
+  if (!node) return false;
+  return Demands.of(task, view).fits(nodeWithout(view, node, [task.id, task.follows, leaving?.id ?? '']));
+}

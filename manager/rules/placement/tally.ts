@@ -1,0 +1,71 @@
+import type { Millis } from '../../../lib/clock.js';
+import type { Task } from '../../../proto/types.js';
+
+/**
+ * How long a failure counts against its node, and how many failures of a service's version make the node its last
+ * choice.
+ */
+const FAILURE_WINDOW: Millis = 5 * 60_000;
+const FAILURES_TOLERATED = 5;
+
+/** The time of a failure may lie in the future if the clock was set back. */
+const isRecent = (at: Millis, now: Millis): boolean => Math.abs(now - at) < FAILURE_WINDOW;
+
+/** Tasks of the same version of a service are likely to fail alike. */
+const versionOf = (task: Task): string => `${task.service_id}@${task.spec_version.index}`;
+
+/** The known facts about a group of tasks that are alike, before the first one is placed. */
+export interface Standing<Place> {
+  /** Nodes with active tasks of the group's service, and their number. */
+  readonly counts: ReadonlyMap<Place, number>;
+  /** Nodes where tasks of the group failed too often, and the number of failures. */
+  readonly penalties: ReadonlyMap<Place, number>;
+}
+
+/**
+ * Counts a service's active tasks and recent failures on each node. All nodes of a cluster state share one tally, so
+ * that no search over all nodes is necessary. Invariant: every count is above 0.
+ */
+export class Tally<Place> {
+  readonly #active = new Map<string, Map<Place, number>>();
+  readonly #failures = new Map<string, Map<Place, Millis[]>>();
+
+  /** Returns the nodes with active tasks of the service, and their number. */
+  activeOf(serviceId: string): ReadonlyMap<Place, number> | undefined {
+    return this.#active.get(serviceId);
+  }
+  count(serviceId: string, node: Place, by: 1 | -1): void {
+    let counts = this.#active.get(serviceId);
+    if (!counts) {
+      counts = new Map<Place, number>();
+      this.#active.set(serviceId, counts);
+    }
+    const sum = (counts.get(node) ?? 0) + by;
+    if (sum > 0) counts.set(node, sum);
+    else counts.delete(node);
+    if (counts.size === 0) this.#active.delete(serviceId);
+  }
+  /** Records that the task failed on the node at `now`. */
+  failed(task: Task, node: Place, now: Millis): void {
+    for (const [version, nodes] of this.#failures) {
+      for (const [failing, times] of nodes) if (!isRecent(times.at(-1) ?? 0, now)) nodes.delete(failing);
+      if (nodes.size === 0) this.#failures.delete(version);
+    }
+    const nodes = this.#failures.get(versionOf(task)) ?? new Map<Place, Millis[]>();
+    this.#failures.set(versionOf(task), nodes);
+    nodes.set(node, [...(nodes.get(node) ?? []).filter((at) => isRecent(at, now)), now]);
+  }
+  /** Returns a copy of the facts about the task's service, and about tasks like it. */
+  standing(task: Task, now: Millis): Standing<Place> {
+    return { counts: new Map(this.#active.get(task.service_id)), penalties: this.#penalties(task, now) };
+  }
+  /** Returns the nodes where tasks like this one failed too often for chance, and the number of failures. */
+  #penalties(task: Task, now: Millis): Map<Place, number> {
+    const penalties = new Map<Place, number>();
+    for (const [node, times] of this.#failures.get(versionOf(task)) ?? []) {
+      const count = times.filter((at) => isRecent(at, now)).length;
+      if (count >= FAILURES_TOLERATED) penalties.set(node, count);
+    }
+    return penalties;
+  }
+}

@@ -1,0 +1,25 @@
+import { swarmError } from '../../../lib/errors.js';
+import { isSameRegistry, loginFor } from '../../../model/image/registry-login.js';
+import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+
+/**
+ * Returns the specification with registry credentials. No answer shows the stored ones. So a specification without any
+ * keeps those of the present specification, or of the one before (Docker Engine API, ServiceUpdate, registryAuthFrom).
+ * They are not kept for an image of another registry.
+ */
+export function withCredentials(
+  asked: ServiceSpec,
+  stored: Service,
+  from: UpdateServiceRequest['registry_auth_from'],
+): ServiceSpec {
+  const { container_spec } = asked.task_template;
+  if (container_spec.pull_options?.registry_auth) return asked;
+  const source = from === 'previous_spec' ? stored.previous_spec : stored.spec;
+  if (!source) throw swarmError('NO_PREVIOUS_SPEC', { name: stored.spec.name });
+  const { image } = container_spec;
+  const before = source.task_template.container_spec;
+  const isKept = isSameRegistry(image, before.image) || loginFor(image, before) !== '';
+  const pull_options = isKept ? before.pull_options : null;
+  return { ...asked, task_template: { ...asked.task_template, container_spec: { ...container_spec, pull_options } } };
+}

@@ -1,0 +1,161 @@
+/**
+ * Judges how a version of a service has done, by the stored tasks that were made from it. Rollbacks return to the last
+ * version that ran well. A later crash loop does not turn a good version into a bad one.
+ */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { isRateLimited } from '../../../lib/registry-refusal.js';
+import { isSameTask } from '../../../model/revision/version.js';
+import { isGlobal, isJob, isOfCurrentRun } from '../../../model/service/job-runs.js';
+import { jobSize } from '../../../model/service/mode.js';
+import { isUpdatePaused } from '../../../model/service/update-state.js';
+import { runsReady } from '../../../model/task/readiness.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import type { Moment } from './plan.js';
+import { crashesUpTo, STEADY_MS } from './restart.js';
+import { endedByItself, hasEnded, isDirty, isDone } from './task.js';
+import { retryAt } from './turns.js';
+import { rulesOf } from './update-rules.js';
+import { waitsUntil } from './wait.js';
+
+export type TrackRecord = 'well' | 'failed' | 'untried';
+
+/** Judges the present version. */
+export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
+  if (isJob(service)) {
+    // A new version of a job with a schedule begins no run, so the present run may be of an earlier one.
+    const tasks = [...view.tasks.byService(service.id)];
+    return recordOfRuns(
+      service,
+      service.spec.schedule === '' ? tasks.filter((task) => isOfCurrentRun(task, service)) : tasks,
+    );
+  }
+  if (isUpdatePaused(service)) {
+    // A user may have fixed the cause since, without continuing the update.
+    const wanted = [...view.tasks.byService(service.id)].filter(isWanted);
+    const hasRecovered = wanted.every(
+      (task) => !hasEnded(task) && !isDirty(task, service, view) && !isUnwell(task) && provenAt(task, service) <= now,
+    );
+    return wanted.length > 0 && hasRecovered ? 'well' : 'failed';
+  }
+  // While the version is still being watched, a task that runs proves nothing yet.
+  const didWell = service.update_status?.state === 'updating' ? isSteady : didItsWork;
+  let record: TrackRecord = 'untried';
+  for (const task of view.tasks.byService(service.id)) {
+    // A canary that runs well proves nothing before its promotion. One that fails pauses the update.
+    if (task.canary || isDirty(task, service, view)) continue;
+    if (task.ran_well || (!isUnwell(task) && didWell(task, service, now))) return 'well';
+    // The crashed tasks themselves may already be deleted.
+    if (endedByItself(task) || task.crashes > 0) record = 'failed';
+  }
+  return record;
+}
+
+/** A job's version is good once one of its runs is complete. That a task has run for long proves nothing. */
+function recordOfRuns(job: Service, tasks: readonly Task[]): TrackRecord {
+  const own = [...groupBy(tasks, (task) => task.spec_version.index).values()]
+    .filter(([first]) => first && isSameTask(first.spec, job.spec.task_template))
+    .flat();
+  const runs = groupBy(own, (task) => task.job_iteration?.index);
+  if ([...runs.values()].some((run) => isComplete(job, run))) return 'well';
+  return own.some(hasFailed) ? 'failed' : 'untried';
+}
+
+function isComplete(job: Service, run: readonly Task[]): boolean {
+  const places = [...groupBy(run, (task) => task.slot || task.node_id).values()];
+  const isOpen = (tasks: readonly Task[]): boolean => tasks.some((task) => isWanted(task) || hasFailed(task));
+  const rest = places.filter((tasks) => !tasks.some(isDone));
+  return places.length - rest.length >= (isGlobal(job) ? 1 : jobSize(job.spec).completions) && !rest.some(isOpen);
+}
+
+const hasFailed = (task: Task): boolean => (endedByItself(task) && !isDone(task)) || task.crashes > 0;
+
+/** Judges the version before. */
+export function previousRecord(moment: Moment, service: Service): TrackRecord {
+  const before = versionBefore(service);
+  if (!before) return 'untried';
+  return isJob(before) ? recordOfRuns(before, [...moment.view.tasks.byService(service.id)]) : recordOf(moment, before);
+}
+
+/** Returns the service with the version before. */
+export function versionBefore(service: Service): Service | undefined {
+  const { previous_spec: spec } = service;
+  return spec ? { ...service, spec, spec_version: { index: 0 }, update_status: null } : undefined;
+}
+
+/**
+ * Returns the `auto_update_status` after a rollback to `before`. It contains the failed image, so that the next check
+ * for newer images skips it.
+ */
+export function statusWithLeftImage({ spec, auto_update_status: status }: Service, before: ServiceSpec) {
+  const { image } = spec.task_template.container_spec;
+  return status && image !== before.task_template.container_spec.image ? { ...status, image } : status;
+}
+
+/**
+ * Returns the `auto_update_status` after the rollback of an image that no node could pull. The image has not been
+ * tried, and the registry may respond again soon, unless it has had too many requests. `err`: why a task was rejected.
+ */
+export function statusToRetry({ auto_update_status: status }: Service, err: string, now: Millis) {
+  if (!status) return null;
+  if (isRateLimited(err)) {
+    const problem = 'the newest image could not be pulled: the registry has had too many requests';
+    return { ...status, image: '', problem, retry_at: '' };
+  }
+  const retry_at = retryAt(status.schedule, parseTime(status.settled), now);
+  return { ...status, image: '', problem: 'the newest image could not be pulled', retry_at };
+}
+
+// Even a version that ends soon after its start runs for a moment.
+export const TRIAL_MS = 5_000;
+
+/**
+ * Returns how long a task of the present version must run before old tasks stop for it and the next batch begins. Once
+ * one task has run that long, the others need not. A rollback does not wait, because its version has run before.
+ */
+export function trialOf({ view, now }: Moment, service: Service): Millis {
+  if (service.update_status?.state === 'rollback_started') return 0;
+  const trial = Math.min(rulesOf(service).monitor, TRIAL_MS);
+  for (const task of view.tasks.byService(service.id)) {
+    if (!runsReady(task) || !isWanted(task) || isDirty(task, service, view)) continue;
+    if (waitsUntil(parseTime(task.running_since), trial, now) <= now) return 0;
+  }
+  return trial;
+}
+
+/** Returns what a new task of the slot records about the tasks before it. */
+export function pastOf(
+  { view, now }: Moment,
+  tasks: readonly Task[],
+  service: Service,
+): Pick<Task, 'crashes' | 'ran_well'> {
+  const last = tasks.at(-1);
+  const isSame = last !== undefined && !isDirty(last, service, view);
+  return { crashes: crashesUpTo(last, service), ran_well: isSame && (last.ran_well || didItsWork(last, service, now)) };
+}
+
+/**
+ * Whether the task ran until it was done, until it was stopped, or for long enough. A stop proves nothing if tasks
+ * before it crashed.
+ */
+function didItsWork(task: Task, service: Service, now: Millis): boolean {
+  // A very short task is never reported as running.
+  if (isSteady(task, service, now) || (endedByItself(task) && isDone(task))) return true;
+  return task.running_since !== '' && !endedByItself(task) && task.crashes === 0;
+}
+
+/** Whether the task runs, but fails one of its checks. */
+const isUnwell = ({ status }: Task): boolean => status.state === 'running' && (status.not_ready || status.withdrawn);
+
+/** Returns from when on the task's end says nothing about its version. Infinity: it has not started. */
+export function provenAt({ running_since: since }: Task, service: Service): Millis {
+  return since === '' ? Infinity : parseTime(since) + Math.max(STEADY_MS, rulesOf(service).monitor);
+}
+
+function isSteady(task: Task, service: Service, now: Millis): boolean {
+  if (task.running_since === '') return false;
+  if (endedByItself(task)) return parseTime(task.updated_at) >= provenAt(task, service);
+  const until = hasEnded(task) ? parseTime(task.updated_at) : now;
+  return until - parseTime(task.running_since) >= STEADY_MS;
+}

@@ -1,0 +1,100 @@
+/**
+ * The restart policy. It is decided from stored tasks alone, so a new leader decides the same without any memory. The
+ * task reaper keeps as many ended tasks as `max_attempts` needs.
+ */
+import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { isOwnEnd, isWanted } from '../../../model/task/state.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { endedByItself } from './task.js';
+import { waitsUntil } from './wait.js';
+
+// Defaults of the Docker reference ("docker service create", --restart-delay and --restart-condition).
+const DELAY_DEFAULT_MS = 5_000;
+
+// Docker's services have no backoff, so the first restarts have Docker's delays. Later ones follow the restart policies
+// of Docker Engine: the delay begins at 100 ms and doubles each time, until a container has run for 10 s ("docker run",
+// --restart).
+const CRASHES_TOLERATED = 3;
+const BACKOFF_LEAST_MS = 100;
+/** A task that ended with its node or engine is replaced at once, whatever its restart policy is. */
+const LOST = { delay: 0, max_attempts: 0 };
+export const STEADY_MS = 10_000;
+
+/**
+ * Returns how long after the end of `task` its replacement may start: the policy's delay, or longer in a crash loop. A
+ * policy with `max_attempts` keeps its exact delay. With longer ones, its window might never contain that many
+ * attempts.
+ */
+function restartDelay(task: Task, service: Service): Millis {
+  const policy = endedByItself(task) ? task.spec.restart_policy : LOST;
+  const delay = policy?.delay === undefined ? DELAY_DEFAULT_MS : nanosToMillis(policy.delay);
+  const doublings = crashesUpTo(task, service) - CRASHES_TOLERATED;
+  if (doublings <= 0 || (policy?.max_attempts ?? 0) > 0) return delay;
+  return Math.max(delay, Math.min(limits.restart_backoff_ms_max, Math.max(delay, BACKOFF_LEAST_MS) * 2 ** doublings));
+}
+
+/**
+ * Whether the successor of a task that ended by itself is created only when it may start. Usually it is created at
+ * once, so that its node prepares it during the delay. But after a task that could not be prepared, this would request
+ * a missing image in a tight loop.
+ */
+export const isFollowedLate = (task: Task): boolean => task.status.state === 'rejected' && task.start_after !== '';
+
+/**
+ * Returns when the successor of a task that has ended may start. The delay applies only once, whenever the successor is
+ * created.
+ */
+export function restartAt(task: Task, service: Service, now: Millis): Millis {
+  const hasPassed = isFollowedLate(task) && !isWanted(task); // the task was given up only after the delay
+  return waitsUntil(parseTime(task.updated_at), hasPassed ? 0 : restartDelay(task, service), now);
+}
+
+/** Returns how many tasks of the present spec have crashed in a row, up to and including this one. */
+export function crashesUpTo(task: Task | undefined, service: Service): number {
+  const isPresent = task?.spec_version.index === service.spec_version.index;
+  return task && isPresent && hasCrashed(task) ? task.crashes + 1 : 0;
+}
+
+/**
+ * Whether the task failed before it ran, or soon after. This includes a task that ended with its node or engine, since
+ * it may have caused that.
+ */
+export function hasCrashed(task: Task): boolean {
+  const { state, unheard } = task.status;
+  if (!isOwnEnd(state) || (state === 'complete' && !unheard)) return false;
+  return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) < STEADY_MS;
+}
+
+/** Whether the restart policy replaces a task that ended by itself like this one, as long as attempts are left. */
+function isRestarted({ status, spec, job_iteration }: Task): boolean {
+  const condition = spec.restart_policy?.condition ?? 'any';
+  if (status.final || condition === 'none') return false;
+  // A job's task does not run again after it ended well, whatever the condition is (as in swarmkit).
+  return status.state !== 'complete' || (condition === 'any' && job_iteration === null);
+}
+
+/** Whether only the number of attempts decides if a task that ended by itself is replaced. */
+export const limitsAttempts = (task: Task): boolean =>
+  isRestarted(task) && (task.spec.restart_policy?.max_attempts ?? 0) > 0;
+
+/** Whether the task has used one of the restart attempts of its slot. */
+export const isAttempt = (task: Task): boolean => endedByItself(task) && !task.excused;
+
+/**
+ * Whether the restart policy replaces a task that ended by itself. `slot` holds all stored tasks of its slot. Attempts
+ * with another version of the service's spec do not count.
+ */
+export function shouldRestart(task: Task, slot: readonly Task[], now: Millis): boolean {
+  if (!isRestarted(task)) return false;
+  const policy = task.spec.restart_policy;
+  if (!policy || policy.max_attempts === 0 || task.excused) return true;
+  // If the task was given up, the decision of that time still holds.
+  const endedAt = isWanted(task) ? now : parseTime(task.updated_at);
+  const windowStart = policy.window ? endedAt - nanosToMillis(policy.window) : -Infinity;
+  const earlier = slot.slice(0, slot.indexOf(task)).filter((other) => {
+    const sameSpec = other.spec_version.index === task.spec_version.index;
+    return sameSpec && isAttempt(other) && parseTime(other.updated_at) > windowStart;
+  });
+  return earlier.length < policy.max_attempts;
+}

@@ -1,0 +1,22 @@
+import { hasCode } from '../../../lib/errors.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { resolveService, resolveTask } from '../objects/resolve.js';
+
+/** What a run is made from. */
+export interface Origin {
+  service: Service;
+  /** The task whose data the user means. Without one, the run chooses. */
+  task?: Task;
+}
+
+/** `ref`: a service or, if there is none, one of its tasks. Throws NOT_FOUND. */
+export function resolveOrigin(view: StoreView, ref: string): Origin {
+  try {
+    return { service: resolveService(view, ref) };
+  } catch (error) {
+    if (!hasCode(error, 'NOT_FOUND') || !view.services.byName(ref.slice(0, Math.max(0, ref.indexOf('.'))))) throw error;
+    const task = resolveTask(view, ref);
+    return { service: resolveService(view, task.service_id), task };
+  }
+}

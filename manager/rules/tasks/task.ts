@@ -1,0 +1,185 @@
+/** Questions about one task, and the creation of new ones. */
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { needsAddresses, portsOf } from '../../../model/network/needs.js';
+import { taskReason } from '../../../model/reasons.js';
+import { routePortsOf } from '../../../model/route/ports.js';
+import { isGlobal } from '../../../model/service/job-runs.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import { fitsPlacement } from '../../../model/service/placement.js';
+import { isAtLeast, isOwnEnd, isTerminal, isWanted } from '../../../model/task/state.js';
+import { isUpToDate } from '../../../model/task/up-to-date.js';
+import { makeTask } from '../../../proto/objects.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { AWAITS_ADDRESSES, PENDING_MESSAGE, type Context } from './plan.js';
+import { waitsUntil } from './wait.js';
+
+export const hasEnded = (task: Task): boolean => isTerminal(task.status.state);
+
+/**
+ * Whether the task ended without an order to stop. Only these tasks concern restart policies and failure actions. A
+ * task that ended with its node or engine was lost, and is not one of them.
+ */
+export function endedByItself({ status: { state, unheard } }: Task): boolean {
+  return !unheard && isOwnEnd(state);
+}
+
+/** Whether the task ended well, and its policy does not replace it. */
+export function isDone({ status, job_iteration, spec }: Task): boolean {
+  return status.state === 'complete' && (job_iteration !== null || (spec.restart_policy?.condition ?? 'any') !== 'any');
+}
+
+/** Whether the task was told to stop because a user has stopped its service. */
+export const endedWithService = (task: Task | undefined): boolean =>
+  task?.desired_state === 'shutdown' && taskReason(task.status) === 'service_stopped';
+
+/**
+ * Whether there is no room for the task at present: the scheduler found no node, or the allocator no address. A hold of
+ * a volume is no refusal, since it ends by itself.
+ */
+export function isRefused({ status }: Task): boolean {
+  const { state, err } = status;
+  if (err === '') return false;
+  const reason = taskReason(status);
+  return state === 'pending' ? reason !== 'volume_held' : state === 'new' && reason === 'awaits_addresses';
+}
+
+/** Whether the task's node was removed or is down. */
+export function isLost(task: Task, view: StoreView): boolean {
+  if (task.node_id === '') return false;
+  const node = view.nodes.get(task.node_id);
+  return node === undefined || node.status.state === 'down';
+}
+
+/** Whether the task may have a container on a node that responds. */
+export function isAlive(task: Task, view: StoreView): boolean {
+  const sent = task.node_id !== '' && isAtLeast(task.status.state, 'assigned');
+  return sent && !hasEnded(task) && !isLost(task, view);
+}
+
+/** Whether the task does its work, as far as the managers know. */
+export function serves(task: Task, view: StoreView): boolean {
+  return isWanted(task) && task.status.state === 'running' && !isLost(task, view);
+}
+
+/** Whether the task serves. If it must leave its node, it is replaced before it stops: see relocate.ts. */
+export function movesInTurn(task: Task, service: Service): boolean {
+  return Boolean(service.spec.mode.replicated) && task.status.state === 'running' && task.desired_state === 'running';
+}
+
+/**
+ * Whether the task is on a node where it must not run: one that is removed, down (unless the task is stranded there),
+ * drained, or that does not fit it any more.
+ */
+export function isMisplaced(task: Task, service: Service, view: StoreView, isStranded: boolean): boolean {
+  if (task.node_id === '') return false;
+  const node = view.nodes.get(task.node_id);
+  if (node === undefined) return true;
+  if (node.status.state === 'down') return !isStranded;
+  if (node.spec.availability === 'drain') return !movesInTurn(task, service) && task.move_failure === '';
+  return fitsNoMore(task, service, view);
+}
+
+/**
+ * Whether the task's node is down, and no other open node may run the task: its constraints may name the node with its
+ * data, or the service is global. To replace the task would gain nothing. It may still run there, and continues when
+ * the node is back.
+ */
+export function isStranded(task: Task, service: Service, view: StoreView, hasOpenNode: () => boolean): boolean {
+  const node = view.nodes.get(task.node_id);
+  if (node?.status.state !== 'down' || node.spec.availability === 'drain') return false;
+  if (fitsNoMore(task, service, view)) return false;
+  return isGlobal(service) || !hasOpenNode();
+}
+
+/**
+ * Returns until when a task waits for its node, which is down, although other nodes may run it. A restart of a daemon,
+ * an engine or a host takes little time. On another node, the task would start with an empty volume, or a job would do
+ * its work twice. Undefined: the task does not wait.
+ */
+export function awaitsNodeUntil(task: Task, service: Service, view: StoreView, now: Millis): Millis | undefined {
+  const node = view.nodes.get(task.node_id);
+  if (node?.spec.availability === 'drain') return undefined;
+  const hasData = task.running_since !== '' || task.data_node_id === task.node_id;
+  if (!mayDoJob(task) && !(hasData && localVolumes(task.spec).length > 0)) return undefined;
+  if (fitsNoMore(task, service, view)) return undefined;
+  return node && returnsUntil(node, now);
+}
+
+/**
+ * Returns until when a node that is down is expected back. Undefined: it is not down, or has been down for too long.
+ */
+export function returnsUntil({ status, reboot }: Node, now: Millis): Millis | undefined {
+  if (status.state !== 'down' || status.down_since === '') return undefined;
+  const usual = waitsUntil(parseTime(status.down_since), limits.node_patience_ms, now);
+  const until = reboot ? Math.max(usual, parseTime(reboot.until)) : usual;
+  return until > now ? until : undefined;
+}
+
+/** Whether the task belongs to a replicated job and may be at work, whatever its node has reported. */
+function mayDoJob({ job_iteration, slot, status, desired_state }: Task): boolean {
+  return job_iteration !== null && slot !== 0 && desired_state === 'running' && isAtLeast(status.state, 'assigned');
+}
+
+/** Whether any node is open for tasks of the service. */
+export function hasOpenNode(service: Service, view: StoreView): boolean {
+  for (const node of view.nodes.values()) if (takesTasks(node, service)) return true;
+  return false;
+}
+
+/**
+ * Whether the node is open for tasks of the service, and meets its constraints and platforms. Room is not considered.
+ */
+export function takesTasks(node: Node, service: Service): boolean {
+  return node.status.state === 'ready' && node.spec.availability === 'active' && fitsPlacement(node, service);
+}
+
+/** Whether the task's node does not meet the constraints any more. */
+export function fitsNoMore(task: Task, service: Service, view: StoreView): boolean {
+  const node = view.nodes.get(task.node_id);
+  // If the service's constraints have changed, its rolling update moves the task instead. A paused node keeps its tasks
+  // (as in swarmkit).
+  return node?.spec.availability === 'active' && !isDirty(task, service, view) && !fitsPlacement(node, service);
+}
+
+/** Whether the task must be replaced because its service has changed. */
+export const isDirty = (task: Task, service: Service, view: StoreView): boolean =>
+  !isUpToDate(task, service, view.nodes);
+
+/**
+ * Creates a task for a slot (replicated) or a node (global). It begins as `new` if it needs addresses from the
+ * allocator or a network to join, and otherwise as `pending`. (In a plan that waits for other services, it always begins as `new`: see
+ * dependencies.ts.)
+ */
+export function newTask(
+  { newId, now }: Context,
+  service: Service,
+  place: { slot?: number; node_id?: string; canary?: boolean },
+  wanted: Partial<Pick<Task, 'crashes' | 'ran_well' | 'extra_start_time' | 'data_node_id' | 'follows'>> & {
+    desired_state: 'ready' | 'running';
+    start_after?: string;
+    replaces?: string;
+    move_failure?: string;
+  },
+): Task {
+  const task = makeTask({
+    id: newId(),
+    service_id: service.id,
+    service_name: service.spec.name,
+    service_labels: service.spec.labels,
+    ...place,
+    spec_version: service.spec_version,
+    job_iteration: service.job_status?.job_iteration ?? null,
+    ports: portsOf(service.spec),
+    route_ports: routePortsOf(service.spec),
+    confinement: service.confinement,
+    status: { state: 'pending', timestamp: rfc3339(now), message: PENDING_MESSAGE },
+    ...wanted,
+  });
+  // This must be the service's own object, not a copy, so that the log and the managers' memory hold it only once
+  // (manager/store).
+  const made: Task = { ...task, spec: service.spec.task_template };
+  const isBlocked = needsAddresses(made) || made.spec.network_owner !== '';
+  return isBlocked ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
+}

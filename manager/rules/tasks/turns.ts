@@ -1,0 +1,58 @@
+/** Finds out which times of a schedule have come, for jobs and automatic updates. Pure. */
+import { HOUR, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { nextTime } from '../../../model/service/schedule.js';
+import type { ScheduleStatus } from '../../../proto/gen/swarm/v1/ScheduleStatus.js';
+
+/**
+ * How late a run may start. A backup or an update may be a little late, but must not run in the middle of the next day.
+ */
+const LATE_MAX: Millis = HOUR;
+/** The clock may be set while the job waits. */
+export const LOOK_AGAIN: Millis = 600_000;
+
+/**
+ * Returns the time up to which the schedule is done. Undefined: no leader has followed this schedule yet, or only one
+ * whose clock was more than an hour ahead.
+ */
+export function settledUntil(
+  status: Pick<ScheduleStatus, 'schedule' | 'settled'> | null,
+  schedule: string,
+  now: Millis,
+): Millis | undefined {
+  const settled = status?.schedule === schedule ? parseTime(status.settled) : Infinity;
+  return settled <= now + LATE_MAX ? settled : undefined;
+}
+
+/**
+ * Returns what the schedule requires after the time `settled`, up to which it is done:
+ * - `lookAgain`: nothing before this time.
+ * - `due`: the last of the times that have come. If both are undefined, it is too late for all of them.
+ */
+export function nextTurn(schedule: string, settled: Millis, now: Millis): { lookAgain?: Millis; due?: Millis } {
+  const next = nextTime(schedule, settled);
+  if (next > now) return { lookAgain: Math.min(next, now + LOOK_AGAIN) };
+  const due = lastTime(schedule, Math.max(settled, now - LATE_MAX - 1), now);
+  return due === undefined ? {} : { due };
+}
+
+/** The obstacle to an update may disappear within a minute, or take longer. */
+const RETRY_FIRST: Millis = 60_000;
+const RETRY_MOST: Millis = 600_000;
+
+/**
+ * Returns when to retry an automatic update that was due at `settled` and could not begin. The pauses grow until it
+ * would be too late. "": not before the next time of the schedule.
+ */
+export function retryAt(schedule: string, settled: Millis, now: Millis): string {
+  const at = now + Math.min(Math.max(now - settled, RETRY_FIRST), RETRY_MOST);
+  return isTooLate(settled, at) || at >= nextTime(schedule, settled) ? '' : rfc3339(at);
+}
+
+export const isTooLate = (due: Millis, now: Millis): boolean => now > due + LATE_MAX;
+
+/** Returns the last time of the schedule after `after` and up to `until`. */
+function lastTime(schedule: string, after: Millis, until: Millis): Millis | undefined {
+  let last: Millis | undefined;
+  for (let time = nextTime(schedule, after); time <= until; time = nextTime(schedule, time)) last = time;
+  return last;
+}

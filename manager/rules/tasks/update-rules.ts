@@ -1,0 +1,39 @@
+import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { monitorOf } from '../../../model/service/monitor.js';
+import { isRollingBack } from '../../../model/service/update-state.js';
+import type { Service, ServiceSpec, UpdateConfig } from '../../../proto/types.js';
+
+/** How a service is updated. */
+export interface UpdateRules {
+  /** Number of slots at once. Infinity: all. */
+  parallelism: number;
+  delay: Millis;
+  /** How long the update watches its last task. */
+  monitor: Millis;
+  /** A task that ends within this time after it began to run has failed. */
+  failsWithin: Millis;
+  failureAction: UpdateConfig['failure_action'];
+  maxFailureRatio: number;
+  isStartFirst: boolean;
+}
+
+/** Returns the rules that apply. A rollback has its own. */
+export const rulesOf = (service: Service): UpdateRules =>
+  readRules(service.spec, isRollingBack(service) ? 'rollback_config' : 'update_config');
+
+/**
+ * The defaults are Docker's (reference, "docker service create"): --update-parallelism 1, pause on failure, stop first.
+ */
+export function readRules(spec: ServiceSpec, which: 'update_config' | 'rollback_config'): UpdateRules {
+  const config = spec[which];
+  const { waits, counts } = monitorOf(config, spec.task_template);
+  return {
+    parallelism: config ? config.parallelism || Infinity : 1,
+    delay: nanosToMillis(config?.delay ?? 0),
+    monitor: nanosToMillis(waits),
+    failsWithin: nanosToMillis(counts),
+    failureAction: config?.failure_action ?? 'pause',
+    maxFailureRatio: config?.max_failure_ratio ?? 0,
+    isStartFirst: config?.order === 'start_first',
+  };
+}

@@ -1,0 +1,33 @@
+import { FOREIGN_TEMPLATES } from '../../../model/features/table.js';
+import { checkLevel } from '../../../model/route/available.js';
+import { hasForeignTemplate } from '../../../model/template/template.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import { routeConflict } from '../../store/routes.js';
+import type { StoreView } from '../../store/types.js';
+import { clusterLevel } from '../objects/levels.js';
+import { checkNetworksExist, withNetworkIds } from './attachments.js';
+import { checkDependencyCycle } from './dependencies.js';
+import { checkPod } from './pods.js';
+import { checkPorts } from './ports.js';
+import { checkReferencesExist } from './references.js';
+import { withRouteSecretIds } from './routes.js';
+import { checkTargets } from './volumes.js';
+
+/** Adds the ids of the stored objects that users may name without one. */
+export const withStoredIds = (view: StoreView, spec: ServiceSpec): ServiceSpec =>
+  withRouteSecretIds(view, withNetworkIds(view, spec));
+
+/** Throws unless the service's specification is compatible with the stored objects. */
+export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' | 'spec'>): void {
+  const { spec } = service;
+  if (hasForeignTemplate(spec.task_template.container_spec))
+    checkLevel({ feature_level: clusterLevel(view) }, FOREIGN_TEMPLATES);
+  checkReferencesExist(view, service);
+  checkNetworksExist(view, spec);
+  checkTargets(view, spec);
+  checkPorts(view, service);
+  checkPod(view, service);
+  const conflict = routeConflict(service, view.services.get(service.id), view.services);
+  if (conflict) throw conflict;
+  checkDependencyCycle(spec, (name) => view.services.byName(name)?.spec);
+}

@@ -1,0 +1,184 @@
+/** Checks users' specifications of networks. If Docker refuses the same, the message is Docker's. */
+import { swarmError } from '../../../lib/errors.js';
+import {
+  blockOf,
+  contains,
+  formatAddress,
+  isWithin,
+  overlaps,
+  parseAddress,
+  parseBlock,
+  parseCidr,
+  sizeOf,
+} from '../../../lib/ip.js';
+import type { Block } from '../../../lib/ip.js';
+import { limits } from '../../../lib/limits.js';
+import { wireguardPortOf } from '../../../model/network/encryption.js';
+import { isEncrypted, isUsable } from '../../../model/network/needs.js';
+import { NETWORK_OPTIONS } from '../../../model/network/options.js';
+import type { IpamConfig, Network, NetworkSpec } from '../../../proto/types.js';
+import { ingressOf } from '../../store/references.js';
+import type { StoreView } from '../../store/types.js';
+import { overlapOf, takenBy, twinsOf, VNI_LAST, VNI_LEAST, wishOf } from '../networks/network-state.js';
+import { hostAddressesOf } from '../networks/node-addresses.js';
+import { dataPathPortOf } from '../networks/reserved-ports.js';
+import { nodeName } from '../objects/resolve.js';
+import { checkLabels } from './labels.js';
+import { checkNameFree } from './names.js';
+import { invalid, isServiceName, problem } from './problem.js';
+
+const VXLAN_HEADERS = 50; // RFC 7348, section 5, over IPv4
+const MTU_LEAST = { ipv4: 68, ipv6: 1280 }; // RFC 791, section 3.1; RFC 8200, section 5
+const PACKET_MOST = 65_535;
+/**
+ * Networks that engines have or create, and the engine's name for our ingress network. Another network with such a name
+ * would conflict.
+ */
+const ENGINES_OWN: readonly string[] = ['host', 'bridge', 'none', 'default', 'docker_gwbridge', '0-swarm-ingress'];
+const PREFIX = { 4: { least: 8, most: 29 }, 6: { least: 8, most: 125 } };
+/** Special blocks that cannot be subnets, such as loopback and multicast (RFC 6890). */
+const SPECIAL = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/3', 'ff00::/8', 'fe80::/10', '::/8'].flatMap(
+  (text) => parseBlock(text) ?? [],
+);
+export const isReserved = (block: Block): boolean => SPECIAL.some((special) => overlaps(special, block));
+
+/** Checks the specification alone. Throws INVALID_SPEC, LIMIT_REACHED. */
+export function validateNetworkSpec(spec: NetworkSpec): void {
+  checkName(spec.name);
+  checkLabels(spec.labels);
+  const { driver_config: driver, ipam } = spec;
+  if (driver && driver.name !== '' && driver.name !== 'overlay')
+    throw problem(`network driver "${driver.name}" is not supported: use "overlay"`);
+  checkOptions(driver?.options ?? {}, spec.ipv6_enabled);
+  if (spec.ingress && spec.attachable) throw problem('ingress network cannot be attachable');
+  if (spec.ingress && spec.internal) throw problem('ingress network cannot be internal');
+  const ipamDriver = ipam?.driver?.name ?? '';
+  if (ipamDriver !== '' && ipamDriver !== 'default')
+    throw problem(`IPAM driver "${ipamDriver}" is not supported: use "default"`);
+  const families = (ipam?.configs ?? []).map((config) => checkIpam(config, spec.ipv6_enabled).family);
+  if (new Set(families).size < families.length)
+    throw problem('ipam configuration: a network has one subnet of IPv4, and one of IPv6, at most');
+}
+
+function checkName(name: string): void {
+  if (name === '') throw problem('meta: name must be provided');
+  if (name.length > limits.name_length_max)
+    throw problem(`name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 99)}`);
+  if (!isServiceName(name)) throw problem(`name must be valid as a DNS name component: ${name}`);
+  if (ENGINES_OWN.includes(name)) throw problem(`${name} is a pre-defined network and cannot be created`);
+  if (name === '0' || name.startsWith('0-')) throw invalid('network name', name, BEFORE_INGRESS);
+}
+
+/**
+ * Engines give a container's default route to the network whose name comes first in byte order. Only these names come
+ * before the engine's name of the ingress network (0-swarm-ingress).
+ */
+const BEFORE_INGRESS =
+  'it must not be "0" or begin with "0-", or the network would take the default route of containers from the ingress network, and their ' +
+  'published ports would not answer';
+
+/** Other options are stored, but have no effect, as with Docker. */
+function checkOptions(options: Readonly<Record<string, string>>, ipv6: boolean): void {
+  checkLabels(options, 'option');
+  const mtu = options[NETWORK_OPTIONS.mtu];
+  const [least, most] = [ipv6 ? MTU_LEAST.ipv6 : MTU_LEAST.ipv4, PACKET_MOST - VXLAN_HEADERS];
+  if (mtu !== undefined && !isNumberIn(mtu, least, most))
+    throw problem(`invalid ${NETWORK_OPTIONS.mtu} "${mtu}": a number from ${least} to ${most}`);
+  const id = options[NETWORK_OPTIONS.vxlanId];
+  if (id !== undefined && !isNumberIn(id, VNI_LEAST, VNI_LAST))
+    throw problem(`invalid ${NETWORK_OPTIONS.vxlanId} "${id}": one number from ${VNI_LEAST} to ${VNI_LAST}`);
+}
+
+const isNumberIn = (text: string, least: number, most: number): boolean =>
+  /^\d{1,9}$/.test(text) && Number(text) >= least && Number(text) <= most;
+
+function checkIpam({ subnet, ip_range: range, gateway }: IpamConfig, ipv6: boolean): Block {
+  const parsed = parseCidr(subnet);
+  if (!parsed) throw problem(`ipam configuration: invalid subnet ${subnet}`);
+  const block = parseBlock(subnet);
+  if (!block) {
+    const first = formatAddress({ family: parsed.address.family, value: blockOf(parsed).base });
+    throw problem(`ipam configuration: invalid subnet ${subnet}: its first address is ${first}`);
+  }
+  const { least, most } = PREFIX[block.family];
+  if (block.prefix < least || block.prefix > most)
+    throw problem(`ipam configuration: invalid subnet ${subnet}: expected a prefix from /${least} to /${most}`);
+  if (isReserved(block)) throw problem(`ipam configuration: invalid subnet ${subnet}: its addresses are reserved`);
+  if (block.family === 6 && !ipv6) throw problem(`ipam configuration: subnet ${subnet} needs IPv6 to be enabled`);
+  if (range !== '') {
+    const inner = parseCidr(range);
+    if (!inner) throw problem(`ipam configuration: invalid range ${range}`);
+    if (!isWithin(blockOf(inner), block))
+      throw problem(`ipam configuration: subnet ${subnet} does not contain range ${range}`);
+  }
+  if (gateway !== '') checkGateway(gateway, subnet, block);
+  return block;
+}
+
+function checkGateway(gateway: string, subnet: string, block: Block): void {
+  const address = parseAddress(gateway);
+  if (!address) throw problem(`ipam configuration: invalid gateway ${gateway}`);
+  if (!contains(block, address))
+    throw problem(`ipam configuration: subnet ${subnet} does not contain gateway ${gateway}`);
+  const isLast = block.family === 4 && address.value === block.base + sizeOf(block) - 1n;
+  if (address.value === block.base || isLast)
+    throw problem(`ipam configuration: invalid gateway ${gateway}: no host can have this address of ${subnet}`);
+}
+
+/**
+ * Throws if the name, the VXLAN identifier or a part of the subnet belongs to one of `networks`, or if a node's address
+ * is in the subnet. If two conflicting networks are created at the same time, the allocator refuses one of them.
+ */
+export function checkNetworkFree(
+  view: StoreView,
+  { id, spec }: Network,
+  networks: readonly Network[] = [...view.networks.values()],
+): void {
+  checkNameFree('network', networks, spec.name);
+  if (view.networks.size >= limits.networks_max)
+    throw swarmError('LIMIT_REACHED', { what: 'the number of networks', limit: limits.networks_max });
+  const ingress = spec.ingress && !spec.extension ? ingressOf(networks) : undefined;
+  if (ingress) throw swarmError('INGRESS_EXISTS', { id: ingress.id });
+  if (isEncrypted({ spec })) checkWireguardPort(view);
+  const wish = wishOf({ spec });
+  if (wish.vni === 0 && wish.subnets.length === 0) return;
+  const others = networks
+    .filter((network) => network.id !== id)
+    .map((network) => (isUsable(network) ? takenBy(network) : wishOf(network)));
+  const owner = others.find(({ vni }) => vni !== 0 && vni === wish.vni);
+  if (owner) throw problem(`VXLAN identifier ${wish.vni} is in use by network ${owner.name}`);
+  for (const block of wish.subnets) {
+    const text = subnetText(spec, block);
+    const clash = overlapOf(block, others);
+    if (clash)
+      throw problem(
+        `Pool overlaps with other one on this address space: subnet ${text} and network ${clash.name} (${clash.subnet})`,
+      );
+    const twin = spec.extension ? overlapOf(block, networks.filter((one) => one.spec.ingress).map(twinsOf)) : undefined;
+    if (twin)
+      throw problem(
+        `subnet ${text} differs from that of network ${twin.name} only in its first number: choose another one`,
+      );
+    for (const node of view.nodes.values()) {
+      const host = hostAddressesOf(node).find((address) => isWithin(address, block));
+      if (!host) continue;
+      const addr = formatAddress({ family: host.family, value: host.base });
+      throw problem(`subnet ${text} contains the address of node ${nodeName(node) || node.id} (${addr})`);
+    }
+  }
+}
+
+/**
+ * Throws if a service publishes the port of encrypted networks. Nodes would send each other's packets to that service.
+ */
+export function checkWireguardPort(view: StoreView): void {
+  const port = wireguardPortOf(dataPathPortOf(view));
+  const [service] = view.services.byPort(`udp/${port}`);
+  if (service)
+    throw problem(
+      `encrypted networks need UDP port ${port} of the nodes, which service ${service.spec.name} publishes`,
+    );
+}
+
+const subnetText = (spec: NetworkSpec, { family }: Block): string =>
+  spec.ipam?.configs.map(({ subnet }) => subnet).find((subnet) => parseBlock(subnet)?.family === family) ?? '';

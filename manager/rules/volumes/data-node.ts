@@ -1,0 +1,45 @@
+/** Finds the node with a slot's data, for the slot's next task. Pure. */
+import type { Millis } from '../../../lib/clock.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import { fitsPlacement } from '../../../model/service/placement.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import type { Moment } from '../tasks/plan.js';
+import { hasCrashed } from '../tasks/restart.js';
+import { returnsUntil } from '../tasks/task.js';
+import { overrulesHistory, startsBesideOld } from './slot-volumes.js';
+
+/**
+ * Returns the node on which a task of the slot last ran with one of the service's present local volumes. Returns "" if
+ * there is none, or if the next task runs beside the old one for a short time, since two tasks must not write to one
+ * volume. `tasks`: those of the slot, oldest first.
+ */
+export function dataNodeOf(tasks: readonly Task[], service: Service, view: StoreView): string {
+  if (startsBesideOld(tasks, service, view)) return '';
+  // If a slot has failed for long, only tasks that never ran may be left.
+  return (
+    lastWithData(tasks, service)?.node_id ?? tasks.findLast((task) => hasVolumeOf(task, service))?.data_node_id ?? ''
+  );
+}
+
+/** Returns the slot's task that last ran with one of the service's present local volumes. */
+export function lastWithData(tasks: readonly Task[], service: Service): Task | undefined {
+  const ran = tasks.filter((task) => task.running_since !== '' && hasVolumeOf(task, service));
+  return ran.findLast((task) => !hasCrashed(task)) ?? ran.at(-1); // a task that crashed has left no data
+}
+
+function hasVolumeOf(task: Task, service: Service): boolean {
+  const volumes = localVolumes(service.spec.task_template);
+  return volumes.length > 0 && localVolumes(task.spec).some((volume) => volumes.includes(volume));
+}
+
+/**
+ * Returns until when the slot's next task must wait, because the node with its data is down and will probably return.
+ * On another node, the task would start with an empty volume. Undefined: it need not wait.
+ */
+export function dataAwaitedUntil(tasks: readonly Task[], service: Service, { view, now }: Moment): Millis | undefined {
+  const home = view.nodes.get(dataNodeOf(tasks, service, view));
+  const last = tasks.at(-1);
+  if (!home || !last || home.status.has_left || overrulesHistory(last, home.id, service, view)) return undefined;
+  return home.spec.availability === 'active' && fitsPlacement(home, service) ? returnsUntil(home, now) : undefined;
+}

@@ -1,0 +1,76 @@
+/** Finds volumes, and the tasks that use them. */
+import { swarmError } from '../../../lib/errors.js';
+import { someOf } from '../../../lib/some-of.js';
+import { nameSuggestion } from '../../../lib/suggestion.js';
+import { isAtLeast, isTerminal } from '../../../model/task/state.js';
+import { meantOf, namesIn, volumeRef } from '../../../model/volume/refs.js';
+import type { Service, Task, Volume } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { nodeName, resolveNode } from '../objects/resolve.js';
+
+/** Finds a volume by its name, its id, NODE:NAME, or `exactRef`. Throws NOT_FOUND and VOLUME_AMBIGUOUS. */
+export function resolveVolume(view: StoreView, ref: string): Volume {
+  // The id of one record of a name is that name. Only this form is sure to find it.
+  const exact = ref.startsWith(':') ? view.volumes.get(ref.slice(1)) : undefined;
+  if (exact) return exact;
+  const at = ref.indexOf(':');
+  const name = ref.slice(at + 1);
+  const nodeId = at > 0 ? resolveNode(view, ref.slice(0, at)).id : undefined;
+  const named = [...view.volumes.byName(name)].filter(({ node_id }) => nodeId === undefined || node_id === nodeId);
+  const found = meantOf(named);
+  if (found.length > 1) {
+    const refs = someOf(found.map((volume) => refOf(view, volume)));
+    throw swarmError('VOLUME_AMBIGUOUS', { name, count: found.length, refs });
+  }
+  const volume = found[0] ?? view.volumes.get(ref);
+  if (volume) return volume;
+  const suggestion = nameSuggestion(
+    name,
+    [...view.volumes.values()].map((each) => each.name),
+  );
+  throw swarmError('NOT_FOUND', { kind: 'volume', ref }, { suggestion });
+}
+
+/** Returns how a user names the volume in a command. */
+export const refOf = (view: StoreView, volume: Volume): string =>
+  volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view));
+
+/** Returns the record of the same name under which the data has its last backup, as after a user has chosen a copy. */
+export function formerRecordOf(view: StoreView, { id, name, backup_status: { restored } }: Volume): Volume | undefined {
+  const origin = restored ? view.volumes.get(restored.volume_id) : undefined;
+  return origin?.name === name && origin.id !== id ? origin : undefined;
+}
+
+/** Returns an id for a new record: the wish, or that with a number. */
+export function freeId(wish: string, isTaken: (id: string) => boolean): string {
+  let id = wish;
+  for (let number = 2; isTaken(id); number++) id = `${wish}-${number}`;
+  return id;
+}
+
+/** Returns the node's name, or its id if it was removed. */
+export function shownNode(view: StoreView, nodeId: string): string {
+  const node = view.nodes.get(nodeId);
+  return (node && nodeName(node)) || nodeId;
+}
+
+/** Returns the tasks that may have a container with the true copy, also if its node is down. */
+export function tasksOn(view: StoreView, { name, node_id }: Pick<Volume, 'name' | 'node_id'>): Task[] {
+  return [...view.tasks.byVolume(name)].filter(
+    (task) => task.node_id === node_id && isAtLeast(task.status.state, 'assigned') && !isTerminal(task.status.state),
+  );
+}
+
+/** Whether the task's program may have written to its volumes. */
+export const hasStarted = ({ running_since, status: { state } }: Task): boolean =>
+  running_since !== '' || state === 'starting' || state === 'complete';
+
+/** Whether the task may have written to the true copy, and not to an earlier one on that node. */
+export function hasUsed(task: Task, { name, node_id, mark }: Volume): boolean {
+  if (task.node_id === '' || task.node_id !== node_id || !hasStarted(task)) return false;
+  return mark === '' || task.volume_marks[name] === mark || !isTerminal(task.status.state);
+}
+
+/** Returns the stored services whose tasks go to the true copy. */
+export const boundServices = (view: StoreView, { services }: Volume): Service[] =>
+  services.flatMap((name) => view.services.byName(name) ?? []);

@@ -1,0 +1,100 @@
+/** What the records of volumes mean for tasks that have a node. The scheduler decides about the others. Pure. */
+import type { TaskError } from '../../../model/reasons.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import { isWanted } from '../../../model/task/state.js';
+import { onLossOf, volumesUsedBy } from '../../../model/volume/binding.js';
+import { isReplacedOn } from '../../../model/volume/copies.js';
+import { isNamedBySlot, volumeNamesOf, type Mounter } from '../../../model/volume/names.js';
+import type { Service, Task, Volume } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { isInPod, peerTasksOf } from '../tasks/pods.js';
+import { fitsNoMore, hasEnded, isAlive } from '../tasks/task.js';
+import { rulesOf } from '../tasks/update-rules.js';
+import { whyWithFolder } from './host-path-waits.js';
+import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from './needs.js';
+import { awaitsVolume, leftCopy, stoppedForHold } from './waits.js';
+
+/** Returns why a volume stops the task at once. Undefined: none does. */
+export function whyOffVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
+  if (task.node_id === '' || hasEnded(task)) return undefined;
+  const wrong = needsOf(task, service, view)
+    .filter(isKnown)
+    .find((need) => isOnWrongCopy(task, need));
+  if (wrong) return leftCopy(wrong.volume);
+  const isHoldable = task.job_iteration === null && isAlive(task, view);
+  const blocked = isHoldable ? volumesUsedBy(task, view).find(({ hold }) => hold) : undefined;
+  return blocked && stoppedForHold(blocked);
+}
+
+/**
+ * Returns the reason of a task that stays on its node, which is down, for as long as that takes: its data is there.
+ * Undefined: its volumes and folders let it go.
+ */
+export function whyWithVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
+  const node = view.nodes.get(task.node_id);
+  if (node?.status.state !== 'down' || node.spec.availability === 'drain') return undefined;
+  if (fitsNoMore(task, service, view)) return undefined;
+  const volume = needsOf(task, service, view).find(
+    ({ volume, isStrict }) => isStrict && volume?.node_id === node.id && hasHome(volume, view),
+  )?.volume;
+  return volume ? awaitsVolume(view, volume) : whyWithFolder(task, view);
+}
+
+/** Whether a record of the task's volumes is yet to be made, which will say whether the task waits for its node. */
+export const awaitsRecord = (task: Task, service: Service, view: StoreView): boolean =>
+  needsOf(task, service, view).some(({ volume, isStrict }) => isStrict && !volume);
+
+/** Whether the records decide how long a slot waits for this node, and not the history of its tasks. */
+export function overrulesHistory(task: Task, nodeId: string, service: Service, view: StoreView): boolean {
+  return needsOf(nextOf(task, service), service, view).some(
+    ({ volume, isStrict }) => isStrict || (volume && isReplacedOn(volume, nodeId)),
+  );
+}
+
+/**
+ * Whether the next task of the slot must write to the same copy of a volume as `old`, and so cannot run beside it.
+ * `x-shared` says that it can.
+ */
+export function sharesCopy(old: Task, service: Service, view: StoreView): boolean {
+  const next = nextOf(old, service);
+  return needsOf(next, service, view).some(
+    ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
+  );
+}
+
+/** Whether `old` must end before the next task of its slot starts, whatever order the service asks for. */
+export const excludesSuccessor = (old: Task, service: Service, view: StoreView): boolean =>
+  isInPod(service, view) || sharesCopy(old, service, view);
+
+/** Whether the next task of a slot runs beside the old one for a short time. `tasks`: those of the slot. */
+export function startsBesideOld(tasks: readonly Task[], service: Service, view: StoreView): boolean {
+  if (!rulesOf(service).isStartFirst) return false;
+  const old = tasks.filter((task) => isWanted(task) && isAlive(task, view));
+  return old.length > 0 && !old.some((task) => excludesSuccessor(task, service, view));
+}
+
+/**
+ * Returns in which order slots stay when their service is scaled down, the lowest first. The task on a true copy stays,
+ * even if it does not run. Where each slot has its own volume, the first slots have the oldest data.
+ */
+export function rankByData(slot: number, tasks: readonly Task[], service: Service, view: StoreView): number {
+  const task = tasks.findLast(isWanted);
+  if (!task || task.spec.container_spec.mounts.length === 0) return Infinity;
+  const { name } = service.spec;
+  const records = volumeNamesOf(task)
+    .flatMap((each) => [...view.volumes.byName(each)])
+    .filter((volume) => volume.services.includes(name) || volume.spread_services.includes(name));
+  const hasData = ({ node_id, has_data }: Volume): boolean =>
+    has_data && node_id === (task.node_id || task.data_node_id);
+  const isOwn = localVolumes(task.spec).some((source) => isNamedBySlot(source, task));
+  const isKept = (volume: Volume): boolean => onLossOf(volume, view.cluster()) !== 'empty';
+  return records.some((volume) => (isOwn ? volume.has_data && isKept(volume) : hasData(volume))) ? slot : Infinity;
+}
+
+/** Whether a volume of the task, or of its pod, is being moved, which takes the task along. */
+export const movesWithVolume = (task: Task, view: StoreView): boolean =>
+  [task, ...peerTasksOf(task, view)]
+    .flatMap((each) => volumesUsedBy(each, view))
+    .some(({ operation }) => operation?.kind === 'move');
+
+const nextOf = (task: Task, { spec }: Service): Mounter => ({ ...task, spec: spec.task_template });

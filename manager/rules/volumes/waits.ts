@@ -1,0 +1,108 @@
+/** What a task's status says while it waits for a volume, with the commands that end the wait. Pure. */
+import { limits } from '../../../lib/limits.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import type { TaskError } from '../../../model/reasons.js';
+import { copyOn } from '../../../model/volume/copies.js';
+import { doubtsOf, waysWithout } from '../../../model/volume/doubts.js';
+import type { Node, Volume, VolumeOperation } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { refOf, shownNode } from './find.js';
+import { isRelocating } from './needs.js';
+
+const OPERATIONS: Record<VolumeOperation['kind'], string> = {
+  move: 'a move',
+  backup: 'a backup',
+  restore: 'a restore',
+  test: 'a test',
+};
+const operationOf = ({ operation }: Volume): string => (operation ? OPERATIONS[operation.kind] : 'an operation');
+
+export const stoppedForHold = (volume: Volume): TaskError => ({
+  err: `stopped for ${operationOf(volume)} of volume ${volume.name}`,
+  reason_code: 'volume_held',
+});
+
+export const awaitsRelease = (volume: Volume): TaskError => ({
+  err: `waiting for ${operationOf(volume)} of volume ${volume.name}`,
+  reason_code: 'volume_held',
+});
+
+export const awaitsRun = ({ name }: Volume): TaskError => ({
+  err: `waiting for the end of a "swarm run" that writes to volume ${name}`,
+  reason_code: 'volume_held',
+});
+
+export const leftCopy = ({ name }: Pick<Volume, 'name'>): TaskError => ({
+  err: `its copy of volume ${name} is not the true one any more`,
+  reason_code: 'volume_replaced',
+});
+
+/** Returns for example "volume db is on node host-1". */
+export const whereIs = (view: StoreView, { name, node_id }: Volume): string =>
+  `volume ${name} is on node ${shownNode(view, node_id)}`;
+
+/** `refusals`: why the task cannot run on the node with the true copy, if that node is ready and active. */
+export function awaitsVolume(view: StoreView, volume: Volume, refusals: readonly string[] = []): TaskError {
+  const node = view.nodes.get(volume.node_id);
+  const ways = volume.operation
+    ? `Waiting for ${operationOf(volume)} of the volume`
+    : `${restoreNote(volume, node)}To end the wait, ${waysOut(view, volume, node).join(', or ')}`;
+  return { err: `${whereIs(view, volume)}, which ${troubleOf(node, refusals)}. ${ways}`, reason_code: 'awaits_volume' };
+}
+
+/** Says what `x-on-loss: restore` does, or why it does nothing. */
+function restoreNote({ policy, backup_status: { restore_failure: failure } }: Volume, node: Node | undefined): string {
+  if (policy.on_loss !== 'restore' || (node && node.status.state !== 'down')) return '';
+  if (failure !== '') return `It was not restored automatically (${failure}). `;
+  return `Its last backup is restored after ${limits.restore_after_loss_ms / 60_000} minutes without the node. `;
+}
+
+/** Completes a sentence about a node that does not take a task. */
+export function troubleOf(node: Node | undefined, refusals: readonly string[]): string {
+  if (!node) return 'was removed';
+  if (node.status.has_left) return 'has left the swarm';
+  if (node.status.state !== 'ready') return node.status.state === 'down' ? 'is down' : 'is not ready';
+  if (node.spec.availability !== 'active') return node.spec.availability === 'drain' ? 'is drained' : 'is paused';
+  return `cannot take the task (${refusals.join('; ')})`;
+}
+
+/** The ways that lose no data come first. */
+function waysOut(view: StoreView, volume: Volume, node: Node | undefined): string[] {
+  const ref = shellQuote(refOf(view, volume));
+  const activate = `use "swarm node update --availability active ${shellQuote(shownNode(view, volume.node_id))}"`;
+  const isClosed = node !== undefined && node.spec.availability !== 'active';
+  if (node?.status.state === 'ready')
+    return [isClosed ? activate : 'remove that cause', `move the data with "swarm volume move ${ref} NODE"`];
+  const back = isClosed ? `bring the node back and ${activate}` : 'bring the node back';
+  return [...(node && !node.status.has_left ? [back] : []), ...waysWithout(volume, view)];
+}
+
+/** Returns why no node may get the task, while it is not certain where its data is. */
+export function awaitsCertainty(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
+  const doubt = doubtsOf(volume, view).find(({ kind }) => kind === 'unanswered' || (kind === 'missing' && isStrict));
+  if (!doubt || isRelocating(volume)) return undefined;
+  return { err: `${doubt.text}. ${doubt.advice}`, reason_code: 'awaits_volume' };
+}
+
+/** For a task that needs two volumes on different nodes. */
+export function awaitsReunion(view: StoreView, one: Volume, other: Volume): TaskError {
+  const move = `swarm volume move ${shellQuote(refOf(view, other))} ${shellQuote(shownNode(view, one.node_id))}`;
+  return {
+    err: `${whereIs(view, one)}, but ${whereIs(view, other)}. To end the wait, bring them together with "${move}"`,
+    reason_code: 'awaits_volume',
+  };
+}
+
+/** For a task that fits only on nodes with a copy that it must not use. `nodeId`: one of them. */
+export function awaitsFreeNode(view: StoreView, volume: Volume, nodeId: string): TaskError {
+  const node = shownNode(view, nodeId);
+  const use = `swarm volume use ${shellQuote(refOf(view, volume))} ${shellQuote(node)}`;
+  const force = copyOn(volume, nodeId)?.state === 'stale' && volume.has_data ? '' : '--force ';
+  const remove = `swarm volume rm ${force}${shellQuote(`${node}:${volume.name}`)}`;
+  return {
+    err:
+      `node ${node} could take the task, but has another copy of volume ${volume.name} than the true one. ` +
+      `To end the wait, go on with that copy by "${use}", or remove it with "${remove}"`,
+    reason_code: 'awaits_volume',
+  };
+}

@@ -1,0 +1,173 @@
+/**
+ * The auto-updater: updates services when their tags refer to newer images, at the times that the services define.
+ *
+ * - Owns: `auto_update_status` of services.
+ * - Watches: services with `auto_update`, and the ends of their updates.
+ * - Writes: the image of these services and its platforms, as `service update --image` does.
+ * - Never: begins an update while another one is in progress, unless that one takes very long; returns to an image that
+ *   was rolled back; updates a stopped service.
+ */
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { limits } from '../../../lib/limits.js';
+import { unlessAborted } from '../../../lib/within.js';
+import { digestOf, HUB, registryOf, withoutDigest } from '../../../model/image/reference.js';
+import { loginFor } from '../../../model/image/registry-login.js';
+import { isJob } from '../../../model/service/mode.js';
+import { isUpdating } from '../../../model/service/update-state.js';
+import { makePlacement } from '../../../proto/blank.js';
+import type { AutoUpdateStatus } from '../../../proto/gen/swarm/v1/AutoUpdateStatus.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { noVersions } from '../../rules/objects/versions.js';
+import { begun, changeOf } from '../../rules/specs/service-changes.js';
+import { withRevision } from '../../rules/specs/service-history.js';
+import { isTooLate, LOOK_AGAIN, nextTurn, retryAt, settledUntil } from '../../rules/tasks/turns.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+import type { EventOf } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import { TagChecks, type Tag, type TagCheck, type TagCheckOptions } from './tag-checks.js';
+
+/**
+ * An update that finds no node with enough room may never end. After this time, the next service can still begin within
+ * its hour.
+ */
+const HOLDS_UP_MAX: Millis = 2_700_000;
+const TOO_LATE = 'its turn did not come within an hour: no manager was there, or others were being updated';
+const rolledBack = (image: string, name: string): string =>
+  `the newest image was rolled back, and is not tried again. To try it, use "swarm service update --image ${image} ${name}"`;
+const tooManyRequests = (until: Millis, reason: string): string =>
+  `the registry has had too many requests, and is not asked before ${rfc3339(until)} (${reason})`;
+
+function loginRefused({ image, login }: Tag, name: string, reason: string): string {
+  const what = login === '' ? 'asks for a login' : 'refuses the stored login, which may have expired';
+  const logIn = registryOf(image) === HUB ? 'docker login' : `docker login ${registryOf(image)}`;
+  return `the registry ${what}. Use "${logIn}", and then "swarm service update --with-registry-auth ${name}" (${reason})`;
+}
+
+type Newer = Extract<TagCheck, { kind: 'new' }>;
+
+export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
+  readonly name = 'auto-updater';
+  readonly #checks = new TagChecks(this.options);
+
+  protected enqueueAll(): void {
+    this.enqueueEach(this.options.store.view.services.values(), (service) => this.#enqueueService(service));
+  }
+  protected readonly watches: Watches = {
+    service: (event) => (endsUpdate(event) ? this.enqueueAll() : this.#enqueueService(event.object)),
+  };
+  #enqueueService({ id, spec }: Service): void {
+    if (spec.auto_update !== '') this.enqueue(id);
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, clock } = this.options;
+    const service = store.view.services.get(id);
+    if (!service || service.spec.auto_update === '') return;
+    const { auto_update: schedule } = service.spec;
+    const now = clock.now();
+    const settled = settledUntil(service.auto_update_status, schedule, now);
+    if (settled === undefined) return this.#write(service, {}, now);
+    const { problem = '', retry_at = '' } = service.auto_update_status ?? {};
+    const retry = retry_at === '' ? Infinity : parseTime(retry_at);
+    const turn = nextTurn(schedule, settled, now);
+    const next = Math.min(turn.lookAgain ?? now, retry);
+    if (next > now) return this.enqueueAfter(id, next - now);
+    if (service.stopped) return this.#write(service, {}, now);
+    const due = turn.lookAgain === undefined ? turn.due : settled;
+    if (due === undefined) return this.#write(service, { problem: TOO_LATE }, now);
+    // Other updates were in progress when the retry was due.
+    if (isTooLate(due, now)) return this.#write(service, { problem }, due);
+    // Or earlier, when the end of that update enqueues all services.
+    if ([...store.view.services.values()].some((other) => holdsUp(other, now)))
+      return this.enqueueAfter(id, LOOK_AGAIN);
+    await this.#update(service, due, turn.lookAgain === undefined ? due : retry);
+  }
+
+  /** `since`: the time from which another service's answer from the registry will do. */
+  async #update(service: Service, due: Millis, since: Millis): Promise<void> {
+    const { name, auto_update: schedule, task_template: task } = service.spec;
+    const tag = tagOf(service);
+    const present = digestOf(task.container_spec.image);
+    const known = [present, digestOf(service.auto_update_status?.image ?? '')];
+    // A registry may take a minute. A manager that stops does not wait for it.
+    const found = await this.jobs.run((signal) => unlessAborted(this.#checks.check(tag, since, known, signal), signal));
+    switch (found.kind) {
+      case 'known':
+        return this.#write(service, found.digest === present ? {} : { problem: rolledBack(tag.image, name) }, due);
+      case 'new':
+        this.options.log.info({ service: name, image: found.image }, 'updating a service to a newer image');
+        return this.#write(service, { image: found.image }, due, found);
+      case 'rate-limited':
+        return this.#fail(service, { problem: tooManyRequests(found.until, found.reason) }, due);
+      case 'login-refused':
+        return this.#fail(service, { problem: loginRefused(tag, name, found.reason) }, due);
+      case 'failed':
+        return this.#fail(service, { problem: found.reason, retry_at: retryAt(schedule, due, found.at) }, due);
+    }
+  }
+
+  #fail(service: Service, status: { problem: string; retry_at?: string }, due: Millis): Promise<void> {
+    const { problem } = status;
+    if (problem !== service.auto_update_status?.problem)
+      this.options.log.warn({ service: service.spec.name, problem }, 'cannot check for a newer image');
+    return this.#write(service, status, due);
+  }
+
+  /**
+   * Marks the times up to `settled` as done, and sets the newer image in the same change. If a user has changed the
+   * service meanwhile, it writes nothing.
+   */
+  async #write(
+    { id, version }: Service,
+    status: Partial<AutoUpdateStatus>,
+    settled: Millis,
+    found?: Newer,
+  ): Promise<void> {
+    const { store, clock } = this.options;
+    await store.update((view) => {
+      const stored = view.services.get(id);
+      if (stored?.version.index !== version.index) return []; // the user's change has marked the service
+      const { auto_update: schedule } = stored.spec;
+      const { image = '' } = stored.auto_update_status ?? {};
+      const auto_update_status = { schedule, settled: rfc3339(settled), image, problem: '', retry_at: '', ...status };
+      auto_update_status.problem = cut(auto_update_status.problem, limits.status_text_bytes_max);
+      const moment = { view, now: clock.now() };
+      const change = found && changeOf(moment, stored, withImage(stored.spec, found));
+      const update_status = isJob(stored.spec)
+        ? null
+        : begun(moment, 'updating', 'update to a newer image in progress');
+      const updated = change && { ...change, update_status, ...noVersions };
+      const object = { ...stored, ...updated, auto_update_status };
+      return withRevision(moment, stored, object, { cause: 'auto_updated' });
+    });
+  }
+}
+
+function tagOf({ spec }: Service): Tag {
+  const { container_spec: container } = spec.task_template;
+  return { image: withoutDigest(container.image), login: loginFor(container.image, container) };
+}
+
+function withImage(spec: ServiceSpec, { image, platforms }: Newer): ServiceSpec {
+  const { container_spec, placement } = spec.task_template;
+  const task_template = { ...spec.task_template, container_spec: { ...container_spec, image } };
+  if (platforms.length > 0 || placement) task_template.placement = { ...(placement ?? makePlacement()), platforms };
+  return { ...spec, task_template };
+}
+
+const isAutoUpdating = (service: Service): boolean =>
+  service.spec.auto_update !== '' && isUpdating(service) && !service.stopped;
+
+/** Whether other services wait for this one's update. */
+function holdsUp(service: Service, now: Millis): boolean {
+  const since = parseTime(service.update_status?.started_at ?? '');
+  return isAutoUpdating(service) && waitsUntil(since, HOLDS_UP_MAX, now) > now;
+}
+
+function endsUpdate(event: EventOf<'service'>): boolean {
+  if (event.action === 'create') return false;
+  if (event.action === 'remove') return isAutoUpdating(event.object);
+  return isAutoUpdating(event.old) && !isAutoUpdating(event.object);
+}

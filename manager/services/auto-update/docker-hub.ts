@@ -1,0 +1,54 @@
+/**
+ * Asks Docker Hub for the digest of a tag without using up its pull limit. The Hub counts each GET of a manifest as a
+ * pull, but no HEAD. Engines have no call that sends only the HEAD.
+ */
+import { messageOf } from '../../../lib/errors.js';
+import type { Log } from '../../../lib/log.js';
+import { HUB, registryOf, withTag } from '../../../model/image/reference.js';
+import { loginField } from '../../../model/image/registry-login.js';
+
+/** These are fixed, and no redirect is followed, so that no answer can send a login to another host. */
+const DOCKER_HUB = { tokens: 'https://auth.docker.io/token', registry: 'https://registry-1.docker.io' };
+
+/** The formats that engines accept. With fewer, the Hub would answer with the digest of another manifest. */
+const MANIFESTS = [
+  'application/vnd.oci.image.index.v1+json',
+  'application/vnd.oci.image.manifest.v1+json',
+  'application/vnd.docker.distribution.manifest.list.v2+json',
+  'application/vnd.docker.distribution.manifest.v2+json',
+].join(', ');
+
+/**
+ * Returns undefined for an image of another registry, and if the Hub does not tell. Then the engine may still find out:
+ * it knows proxies, mirrors and more kinds of logins. `image` has no digest.
+ */
+export async function digestOnHub(
+  { image, login }: { image: string; login: string },
+  { log, signal, hub = DOCKER_HUB }: { log: Log; signal: AbortSignal; hub?: typeof DOCKER_HUB },
+): Promise<string | undefined> {
+  if (registryOf(image) !== HUB) return undefined;
+  const [name = '', tag = ''] = withTag(image.replace(/^(?:index\.)?docker\.io\//, '')).split(':');
+  const repository = name.includes('/') ? name : `library/${name}`;
+  const ask = async (method: string, url: string, headers: Record<string, string>): Promise<Response> => {
+    const response = await fetch(url, { method, headers, redirect: 'error', signal });
+    if (response.ok) return response;
+    await response.body?.cancel();
+    throw new Error(`${method} ${url}: status ${response.status}`);
+  };
+  try {
+    const scope = new URLSearchParams({ service: 'registry.docker.io', scope: `repository:${repository}:pull` });
+    const granted = await ask('GET', `${hub.tokens}?${scope.toString()}`, basicAuth(login));
+    const { token = '' } = (await granted.json()) as { token?: string };
+    const headers = { Accept: MANIFESTS, Authorization: `Bearer ${token}` };
+    const manifest = await ask('HEAD', `${hub.registry}/v2/${repository}/manifests/${tag}`, headers);
+    return manifest.headers.get('Docker-Content-Digest') ?? undefined;
+  } catch (error) {
+    log.info({ image, reason: messageOf(error) }, 'cannot ask Docker Hub directly; asking through the engine');
+    return undefined;
+  }
+}
+
+function basicAuth(login: string): Record<string, string> {
+  const [user, password] = [loginField(login, 'username'), loginField(login, 'password')];
+  return password === '' ? {} : { Authorization: `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}` };
+}

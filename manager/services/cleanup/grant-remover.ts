@@ -1,0 +1,31 @@
+/**
+ * The grant remover: deletes links, sign-ins and certificates that have ended.
+ *
+ * - Owns: nothing. Every manager refuses such a grant, whether it is deleted or not.
+ * - Watches: grants, and the cluster object, on which they depend.
+ * - Writes: removals of grants.
+ */
+import { timeLeft } from '../../../model/access/grants.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+
+export class GrantRemover extends KeyedLoop {
+  readonly name = 'grant-remover';
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, clock } = this.options;
+    await store.update((view) => {
+      const object = view.grants.get(id);
+      return object && timeLeft(view, object, clock.now()) === 0 ? [{ action: 'remove', kind: 'grant', object }] : [];
+    });
+    const grant = store.view.grants.get(id);
+    if (grant) this.enqueueAfter(id, timeLeft(store.view, grant, clock.now()));
+  }
+  protected enqueueAll(): void {
+    for (const { id } of this.options.store.view.grants.values()) this.enqueue(id);
+  }
+  protected readonly watches: Watches = {
+    grant: ({ object }) => this.enqueue(object.id),
+    cluster: () => this.enqueueAll(),
+  };
+}

@@ -1,0 +1,54 @@
+/**
+ * The network remover: deletes networks that a user removed while tasks were still in them.
+ *
+ * - Owns: nothing. It completes removals that NetworkApi has begun.
+ * - Watches: networks with `pending_delete`, and what leaves them.
+ * - Writes: removals of networks.
+ * - Never: removes a network that a task, a service or a container uses.
+ */
+import { hasCode } from '../../../lib/errors.js';
+import { holdsAddresses } from '../../../model/network/needs.js';
+import type { Network } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { checkNetworkUnused, tasksLeftIn } from '../../rules/networks/network-users.js';
+import type { Watches } from '../../store/watches.js';
+
+export class NetworkRemover extends KeyedLoop {
+  readonly name = 'network-remover';
+
+  protected async reconcile(id: string): Promise<void> {
+    await this.options.store.update((view) => {
+      const object = view.networks.get(id);
+      if (!object?.pending_delete) return [];
+      try {
+        checkNetworkUnused(view, object, tasksLeftIn(view, object));
+      } catch (error) {
+        // When the user leaves, the network is enqueued again.
+        if (hasCode(error, 'IN_USE') || hasCode(error, 'INGRESS_IN_USE')) return [];
+        throw error;
+      }
+      return [{ action: 'remove', kind: 'network', object }];
+    });
+  }
+  protected enqueueAll(): void {
+    for (const network of this.options.store.view.networks.values()) this.#enqueuePending(network);
+  }
+  protected readonly watches: Watches = {
+    // A service that was written together with the removal may be in the network.
+    service: ({ action }) => action !== 'create' && this.enqueueAll(),
+    network: ({ object }) => this.#enqueueLeft([{ network_id: object.id }]),
+    node: (event) =>
+      event.action !== 'create' && this.#enqueueLeft((event.action === 'update' ? event.old : event.object).attached),
+    task: (event) => {
+      const earlier = event.action === 'update' ? event.old : event.object;
+      const hasLeft = holdsAddresses(earlier) && (event.action === 'remove' || !holdsAddresses(event.object));
+      if (hasLeft) this.#enqueueLeft(earlier.networks);
+    },
+  };
+  #enqueueLeft(attachments: readonly { network_id: string }[]): void {
+    for (const { network_id: id } of attachments) this.#enqueuePending(this.options.store.view.networks.get(id));
+  }
+  #enqueuePending(network: Network | undefined): void {
+    if (network?.pending_delete) this.enqueue(network.id);
+  }
+}

@@ -1,0 +1,84 @@
+/** Decides the next write for a stack. Pure. */
+import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { SwarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
+import type { StackRevision } from '../../../proto/types.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import type { StoreChange } from '../../store/types.js';
+import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
+import { surplusOf } from './kept.js';
+import type { Finding } from './observer.js';
+import { ended, write, type End } from './revision.js';
+import { rollbackOf } from './rollback.js';
+import { nextSteps, type Occasion } from './steps.js';
+import { watch } from './watch.js';
+
+/** Samples pass the store by, so nothing else causes the next decision. */
+const LOOK_EVERY: Millis = 1_000;
+
+export interface Decision {
+  changes: StoreChange[];
+  /** The decision may change at this time without any event. */
+  again?: Millis | undefined;
+  /** The ids of services whose latest answers may end the deploy. */
+  asks?: string[] | undefined;
+}
+
+/** `finding`: about the last revision, if that is under way. */
+export function decide(occasion: Occasion & Evidence, stack: string, finding: Finding): Decision {
+  const history = occasion.view.stackRevisions.byStack(stack);
+  const last = history.at(-1);
+  const { surplus, again } = surplusOf(occasion, history);
+  if (surplus.length > 0) return { changes: surplus.map((revision) => write('remove', revision)) };
+  if (!last) return { changes: [] };
+  if (!isUnderWay(last)) {
+    const watched = watch(occasion, history);
+    return { changes: watched.changes, again: watched.again ?? again };
+  }
+  const noted = withAnswersBefore(occasion, last);
+  if (finding.end?.state === 'succeeded') return settling(occasion, last, noted ?? last, finding.end);
+  if (finding.end) return { changes: ending(occasion, last, finding.end) };
+  const revision = withDeadline(occasion, noted ?? last, finding.isOnHold ?? false);
+  try {
+    const steps =
+      last.state === 'applying' ? nextSteps(occasion, revision, finding.unsettled ?? new Set()) : { changes: [] };
+    if (steps.changes.length > 0) return steps;
+    if (revision !== last) return { changes: [write('update', revision)] };
+    return noted ? steps : { changes: [], again: occasion.now + LOOK_EVERY };
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    return { changes: ending(occasion, last, { state: 'failed', message: error.message }) };
+  }
+}
+
+/** All tasks run. The deploy ends when its visitors' answers leave no doubt, or have had enough time. */
+function settling(evidence: Evidence, stored: StackRevision, noted: StackRevision, end: End): Decision {
+  const { now } = evidence;
+  const revision = { ...noted, settled_at: noted.settled_at || rfc3339(now) };
+  const found = firstAnswersOf(evidence, revision);
+  if (found === 'open' && now < parseTime(revision.settled_at) + limits.deploy_answers_ms) {
+    const isNews = noted !== stored || stored.settled_at === '';
+    const changes = isNews ? [write('update', revision)] : [];
+    return { changes, again: now + LOOK_EVERY, asks: servicesToAsk(evidence, revision) };
+  }
+  const fault = found === 'open' ? null : found;
+  if (fault?.kind === 'answers_worse' && revision.rollback_on_failure)
+    return { changes: ending(evidence, noted, { state: 'failed', message: fault.text, fault }) };
+  return { changes: ending(evidence, noted, { ...end, fault }) };
+}
+
+/** The leader sets the deadline, since it compares it with its own clock. After a hold, the time counts again. */
+function withDeadline({ now }: Moment, revision: StackRevision, isOnHold: boolean): StackRevision {
+  if (revision.timeout === 0 || isOnHold === (revision.deadline === '')) return revision;
+  return { ...revision, deadline: isOnHold ? '' : rfc3339(now + nanosToMillis(revision.timeout)) };
+}
+
+/** A failure and its rollback are one transaction, so no change of leader can part them. */
+function ending(moment: Moment, revision: StackRevision, end: End): StoreChange[] {
+  const message = cut(end.message, limits.status_text_bytes_max);
+  const change = write('update', ended(moment, revision, { ...end, message }));
+  const goesBack = end.state === 'failed' && revision.rollback_on_failure;
+  return goesBack ? [change, write('create', rollbackOf(moment, revision))] : [change];
+}

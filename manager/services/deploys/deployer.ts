@@ -1,0 +1,125 @@
+/**
+ * Carries out the deploys of stacks, so that they do not depend on the command that began them.
+ *
+ * - Owns: the state and the fault of each stack's last revision; which revisions of stacks are kept.
+ * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks;
+ *   by the clock, the tasks and answers of a release in its first minutes.
+ * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
+ * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
+ */
+import { messageOf } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
+import type { RouteAnswers } from '../../../model/usage/requests.js';
+import { SAMPLE_EVERY } from '../../../model/usage/use.js';
+import type { Service } from '../../../proto/types.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+import { decide, type Decision } from './decide.js';
+import { hasOtherCause, lacksService, type Excuses } from './faults.js';
+import { Observer, type Finding } from './observer.js';
+import type { AskProxies, LatestAnswers } from './proxies.js';
+
+/** Each look goes through all tasks of the stack, and their events come in bursts. */
+const LOOK_MS = 200;
+
+/** That is often the last event of a deploy. */
+const endsUpdate = ({ update_status: status }: Service): boolean => status?.reason_code === 'completed';
+
+export interface DeployerOptions extends LoopOptions {
+  /** Without it, a release is judged by its tasks alone. */
+  answers?: RouteAnswers | undefined;
+  /** Without it, a deploy waits for the next samples. */
+  askProxies?: AskProxies | undefined;
+}
+
+export class Deployer extends KeyedLoop<DeployerOptions> {
+  readonly name = 'deployer';
+  /** By the stacks whose last revision is under way. */
+  readonly #observers = new Map<string, Observer>();
+  /** The proxies are asked once for each deploy. Undefined: they have not answered. */
+  readonly #latest = new WeakMap<Observer, LatestAnswers | undefined>();
+  /** By stack. It is not stored, like the answers that it is about. */
+  readonly #excuses = new Map<string, Excuses>();
+
+  protected async reconcile(stack: string): Promise<void> {
+    const { store, clock, random, answers } = this.options;
+    const { index } = store.view;
+    const finding = this.#look(stack);
+    if (finding.againMs !== undefined) this.enqueueAfter(stack, finding.againMs);
+    const observer = this.#observers.get(stack);
+    const latest = observer && this.#latest.get(observer);
+    const known = { answers, latest, ...this.#noteExcuses(stack) };
+    let decision: Decision = { changes: [] };
+    await store.update((view) => {
+      // After a refused write, the finding is out of date.
+      decision =
+        view.index === index
+          ? decide({ view, now: clock.now(), ...known, newId: () => newId(random) }, stack, finding)
+          : { changes: [], again: clock.now() };
+      return decision.changes;
+    });
+    if (decision.again !== undefined) this.enqueueAfter(stack, decision.again - clock.now());
+    if (decision.asks && observer) this.#ask(stack, observer, decision.asks);
+  }
+
+  #ask(stack: string, observer: Observer, serviceIds: string[]): void {
+    const { askProxies, log } = this.options;
+    if (!askProxies || this.#latest.has(observer) || this.jobs.has(stack)) return;
+    this.#latest.set(observer, undefined);
+    this.jobs.start(stack, async () => {
+      try {
+        this.#latest.set(observer, await this.jobs.inTime(SAMPLE_EVERY, (signal) => askProxies(serviceIds, signal)));
+        this.enqueue(stack);
+      } catch (error) {
+        log.debug({ stack, reason: messageOf(error) }, 'a proxy does not answer, so the deploy waits for its samples');
+      }
+    });
+  }
+
+  /** Returns when errors of the stack last had another cause than its release. */
+  #noteExcuses(stack: string): Excuses | undefined {
+    const [view, now] = [this.options.store.view, this.options.clock.now()];
+    const last = view.stackRevisions.byStack(stack).at(-1);
+    if (!last) return void this.#excuses.delete(stack);
+    const excuses = this.#excuses.get(stack) ?? {};
+    if (hasOtherCause(view, last)) excuses.excusedAt = now;
+    if (lacksService({ view, now }, last)) excuses.lackedAt = now;
+    this.#excuses.set(stack, excuses);
+    return excuses;
+  }
+
+  #look(stack: string): Finding {
+    const { store, clock } = this.options;
+    const last = store.view.stackRevisions.byStack(stack).at(-1);
+    if (!last || !isUnderWay(last)) {
+      this.#observers.delete(stack);
+      return {};
+    }
+    const known = this.#observers.get(stack);
+    const observer = known?.follows(last) ? known : new Observer(clock, last);
+    this.#observers.set(stack, observer);
+    return observer.look(store.view, last);
+  }
+
+  protected enqueueAll(): void {
+    this.#observers.clear();
+    for (const { stack } of this.options.store.view.stackRevisions.values()) this.enqueue(stack);
+  }
+
+  protected readonly watches: Watches = {
+    stack_revision: ({ object }) => this.enqueue(object.stack),
+    node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, LOOK_MS)),
+    task: ({ object }) => this.#enqueueStack(object.service_labels, false),
+    service: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove', endsUpdate(object)),
+    network: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
+    secret: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
+    config: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
+  };
+  #enqueueStack(labels: Record<string, string>, mayEndHistory: boolean, isUrgent = false): void {
+    const stack = labels[STACK_LABEL];
+    if (stack !== undefined && (mayEndHistory || this.#observers.has(stack)))
+      this.enqueueAfter(stack, isUrgent ? 0 : LOOK_MS);
+  }
+}

@@ -1,0 +1,149 @@
+/** Turns the request for a deploy into a revision. Storing it is the point from which the leader carries it out. Pure. */
+import { cut } from '../../../lib/cut.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { FAULTS_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
+import { isSameStack, isUnderWay, lastRequested, rollbackTarget } from '../../../model/revision/stack-history.js';
+import { checkStackSize } from '../../../model/revision/stack-size.js';
+import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { Holder } from '../../../proto/rpc/caller.js';
+import type { Service, StackRevision } from '../../../proto/types.js';
+import { confinementOf } from '../../access/roles/confined.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import { assertServiceVersion } from '../../rules/objects/versions.js';
+import { readSpec } from '../../rules/specs/service-writes.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import { withStoredIds } from '../../rules/validate/against-stored.js';
+import { atLeastZero, invalid, ofService } from '../../rules/validate/problem.js';
+import { checkSites } from '../../rules/validate/routes.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import { foundState } from './found.js';
+import { isRemoved } from './kept.js';
+import { contentOf, ended, revisionOf, write, type Work } from './revision.js';
+import { checkObjectsExist, loginsFor } from './rollback.js';
+import { loginOf, servicesOf } from './stack.js';
+import { isChange } from './steps.js';
+
+export interface Acceptance {
+  /** Empty if the request needs no revision. */
+  changes: StoreChange[];
+  /** What the request asks for, whether it is stored or not. */
+  asked: StackRevision;
+}
+
+interface Asker {
+  author: string;
+  /** Undefined: an administrator without a name. */
+  holder?: Holder | undefined;
+}
+
+/** Throws DEPLOY_OVERTAKEN, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
+export function accept(moment: Moment, request: DeployStackRequest, { author, holder }: Asker): Acceptance {
+  const { view } = moment;
+  const { stack, id, restores, rollback_on_failure, rollback_within, timeout } = request;
+  const stored = view.stackRevisions.byStack(stack);
+  const history = isRemoved(view, stored) ? [] : stored;
+  checkRequest(request, history);
+  const live = servicesOf(view, stack);
+  const work = workOf(view, request, live);
+  checkSites(view, { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services }, moment.now);
+  const state = foundState(moment, history, live);
+  const next = (stored.at(-1)?.number ?? 0) + 1;
+  const found = state ? [revisionOf(stack, next, state)] : [];
+  const content = contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back');
+  const own = confinementOf(view, holder);
+  const restored = history.find(({ number }) => number === restores)?.confinements ?? {};
+  const confinements = work.changed.flatMap(({ spec: { name } }) => {
+    const confinement = own ?? restored[name];
+    return confinement ? [[name, confinement] as const] : [];
+  });
+  const plain = revisionOf(stack, next + found.length, {
+    ...content,
+    confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
+    author,
+    name: clusterLevel(view) < FAULTS_LEVEL ? '' : nameOf(request, history),
+    request_id: id,
+    restores,
+    rollback_on_failure,
+    timeout,
+    rollback_within,
+    logins: Object.fromEntries(
+      work.changed.map(({ spec }) => [spec.name, loginOf(spec)] as const).filter(([, login]) => login),
+    ),
+  });
+  const last = history.at(-1);
+  if (!isNeeded(moment, plain, last)) return { changes: [], asked: plain };
+  checkObjectsExist(moment, plain);
+  const target = rollback_on_failure ? rollbackTarget([...history, ...found, plain]) : undefined;
+  // A deploy that this one supersedes may have removed a service already.
+  const inherited = target && target === rollbackTarget(history) ? last?.former_logins : {};
+  const asked = { ...plain, former_logins: { ...loginsFor(target, live), ...inherited } };
+  [...found, asked].forEach(checkStackSize);
+  const message = `revision ${asked.number} has taken over`;
+  const before =
+    last && isUnderWay(last) ? [write('update', ended(moment, last, { state: 'superseded', message }))] : [];
+  const forgotten = history === stored ? [] : stored.map((revision) => write('remove', revision));
+  return { changes: [...forgotten, ...before, ...[...found, asked].map((one) => write('create', one))], asked };
+}
+
+function checkRequest(request: DeployStackRequest, history: readonly StackRevision[]): void {
+  const { stack, id, follows, restores, services, remove_services } = request;
+  if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
+  if (id === '') throw swarmError('MISSING_FIELD', { field: 'id', expected: 'an id that no other request has' });
+  atLeastZero('timeout', request.timeout);
+  checkRollbackWithin(request.rollback_within);
+  if (request.rollback_within > 0 && !request.rollback_on_failure)
+    throw invalid('rollback_on_failure', 'false', 'true, since rollback_within is set');
+  for (const names of [remove_services, services.map(({ spec }) => spec?.name ?? '')]) {
+    const twice = names.find((name, at) => names.indexOf(name) !== at);
+    if (twice !== undefined) throw invalid('service', twice, 'each name only once');
+  }
+  const winner = lastRequested(history);
+  if (winner && winner.request_id !== follows) {
+    throw swarmError('DEPLOY_OVERTAKEN', { stack, number: winner.number, by: winner.author && ` by ${winner.author}` });
+  }
+  if (restores === 0) return;
+  if (!history.some(({ number }) => number === restores))
+    throw invalid('restores', restores, 'a revision that is kept');
+  if (request.rollback_on_failure) throw invalid('rollback_on_failure', 'true', 'false: a rollback is not rolled back');
+}
+
+function nameOf({ name, restores }: DeployStackRequest, history: readonly StackRevision[]): string {
+  const text = name || (history.find(({ number }) => number === restores)?.name ?? '');
+  return cut(text.replace(/[\p{Cc}\s]+/gu, ' ').trim(), limits.release_name_bytes_max);
+}
+
+function workOf(view: StoreView, request: DeployStackRequest, live: readonly Service[]): Work {
+  const byName = new Map(live.map((service) => [service.spec.name, service]));
+  const removed = request.remove_services.flatMap((name) => byName.get(name) ?? []);
+  for (const { spec } of removed) byName.delete(spec.name);
+  const changed = request.services.map(({ spec: input, version, keeps_replicas, forces }) => {
+    const read = ofService(input?.name ?? '', () => withStoredIds(view, readSpec(input)));
+    if (read.labels[STACK_LABEL] !== request.stack) {
+      throw invalid(
+        `label ${STACK_LABEL} of service ${read.name}`,
+        read.labels[STACK_LABEL] ?? '',
+        `"${request.stack}"`,
+      );
+    }
+    const current = byName.get(read.name) ?? null;
+    const spec = current && version > 0 ? assertServiceVersion(current, version).current(read) : read;
+    return { current, spec, keeps_replicas, forces };
+  });
+  return { removed, changed };
+}
+
+/** A request that changes no service may still change what happens to the last deploy. */
+function isNeeded(moment: Moment, asked: StackRevision, last: StackRevision | undefined): boolean {
+  if (asked.steps.some((step) => isChange(moment, asked, step))) return true;
+  if (!last || last.state === 'succeeded') return false;
+  // The cause of a failure may be gone. Only a new revision can succeed, and end the problem in `swarm status`.
+  if (!isUnderWay(last)) return true;
+  const asksMore =
+    (asked.rollback_on_failure && !last.rollback_on_failure) ||
+    asked.rollback_within > last.rollback_within ||
+    (asked.timeout > 0 && asked.timeout !== last.timeout);
+  return asksMore || last.state === 'applying' || !isSameStack(last.services, asked.services);
+}

@@ -1,0 +1,86 @@
+/** Makes the revisions of a stack, and ends them. Pure. */
+import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { portGivers, type Changed } from '../../../model/stack/port-order.js';
+import { makeStackRevision } from '../../../proto/objects.js';
+import type { Service, StackRevision } from '../../../proto/types.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import type { StoreChange } from '../../store/types.js';
+import { withLogin } from './stack.js';
+
+export type Step = StackRevision['steps'][number];
+
+/** What a deploy does, each list in its order. */
+export interface Work {
+  removed: readonly Service[];
+  changed: readonly (Changed & Partial<Pick<Step, 'keeps_replicas' | 'forces'>>)[];
+}
+
+export const revisionOf = (stack: string, number: number, more: Partial<StackRevision>): StackRevision =>
+  makeStackRevision({ id: `${stack}.${number}`, stack, number, ...more });
+
+/** Returns the parts of a revision that describe the work. `live`: all services of the stack. */
+export function contentOf(
+  { removed, changed }: Work,
+  live: readonly Service[],
+  cause: 'deployed' | 'rolled_back',
+): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps' | 'confinements'> {
+  const blank = { removes: false, forces: false, keeps_replicas: false, replicas: 0, dependents: [], port_givers: [] };
+  const removals = removed.map(({ id, spec }, at): Step => {
+    const isDependent = (other: Service): boolean => other.spec.depends_on.some(({ service }) => service === spec.name);
+    const dependents = removed.slice(0, at).filter(isDependent);
+    const replicas = spec.mode.replicated?.replicas ?? 0;
+    return {
+      ...blank,
+      service: spec.name,
+      service_id: id,
+      removes: true,
+      replicas,
+      dependents: dependents.map((one) => one.id),
+    };
+  });
+  // A rollback is never rolled back, so it keeps no ports.
+  const givers = portGivers(cause === 'deployed' ? changed : []);
+  const changes = changed.map(({ current, spec: { name }, keeps_replicas = false, forces = false }): Step => ({
+    ...blank,
+    service: name,
+    service_id: current?.id ?? '',
+    keeps_replicas,
+    forces,
+    port_givers: givers.get(name) ?? [],
+  }));
+  const steps = [...removals, ...changes];
+  const named = new Set(steps.map(({ service }) => service));
+  const untouched = live.filter(({ spec }) => !named.has(spec.name));
+  const services = [...changed, ...untouched].map(({ spec }) => withLogin(spec, ''));
+  return { cause, state: 'applying', services, steps, confinements: confinementsOf(untouched) };
+}
+
+export const confinementsOf = (services: readonly Service[]): StackRevision['confinements'] =>
+  Object.fromEntries(services.flatMap(({ spec, confinement }) => (confinement ? [[spec.name, confinement]] : [])));
+
+export interface End extends Partial<Pick<StackRevision, 'fault'>> {
+  state: 'succeeded' | 'failed' | 'superseded' | 'untried';
+  message: string;
+}
+
+export const ended = ({ now }: Moment, revision: StackRevision, end: End): StackRevision => ({
+  ...revision,
+  ...end,
+  ended_at: rfc3339(now),
+  deadline: '',
+  logins: {},
+  former_logins: end.state === 'succeeded' && revision.rollback_within > 0 ? revision.former_logins : {},
+});
+
+/** Returns until when a failure counts against a revision that has succeeded. */
+export function watchedUntil({ state, cause, ended_at, rollback_within }: StackRevision): Millis {
+  if (state !== 'succeeded' || cause === 'found') return -Infinity;
+  return parseTime(ended_at) + Math.max(limits.release_watch_ms, nanosToMillis(rollback_within));
+}
+
+export const write = (action: StoreChange['action'], object: StackRevision): StoreChange => ({
+  action,
+  kind: 'stack_revision',
+  object,
+});

@@ -1,0 +1,76 @@
+/** Makes the revision that undoes a failed deploy. Pure. */
+import { SwarmError } from '../../../lib/errors.js';
+import { rollbackTarget } from '../../../model/revision/stack-history.js';
+import { withLoginOf } from '../../../model/revision/version.js';
+import { modeOf } from '../../../model/service/mode.js';
+import { dependentsFirst } from '../../../model/stack/dependency-order.js';
+import { inDeployOrder } from '../../../model/stack/deploy-order.js';
+import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
+import { checkNoStaleFolder } from '../../rules/specs/service-changes.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import { checkNetworksExist } from '../../rules/validate/attachments.js';
+import { ofService } from '../../rules/validate/problem.js';
+import { checkReferencesExist } from '../../rules/validate/references.js';
+import { contentOf, ended, revisionOf } from './revision.js';
+import { loginOf, serviceOf, servicesOf } from './stack.js';
+import { isChange, specOf } from './steps.js';
+
+/** `failed`: the last revision of its stack, still with its logins. A rollback that is impossible has ended at once. */
+export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision {
+  const { stack } = failed;
+  const target = rollbackTarget(moment.view.stackRevisions.byStack(stack));
+  const wanted = target?.services ?? [];
+  const live = servicesOf(moment.view, stack);
+  // No update changes the mode, so such a service is created again.
+  const isSame = (a: ServiceSpec, b: ServiceSpec): boolean => a.name === b.name && modeOf(a) === modeOf(b);
+  const removed = dependentsFirst(live.filter((service) => !wanted.some((spec) => isSame(spec, service.spec))));
+  const changed = wanted.map((spec) => {
+    const current = live.find((service) => isSame(spec, service.spec)) ?? null;
+    const pruned = failed.steps.find(({ service, removes }) => removes && service === spec.name);
+    const replicas = current?.spec.mode.replicated?.replicas ?? pruned?.replicas;
+    const isScaled = spec.mode.replicated && replicas !== undefined;
+    return { current, spec: isScaled ? { ...spec, mode: { ...spec.mode, replicated: { replicas } } } : spec };
+  });
+  const blank = revisionOf(stack, failed.number + 1, {
+    cause: 'rolled_back',
+    restores: target?.number ?? 0,
+    name: target?.name ?? '',
+  });
+  try {
+    if (failed.state === 'succeeded')
+      for (const { current, spec } of changed) if (current) checkNoStaleFolder(current.spec, spec);
+    const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');
+    // Who has caused the failed deploy has caused the way back too.
+    const confinements = { ...target?.confinements, ...failed.confinements };
+    const revision = { ...blank, ...content, confinements, logins: failed.former_logins };
+    checkObjectsExist(moment, revision);
+    return revision;
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    return ended(moment, { ...blank, services: wanted }, { state: 'failed', message: error.message });
+  }
+}
+
+/** Throws if a service that the revision changes needs a secret, config or network that is gone. */
+export function checkObjectsExist(moment: Moment, revision: StackRevision): void {
+  const { view } = moment;
+  for (const step of revision.steps) {
+    const isNew = step.service_id === '';
+    if (step.removes || !(isNew || isChange(moment, revision, step))) continue;
+    const spec = specOf(revision, step);
+    ofService(spec.name, () => {
+      checkReferencesExist(view, { id: serviceOf(view, revision.stack, spec.name)?.id ?? '', spec });
+      checkNetworksExist(view, spec);
+    });
+  }
+}
+
+/** Returns the logins of `live` that fit the images of `target`. A deploy may remove or replace them. */
+export function loginsFor(target: StackRevision | undefined, live: readonly Service[]): Record<string, string> {
+  const entries = (target?.services ?? []).flatMap(({ name, task_template: earlier }) => {
+    const present = live.find(({ spec }) => spec.name === name)?.spec.task_template;
+    const login = present && loginOf({ task_template: withLoginOf(present, earlier) });
+    return login ? [[name, login] as const] : [];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,54 @@
+/** Reads a stack from the store. */
+import type { Observed } from '../../../model/convergence/observed.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import type { Service, ServiceSpec, Task, TaskState } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+
+export const servicesOf = (view: StoreView, stack: string): Service[] => [...view.services.byStack(stack)];
+
+/** Returns the service of this name, if it belongs to the stack. */
+export function serviceOf(view: StoreView, stack: string, name: string): Service | undefined {
+  const service = view.services.byName(name);
+  return service?.spec.labels[STACK_LABEL] === stack ? service : undefined;
+}
+
+/** Returns what a command would see that has watched these services since the time `since`. */
+export function observedOf(view: StoreView, serviceIds: readonly string[], since = ''): Observed {
+  const byId = <T extends { id: string }>(all: Iterable<T>) => new Map([...all].map((one) => [one.id, one]));
+  const tasks = new Map(serviceIds.map((id) => [id, byId(view.tasks.byService(id))]));
+  const all = [...tasks.values()].flatMap((own) => [...own.values()]);
+  const hosts = all.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
+  const old = all.filter(({ created_at }) => created_at < since);
+  const services = serviceIds.flatMap((id) => view.services.get(id) ?? []);
+  // A wait for a stopped service would never end.
+  const needed = services.flatMap(({ spec }) =>
+    spec.depends_on.flatMap(({ service }) => view.services.byName(service) ?? []),
+  );
+  return {
+    services: byId([...services, ...needed.filter(({ stopped }) => stopped)]),
+    tasks,
+    // Only the nodes of these tasks matter. But no node at all would mean that nothing is known about nodes.
+    nodes: byId(hosts.length > 0 ? hosts : view.nodes.values()),
+    revisions: new Map(),
+    synced: true,
+    first: new Map(old.map((task) => [task.id, stateAt(task, since)])),
+  };
+}
+
+/** As far as the store knows: of earlier states, it keeps only the time when a task began to run. */
+function stateAt({ status, updated_at, running_since }: Task, time: string): TaskState {
+  if (updated_at < time) return status.state;
+  return running_since !== '' && running_since < time ? 'running' : 'new';
+}
+
+export const loginOf = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string =>
+  task_template.container_spec.pull_options?.registry_auth ?? '';
+
+/** `login`: "" for none. */
+export function withLogin(spec: ServiceSpec, login: string): ServiceSpec {
+  const container_spec = {
+    ...spec.task_template.container_spec,
+    pull_options: login ? { registry_auth: login } : null,
+  };
+  return { ...spec, task_template: { ...spec.task_template, container_spec } };
+}

@@ -1,0 +1,131 @@
+/**
+ * The configurations of the images that this manager has checked, by name. A configuration has the digests of its
+ * layers. So with the layer store it gives the whole image, and it verifies layers that come from a worker.
+ *
+ * Owns: its folder, with a file for each name and platform.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildsOf, platformText, type Build } from '../../../engine/images/answers.js';
+import { layersIn } from '../../../engine/images/content-digest.js';
+import { must } from '../../../lib/assert.js';
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { messageOf } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import { fullName } from '../../../model/image/reference.js';
+
+interface Written {
+  name: string;
+  config: string;
+  /** Those that engines give it. */
+  ids: readonly string[];
+}
+
+export interface CatalogEntry extends Written {
+  build: Build;
+  layers: readonly string[];
+  /** The digest of its content, which reveals damage. */
+  file: string;
+  /** Monotonic. */
+  addedAt: Millis;
+}
+
+interface Options {
+  folder: string;
+  clock: Clock;
+  log: Log;
+}
+
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex');
+
+export class ImageCatalog {
+  readonly #options: Options;
+  readonly #entries = new Map<string, CatalogEntry[]>();
+  #needed: ReadonlySet<string> = new Set();
+  #bytes = 0;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { folder } = this.#options;
+    this.#orWarn(() => {
+      for (const file of existsSync(folder) ? readdirSync(folder) : []) {
+        const text = readFileSync(join(folder, file), 'utf8');
+        if (digestOf(text) === file) this.#index(JSON.parse(text) as Written, file);
+        else rmSync(join(folder, file));
+      }
+    });
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.size === 0;
+  }
+
+  /** Returns an entry for each platform. */
+  of(image: string): readonly CatalogEntry[] {
+    return this.#entries.get(fullName(image)) ?? [];
+  }
+  find(image: string, { platform }: Build): CatalogEntry | undefined {
+    return this.of(image).find(({ build }) => platformText(build.platform) === platformText(platform));
+  }
+
+  /** Replaces the entry with that name and platform. The caller has checked that the name may stand for this image. */
+  add({ name, config, ids }: Written): void {
+    const { folder } = this.#options;
+    const known = this.of(name).find((entry) => entry.config === config);
+    if (known && ids.every((id) => known.ids.includes(id))) return;
+    const written = { name: fullName(name), config, ids };
+    const text = JSON.stringify(written);
+    const entry = this.#index(written, digestOf(text));
+    const isFull = this.#bytes > limits.image_catalog_bytes_max && !this.#needed.has(entry.name);
+    if (isFull || config.length > limits.image_config_kept_bytes_max) return this.remove(entry);
+    this.#orWarn(() => {
+      mkdirSync(folder, { recursive: true, mode: 0o700 });
+      writeFileSync(join(folder, entry.file), text, { mode: 0o600 });
+    });
+  }
+
+  remove(entry: CatalogEntry): void {
+    const others = this.of(entry.name).filter((other) => other !== entry);
+    if (others.length > 0) this.#entries.set(entry.name, others);
+    else this.#entries.delete(entry.name);
+    this.#bytes -= sizeOf(entry);
+    this.#orWarn(() => rmSync(join(this.#options.folder, entry.file), { force: true }));
+  }
+
+  /** Removes the other images, except new ones whose deploy may not be stored yet. */
+  keepOnly(images: readonly string[]): void {
+    this.#needed = new Set(images.map(fullName));
+    const newFrom = this.#options.clock.monotonic() - limits.built_image_grace_ms;
+    for (const entry of [...this.#entries.values()].flat())
+      if (!this.#needed.has(entry.name) && entry.addedAt < newFrom) this.remove(entry);
+  }
+
+  #index(written: Written, file: string): CatalogEntry {
+    const { name, config } = written;
+    const { os = '', architecture = '', variant = '' } = JSON.parse(config) as Partial<Build['platform']>;
+    const build = must(buildsOf({ Os: os, Architecture: architecture, Variant: variant })[0], 'the only build');
+    const replaced = this.find(name, build);
+    if (replaced) this.remove(replaced);
+    const entry = { ...written, build, file, layers: layersIn(config) ?? [], addedAt: this.#options.clock.monotonic() };
+    this.#entries.set(name, [...this.of(name), entry]);
+    this.#bytes += sizeOf(entry);
+    return entry;
+  }
+
+  /** A cache that fails must not end the manager. */
+  #orWarn(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#options.log.warn({ reason: messageOf(error) }, 'cannot read or write the catalog of images');
+    }
+  }
+}
+
+const BLOCK_BYTES = 4096;
+const sizeOf = ({ config }: Written): number => Math.max(BLOCK_BYTES, config.length);

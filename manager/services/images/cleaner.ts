@@ -1,0 +1,84 @@
+/**
+ * The loop that tells nodes which images of `--build` are needed, so that they remove the others
+ * (agent/disk/built-images.ts). Its keys are ids of nodes.
+ *
+ * - Watches: services, revisions and tasks with such images.
+ * - Writes: nothing.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { hasCode, messageOf } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { CLEANING_LEVEL } from '../../../model/features/table.js';
+import { builtStackOf } from '../../../model/image/built.js';
+import { withoutDigest } from '../../../model/image/reference.js';
+import { isTerminal } from '../../../model/task/state.js';
+import type { ServiceSpec, TaskSpec } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { nameOf, nodeLevel } from '../../rules/objects/levels.js';
+import type { StoreView } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+
+/** The commits of one deploy lead to one call. */
+const AFTER_CHANGE: Millis = 10_000;
+/** A new leader has more urgent work, and a node that has failed needs time. */
+const LATER: Millis = 600_000;
+
+const imageOf = ({ container_spec }: TaskSpec): string => withoutDigest(container_spec.image);
+const isBuilt = (spec: TaskSpec): boolean => builtStackOf(imageOf(spec)) !== undefined;
+
+/** Returns the built images that a task has, or can get without another build. Any node may come to need them. */
+export function neededBuilds(view: StoreView): string[] {
+  const services = [
+    ...[...view.services.values()].flatMap(({ spec, previous_spec }) => [spec, previous_spec ?? spec]),
+    ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
+    ...[...view.serviceRevisions.values()].map(({ spec }) => spec),
+  ];
+  const images = new Set(services.map(({ task_template }) => imageOf(task_template)));
+  for (const { spec, status } of view.tasks.values()) if (!isTerminal(status.state)) images.add(imageOf(spec));
+  return [...images].filter((image) => builtStackOf(image) !== undefined);
+}
+
+export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }> {
+  readonly name = 'image-cleaner';
+  protected override readonly concurrency = 4;
+  /** Undefined: it may have changed. */
+  #needed: string[] | undefined;
+
+  protected enqueueAll(): void {
+    this.#needed = undefined;
+    this.#enqueueNodes(LATER);
+  }
+  protected readonly watches: Watches = {
+    node: ({ action, object }) => action === 'create' && this.enqueueAfter(object.id, LATER),
+    service: (event) => this.#changed([event.object.spec, ...(event.action === 'update' ? [event.old.spec] : [])]),
+    stack_revision: ({ object }) => this.#changed(object.services),
+    service_revision: ({ object }) => this.#changed([object.spec]),
+    task: ({ object }) => isBuilt(object.spec) && (this.#needed = undefined),
+  };
+  #changed(specs: readonly ServiceSpec[]): void {
+    if (!specs.some(({ task_template }) => isBuilt(task_template))) return;
+    this.#needed = undefined;
+    this.#enqueueNodes(AFTER_CHANGE);
+  }
+  #enqueueNodes(after: Millis): void {
+    this.enqueueEach(this.options.store.view.nodes.values(), ({ id }) => this.enqueueAfter(id, after));
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, callNode, log } = this.options;
+    const node = store.view.nodes.get(id);
+    if (!node) return;
+    if (node.status.state !== 'ready' || nodeLevel(node) < CLEANING_LEVEL) return this.enqueueAfter(id, LATER);
+    const needed = (this.#needed ??= neededBuilds(store.view));
+    try {
+      const { again = Infinity } = await callNode(id, 'image-clean', { needed }, { signal: this.jobs.signal });
+      this.enqueueAfter(id, Math.min(Math.max(again, AFTER_CHANGE), limits.built_image_look_ms));
+    } catch (error) {
+      if (this.jobs.signal.aborted) return;
+      const level = hasCode(error, 'ENGINE_REFUSED') ? 'warn' : 'debug';
+      log[level]({ node: nameOf(node), reason: messageOf(error) }, 'the node has not removed its old builds');
+      this.enqueueAfter(id, LATER);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+import { messageOf, SwarmError } from '../../../lib/errors.js';
+import type { Log } from '../../../lib/log.js';
+import { withDigest } from '../../../model/image/reference.js';
+import { loginFor } from '../../../model/image/registry-login.js';
+import type { ResolveImageRequest } from '../../../proto/gen/swarm/v1/ResolveImageRequest.js';
+import type { ResolveImageResponse } from '../../../proto/gen/swarm/v1/ResolveImageResponse.js';
+import type { Platform } from '../../../proto/types.js';
+import { checkImage } from '../../rules/validate/image.js';
+import type { StoreView } from '../../store/types.js';
+
+/**
+ * Resolves the image's tag to its present digest. If the registry does not provide it, returns a warning, since nodes
+ * may have the image themselves.
+ */
+export async function resolveImage(
+  options: { registry: Registry; log: Log },
+  view: StoreView,
+  { image, registry_auth, services }: ResolveImageRequest,
+): Promise<ResolveImageResponse> {
+  checkImage(image);
+  return askRegistry(options, image, registry_auth || storedAuth(view, image, services));
+}
+
+/** Like `resolveImage`, for a valid image and with exactly this login. */
+export async function askRegistry(
+  { registry, log }: { registry: Registry; log: Log },
+  image: string,
+  auth: string,
+): Promise<ResolveImageResponse> {
+  try {
+    const { digest, platforms } = await registry.distribution(image, auth);
+    return { image: withDigest(image, digest), platforms: platforms.map(askedFor), warning: '', reason: '' };
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    const reason = messageOf(error);
+    log.info({ image, reason }, 'the digest of an image is not known');
+    return { image, platforms: [], warning: `${warningOf(image)}(${reason})`, reason };
+  }
+}
+
+/** Returns the credentials of one of the services, if they are for the image's registry. */
+function storedAuth(view: StoreView, image: string, services: readonly string[]): string {
+  for (const name of services) {
+    const container = view.services.byName(name)?.spec.task_template.container_spec;
+    const auth = container ? loginFor(image, container) : '';
+    if (auth !== '') return auth;
+  }
+  return '';
+}
+
+/** Docker's wording (docker/cli, digestWarning), with its line breaks. */
+function warningOf(image: string): string {
+  return `image ${image} could not be accessed on a registry to record
+its digest. Each node will access ${image} independently,
+possibly leading to different nodes running different
+versions of the image.
+`;
+}
+
+/**
+ * Images are for "arm", but nodes are "armv7l". So such an image may be tried on any node, as in Docker
+ * (docker/swarmkit#2294).
+ */
+function askedFor({ architecture, os }: Platform): Platform {
+  return { os, architecture: architecture.toLowerCase() === 'arm' ? '' : architecture };
+}
+
+/** Access to image registries, through the container engine of the manager's own host. */
+export interface Registry {
+  /**
+   * Returns what the registry reports about the image, without pulling it. `registryAuth`: base64url of the engine's
+   * AuthConfig, "" for none. Rejects with a SwarmError if the registry refuses, does not know the image or does not
+   * answer.
+   */
+  distribution(image: string, registryAuth: string): Promise<{ digest: string; platforms: Platform[] }>;
+}

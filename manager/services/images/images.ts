@@ -1,0 +1,37 @@
+/** The parts for images that every manager has, whether it leads or not. */
+import type { LoopOptions } from '../../loops/keyed-loop.js';
+import { ImageCache } from './cache.js';
+import { ImageCatalog } from './catalog.js';
+import { ImageKeeper } from './keeper.js';
+import { LayerStore, type LayerStoreOptions } from './layer-store.js';
+import type { Reach } from './node-images.js';
+import { LayerSupply } from './supply.js';
+
+interface Options extends LoopOptions, Reach, Pick<LayerStoreOptions, 'space'> {
+  nodeId: string;
+  disk: { layersFolder: string; catalogFolder: string };
+}
+
+export class Images {
+  readonly cache: ImageCache;
+  readonly #layers: LayerStore;
+  readonly #catalog: ImageCatalog;
+  readonly #keeper: ImageKeeper;
+
+  constructor({ disk, ...options }: Options) {
+    this.#layers = new LayerStore({ ...options, folder: disk.layersFolder });
+    this.#catalog = new ImageCatalog({ ...options, folder: disk.catalogFolder });
+    this.cache = new ImageCache(new LayerSupply({ ...options, layers: this.#layers, catalog: this.#catalog }));
+    this.#keeper = new ImageKeeper({ ...options, cache: this.cache });
+  }
+
+  start(): void {
+    this.#layers.start();
+    this.#catalog.start();
+    this.#keeper.start();
+  }
+  async stop(): Promise<void> {
+    await this.#keeper.stop();
+    this.#layers.stop();
+  }
+}

@@ -1,0 +1,233 @@
+/**
+ * The compressed layers that this manager has checked, so that it can send them again without reading a whole image
+ * from an engine. It is only a cache. Each stack has its own copy of a layer (README.md).
+ *
+ * Owns: its folder. Never: keeps a layer under another id than the digest of its bytes, or fills the disk.
+ */
+import { createHash } from 'node:crypto';
+import { createReadStream, existsSync, readdirSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { mkdir, open, rename, rm, type FileHandle } from 'node:fs/promises';
+import { join } from 'node:path';
+import { gunzipped, layerDigests, type LayerDigests } from '../../../engine/images/layer-digests.js';
+import type { Blob } from '../../../engine/images/layered-archive.js';
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
+import { diskSpace, isDiskFull, type DiskSpace } from '../../../lib/disk.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+
+export interface StoredLayer extends Blob, LayerDigests {
+  /** In the folder. Its name has all digests, so that one rename stores a layer. */
+  file: string;
+  usedAt: Millis;
+}
+
+export interface LayerStoreOptions {
+  folder: string;
+  clock: Clock;
+  log: Log;
+  /** Default: that of the folder's disk. */
+  space?: () => DiskSpace;
+}
+
+/** What needs a layer. Those of services are the last to give up their room. */
+export const RANKS = { nothing: 0, revision: 1, service: 2 } as const;
+
+export interface NeededLayer {
+  stack: string;
+  id: string;
+  rank: number;
+}
+
+const FILE = /^(?<key>[0-9a-f]{32}\.(?<id>[0-9a-f]{64}))\.(?<blob>[0-9a-f]{64})\.(?<files>[0-9a-f]{64})?$/;
+const hexOf = (digest: string): string => digest.slice('sha256:'.length);
+const keyOf = (stack: string, id: string): string =>
+  `${createHash('sha256').update(stack).digest('hex').slice(0, 32)}.${hexOf(id)}`;
+/** An upload takes room in steps of this size. */
+const STEP_BYTES = 1024 * 1024;
+
+export class LayerStore {
+  readonly #options: LayerStoreOptions;
+  readonly #layers = new Map<string, StoredLayer>();
+  /** Of the layers, and of the room that unfinished ones have taken. */
+  #bytes = 0;
+  #ranks = new Map<string, number>();
+  #uploads = 0;
+  #cancelCleaning: Cancel | undefined;
+  #isStopped = false;
+
+  constructor(options: LayerStoreOptions) {
+    this.#options = options;
+  }
+
+  /** Removes what an earlier process has left unfinished. */
+  start(): void {
+    const { folder } = this.#options;
+    this.#orWarn(() => {
+      for (const file of existsSync(folder) ? readdirSync(folder) : []) {
+        const { size, mtimeMs } = statSync(join(folder, file));
+        if (!this.#index(file, size, mtimeMs)) rmSync(join(folder, file), { recursive: true });
+      }
+    });
+  }
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelCleaning?.();
+  }
+
+  /** These layers do not expire. Replaces the last list. */
+  keep(needed: readonly NeededLayer[]): void {
+    const highestLast = needed.toSorted((a, b) => a.rank - b.rank);
+    this.#ranks = new Map(highestLast.map(({ stack, id, rank }) => [keyOf(stack, id), rank]));
+  }
+
+  /** Does not count as a use. */
+  has(stack: string, id: string): boolean {
+    const layer = this.#layers.get(keyOf(stack, id));
+    return layer !== undefined && existsSync(join(this.#options.folder, layer.file));
+  }
+
+  /** Counts as a use. `stack`: "" for images that no deploy has built. */
+  find(stack: string, id: string): StoredLayer | undefined {
+    const { folder, clock } = this.#options;
+    const layer = this.#layers.get(keyOf(stack, id));
+    if (!layer) return undefined;
+    layer.usedAt = clock.now();
+    try {
+      utimesSync(join(folder, layer.file), layer.usedAt / 1000, layer.usedAt / 1000);
+      return layer;
+    } catch {
+      this.#remove(layer); // somebody has emptied the folder
+      return undefined;
+    }
+  }
+
+  /** Returns the layer's id, and keeps it if that `isWanted`. Throws LAYERS_NO_ROOM, ARCHIVE_UNREADABLE. */
+  async add(stack: string, gzipped: AsyncIterable<Buffer>, isWanted: (id: string) => boolean): Promise<string> {
+    const { folder, clock } = this.#options;
+    const draft = join(folder, `draft-${++this.#uploads}`);
+    const blob = createHash('sha256');
+    let [size, room] = [0, 0];
+    const take = (bytes: number): void => {
+      this.#makeRoom(bytes);
+      this.#bytes += bytes;
+      room += bytes;
+    };
+    async function* written(to: FileHandle): AsyncGenerator<Buffer> {
+      for await (const piece of gzipped) {
+        size += piece.length;
+        if (size > room) take(size - room + STEP_BYTES);
+        blob.update(piece);
+        await to.writeFile(piece);
+        yield piece;
+      }
+    }
+    try {
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      const handle = await open(draft, 'w', 0o600);
+      const { bytes: id, files = '' } = await layerDigests(gunzipped(written(handle))).finally(() => handle.close());
+      if (!isWanted(id) || this.find(stack, id)) return id;
+      // A file that a power failure has damaged is noticed when it is read, so it needs no sync.
+      const file = `${keyOf(stack, id)}.${blob.digest('hex')}.${files}`;
+      await rename(draft, join(folder, file));
+      this.#index(file, size, clock.now());
+      return id;
+    } catch (error) {
+      throw isDiskFull(error) ? swarmError('LAYERS_NO_ROOM', {}, { cause: error }) : error;
+    } finally {
+      this.#bytes -= room;
+      await rm(draft, { force: true });
+    }
+  }
+
+  /** Throws LAYER_MISSING if the file is gone or damaged, and forgets the layer. */
+  async *read(layer: StoredLayer): AsyncGenerator<Buffer> {
+    const blob = createHash('sha256');
+    try {
+      const file = createReadStream(join(this.#options.folder, layer.file), { highWaterMark: 256 * 1024 });
+      let last: Buffer = Buffer.alloc(0);
+      for await (const piece of file as AsyncIterable<Buffer>) {
+        blob.update(piece);
+        yield last;
+        last = piece;
+      }
+      if (blob.digest('hex') !== hexOf(layer.digest)) throw new Error('its file is damaged');
+      yield last;
+    } catch (error) {
+      this.#options.log.warn({ layer: layer.bytes, reason: messageOf(error) }, 'cannot read a stored layer');
+      this.#remove(layer);
+      throw swarmError('LAYER_MISSING', { layer: layer.bytes }, { cause: error });
+    }
+  }
+
+  /** Returns false for a file that is no layer, or a second one with its id. */
+  #index(file: string, size: number, usedAt: Millis): boolean {
+    const { key, id, blob, files } = FILE.exec(file)?.groups ?? {};
+    if (key === undefined || this.#layers.has(key)) return false;
+    const digests = { bytes: `sha256:${id}`, digest: `sha256:${blob}`, ...(files && { files }) };
+    this.#layers.set(key, { ...digests, file, size, usedAt });
+    this.#bytes += size;
+    this.#cleanLater();
+    return true;
+  }
+
+  #remove(layer: StoredLayer): void {
+    const key = FILE.exec(layer.file)?.groups?.['key'] ?? '';
+    if (this.#layers.get(key) !== layer) return;
+    this.#layers.delete(key);
+    this.#bytes -= layer.size;
+    this.#orWarn(() => rmSync(join(this.#options.folder, layer.file), { force: true }));
+  }
+
+  /** Spares what a deploy is about to load, or an upload would push out its own first layers. */
+  #makeRoom(bytes: number): void {
+    const inUseFrom = this.#options.clock.now() - limits.layers_in_use_ms;
+    if (this.#fits(bytes)) return;
+    this.#freeUp(bytes, ({ usedAt }, rank) => usedAt < inUseFrom && rank < RANKS.service);
+    if (!this.#fits(bytes)) throw swarmError('LAYERS_NO_ROOM', {});
+  }
+
+  #fits(bytes: number): boolean {
+    const { size, free } = this.#options.space?.() ?? diskSpace(this.#options.folder);
+    return (
+      this.#layers.size < limits.layers_max &&
+      this.#bytes + bytes <= Math.min(limits.layers_disk_share * size, limits.layers_bytes_max) &&
+      free - bytes >= Math.min(limits.layers_disk_share * size, limits.layers_free_bytes)
+    );
+  }
+
+  /** Begins with the lowest rank, and there with the layer that was used longest ago. */
+  #freeUp(bytes: number, mayGo: (layer: StoredLayer, rank: number) => boolean): void {
+    const ranked = [...this.#layers]
+      .map(([key, layer]) => ({ layer, rank: this.#ranks.get(key) ?? RANKS.nothing }))
+      .filter(({ layer, rank }) => mayGo(layer, rank))
+      .sort((a, b) => a.rank - b.rank || a.layer.usedAt - b.layer.usedAt);
+    for (const { layer } of ranked) {
+      if (this.#fits(bytes)) return;
+      this.#remove(layer);
+    }
+  }
+
+  /** Also gives room back when others fill the disk. */
+  #cleanLater(): void {
+    const { clock } = this.#options;
+    if (this.#cancelCleaning || this.#isStopped || this.#layers.size === 0) return;
+    this.#cancelCleaning = clock.after(limits.layers_clean_ms, () => {
+      this.#cancelCleaning = undefined;
+      const keepFrom = clock.now() - limits.layers_keep_ms;
+      for (const [key, layer] of this.#layers)
+        if (layer.usedAt < keepFrom && !this.#ranks.has(key)) this.#remove(layer);
+      this.#orWarn(() => this.#freeUp(0, () => true));
+      this.#cleanLater();
+    });
+  }
+
+  /** A cache that fails must not end the manager. */
+  #orWarn(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#options.log.warn({ reason: messageOf(error) }, 'cannot clean the folder of layers');
+    }
+  }
+}

@@ -1,0 +1,105 @@
+/** The requests about images that a manager sends to nodes, through tunnels. */
+import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
+import { EngineFailure, type EngineClient, type Query } from '../../../engine/client.js';
+import { checkLoaded, type InspectedImage } from '../../../engine/images/answers.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { TaskContainers } from '../../../model/cluster-api.js';
+import type { RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { nodeEngine } from '../../access/tunnels/node-engine.js';
+
+export interface Reach {
+  dial: TaskContainers['dial'];
+  callNode: CallNode;
+}
+
+type NodeImage = InspectedImage & { Id?: string };
+
+/** All methods reject with any error of the node or of the way to it, and when the signal is aborted. */
+export class NodeImages {
+  readonly #engine: EngineClient;
+  readonly #signal: AbortSignal;
+  readonly #askLayers: (request: RequestOf<'image-layers'>) => Promise<ResultOf<'image-layers'>>;
+
+  /** The connection lasts as long as `use`. */
+  static async on<T>(
+    { dial, callNode }: Reach,
+    nodeId: string,
+    signal: AbortSignal,
+    use: (node: NodeImages) => Promise<T>,
+  ): Promise<T> {
+    const { engine, close } = nodeEngine(() => dial(nodeId, signal));
+    const askLayers = (request: RequestOf<'image-layers'>) => callNode(nodeId, 'image-layers', request, { signal });
+    return use(new NodeImages(engine, signal, askLayers)).finally(close);
+  }
+
+  private constructor(
+    engine: EngineClient,
+    signal: AbortSignal,
+    askLayers: (request: RequestOf<'image-layers'>) => Promise<ResultOf<'image-layers'>>,
+  ) {
+    this.#engine = engine;
+    this.#signal = signal;
+    this.#askLayers = askLayers;
+  }
+
+  /** Returns undefined if the node has no such image. */
+  async inspect(image: string): Promise<NodeImage | undefined> {
+    try {
+      const request = { query: { manifests: 1 }, signal: this.#signal };
+      const answer = await this.#engine.stream('GET', `${pathOf(image)}/json`, request);
+      return JSON.parse(await textOf(answer)) as NodeImage;
+    } catch (error) {
+      if (error instanceof EngineFailure && error.statusCode === 404) return undefined;
+      throw error;
+    }
+  }
+
+  /** A node of an older version does not say, so it has none. */
+  async layers(request: RequestOf<'image-layers'>): Promise<ResultOf<'image-layers'>> {
+    try {
+      return await this.#askLayers(request);
+    } catch (error) {
+      if (hasCode(error, 'NODE_TOO_OLD')) return { present: 0, image: '' };
+      throw error;
+    }
+  }
+
+  /** `image`: an id, or a name with a tag. Without one, the engine would send the images of all tags. */
+  save(image: string, query: Query = {}): Promise<Readable> {
+    return this.#engine.stream('GET', `${pathOf(image)}/get`, { query, signal: this.#signal });
+  }
+
+  /**
+   * Returns what the engine then has under the name `image`. `isChecked`: this manager has compared the names with the
+   * content, so the node need not unpack the layers for that. Throws ENGINE_REFUSED, IMAGE_NOT_FOUND.
+   */
+  async load(image: string, upload: Readable, { isChecked = false } = {}): Promise<InspectedImage> {
+    const headers = { 'Content-Type': 'application/x-tar' };
+    try {
+      const request = { query: { quiet: 1, checked: isChecked }, headers, upload, signal: this.#signal };
+      checkLoaded(await textOf(await this.#engine.stream('POST', '/images/load', request)));
+    } catch (error) {
+      throw upload.errored ?? error;
+    } finally {
+      upload.destroy();
+    }
+    const loaded = await this.inspect(image);
+    if (loaded) return loaded;
+    throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'the engine does not have it after loading it' });
+  }
+}
+
+const pathOf = (image: string): string => `/images/${encodeURIComponent(image)}`;
+
+async function textOf(answer: IncomingMessage): Promise<string> {
+  let text = '';
+  for await (const piece of answer.setEncoding('utf8')) {
+    text += String(piece);
+    if (text.length > limits.image_answer_bytes_max)
+      throw swarmError('ENGINE_REFUSED', { action: 'reading the answer of the node', detail: 'it is too long' });
+  }
+  return text;
+}

@@ -1,0 +1,69 @@
+/**
+ * The evictor: stops tasks on nodes that have become too small for them. (The orchestrator handles constraints and
+ * platforms.)
+ *
+ * - Owns: the rule that an active node has what its wanted tasks reserve.
+ * - Watches: nodes whose resources or availability change.
+ * - Writes: `desired_state` of tasks that must stop, with the reason. The orchestrator creates their successors, as for
+ *   any stopped task.
+ * - Never: checks unchanged nodes, except once at its start; stops more tasks than necessary; stops a task without
+ *   reservations.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Node, Task } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { Watches } from '../../store/watches.js';
+import { withoutRoom } from './room.js';
+
+/**
+ * The scheduler may just have placed a task according to the node's old resources. After this time, that task is
+ * stored.
+ */
+const SECOND_LOOK_MS: Millis = 10_000;
+/** Prefix of the key for the second check. With the same key, the first check would cancel the timer. */
+const AGAIN = 'again ';
+
+const stopped = (task: Task): Task => ({
+  ...task,
+  desired_state: 'shutdown',
+  status: { ...task.status, err: 'assigned node no longer has what is reserved', reason_code: 'evicted' },
+});
+
+export class Evictor extends KeyedLoop {
+  readonly name = 'evictor';
+
+  protected async reconcile(key: string): Promise<void> {
+    const nodeId = key.replace(AGAIN, '');
+    const { store, log } = this.options;
+    let left = false;
+    let gone: string[] = [];
+    await store.update((view) => {
+      const node = view.nodes.get(nodeId);
+      const tasks = node ? withoutRoom(node, view.tasks.byNode(nodeId)) : [];
+      const changes = fitTransaction(tasks.map((task) => ({ action: 'update', kind: 'task', object: stopped(task) })));
+      left = changes.length < tasks.length;
+      gone = tasks.slice(0, changes.length).map((task) => task.id);
+      return changes;
+    });
+    if (gone.length > 0) log.warn({ node: nodeId, tasks: gone }, 'stopped: their node has less than they reserve');
+    if (left) this.enqueue(nodeId);
+  }
+  protected enqueueAll(): void {
+    for (const node of this.options.store.view.nodes.values()) this.enqueue(node.id);
+  }
+  protected readonly watches: Watches = {
+    node: (event) => {
+      if (event.action === 'remove') return;
+      if (event.action === 'update' && sameMessage(factsOf(event.old), factsOf(event.object))) return;
+      this.enqueue(event.object.id);
+      this.enqueueAfter(AGAIN + event.object.id, SECOND_LOOK_MS);
+    },
+  };
+}
+
+const factsOf = ({ spec, description }: Node) => ({
+  availability: spec.availability,
+  resources: description?.resources,
+});

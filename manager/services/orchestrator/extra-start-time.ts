@@ -1,0 +1,40 @@
+/**
+ * Decides how much longer than its health check allows a new task may take to become healthy. A task that is stopped in
+ * the middle of a slow start would be stopped there again and again, so each try gets more time. Once a task has
+ * become healthy, the next ones get only what it has shown to need. So a bad release is found out about as soon as
+ * without extra time.
+ */
+import { millisToNanos, type Nanos } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { wasNeverHealthy } from '../../../model/task/never-healthy.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { Plan } from '../../rules/tasks/plan.js';
+import { isDirty } from '../../rules/tasks/task.js';
+
+/** Few long tries interrupt a migration less often than many short ones. */
+const GROWTH = 4;
+/** The next start may be slower than the last one. */
+const MARGIN = 2;
+
+/** `slot`: the tasks before the new one, the oldest first. */
+export function extraStartTime(plan: Plan, slot: readonly Task[], service: Service): Nanos {
+  const { view } = plan;
+  const ofVersion = slot.filter((task) => !isDirty(task, service, view));
+  const tries = ofVersion.slice(ofVersion.findLastIndex(hasRun) + 1);
+  const started = [slot.findLast(hasRun), plan.lastStarted(() => lastStarted(view.tasks.byService(service.id)))];
+  return Math.max(
+    ...started.map((task) => (task?.status.start_overrun ? bounded(MARGIN * task.status.start_overrun) : 0)),
+    ...tries.map((task) => (wasNeverHealthy(task) ? bounded(GROWTH * task.extra_start_time) : task.extra_start_time)),
+  );
+}
+
+const hasRun = (task: Task): boolean => task.running_since !== '';
+
+function lastStarted(tasks: Iterable<Task>): Task | undefined {
+  let last: Task | undefined;
+  for (const task of tasks) if (task.running_since > (last?.running_since ?? '')) last = task;
+  return last;
+}
+
+const bounded = (time: Nanos): Nanos =>
+  Math.min(Math.max(time, millisToNanos(limits.extra_start_ms_min)), millisToNanos(limits.extra_start_ms_max));

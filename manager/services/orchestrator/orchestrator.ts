@@ -1,0 +1,184 @@
+/**
+ * The orchestrator: creates the tasks that services need, and stops those that are not wanted any more.
+ *
+ * - Owns: which tasks of services and jobs exist, and their desired state; the step from `new` to `pending`;
+ *   `update_status` of a service, and its spec during a rollback; `schedule_status` of a job, and its `force_update`
+ *   when a run is due; `zone_warning`.
+ * - Watches: services; tasks that get their addresses, end, become unwanted, stop or begin to serve or, during an
+ *   update, start; every task of a service that another one waits for or shares a network with;
+ *   nodes whose availability, state, address, labels
+ *   or description change; records of volumes.
+ * - Writes: new tasks (`pending`, or `new` while they wait for addresses or for other services), `desired_state`,
+ *   `update_status`; in the status of tasks that stay on a node that is down, the mark `unheard` and its reason;
+ *   the end of tasks whose node has left the cluster.
+ * - Never: places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
+ *   task reaper does), waits inside a decision.
+ *
+ * `reconcile` makes all decisions. It is a pure function of the stored state, the time and the answers of canaries.
+ * This loop enqueues the services that an event concerns, commits the decisions, and repeats them until no change is left.
+ */
+import { newId } from '../../../lib/id.js';
+import { isGlobal } from '../../../model/service/job-runs.js';
+import { isAfter, isWanted } from '../../../model/task/state.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Cluster, Node, Service, Task } from '../../../proto/types.js';
+import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../../loops/keyed-loop.js';
+import type { Context, Plan } from '../../rules/tasks/plan.js';
+import { hasEnded } from '../../rules/tasks/task.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { EventOf } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import { reconcile } from './reconcile.js';
+import { Waiters } from './waiters.js';
+import { hostZoneWarnings } from './zone-check.js';
+
+/**
+ * Within this time, a command that changes a service can end. If its tasks were created at the same time, both would
+ * compete for the processor, and the command would take longer. Changes within this time are decided together.
+ */
+export const DEBOUNCE_MS = 10;
+
+export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
+
+export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
+  readonly name = 'orchestrator';
+  protected override readonly debounce = DEBOUNCE_MS;
+  /** A decision writes only its own service and the tasks of that. */
+  protected override readonly concurrency = CONCURRENT_KEYS;
+  /** Services that wait for a state change of one of their tasks, according to their last decision. */
+  readonly #attentive = new Set<string>();
+  /** Services with a task that stays on a node that is down: see isStranded. */
+  readonly #stranded = new Set<string>();
+  /** Services that waited for others in their last decision. */
+  #waiters = new Waiters();
+  /** Services with a task on each node. */
+  readonly #global = new Set<string>();
+  readonly #zoneWarning = hostZoneWarnings(this.options);
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#waiters = new Waiters();
+    this.#attentive.clear();
+    this.#stranded.clear();
+  }
+
+  protected async reconcile(serviceId: string): Promise<void> {
+    const { store, clock, random, answers } = this.options;
+    let plan: Plan | undefined;
+    await store.update((view) => {
+      plan = reconcile({ view, now: clock.now(), newId: () => newId(random), answers }, serviceId, this.#zoneWarning);
+      this.#heed(serviceId, plan);
+      return fitTransaction(plan.changes);
+    });
+    if (!plan) return;
+    if (plan.changes.length > 0) this.enqueue(serviceId);
+    if (plan.wakeAt !== undefined) this.enqueueAfter(serviceId, plan.wakeAt - clock.now());
+  }
+  /** Notes what the plan waits for. It must be known before the next commit, which may be that of another service. */
+  #heed(serviceId: string, plan: Plan): void {
+    this.#waiters.set(serviceId, plan.heeded);
+    if (plan.isAttentive) this.#attentive.add(serviceId);
+    else this.#attentive.delete(serviceId);
+    if (plan.isStranded) this.#stranded.add(serviceId);
+    else this.#stranded.delete(serviceId);
+  }
+
+  /** Enqueues every service, and removed services that still have tasks. No other function goes through all tasks. */
+  protected enqueueAll(): void {
+    const { services, tasks } = this.options.store.view;
+    this.#global.clear();
+    this.enqueueEach(services.values(), ({ id }) => {
+      const service = services.get(id); // one that was removed meanwhile must not return to #global
+      if (service) this.#enqueueService(service);
+    });
+    this.enqueueEach(tasks.values(), ({ service_id: id }) => {
+      if (!services.get(id)) this.enqueue(id);
+    });
+  }
+  protected readonly watches: Watches = {
+    service: ({ action, object }) => {
+      this.#enqueueWaiting(object.spec.name);
+      this.#enqueueService(object);
+      const owner = this.options.store.view.services.byName(object.spec.task_template.network_owner);
+      if (owner) this.enqueue(owner.id);
+      if (action === 'remove') this.#global.delete(object.id);
+    },
+    task: (event) => {
+      this.#enqueueWaiting(event.object.service_name);
+      if (this.#concerns(event)) this.enqueue(event.object.service_id);
+    },
+    node: (event) => {
+      const isNews = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
+      if (isNews || movesTasks(event.old, event.object)) this.#enqueueNode(event.object);
+      // Another node may turn out to have the files that a task waits for.
+      else if (event.old.host_paths !== event.object.host_paths) for (const id of this.#stranded) this.enqueue(id);
+    },
+    volume: ({ object }) => this.#enqueueUsers(object.name),
+    cluster: (event) => {
+      if (event.action === 'update' && changesOnLoss(event.old, event.object))
+        for (const { name } of this.options.store.view.volumes.values()) this.#enqueueUsers(name);
+    },
+  };
+  /** Whether the event may change a decision. Most progress reports of a task do not. */
+  #concerns(event: EventOf<'task'>): boolean {
+    if (event.action !== 'update') return event.action === 'remove' && isWanted(event.object);
+    const { old, object: task } = event;
+    if (task.desired_state !== old.desired_state) return true;
+    if (task.status.not_ready !== old.status.not_ready || task.status.withdrawn !== old.status.withdrawn) return true;
+    if (task.canary && task.status.unheard !== old.status.unheard) return true;
+    if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
+    if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;
+    const isTold = task.status.err !== old.status.err && !isAfter(task.status.state, 'pending');
+    if (task.status.state === old.status.state && !isTold) return false;
+    if (hasEnded(task) || this.#attentive.has(task.service_id) || isNext(task, isTold)) return true;
+    return this.#hasProgressed(task) || this.#isOvertaken(old, task);
+  }
+  /**
+   * Whether the task's node has changed since the scheduler chose it. The node may be down, drained or removed, and its
+   * change did not enqueue this service, because the task was not on it yet.
+   */
+  #isOvertaken({ version }: Task, { status, node_id }: Task): boolean {
+    if (status.state !== 'assigned') return false;
+    const node = this.options.store.view.nodes.get(node_id);
+    return !node || node.version.index > version.index;
+  }
+  /** Whether the task has started to run during a rolling update, which waits for that. */
+  #hasProgressed(task: Task): boolean {
+    const state = this.options.store.view.services.get(task.service_id)?.update_status?.state ?? 'none';
+    return task.status.state === 'running' && state !== 'none';
+  }
+  /** Enqueues the services that wait for the service with this name, or for any service. */
+  #enqueueWaiting(name?: string): void {
+    for (const serviceId of this.#waiters.of(name)) this.enqueue(serviceId);
+  }
+  #enqueueService(service: Service): void {
+    if (isGlobal(service)) this.#global.add(service.id);
+    this.enqueue(service.id);
+  }
+  #enqueueUsers(volume: string): void {
+    for (const task of this.options.store.view.tasks.byVolume(volume))
+      if (isWanted(task)) this.enqueue(task.service_id);
+  }
+  #enqueueNode(node: Node): void {
+    this.#enqueueWaiting(); // a service that they wait for may have tasks on this node, or need one there
+    for (const serviceId of this.#stranded) this.enqueue(serviceId); // the node may be another place for their tasks
+    for (const task of this.options.store.view.tasks.byNode(node.id)) this.enqueue(task.service_id);
+    for (const serviceId of this.#global) this.enqueue(serviceId);
+  }
+}
+
+/** Whether the task may be about to replace another one. It has a node or a container, or was refused a place. */
+function isNext({ desired_state, status: { state } }: Task, isTold: boolean): boolean {
+  return desired_state === 'ready' && (isTold || state === 'assigned' || state === 'ready');
+}
+
+const changesOnLoss = (old: Cluster, cluster: Cluster): boolean => old.spec.on_loss !== cluster.spec.on_loss;
+
+function movesTasks(old: Node, node: Node): boolean {
+  const same =
+    old.status.state === node.status.state &&
+    old.status.addr === node.status.addr &&
+    sameMessage(old.spec, node.spec) &&
+    sameMessage(old.description, node.description);
+  return !same;
+}

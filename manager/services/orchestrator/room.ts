@@ -1,0 +1,70 @@
+/** Decides which tasks a node has no room for, after it has become smaller than what its tasks reserve. */
+import { isAtLeast, isWanted } from '../../../model/task/state.js';
+import type { GenericResource, Node, Resources, Task } from '../../../proto/types.js';
+import { hasEnded } from '../../rules/tasks/task.js';
+
+/** Whether the task reserves any resources of its node. */
+export function reserves({ spec: { resources }, assigned_generic_resources }: Task): boolean {
+  const reserved = resources?.reservations;
+  return (reserved?.nano_cpus ?? 0) > 0 || (reserved?.memory_bytes ?? 0) > 0 || assigned_generic_resources.length > 0;
+}
+
+/**
+ * Returns the node's tasks that must stop, given all of them in any order: the youngest, and no more than necessary. A
+ * node that is not active keeps its tasks (as in swarmkit), and so does one that has not reported its resources yet.
+ */
+export function withoutRoom({ spec, description }: Node, tasks: Iterable<Task>): Task[] {
+  if (spec.availability !== 'active' || !description) return [];
+  const room = new Room(description.resources);
+  const present = [...tasks].filter((task) => reserves(task) && isWanted(task) && isPlaced(task) && !hasEnded(task));
+  const ids = new Set(present.map(({ id }) => id));
+  return present
+    .filter((task) => !ids.has(task.follows)) // it uses that task's room
+    .sort((a, b) => compare(a.created_at, b.created_at) || compare(a.id, b.id))
+    .filter((task) => !room.take(task));
+}
+
+/**
+ * Whether the scheduler has placed the task. A global service's task has its node from the start, but uses no resources
+ * before that.
+ */
+const isPlaced = ({ status }: Task): boolean => isAtLeast(status.state, 'assigned');
+
+const compare = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
+
+/** The resources of a node that are left. */
+class Room {
+  #cpus: number;
+  #memory: number;
+  readonly #generic = new Map<string, number>();
+
+  constructor(resources: Resources) {
+    this.#cpus = resources.nano_cpus;
+    this.#memory = resources.memory_bytes;
+    for (const resource of resources.generic_resources) {
+      const [key, count] = unitsOf(resource);
+      this.#generic.set(key, (this.#generic.get(key) ?? 0) + count);
+    }
+  }
+  /** Takes what the task reserves. Returns false, and takes nothing, if any of it is missing. */
+  take({ spec: { resources }, assigned_generic_resources }: Task): boolean {
+    const cpus = this.#cpus - (resources?.reservations?.nano_cpus ?? 0);
+    const memory = this.#memory - (resources?.reservations?.memory_bytes ?? 0);
+    const generic = new Map<string, number>();
+    for (const [key, count] of assigned_generic_resources.map(unitsOf))
+      generic.set(key, (generic.get(key) ?? this.#generic.get(key) ?? 0) - count);
+    if (cpus < 0 || memory < 0 || [...generic.values()].some((count) => count < 0)) return false;
+    this.#cpus = cpus;
+    this.#memory = memory;
+    for (const [key, count] of generic) this.#generic.set(key, count);
+    return true;
+  }
+}
+
+/**
+ * Returns a resource's key and count. A named resource has the count 1. If the node has changed from named to counted
+ * resources, or the reverse, the keys differ, so the old resource is missing.
+ */
+function unitsOf({ named_resource_spec: named, discrete_resource_spec: counted }: GenericResource): [string, number] {
+  return named ? [`${named.kind}/${named.value}`, 1] : [counted?.kind ?? '', counted?.value ?? 0];
+}

@@ -1,0 +1,294 @@
+/** Decides about the tasks of one slot: a replica's number, or one node of a global service. */
+import { must } from '../../../lib/assert.js';
+import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import type { TaskError } from '../../../model/reasons.js';
+import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-runs.js';
+import { runsReady } from '../../../model/task/readiness.js';
+import { compareStates, isAtLeast, isWanted } from '../../../model/task/state.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
+import { peerTasksOf } from '../../rules/tasks/pods.js';
+import { pastOf, trialOf } from '../../rules/tasks/record.js';
+import { isFollowedLate, limitsAttempts, restartAt, shouldRestart } from '../../rules/tasks/restart.js';
+import { versionFor } from '../../rules/tasks/slot-version.js';
+import {
+  awaitsNodeUntil,
+  endedByItself,
+  hasEnded,
+  isAlive,
+  fitsNoMore,
+  hasOpenNode,
+  isDirty,
+  isDone,
+  isLost,
+  isMisplaced,
+  isRefused,
+  isStranded,
+  newTask,
+  serves,
+} from '../../rules/tasks/task.js';
+import { rulesOf } from '../../rules/tasks/update-rules.js';
+import { startsAt, waitsUntil } from '../../rules/tasks/wait.js';
+import { dataAwaitedUntil, dataNodeOf } from '../../rules/volumes/data-node.js';
+import {
+  awaitsRecord,
+  excludesSuccessor,
+  sharesCopy,
+  startsBesideOld,
+  whyOffVolume,
+  whyWithVolume,
+} from '../../rules/volumes/slot-volumes.js';
+import { extraStartTime } from './extra-start-time.js';
+import { makeWay } from './make-way.js';
+import { moveBack } from './move-back.js';
+import { isExcused, outageOf } from './outage.js';
+import { whyOffPod } from './pods.js';
+import { continueMove } from './relocate.js';
+
+/** In swarmkit's wording. */
+const NODE_UNFIT: TaskError = { err: 'assigned node no longer meets constraints', reason_code: 'node_unfit' };
+const STOP_SLACK_MS = 60_000; // swarmkit waits a minute for a task to stop before its successor starts anyway
+
+/**
+ * Returns the state of a slot, given all its tasks:
+ * - `occupied`: one of its tasks is wanted.
+ * - `finished`: it needs no task, because of the restart policy or because its part of a job is done.
+ * - `empty`: it needs a task.
+ */
+export function slotState(slot: readonly Task[], service: Service, now: Millis): 'occupied' | 'finished' | 'empty' {
+  const tasks = isJob(service) ? slot.filter((task) => isOfCurrentRun(task, service)) : slot;
+  if (isJob(service) && tasks.some((task) => isCompletion(task, service))) return 'finished';
+  if (tasks.some(isWanted)) return 'occupied';
+  const newest = tasks.findLast((task) => task.desired_state !== 'remove');
+  // A rollback restarts every slot, even if its task of the earlier spec had finished (as in swarmkit).
+  if (!newest || !endedByItself(newest) || service.update_status?.state === 'rollback_started') return 'empty';
+  // The earlier attempts of a task that was carried over are in the run before.
+  return shouldRestart(newest, slot, now) ? 'empty' : 'finished';
+}
+
+/** Stops the tasks of a finished slot, which needs none. */
+export function closeSlot(plan: Plan, slot: Slot): void {
+  for (const task of slot.tasks) if (isWanted(task)) dismiss(plan, task);
+}
+
+/**
+ * Stops the task. If it has completed its part of a job, its desired state is `complete`. `why` is the reason in
+ * `service ps`.
+ */
+export function dismiss(plan: Plan, task: Task, why?: TaskError): void {
+  const isCompleted = task.job_iteration !== null && task.status.state === 'complete';
+  plan.desire(task, isCompleted ? 'complete' : 'shutdown', why);
+}
+
+/**
+ * Creates a task. Its desired state is `ready` while an old task of the slot must stop first. Otherwise it is `running`.
+ */
+export function fillSlot(plan: Plan, service: Service, slot: Slot): void {
+  fillWith(plan, versionFor(slot.tasks, service, plan.view), slot);
+}
+
+/** `service` is in the version that the slot should run. The task also stays `ready` until `startAfter`. */
+function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAfter?: Millis): void {
+  const { view } = plan;
+  const alive = tasks.filter((task) => isAlive(task, view));
+  // The new task needs the place of the task that serves, which runs until the new one is prepared. A later task may
+  // already be stopping.
+  const old = alive.findLast((task) => serves(task, view)) ?? alive.at(-1);
+  const isRestart = (tasks.length > 0 || plan.isResuming) && !old;
+  const isPresent = service.spec_version.index === view.services.get(service.id)?.spec_version.index;
+  const waits =
+    (isPresent ? plan.waits : undefined) ?? (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
+  plan.create(
+    newTask(plan, service, place, {
+      desired_state: startAfter !== undefined || old ? 'ready' : 'running',
+      start_after: startAfter === undefined ? '' : rfc3339(startAfter),
+      ...pastOf(plan, tasks, service),
+      extra_start_time: extraStartTime(plan, tasks, service),
+      data_node_id: dataNodeOf(tasks, service, view),
+      follows: old && !startsBesideOld(tasks, service, view) ? old.id : '',
+    }),
+    waits,
+  );
+}
+
+/**
+ * Corrects the tasks of a slot. It replaces tasks that have ended or are on a wrong node, keeps one of several tasks,
+ * and starts a successor when it may start. `mayReplace`: whether the slot may get new tasks at this time.
+ */
+export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boolean): void {
+  const { view } = plan;
+  const service = versionFor(slot.tasks, asked, view);
+  if (mayReplace && moveBack(plan, service, slot)) return;
+  const wanted = slot.tasks.filter(isWanted);
+  const stranded = strandedOf(plan, service, wanted);
+  const gone = wanted.filter(
+    (task) =>
+      hasEnded(task) ||
+      whyOffVolume(task, service, view) ||
+      whyOffPod(plan, task) ||
+      isMisplaced(task, service, view, stranded.has(task)) ||
+      (task.status.state === 'new' && isDirty(task, service, view)),
+  );
+  if (gone.length > 0) return replace(plan, service, slot, gone, mayReplace);
+  for (const [task, stay] of stranded) {
+    if ('why' in stay) plan.strandWithVolume(task, stay.why);
+    else plan.strand(task, stay.until);
+  }
+  // When their node is back, it is decided which of them stays, and whether an old task still writes to the volume.
+  if (stranded.size > 1 || [...stranded.values()].some((stay) => 'why' in stay)) return;
+  if (continueMove(plan, service, wanted)) return;
+  if (wanted.length > 1 && keepOne(plan, service, wanted)) return;
+  for (const task of wanted) if (task.desired_state === 'ready') startWhenFree(plan, service, slot, task);
+}
+
+/** A task stays on a node that is down because of a volume, or until a time (undefined: without a limit). */
+type Stay = { why: TaskError } | { until: Millis | undefined };
+
+/**
+ * Returns the wanted tasks of a slot that stay on nodes that are down. If one of them is not on a lost node, none
+ * stays, because that one does the work, or will.
+ */
+function strandedOf(plan: Plan, service: Service, wanted: readonly Task[]): Map<Task, Stay> {
+  const { view } = plan;
+  const stranded = new Map<Task, Stay>();
+  if (!wanted.every((task) => isLost(task, view))) return stranded;
+  const hasPlace = (): boolean => plan.hasOpenNode(() => hasOpenNode(service, view));
+  for (const task of wanted) {
+    const stay = stayOf(plan, task, service, hasPlace) ?? stayOfPod(plan, task);
+    if (stay) stranded.set(task, stay);
+  }
+  return stranded;
+}
+
+function stayOf({ view, now }: Plan, task: Task, service: Service, hasPlace: () => boolean): Stay | undefined {
+  const why = whyWithVolume(task, service, view);
+  if (why) return { why };
+  const until = awaitsNodeUntil(task, service, view, now);
+  if (until !== undefined || isStranded(task, service, view, hasPlace)) return { until };
+  return awaitsRecord(task, service, view) ? { until: undefined } : undefined;
+}
+
+function stayOfPod(plan: Plan, task: Task): Stay | undefined {
+  const { view } = plan;
+  return peerTasksOf(task, view).flatMap((peer) => {
+    const service = view.services.get(peer.service_id);
+    return (service && stayOf(plan, peer, service, () => hasOpenNode(service, view))) ?? [];
+  })[0];
+}
+
+/** Stops the tasks in `gone`. Creates a successor if the slot needs one and the restart policy allows it. */
+function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[], mayReplace: boolean): void {
+  const { view, now } = plan;
+  const last = must(gone.at(-1), 'the last task of a slot');
+  const hasFailed = endedByItself(last);
+  const excused = hasFailed && limitsAttempts(last) && isExcused(last, service, view);
+  const restarts = hasFailed && mayReplace && (excused || shouldRestart(last, slot.tasks, now));
+  const restartsAt = hasEnded(last) ? restartAt(last, service, now) : now;
+  if (restarts && restartsAt > now && isFollowedLate(last) && !isDirty(last, service, view))
+    return plan.wake(restartsAt);
+  const isSuccessor = (task: Task): boolean =>
+    isWanted(task) &&
+    !gone.includes(task) &&
+    (!isDirty(task, service, view) || gone.some(({ replaces }) => replaces === task.id));
+  const needsSuccessor = mayReplace && (!hasFailed || restarts) && !slot.tasks.some(isSuccessor);
+  const awaited = needsSuccessor && gone.every(hasEnded) ? dataAwaitedUntil(slot.tasks, service, plan) : undefined;
+  if (awaited !== undefined) return plan.wake(awaited);
+  if (excused) plan.excuse(last);
+  for (const task of gone) {
+    const isUnfit = !hasEnded(task) && fitsNoMore(task, service, view);
+    dismiss(
+      plan,
+      task,
+      whyOffVolume(task, service, view) ?? whyOffPod(plan, task) ?? (isUnfit ? NODE_UNFIT : undefined),
+    );
+  }
+  // With start-first, the old task waits for a successor that runs. One that has done its work has taken over too.
+  if (hasFailed && isDone(last) && !last.canary && !isDirty(last, service, view)) {
+    const isOld = (task: Task): boolean => isWanted(task) && !gone.includes(task) && isDirty(task, service, view);
+    for (const task of slot.tasks.filter(isOld)) dismiss(plan, task);
+  }
+  if (needsSuccessor) fillWith(plan, service, slot, hasFailed || restartsAt > now ? restartsAt : undefined);
+}
+
+/**
+ * Keeps one of several wanted tasks: one of the service's present spec, unless it must wait for other services. The old
+ * task that serves stops when its successor can take over. Returns false if the caller may start the successor.
+ */
+function keepOne(plan: Plan, service: Service, wanted: readonly Task[]): boolean {
+  const { view } = plan;
+  const mayStart = (task: Task): boolean => task.status.state !== 'new' || !plan.waits;
+  const present = wanted.filter((task) => mayStart(task) && !isDirty(task, service, view));
+  const successor = must(best(present.length > 0 ? present : wanted), 'a wanted task');
+  const others = wanted.filter((task) => task !== successor);
+  const old = present.length > 0 ? best(others.filter((task) => serves(task, view))) : undefined;
+  const idle = others.filter((task) => task !== old); // they do not serve, so nothing is lost
+  for (const task of idle) plan.desire(task, 'shutdown');
+  if (!old) return idle.length > 0;
+  const { isStartFirst } = rulesOf(service);
+  if (isStartFirst && successor.follows !== old.id && !excludesSuccessor(old, service, view))
+    return replaceStartFirst(plan, service, old, successor) || idle.length > 0;
+  replaceStopFirst(plan, old, successor, isStartFirst ? STOPPED_FIRST : undefined);
+  return true;
+}
+
+/**
+ * Keeps the old task running until its successor has its node, image and container. If the successor cannot get them,
+ * the service loses nothing.
+ */
+function replaceStopFirst(plan: Plan, old: Task, successor: Task, why?: TaskError): void {
+  const at = startsAt(successor, plan.now);
+  if (at > plan.now) plan.wake(at);
+  else if (isAtLeast(successor.status.state, 'ready')) return plan.desire(old, 'shutdown', why);
+  // The old task may have the addresses that the successor waits for.
+  if (isRefused(successor) && successor.status.state === 'new' && old.networks.length > 0) plan.desire(old, 'shutdown');
+}
+
+/**
+ * Keeps the old task running until its successor runs too, and their version has passed its trial. Returns false if the
+ * caller may start the successor.
+ */
+function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: Task): boolean {
+  if (hasStoodTrial(plan, service, successor)) {
+    plan.desire(old, 'shutdown');
+    return true;
+  }
+  plan.isAttentive = true; // if the service's ports change meanwhile, no update is under way any more
+  if (!isRefused(successor)) return !isAtLeast(successor.status.state, 'assigned');
+  makeWay(plan, service, old, successor);
+  return true;
+}
+
+/** Whether the task runs and is ready, and its version has shown that it does not end soon after its start. */
+function hasStoodTrial(plan: Plan, service: Service, { status, running_since: since }: Task): boolean {
+  if (!runsReady({ status })) return false;
+  const trial = plan.trial(() => trialOf(plan, service));
+  const until = since === '' ? plan.now : waitsUntil(parseTime(since), trial, plan.now);
+  if (until > plan.now) plan.wake(until);
+  return until <= plan.now;
+}
+
+/** Returns the task that is nearest to running, and the oldest of several. */
+function best(tasks: readonly Task[]): Task | undefined {
+  const rank = (task: Task): number =>
+    compareStates(task.status.state, 'new') + compareStates(task.desired_state, 'new');
+  return tasks.reduce<Task | undefined>((a, b) => (a && rank(a) >= rank(b) ? a : b), undefined);
+}
+
+/**
+ * Sets the desired state of a prepared task to `running` once its delay is over and the slot's other tasks have
+ * stopped. It waits without a limit for one that writes to its copy of a volume.
+ */
+function startWhenFree(plan: Plan, service: Service, slot: Slot, task: Task): void {
+  const { view, now } = plan;
+  const stopping = slot.tasks.filter((other) => other !== task && !isWanted(other) && isAlive(other, view));
+  if (stopping.some((other) => sharesCopy(other, service, view))) return;
+  const at = Math.max(startsAt(task, now), ...stopping.map((other) => givenUpAt(other, now)));
+  if (at > now) plan.wake(at);
+  else plan.desire(task, 'running');
+}
+
+/** Returns until when a stopping task may delay its successors. */
+export function givenUpAt(task: Task, now: Millis): Millis {
+  const grace = task.stop_grace_period ?? stopGraceOf(task.spec);
+  return waitsUntil(parseTime(task.updated_at), nanosToMillis(grace) + STOP_SLACK_MS, now);
+}

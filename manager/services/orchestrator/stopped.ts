@@ -1,0 +1,33 @@
+/**
+ * Decides about a service that a user has stopped. Its tasks end, but stay stored, so that their logs can be read and
+ * each slot finds its data again. Its update rests. After the start, the usual rules fill the empty slots.
+ * Pure.
+ */
+import { groupBy } from '../../../lib/group-by.js';
+import { isJob } from '../../../model/service/job-runs.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { SERVICE_STOPPED, type Plan } from '../../rules/tasks/plan.js';
+import { hasEnded } from '../../rules/tasks/task.js';
+import { suspendCanaries } from './canary.js';
+import { waitsForDependents } from './dependencies.js';
+import { clearSlot } from './reconcile-replicated.js';
+import { suspendSchedule } from './schedule.js';
+import { dismiss, slotState } from './slot.js';
+
+export function reconcileStopped(plan: Plan, service: Service): void {
+  if (suspendSchedule(plan, service) || suspendCanaries(plan, service) || waitsForDependents(plan, service)) return;
+  const tasks = [...plan.view.tasks.byService(service.id)];
+  for (const task of tasks.filter(isWanted))
+    if (!plan.full) dismiss(plan, task, hasEnded(task) ? undefined : SERVICE_STOPPED);
+  if (plan.changes.length === 0 && !isJob(service)) clearFailedSlots(plan, service, tasks);
+}
+
+/** A slot that has failed for good begins again at the start. One that has done its work does not. */
+function clearFailedSlots(plan: Plan, service: Service, tasks: readonly Task[]): void {
+  const ordinary = tasks.filter(({ canary }) => !canary);
+  for (const slot of groupBy(ordinary, (task) => task.slot || task.node_id).values()) {
+    const hasFailed = slot.findLast((task) => task.desired_state !== 'remove')?.status.state !== 'complete';
+    if (hasFailed && slotState(slot, service, plan.now) === 'finished') clearSlot(plan, service, slot);
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * Tasks that have been ready, and are not at present. Such a task takes one of its service's turns, so that no update
+ * or move takes down another in addition. After its start period, they no longer wait for it: to an update, it has
+ * failed then, and a drain continues.
+ */
+import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
+import { completeCheck } from '../../../model/service/ready-check.js';
+import { runsUnready } from '../../../model/task/readiness.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Task } from '../../../proto/types.js';
+import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
+import { isLost } from '../../rules/tasks/task.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+
+/** Whether the slot's newest task is not ready, and is still expected back. The plan wakes when that ends. */
+export function awaitsReadiness(plan: Plan, slot: Slot): boolean {
+  const task = unreadyOf(plan, slot);
+  const until = task ? awaitedUntil(task, plan.now) : plan.now;
+  if (until > plan.now) plan.wake(until);
+  return until > plan.now;
+}
+
+/** Returns the slot's newest task if it has not been ready for too long. */
+export function overdueOf(moment: Moment, slot: Slot): Task | undefined {
+  const task = unreadyOf(moment, slot);
+  return task && awaitedUntil(task, moment.now) <= moment.now ? task : undefined;
+}
+
+function unreadyOf({ view }: Moment, { tasks }: Slot): Task | undefined {
+  const task = tasks.findLast(isWanted);
+  return task && runsUnready(task) && !isLost(task, view) ? task : undefined;
+}
+
+export function awaitedUntil({ spec: { ready }, not_ready_since: since }: Task, now: Millis): Millis {
+  return ready ? waitsUntil(parseTime(since), nanosToMillis(completeCheck(ready).start_period), now) : now;
+}

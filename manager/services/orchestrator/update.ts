@@ -1,0 +1,393 @@
+/**
+ * Decides a service's rolling update: which slots get a task of the present spec next, and when the update is complete,
+ * paused or rolled back. All input is stored, so a new leader continues where the last one was. If a command changes
+ * the spec during an update, it clears `update_status` (manager/control), and a new update begins. A change that makes
+ * no new version, such as one of the number of replicas, leaves the update as it is.
+ */
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { updateReason, type UpdateMessage } from '../../../model/reasons.js';
+import { isFoundByTasks } from '../../../model/service/traefik.js';
+import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import { runsReady, runsUnready } from '../../../model/task/readiness.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
+import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
+import { withLastLogin, withRevision } from '../../rules/specs/service-history.js';
+import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
+import { statusToRetry, statusWithLeftImage, trialOf } from '../../rules/tasks/record.js';
+import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from '../../rules/tasks/task.js';
+import { rulesOf, type UpdateRules } from '../../rules/tasks/update-rules.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+import { dataAwaitedUntil } from '../../rules/volumes/data-node.js';
+import { excludesSuccessor } from '../../rules/volumes/slot-volumes.js';
+import { portConflict } from '../../store/ports.js';
+import type { StoreView } from '../../store/types.js';
+import { isLeaving, isMoving } from './relocate.js';
+import { fillSlot } from './slot.js';
+import { awaitsReadiness, overdueOf } from './unready.js';
+
+/** A service's update: the present one, the last one, or one that would begin at this time. */
+interface Update {
+  service: Service;
+  rules: UpdateRules;
+  /**
+   * Tasks created since this time belong to the update, even after it is complete. So a slot where it failed is not
+   * tried again.
+   */
+  since: string;
+}
+
+const updateOf = (service: Service, now: Millis): Update => ({
+  service,
+  rules: rulesOf(service),
+  since: service.update_status?.started_at || rfc3339(now),
+});
+
+/** State of a slot in the update. */
+interface Progress {
+  slot: Slot;
+  /**
+   * The slot needs a task of the present spec, or another one because the earlier ones failed, and this update has not
+   * created it yet.
+   */
+  pending: boolean;
+  /**
+   * The update replaces, or has replaced, the slot's task. A slot that was up to date before and has only lost a task
+   * does not count.
+   */
+  touched: boolean;
+  /**
+   * The slot had no task before the update began, because the service was scaled up since. It takes no turn, since its
+   * start stops nothing.
+   */
+  isNew: boolean;
+  /**
+   * The first task of this update in the slot that has run or ended by itself. If there is none, the first wanted one.
+   */
+  first: Task | undefined;
+  /** When that task first ran, or ended by itself before it ran. */
+  settledAt: Millis | undefined;
+  /**
+   * A new task of the slot has neither run nor ended yet, for whatever reason it was created, so the slot may be
+   * without a running task. False if `pending`.
+   */
+  underWay: boolean;
+  /** The task of this update that counts as the slot's failure: it has ended early, or is not ready for too long. */
+  failed: Task | undefined;
+}
+
+/**
+ * Sets the start time of an update that a command has begun, or whose start time lies in the future because the clock
+ * was set back. This time shows which tasks belong to the update. The leader creates these, so its clock counts, not
+ * that of the manager that received the command. Returns whether it changed the service.
+ */
+export function dateUpdate(plan: Plan, service: Service): boolean {
+  const status = service.update_status;
+  if (!status || !isUpdating(service)) return false;
+  if (!status.undated && parseTime(status.started_at) <= plan.now) return false;
+  setStatus(plan, service, { started_at: rfc3339(plan.now), undated: false });
+  return true;
+}
+
+/**
+ * Deletes the version that a failure would restore, if another service got its published port before the update began.
+ * While both claim the port, neither of them can be changed, and this one cannot be rolled back. Returns whether it
+ * changed the service.
+ */
+export function forgetPreviousSpec(plan: Plan, service: Service): boolean {
+  const { spec, previous_spec: previous, update_status: status } = service;
+  if (!previous || status?.state !== 'updating' || spec.update_config?.failure_action !== 'rollback') return false;
+  if (!portConflict({ ...service, spec: previous }, (key) => plan.view.services.byPort(key))) return false;
+  plan.updateService({ ...service, previous_spec: null });
+  return true;
+}
+
+/** Takes the next step of the update. Call it only when the slots themselves need no changes. */
+export function updateService(plan: Plan, service: Service, slots: readonly Slot[]): void {
+  if (isUpdatePaused(service)) return;
+  const isActive = isUpdating(service);
+  if (!isActive && !slots.some((slot) => outdatedOf(slot, service, plan.view))) return beginTrial(plan, service, slots);
+  const update = updateOf(service, plan.now);
+  const all = slots.map((slot) => progressOf(plan, update, slot));
+  const isPending = all.some(({ pending }) => pending);
+  if ((service.update_status?.state ?? 'none') === 'none') {
+    if (!isPending) return;
+    setStatus(plan, service, {
+      state: 'updating',
+      started_at: update.since,
+      message: 'update in progress',
+      reason_code: 'in_progress',
+    });
+  }
+  const culprit = isActive ? culpritOf(update, all) : undefined;
+  if (culprit) pauseOrRollBack(plan, service, failureOf(culprit));
+  else if (isPending) startSlots(plan, update, all);
+  else if (isActive) completeWhenQuiet(plan, update, all);
+}
+
+/**
+ * Watches the first tasks of a version that came while the service had none, as an update watches those that it has
+ * replaced. A rollback then keeps the number of replicas.
+ */
+function beginTrial(plan: Plan, service: Service, slots: readonly Slot[]): void {
+  const { spec, previous_spec: previous } = service;
+  if (!previous || !slots.some(({ tasks }) => tasks.some(isWanted)) || !awaitsTrial(plan, service)) return;
+  const [started_at = ''] = slots.flatMap(({ tasks }) => tasks.filter(isWanted).map((task) => task.created_at)).sort();
+  const watched = { ...service, previous_spec: { ...previous, mode: spec.mode }, update_status: null };
+  setStatus(plan, watched, {
+    state: 'updating',
+    started_at,
+    message: 'update in progress',
+    reason_code: 'in_progress',
+  });
+}
+
+/** Returns the task that failed last, if more tasks have failed than the update allows. */
+function culpritOf({ rules }: Update, all: readonly Progress[]): Task | undefined {
+  if (rules.failureAction === 'continue') return undefined;
+  // Each slot counts as one failure at most. If the ratio allows a failure, the restart policy handles the task's
+  // restarts.
+  const touched = all.filter((progress) => progress.touched);
+  const failed = touched.flatMap((progress) => progress.failed ?? []);
+  if (failed.length / touched.length <= rules.maxFailureRatio) return undefined;
+  return failed.reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
+}
+
+function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progress[]): void {
+  const { view, now } = plan;
+  let free = rules.parallelism;
+  const trial = trialOf(plan, service);
+  // Behind Traefik, old tasks keep serving beside the new ones. Without a limit, a large service would need twice the
+  // room.
+  const isBounded = rules.isStartFirst && isFoundByTasks(service.spec.labels);
+  let room = isBounded ? Math.max(rules.parallelism, Math.ceil(all.length / 2)) : Infinity;
+  const isStopping = (task: Task): boolean => !isWanted(task) && task.status.state === 'running' && !isLost(task, view);
+  const pending: Slot[] = [];
+  for (const { slot, pending: isPending, underWay, settledAt, first, isNew } of all) {
+    const isUnready = !isPending && awaitsReadiness(plan, slot);
+    if (isNew && !isUnready) continue;
+    // On another node, the next task would find an empty volume. Meanwhile the slot has no running task, so it holds a
+    // turn, and no other slot loses its task too.
+    const awaited = dataAwaitedUntil(slot.tasks, service, plan);
+    const pause = first && hasFailed(first, rules) ? rules.delay : Math.max(rules.delay, trial);
+    const until = awaited ?? (settledAt === undefined ? now : waitsUntil(settledAt, pause, now));
+    if (until > now) plan.wake(until);
+    if (underWay || isUnready || until > now) free--;
+    if (slot.tasks.some(isStopping)) room--;
+    if (isPending && awaited === undefined) pending.push(slot);
+  }
+  const ranked = pending.sort((a, b) => rank(a, service, view) - rank(b, service, view));
+  for (const slot of ranked) {
+    if (free-- <= 0 || room-- <= 0 || plan.full) return;
+    // A wanted task of the present spec has failed, which is why the slot gets another one.
+    const stays = (task: Task): boolean =>
+      isDirty(task, service, view) &&
+      (serves(task, view) || (rules.isStartFirst && !excludesSuccessor(task, service, view)));
+    for (const task of slot.tasks) if (isWanted(task) && !stays(task)) plan.desire(task, 'shutdown');
+    fillSlot(plan, service, slot);
+  }
+}
+
+/**
+ * Returns the order of a slot in the update: smaller is earlier. First come slots whose task does not run or is not
+ * ready, since their update interrupts nothing. Then come tasks that must leave their node anyway. Tasks without room
+ * on any node come last: their successors may find no room either, and would delay the others.
+ */
+function rank({ tasks }: Slot, service: Service, view: StoreView): number {
+  const wanted = tasks.filter(isWanted);
+  if (wanted.some((task) => runsReady(task) && isLeaving(task, service, view))) return 1;
+  if (wanted.some((task) => runsReady(task) && !isLost(task, view))) return 2;
+  return wanted.some(isRefused) ? 3 : 0;
+}
+
+/** Completes the update when its last task has been watched for the monitoring period. */
+function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Progress[]): void {
+  const tried = all.flatMap(({ first }) => first ?? []);
+  if (tried.some((task) => settledAt(task) === undefined)) return;
+  // An unhealthy task has failed only when it has ended, which may take its whole grace period.
+  if (tried.some((task) => task.status.withdrawn && serves(task, plan.view))) return;
+  if (all.some(({ slot, first }) => first && awaitsReadiness(plan, slot))) return;
+  const times = [parseTime(since), ...all.flatMap((progress) => progress.settledAt ?? [])];
+  const until = Math.max(...times.map((at) => waitsUntil(at, rules.monitor, plan.now)));
+  if (until > plan.now) return plan.wake(until);
+  const failed = all.filter((progress) => progress.failed);
+  const but = failed.length === 0 ? '' : `, but ${failed.length} of ${tried.length} tasks failed`;
+  const { update_status: status } = service;
+  const isRollback = status?.state === 'rollback_started';
+  // No task has failed, so a command that waits has no other cause to show.
+  const cause = status && updateReason(status) === 'answered_worse' ? `; ${status.message}` : '';
+  setStatus(plan, service, {
+    state: isRollback ? 'rollback_completed' : 'completed',
+    completed_at: rfc3339(plan.now),
+    message: `${isRollback ? 'rollback' : 'update'} completed${but}${cause}`,
+    reason_code: 'completed',
+  });
+}
+
+/** Why an update cannot continue. `because` continues a sentence such as "update paused". */
+export interface Failure {
+  /** Undefined: no single task is to blame. */
+  culprit?: Task;
+  because: string;
+  reason_code: 'task_failed' | 'answered_worse';
+}
+
+export const failureOf = (culprit: Task): Failure => ({
+  culprit,
+  reason_code: 'task_failed',
+  because: runsUnready(culprit)
+    ? `since task ${culprit.id} is ${culprit.status.err}`
+    : `due to failure or early termination of task ${culprit.id}`,
+});
+
+export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because, reason_code }: Failure): void {
+  const { previous_spec: previous } = service;
+  const mayRollBack = rulesOf(service).failureAction === 'rollback';
+  if (service.update_status?.state === 'rollback_started') {
+    // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
+    // `rollback`.
+    const message = `${mayRollBack ? 'rollback' : 'update'} paused ${because}`;
+    setStatus(plan, service, { state: 'rollback_paused', message, reason_code });
+  } else if (mayRollBack && previousStanding(plan, service) === 'failed') {
+    const message = `update paused ${because}; the version before has failed too`;
+    setStatus(plan, service, { state: 'paused', message, reason_code: 'previous_failed_too' });
+  } else if (mayRollBack && previous) {
+    const isUntried = culprit?.status.state === 'rejected' && !culprit.status.final;
+    const auto_update_status = isUntried
+      ? statusToRetry(service, culprit.status.err, plan.now)
+      : statusWithLeftImage(service, previous);
+    const restored: Service = {
+      ...service,
+      spec: withLastLogin(plan.view, service, previous),
+      previous_spec: null,
+      versions_before_scaling: [],
+      auto_update_status,
+      update_status: null,
+    };
+    const next = withStatus(restored, {
+      state: 'rollback_started',
+      started_at: rfc3339(plan.now),
+      message: `update rolled back ${because}`,
+      reason_code,
+    });
+    // Who has caused the failed update has caused the way back too.
+    const by = service.confinement && { confinement: service.confinement };
+    plan.changes.push(...withRevision(plan, service, next, { ...by, cause: 'rolled_back', hasFailed: !isUntried }));
+  } else setStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
+}
+
+/** A message changes only together with its code. */
+type StatusChange = Partial<Omit<UpdateStatus, keyof UpdateMessage>> & (UpdateMessage | { message?: never });
+
+export function setStatus(plan: Plan, service: Service, change: StatusChange): void {
+  plan.updateService(withStatus(service, change));
+}
+
+function withStatus(service: Service, change: StatusChange): Service {
+  const old = service.update_status ?? {
+    state: 'none',
+    started_at: '',
+    completed_at: '',
+    message: '',
+    undated: false,
+    reason_code: '',
+    awaited_services: [],
+    canary: null,
+  };
+  return { ...service, update_status: { ...old, ...change } };
+}
+
+/**
+ * Returns the task that the update must replace in the slot. If none is wanted, this is the last one, if it is
+ * outdated.
+ */
+function outdatedOf({ tasks }: Slot, service: Service, view: StoreView): Task | undefined {
+  const wanted = tasks.filter(isWanted);
+  const judged = wanted.length > 0 ? wanted : tasks.slice(-1);
+  return judged.findLast((task) => isDirty(task, service, view));
+}
+
+function progressOf(moment: Moment, update: Update, slot: Slot): Progress {
+  const { view } = moment;
+  const { service, rules, since } = update;
+  const { tasks } = slot;
+  const outdated = outdatedOf(slot, service, view);
+  // The update's tasks of a slot come after the task that they replace.
+  const later = outdated ? tasks.slice(tasks.indexOf(outdated) + 1) : tasks;
+  const fresh = later.filter((task) => isOfUpdate(task, service, since, view));
+  // A task that was given up before it ran, because its node was lost, decides nothing. Its successor does.
+  const first = fresh.find((task) => settledAt(task) !== undefined) ?? fresh.find(isWanted);
+  const settled = first && settledAt(first);
+  const present = tasks.filter((task) => isWanted(task) && !isDirty(task, service, view));
+  const isDue = (outdated !== undefined && present.length === 0) || isFailing(moment, update, slot);
+  // A task that was stopped before it ran, because its node became too small for it, does not count as tried.
+  const isTried = fresh.some((task) => isWanted(task) || endedByItself(task));
+  const pending = isDue && !isTried;
+  const before = fresh[0] && tasks[tasks.indexOf(fresh[0]) - 1];
+  const wasInOrder =
+    before && !isDirty(before, service, view) && before.running_since !== '' && !hasFailed(before, rules);
+  const isNew = !pending && tasks.length > 0 && tasks[0] === fresh[0];
+  const touched = pending || (first !== undefined && !wasInOrder);
+  // A task that waits for its restart delay, or for room on a node, may wait for long. It took no turn to get there.
+  const coming = present.some((task) => settledAt(task) === undefined && task.start_after === '' && !isRefused(task));
+  const underWay = !pending && (isMoving(slot) || (first ? settled === undefined : coming));
+  const failed = first && (hasFailed(first, rules) ? first : overdueOf(moment, slot));
+  return { slot, pending, touched, isNew, first, settledAt: settled, underWay, failed };
+}
+
+/**
+ * Whether tasks of the present spec have failed in the slot, and none has done better since. An update that continues
+ * after a pause begins with these slots, and stops no other task before they run.
+ */
+function isFailing(moment: Moment, { service, rules }: Update, slot: Slot): boolean {
+  const { view, now } = moment;
+  const { tasks } = slot;
+  const state = service.update_status?.state ?? 'none';
+  if (state !== 'none' && state !== 'updating') return false;
+  if (overdueOf(moment, slot)) return true;
+  const at = tasks.findLastIndex((task) => endedByItself(task) && !isDirty(task, service, view));
+  const last = tasks[at];
+  if (!last || !hasFailed(last, rules)) return false;
+  const later = tasks.slice(at + 1);
+  if (later.some((task) => task.running_since !== '' && parseTime(task.running_since) + rules.monitor < now))
+    return false;
+  return last.status.state !== 'complete' || isWanted(last) || later.some(isWanted);
+}
+
+/**
+ * Returns how many slots have a task that is starting or not ready. Slots that move, are new, or wait for room on a
+ * node do not count.
+ */
+export function turnsTaken(plan: Plan, service: Service, slots: readonly Slot[]): number {
+  const update = updateOf(service, plan.now);
+  return slots.filter((slot) => {
+    const { first, underWay } = progressOf(plan, update, slot);
+    const isStarting = underWay && !hasNeverRun(slot) && !(first && isRefused(first));
+    return !isMoving(slot) && (isStarting || awaitsReadiness(plan, slot));
+  }).length;
+}
+
+/**
+ * Whether no task of the slot has run yet, as after the service was scaled up. So the slot's start interrupts nothing.
+ */
+const hasNeverRun = ({ tasks }: Slot): boolean => tasks.every((task) => task.running_since === '' && !task.ran_well);
+
+/**
+ * Whether the task was created by this update, or by a restart during it. Its spec distinguishes it from tasks of other
+ * versions, and its time from an earlier attempt with the same spec.
+ */
+export function isOfUpdate(task: Task, service: Service, since: string, view: StoreView): boolean {
+  return task.created_at >= since && !isDirty(task, service, view);
+}
+
+/** Returns when the task first ran, or ended by itself before it ran. */
+export function settledAt(task: Task): Millis | undefined {
+  if (task.running_since !== '') return parseTime(task.running_since);
+  return endedByItself(task) ? parseTime(task.updated_at) : undefined;
+}
+
+/** Whether the task ended by itself before it ran, or within the monitoring period, and had not done its work. */
+function hasFailed(task: Task, { failsWithin }: UpdateRules): boolean {
+  if (!endedByItself(task) || isDone(task)) return false;
+  return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) <= failsWithin;
+}

@@ -1,0 +1,96 @@
+/**
+ * The loop that rebalances services after a node has joined.
+ *
+ * - Owns: nothing. It asks tasks of services with `rebalance: rebalance_on_join` to move, as a user's `service
+ *   rebalance` does.
+ * - Watches: nodes that become ready and active, or get an image; tasks that were asked to move.
+ * - Writes: `relocation` of tasks.
+ * - Never: moves tasks of a service that has not opted in, or of two services at the same time. It handles each service
+ *   once for each arrival, and does not retry a cancelled move before the next one.
+ *
+ * It waits until no node has arrived for a while, so that a host that restarts repeatedly causes no moves. A new leader
+ * checks once, since a node may have arrived shortly before the last leader stopped. In a balanced cluster, this
+ * changes nothing.
+ */
+import type { Cancel } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { inSlices } from '../../../lib/slices.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import type { EventOf, StoreView } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import { firstMoves } from './plan.js';
+import { askToMove, byName, isReplicated } from './rebalance.js';
+
+const NEXT = 'next service';
+
+export class RebalanceOnJoin extends KeyedLoop {
+  readonly name = 'rebalance-on-join';
+  /**
+   * Ids of services that were not checked since the last arrival, in the order of their names. Each arrival replaces
+   * the array.
+   */
+  #due: readonly string[] = [];
+  #settling: Cancel | undefined;
+
+  override async stop(): Promise<void> {
+    const stopped = super.stop(); // first, so that no later arrival sets the timer again
+    this.#settling?.();
+    this.#due = [];
+    await stopped;
+  }
+
+  protected readonly watches: Watches = {
+    node: (event) => isArrival(event) && this.enqueueAll(),
+    task: (event) => this.#due.length > 0 && endsMove(event) && this.enqueue(NEXT),
+  };
+  /** Enqueues the services that have opted in, once no node has arrived for a while. */
+  protected enqueueAll(): void {
+    this.#settling?.();
+    this.#settling = this.options.clock.after(limits.rebalance_settling_ms, () => {
+      this.#due = optedIn(this.options.store.view).map(({ id }) => id);
+      this.enqueue(NEXT);
+    });
+  }
+  /** Moves tasks of one service that needs it, unless moves are in progress. */
+  protected async reconcile(): Promise<void> {
+    const { store, clock, log } = this.options;
+    while (this.#due.length > 0 && !isAnyMoving(store.view)) {
+      const due = this.#due;
+      const ids = new Set(due);
+      const services = optedIn(store.view).filter(({ id }) => ids.has(id));
+      const planned = await inSlices(firstMoves(store.view, services), clock);
+      const moves = await askToMove(this.options, planned);
+      const [first] = planned;
+      if (first) log.info({ service: first.service_name, tasks: moves.length }, 'moving tasks to new nodes');
+      // Otherwise, a node has arrived meanwhile.
+      if (due === this.#due) this.#due = first ? due.slice(due.indexOf(first.service_id) + 1) : [];
+    }
+  }
+}
+
+const optedIn = (view: StoreView): Service[] =>
+  byName([...view.services.values()].filter((s) => s.spec.rebalance === 'rebalance_on_join' && isReplicated(s)));
+
+function isAnyMoving(view: StoreView): boolean {
+  return optedIn(view).some(({ id }) => [...view.tasks.byService(id)].some(isMoving));
+}
+
+const isMoving = (task: Task): boolean => task.relocation !== null && isWanted(task);
+
+const isOpen = ({ status, spec }: Node): boolean => status.state === 'ready' && spec.availability === 'active';
+
+function isArrival(event: EventOf<'node'>): boolean {
+  if (event.action === 'remove' || !isOpen(event.object)) return false;
+  return event.action === 'create' || !isOpen(event.old) || hasGainedImage(event.old, event.object);
+}
+
+/** A node that has joined takes no tasks with an image that is never pulled before it has a copy. */
+const hasGainedImage = (old: Node, { images }: Node): boolean =>
+  old.images.some((was) => was.obstacle !== '' && images.some((is) => is.name === was.name && is.obstacle === ''));
+
+function endsMove(event: EventOf<'task'>): boolean {
+  if (event.action === 'update') return isMoving(event.old) && !isMoving(event.object);
+  return event.action === 'remove' && isMoving(event.object);
+}

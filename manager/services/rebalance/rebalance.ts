@@ -1,0 +1,64 @@
+import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { inSlices } from '../../../lib/slices.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { RebalanceRequest } from '../../../proto/gen/swarm/v1/RebalanceRequest.js';
+import type { RebalanceResponse } from '../../../proto/gen/swarm/v1/RebalanceResponse.js';
+import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
+import type { Service } from '../../../proto/types.js';
+import { commitBatches } from '../../loops/commit-batches.js';
+import { resolveService } from '../../rules/objects/resolve.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
+import { planMoves } from './plan.js';
+
+interface Options {
+  store: Store;
+  clock: Clock;
+}
+
+/**
+ * Control.Rebalance: asks tasks to move (`Task.relocation`), or only returns the plan. The orchestrator moves a few at
+ * a time, in the order of each service's updates. If a task no longer fits its new node when its turn comes, it stays.
+ * Throws NOT_FOUND, AMBIGUOUS and NOT_REPLICATED for the references in `request.services`.
+ */
+export async function rebalance(options: Options, request: RebalanceRequest): Promise<RebalanceResponse> {
+  const { view } = options.store;
+  const moves = await inSlices(planMoves(view, chosen(view, request.services)), options.clock);
+  return { moves: request.plan_only ? moves : await askToMove(options, moves) };
+}
+
+/** Returns the moves that it has written. It leaves out tasks that have begun to stop or to move since the plan. */
+export async function askToMove<Move extends Pick<TaskMove, 'task_id' | 'to_node_id'>>(
+  { store, clock }: Options,
+  moves: readonly Move[],
+  reason = 'rebalance',
+): Promise<Move[]> {
+  const overtaken = new Set<Move>();
+  await commitBatches(store, moves, (view, batch) =>
+    batch.flatMap((move): StoreChange[] => {
+      const task = view.tasks.get(move.task_id);
+      if (!task || !isWanted(task) || task.relocation) {
+        overtaken.add(move);
+        return [];
+      }
+      const relocation = { reason, requested_at: rfc3339(clock.now()), node_id: move.to_node_id };
+      return [{ action: 'update', kind: 'task', object: { ...task, relocation } }];
+    }),
+  );
+  return moves.filter((move) => !overtaken.has(move));
+}
+
+function chosen(view: StoreView, refs: readonly string[]): Service[] {
+  if (refs.length === 0) return byName([...view.services.values()].filter(isReplicated));
+  const services = new Set(refs.map((ref) => resolveService(view, ref)));
+  for (const service of services) {
+    if (!isReplicated(service)) throw swarmError('NOT_REPLICATED', { name: service.spec.name });
+  }
+  return byName([...services]);
+}
+
+export const isReplicated = (service: Service): boolean => Boolean(service.spec.mode.replicated);
+
+export function byName(services: Service[]): Service[] {
+  return services.sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1));
+}

@@ -1,0 +1,71 @@
+/** What a planned reboot waits for. Pure. */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { counted } from '../../../lib/format.js';
+import { limits } from '../../../lib/limits.js';
+import { someOf } from '../../../lib/some-of.js';
+import { dnsWait } from '../../../model/dns/withdrawal.js';
+import { wantedReplicas, wantsNoTasks } from '../../../model/service/stopped.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
+import type { Node, Task } from '../../../proto/types.js';
+import { isAlive } from '../../rules/tasks/task.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
+import type { StoreView } from '../../store/types.js';
+import { hasOtherPlace, onlyOn, servingTasks } from './services.js';
+
+export type Progress = Pick<Reboot, 'state' | 'waits_for'>;
+
+/** With the state `booted` and nothing to wait for, the reboot is over. */
+export function progressOf(view: StoreView, node: Node, reboot: Reboot, now: Millis): Progress {
+  if (node.description?.boot_id !== reboot.boot_id)
+    return { state: 'booted', waits_for: waitAfter(view, node, reboot) ?? '' };
+  if (node.status.state !== 'ready') return reboot;
+  const wait = waitBefore(view, node) ?? waitForReplacements(view, node, reboot, now) ?? dnsWait(view, node, now);
+  return { state: wait === undefined ? 'prepared' : 'preparing', waits_for: wait ?? '' };
+}
+
+const namesOf = (tasks: readonly Task[]): string =>
+  someOf([...new Set(tasks.map(({ service_name }) => service_name))].sort());
+
+/** Returns why the host must stay up. */
+function waitBefore(view: StoreView, node: Node): string | undefined {
+  const tasks = [...view.tasks.byNode(node.id)].filter((task) => isAlive(task, view));
+  const leaving = tasks.filter((task) => task.relocation !== null || !isWanted(task));
+  if (leaving.length > 0) return `tasks of ${namesOf(leaving)} move to other nodes`;
+  // The plan has promised that these keep serving.
+  const stuck = onlyOn(view, node).find((only) => only.tasks.some((task) => hasOtherPlace(view, task)));
+  if (stuck) return `${stuck.service.spec.name} runs only there, and its task has not started on another node`;
+  const working = tasks.filter((task) => task.job_iteration !== null || task.run);
+  if (working.length > 0) return `jobs or commands of ${namesOf(working)} run there`;
+  for (const { name, node_id, operation } of view.volumes.values())
+    if (operation && [node_id, operation.node_id].includes(node.id))
+      return `a ${operation.kind} of volume ${name} runs`;
+  return undefined;
+}
+
+/** While the host is up, a service that fails on other nodes can return to it. */
+function waitForReplacements(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
+  const works = ({ node_id, running_since }: Task): boolean =>
+    node_id === node.id || waitsUntil(parseTime(running_since), limits.move_trial_ms, now) <= now;
+  const hasLeft = (id: string): boolean =>
+    [...view.tasks.byNode(node.id)].some((task) => task.service_id === id && task.relocation !== null);
+  const unproven = Object.keys(services)
+    .flatMap((id) => view.services.get(id) ?? [])
+    .find((service) => !wantsNoTasks(service) && !servingTasks(view, service).some(works) && hasLeft(service.id));
+  return unproven && `${unproven.spec.name} has yet to run well on another node`;
+}
+
+/** Returns what is not yet as it was before the reboot. */
+function waitAfter(view: StoreView, node: Node, { services, had_proxy }: Reboot): string | undefined {
+  if (node.status.state !== 'ready') return `the node is ${node.status.state}`;
+  if (node.manager_status?.reachability === 'unreachable') return 'the other managers do not reach its manager';
+  for (const [id, before] of Object.entries(services)) {
+    const service = view.services.get(id);
+    if (!service || wantsNoTasks(service)) continue;
+    const [up, wanted] = [servingTasks(view, service).length, Math.min(before, wantedReplicas(service) ?? before)];
+    if (up < wanted) return `${service.spec.name} has ${up} of ${counted(wanted, 'task')}`;
+  }
+  const hasRoutes = (): boolean => [...view.services.values()].some(({ spec }) => spec.routes.length > 0);
+  if (had_proxy && node.description?.proxy?.state !== 'serving' && hasRoutes()) return 'its proxy does not serve yet';
+  return undefined;
+}

@@ -1,0 +1,105 @@
+/**
+ * The loop that leads a planned reboot through its states.
+ *
+ * - Owns: `Node.reboot`, once a user has set it.
+ * - Watches: nodes that have one. It looks at those twice a second, since nearly any object may be waited for.
+ * - Writes: that field, and `relocation` of tasks.
+ * - Never: reboots a host, changes a node's specification, or stops a task that has no other place.
+ */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { inSlices } from '../../../lib/slices.js';
+import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
+import type { Node } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+import { planMoves } from '../rebalance/plan.js';
+import { askToMove, byName, isReplicated } from '../rebalance/rebalance.js';
+import { progressOf, type Progress } from './decide.js';
+import { withReboot } from './requests.js';
+import { hasOtherPlace } from './services.js';
+
+const LOOK_AGAIN: Millis = 500;
+/** Right after a boot, the statuses of tasks may still be those from before it. */
+const STEADY: Millis = 3_000;
+/** How long a task stays after a move that has failed, before it is asked again. */
+const ASK_AGAIN: Millis = 30_000;
+
+/** Its keys are ids of nodes. */
+export class RebootLoop extends KeyedLoop {
+  readonly name = 'reboots';
+  /** When each task was last asked to move, in monotonic time. */
+  readonly #asked = new Map<string, Millis>();
+  #wellSince: Millis | undefined;
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#forget();
+  }
+
+  protected enqueueAll(): void {
+    for (const { id, reboot } of this.options.store.view.nodes.values()) if (reboot) this.enqueue(id);
+  }
+  protected readonly watches: Watches = { node: ({ object }) => object.reboot !== null && this.enqueue(object.id) };
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, clock, log } = this.options;
+    const node = store.view.nodes.get(id);
+    if (!node?.reboot) return this.#forget();
+    const { reboot } = node;
+    this.enqueueAfter(id, LOOK_AGAIN);
+    if (parseTime(reboot.until) <= clock.now()) {
+      log.warn({ node: id, state: reboot.state, waits_for: reboot.waits_for }, 'a planned reboot is given up');
+      return this.#replace(node, null);
+    }
+    if (node.description?.boot_id === reboot.boot_id && node.status.state === 'ready') await this.#moveTasks(id);
+    const { state, waits_for } = this.#steadied(progressOf(store.view, node, reboot, clock.now()));
+    if (state === 'booted' && waits_for === '') {
+      await this.#spreadAgain(reboot);
+      await this.#replace(node, null);
+    } else if (state !== reboot.state || waits_for !== reboot.waits_for)
+      await this.#replace(node, { ...reboot, state, waits_for });
+  }
+
+  /** A node that has changed meanwhile is left to the next look. */
+  #replace(node: Node, reboot: Reboot | null): Promise<void> {
+    return this.options.store.update((view) =>
+      view.nodes.get(node.id)?.version.index === node.version.index ? [withReboot(node, reboot)] : [],
+    );
+  }
+
+  async #moveTasks(nodeId: string): Promise<void> {
+    const { store, clock } = this.options;
+    const now = clock.monotonic();
+    const tasks = [...store.view.tasks.byNode(nodeId)];
+    const isNew = (id: string): boolean => now - (this.#asked.get(id) ?? -Infinity) >= ASK_AGAIN;
+    const due = tasks.filter((task) => !task.relocation && isNew(task.id) && task.status.state === 'running');
+    // A task that is back after crashes elsewhere stays. Each further try would interrupt its service again.
+    const isFirstLook = this.#asked.size === 0;
+    const moves = due
+      .filter(
+        (task) => (isFirstLook || (task.move_failure === '' && task.crashes === 0)) && hasOtherPlace(store.view, task),
+      )
+      .map(({ id }) => ({ task_id: id, to_node_id: '' }));
+    await askToMove(this.options, moves, 'reboot');
+    for (const task of tasks) if (task.relocation || due.includes(task)) this.#asked.set(task.id, now);
+  }
+
+  #steadied(progress: Progress): Progress {
+    const now = this.options.clock.monotonic();
+    this.#wellSince = progress.state === 'booted' && progress.waits_for === '' ? (this.#wellSince ?? now) : undefined;
+    const isFresh = this.#wellSince !== undefined && now - this.#wellSince < STEADY;
+    return isFresh ? { state: 'booted', waits_for: 'its tasks have just started' } : progress;
+  }
+
+  /** Otherwise the last node of a round would stay empty, and with two nodes, one would have all tasks. */
+  async #spreadAgain(reboot: Reboot): Promise<void> {
+    const { store, clock } = this.options;
+    const services = Object.keys(reboot.services).flatMap((id) => store.view.services.get(id) ?? []);
+    await askToMove(this.options, await inSlices(planMoves(store.view, byName(services.filter(isReplicated))), clock));
+  }
+
+  #forget(): void {
+    this.#asked.clear();
+    this.#wellSince = undefined;
+  }
+}

@@ -1,0 +1,75 @@
+/** Serves Control.PlanReboot. */
+import { nanosToMillis, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { formatDuration } from '../../../lib/units.js';
+import { nodeName } from '../../../model/node/name.js';
+import { rebootingNode, rebootText } from '../../../model/node/reboot.js';
+import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
+import type { PlanRebootResponse } from '../../../proto/gen/swarm/v1/PlanRebootResponse.js';
+import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
+import type { Node } from '../../../proto/types.js';
+import { resolveNode } from '../../rules/objects/resolve.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
+import { interruptions, servedBy, servingTasks, strandedVisitors } from './services.js';
+
+export interface RebootOptions {
+  store: Store;
+  clock: Clock;
+}
+
+/** Throws NOT_FOUND, AMBIGUOUS, INVALID_FIELD, NODE_TOO_OLD and REBOOT_UNDER_WAY. */
+export async function servePlanReboot(
+  { store, clock }: RebootOptions,
+  { ref, action, time }: PlanRebootRequest,
+): Promise<PlanRebootResponse> {
+  if (action === 'preview') {
+    const node = resolveNode(store.view, ref);
+    return { warnings: [...interruptions(store.view, node), ...strandedVisitors(store.view, node)] };
+  }
+  if (action === 'begin' && (time <= 0 || nanosToMillis(time) > limits.reboot_ms_max)) {
+    const expected = `at most ${limits.reboot_ms_max / 3_600_000}h`;
+    throw swarmError('INVALID_FIELD', { field: 'the time of a reboot', value: formatDuration(time), expected });
+  }
+  await store.update((view) => {
+    const node = resolveNode(view, ref);
+    if (action === 'begin') return beginning(view, node, clock.now() + nanosToMillis(time));
+    return node.reboot ? [withReboot(node, null)] : [];
+  });
+  return { warnings: [] };
+}
+
+export const withReboot = (node: Node, reboot: Reboot | null): StoreChange => ({
+  action: 'update',
+  kind: 'node',
+  object: { ...node, reboot },
+});
+
+function beginning(view: StoreView, node: Node, end: Millis): StoreChange[] {
+  const until = rfc3339(end);
+  if (node.reboot) return [withReboot(node, { ...node.reboot, until })];
+  const other = rebootingNode(view);
+  if (other?.reboot) {
+    const how = rebootText(other.reboot, other.status.state === 'ready');
+    throw swarmError('REBOOT_UNDER_WAY', { node: nodeName(other), how, ref: shellQuote(nodeName(other)) });
+  }
+  const { boot_id, proxy } = node.description ?? {};
+  if (!boot_id) throw swarmError('NODE_TOO_OLD', { node: nodeName(node) });
+  const reboot: Reboot = {
+    state: 'preparing',
+    waits_for: 'the leader has yet to begin',
+    until,
+    boot_id,
+    services: Object.fromEntries(
+      servedBy(view, node).map((service) => [service.id, servingTasks(view, service).length]),
+    ),
+    had_proxy: proxy?.state === 'serving',
+  };
+  // Of two requests for different nodes, the second then fails its version check, and decides again.
+  const cluster = view.cluster();
+  return [
+    withReboot(node, reboot),
+    ...(cluster ? [{ action: 'update', kind: 'cluster', object: cluster } as const] : []),
+  ];
+}

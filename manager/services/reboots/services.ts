@@ -1,0 +1,80 @@
+/** What the reboot of a node means for the services that have tasks there. Pure. */
+import { someOf } from '../../../lib/some-of.js';
+import { isKept } from '../../../model/dns/names.js';
+import { nodeName } from '../../../model/node/name.js';
+import { isUp } from '../../../model/service/canary.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import { isJob } from '../../../model/service/mode.js';
+import { isWanted } from '../../../model/task/state.js';
+import { isReceiver } from '../../../model/volume/archive.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
+import { fitsOn } from '../../rules/placement/place.js';
+import { isLost, movesInTurn } from '../../rules/tasks/task.js';
+import type { StoreView } from '../../store/types.js';
+import { isStartFirst } from '../orchestrator/relocate.js';
+import { byName } from '../rebalance/rebalance.js';
+
+const isServing = (task: Task, view: StoreView): boolean =>
+  isWanted(task) && isUp(task) && !task.run && !isLost(task, view);
+
+export const servingTasks = (view: StoreView, service: Service): Task[] =>
+  [...view.tasks.byService(service.id)].filter((task) => isServing(task, view));
+
+/** Returns the services with a task that serves on the node, without jobs. */
+export function servedBy(view: StoreView, node: Node): Service[] {
+  const tasks = [...view.tasks.byNode(node.id)].filter((task) => isServing(task, view));
+  const services = new Set(tasks.flatMap(({ service_id }) => view.services.get(service_id) ?? []));
+  return byName([...services].filter(({ spec }) => !isJob(spec)));
+}
+
+/** Whether the task leaves its node before a reboot, if another one takes it. */
+function isMovable(view: StoreView, task: Task): boolean {
+  const service = view.services.get(task.service_id);
+  return service !== undefined && movesInTurn(task, service) && !task.run && localVolumes(task.spec).length === 0;
+}
+
+/** Returns the services that nothing serves but the node, each with its tasks. */
+export function onlyOn(view: StoreView, node: Node): { service: Service; tasks: Task[] }[] {
+  return servedBy(view, node)
+    .map((service) => ({ service, tasks: servingTasks(view, service) }))
+    .filter(({ tasks }) => tasks.every(({ node_id }) => node_id === node.id));
+}
+
+/** Whether the task may move, and another node has room for it. */
+export function hasOtherPlace(view: StoreView, task: Task): boolean {
+  if (!isMovable(view, task)) return false;
+  for (const { id } of view.nodes.values()) if (id !== task.node_id && fitsOn(view, task, id)) return true;
+  return false;
+}
+
+/** Returns a sentence for each service that will not answer for a time. */
+export function interruptions(view: StoreView, node: Node): string[] {
+  return onlyOn(view, node).flatMap(({ service, tasks }) => {
+    const { name, labels } = service.spec;
+    if (isReceiver(labels)) return []; // the leader gives it another node
+    const moving = tasks.find((task) => hasOtherPlace(view, task));
+    if (!moving) {
+      const hasData = localVolumes(service.spec.task_template).length > 0;
+      return `${name} is down while ${nodeName(node)} reboots: ${hasData ? 'its data is there' : 'no other node can run it'}.`;
+    }
+    if (tasks.length > 1 || isStartFirst(service, moving, view)) return [];
+    return `${name} is down while its only task moves: the old one stops first. The update order start-first avoids that.`;
+  });
+}
+
+/** Returns a sentence if DNS may keep sending visitors to the node. It is the same for all nodes. */
+export function strandedVisitors(view: StoreView, node: Node): string[] {
+  if (node.description?.proxy?.state !== 'serving') return [];
+  const hosts = new Set([...view.services.values()].flatMap(({ spec }) => spec.routes.map(({ host }) => host)));
+  const unkept = [...hosts].filter((host) => !isKept(host, view.dnsZones.values())).sort();
+  const failing = [...view.dnsZones.values()]
+    .filter(({ status }) => status.failure !== '' && status.addresses.length > 0)
+    .map(
+      ({ spec, status }) => `No host reboots before it has left the zone ${spec.name}, which fails: ${status.failure}`,
+    );
+  if (unkept.length === 0) return failing;
+  return [
+    ...failing,
+    `The swarm does not keep the DNS records of ${someOf(unkept)}. Visitors who are sent to a host that reboots get no answer.`,
+  ];
+}

@@ -1,0 +1,112 @@
+import type { Clock } from '../../../lib/clock.js';
+import { newId } from '../../../lib/id.js';
+import { mapLazily } from '../../../lib/listing.js';
+import type { Random } from '../../../lib/random.js';
+import { knownFeatures } from '../../../model/features/features.js';
+import { taskCounts, type TaskCounts } from '../../../model/service/task-counts.js';
+import type { CreateServiceRequestInput } from '../../../proto/gen/swarm/v1/CreateServiceRequest.js';
+import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
+import type { PromoteRequest } from '../../../proto/gen/swarm/v1/PromoteRequest.js';
+import type { RemoveServiceRequest } from '../../../proto/gen/swarm/v1/RemoveServiceRequest.js';
+import type { UpdateServiceRequest } from '../../../proto/gen/swarm/v1/UpdateServiceRequest.js';
+import { makeService } from '../../../proto/objects.js';
+import type { Service, ServiceRevision } from '../../../proto/types.js';
+import { filterServices } from '../../rules/objects/filters.js';
+import { checkAvailable } from '../../rules/objects/levels.js';
+import { shownService, shownServiceRevision } from '../../rules/objects/redact.js';
+import { resolveService } from '../../rules/objects/resolve.js';
+import { assertServiceVersion } from '../../rules/objects/versions.js';
+import { withCredentials } from '../../rules/specs/registry-auth.js';
+import { creation, readSpec, rollback, rollbackTo, update } from '../../rules/specs/service-writes.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import { checkSites } from '../../rules/validate/routes.js';
+import type { Store, StoreChange } from '../../store/types.js';
+import { promotion } from './promotion.js';
+
+/**
+ * Serves the users' requests for services. It only writes specs, and the loops do the rest. No answer shows
+ * credentials.
+ */
+export class ServiceApi {
+  readonly #store: Store;
+  readonly #random: Random;
+  readonly #clock: Clock;
+
+  constructor(options: { store: Store; random: Random; clock: Clock }) {
+    this.#store = options.store;
+    this.#random = options.random;
+    this.#clock = options.clock;
+  }
+
+  get(ref: string): Service {
+    return shownService(resolveService(this.#store.view, ref));
+  }
+
+  async create(request: CreateServiceRequestInput, author = ''): Promise<Service> {
+    const spec = readSpec(request.spec);
+    const id = newId(this.#random);
+    await this.#store.update((view) => {
+      const moment = { view, now: this.#clock.now() };
+      return withSitesChecked(moment, creation(moment, id, spec, { author }));
+    });
+    return this.get(id);
+  }
+
+  /**
+   * Replaces the whole specification, which is based on `request.version`. If it equals the stored one, nothing
+   * changes, so that a stack file can be deployed repeatedly. But a paused update continues.
+   */
+  async update(request: UpdateServiceRequest, author = ''): Promise<Service> {
+    const asked = request.rollback ? undefined : readSpec(request.spec);
+    const { id } = this.get(request.ref);
+    await this.#store.update((view) => {
+      const stored = resolveService(view, id);
+      const { current } = assertServiceVersion(stored, request.version);
+      const moment = { view, now: this.#clock.now() };
+      const { to_revision: number } = request;
+      if (!asked) return number ? rollbackTo(moment, stored, number, { author }) : rollback(moment, stored, { author });
+      const wanted = withCredentials(current(asked), stored, request.registry_auth_from);
+      const changes = update(moment, stored, wanted, { author });
+      return changes.length > 0 ? withSitesChecked(moment, changes) : reapplied(stored, request);
+    });
+    return this.get(id);
+  }
+
+  async promote({ promotions }: PromoteRequest): Promise<void> {
+    await this.#store.update((view) => promotions.map((asked) => promotion({ view, now: this.#clock.now() }, asked)));
+  }
+
+  /** Returns the oldest first. Throws FEATURE_UNAVAILABLE. */
+  revisions(ref: string): ServiceRevision[] {
+    const { view } = this.#store;
+    const { id } = resolveService(view, ref);
+    checkAvailable(knownFeatures, view, 'Change', { service_revision: {} });
+    return view.serviceRevisions.byService(id).map(shownServiceRevision);
+  }
+
+  async remove(request: RemoveServiceRequest): Promise<void> {
+    const { id } = this.get(request.ref);
+    await this.#store.update((view) => [{ action: 'remove', kind: 'service', object: resolveService(view, id) }]);
+  }
+
+  list(request: ListRequest): Iterable<{ service: Service } & TaskCounts> {
+    const { view } = this.#store;
+    return mapLazily(filterServices(view.services.values(), request), (service) => ({
+      service: shownService(service),
+      ...taskCounts(view, service),
+    }));
+  }
+}
+
+function withSitesChecked({ view, now }: Moment, changes: StoreChange[]): StoreChange[] {
+  checkSites(view, { specs: changes.flatMap(({ kind, object }) => (kind === 'service' ? [object.spec] : [])) }, now);
+  return changes;
+}
+
+/**
+ * Records that an update changed nothing. It writes this only once, so that the same file can be deployed repeatedly.
+ */
+function reapplied(stored: Service, { note_reapplied }: UpdateServiceRequest): StoreChange[] {
+  if (!note_reapplied || stored.reapplied) return [];
+  return [{ action: 'update', kind: 'service', object: makeService({ ...stored, reapplied: true }) }];
+}

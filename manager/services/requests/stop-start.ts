@@ -1,0 +1,41 @@
+/** Stops services, and starts them again. The orchestrator does the rest (orchestrator/stopped.ts). */
+import type { Clock } from '../../../lib/clock.js';
+import type { SetStoppedRequest } from '../../../proto/gen/swarm/v1/SetStoppedRequest.js';
+import type { Service } from '../../../proto/types.js';
+import { resolveService } from '../../rules/objects/resolve.js';
+import { begun } from '../../rules/specs/service-changes.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { Store } from '../../store/types.js';
+import { inPhase, missedCanaries } from '../orchestrator/canary.js';
+
+/** Uses as few transactions as possible. Throws NOT_FOUND before it changes anything. */
+export async function setStopped(
+  { store, clock }: { store: Store; clock: Clock },
+  { refs, stopped }: SetStoppedRequest,
+): Promise<void> {
+  let rest = [...new Set(refs.map((ref) => resolveService(store.view, ref).id))];
+  while (rest.length > 0) {
+    let unwritten: string[] = [];
+    await store.update((view) => {
+      const due = rest.flatMap((id) => view.services.get(id) ?? []).filter((service) => service.stopped !== stopped);
+      const next = due.map((service) =>
+        stopped ? { ...service, stopped } : started({ view, now: clock.now() }, service),
+      );
+      const changes = fitTransaction(next.map((object) => ({ action: 'update', kind: 'service', object })));
+      unwritten = due.slice(changes.length).map(({ id }) => id);
+      return changes;
+    });
+    rest = unwritten;
+  }
+}
+
+/**
+ * If a service with canaries was changed while it was stopped, its start is an update. Other versions are only watched
+ * by `awaitsTrial`: a paused update would start the old one unasked, perhaps on data that the new one has upgraded.
+ */
+function started(moment: Moment, stored: Service): Service {
+  const service = { ...stored, stopped: false };
+  if (!missedCanaries(service, moment.view)) return service;
+  return inPhase({ ...service, update_status: begun(moment, 'updating', '') }, 'starting', moment.now);
+}

@@ -1,0 +1,33 @@
+/** Collects what the kept revisions refer to, so that clean-ups can spare it. Pure. */
+import { groupBy } from '../../../lib/group-by.js';
+import type { RevisionNeeds } from '../../../proto/gen/swarm/v1/RevisionNeeds.js';
+import { referencedIds } from '../../store/references.js';
+import type { StoreView } from '../../store/types.js';
+
+export function revisionNeeds(view: StoreView): RevisionNeeds {
+  const kept = [
+    ...[...view.stackRevisions.values()].map(({ stack, number, services }) => {
+      return { kind: 'stack' as const, name: stack, number, specs: services };
+    }),
+    ...[...view.serviceRevisions.values()].map(({ spec, number }) => {
+      return { kind: 'service' as const, name: spec.name, number, specs: [spec] };
+    }),
+  ].sort((a, b) => a.number - b.number);
+  const uses = kept.flatMap((revision) => {
+    const ids = revision.specs.flatMap((spec) => [...referencedIds(spec, 'secret'), ...referencedIds(spec, 'config')]);
+    return [...new Set(ids)].map((id) => ({ id, ...revision }));
+  });
+  const payloads = [...groupBy(uses, ({ id }) => id)].map(([id, ofPayload]) => ({
+    id,
+    revisions: (['stack', 'service'] as const).flatMap((kind) => {
+      const ofKind = ofPayload.filter((use) => use.kind === kind);
+      return [...groupBy(ofKind, ({ name }) => name)].map(([name, own]) => ({
+        kind,
+        name,
+        numbers: own.map(({ number }) => number),
+      }));
+    }),
+  }));
+  const images = kept.flatMap(({ specs }) => specs.map(({ task_template }) => task_template.container_spec.image));
+  return { payloads, images: [...new Set(images)] };
+}

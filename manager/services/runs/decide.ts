@@ -1,0 +1,46 @@
+/** Decides what the task of a run needs next. Pure. */
+import { hasAddresses } from '../../../model/network/needs.js';
+import { sourceOf } from '../../../model/task/run.js';
+import { isTerminal, isWanted } from '../../../model/task/state.js';
+import type { Task } from '../../../proto/types.js';
+import { PENDING_MESSAGE } from '../../rules/tasks/plan.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { isRelocating, staysDuringHold } from '../../rules/volumes/needs.js';
+import { leftCopy, stoppedForHold } from '../../rules/volumes/waits.js';
+import type { StoreView } from '../../store/types.js';
+
+/** Returns the changed task, or undefined if it stays as it is. `isAbandoned`: its command has been silent for too long. */
+export function nextOfRun(task: Task, view: StoreView, isAbandoned: boolean): Task | undefined {
+  if (task.desired_state === 'remove') return undefined;
+  if (isAbandoned) return ended(task, 'remove', 'its command has vanished');
+  if (!isWanted(task) || isTerminal(task.status.state)) return undefined;
+  const reason = whyOver(task, view);
+  // It stays stored until its command has read the reason.
+  if (reason !== undefined) return ended(task, 'shutdown', reason);
+  if (task.status.state !== 'new' || !hasAddresses(task)) return undefined;
+  return { ...task, status: { ...task.status, state: 'pending', message: PENDING_MESSAGE, reason_code: '', err: '' } };
+}
+
+/** The first reason stays, and a task that has ended by itself needs none. */
+export function ended(task: Task, desired_state: 'shutdown' | 'remove', reason: string): Task {
+  const isStopped = isWanted(task) && !isTerminal(task.status.state);
+  return { ...task, desired_state, run: task.run && isStopped ? { ...task.run, end_reason: reason } : task.run };
+}
+
+function whyOver(task: Task, view: StoreView): string | undefined {
+  if (!view.services.get(sourceOf(task))) return 'its service was removed';
+  if (task.node_id === '') return undefined;
+  const node = view.nodes.get(task.node_id);
+  if (!node) return 'its node was removed';
+  if (node.status.state === 'down') return `its node ${shownNode(view, node.id)} is down`;
+  if (node.spec.availability === 'drain') return `its node ${shownNode(view, node.id)} was drained`;
+  for (const name of task.expected_volumes) {
+    const records = [...view.volumes.byName(name)];
+    const volume = records.find(({ node_id }) => node_id === node.id);
+    if (!volume && Object.hasOwn(task.volume_marks, name)) return leftCopy({ name }).err;
+    if (!volume?.hold || staysDuringHold(task, volume)) continue;
+    // While no service waits for the volume, a backup can wait for the run, as it does for a job.
+    if (isRelocating(volume) || !task.run?.exclusive) return stoppedForHold(volume).err;
+  }
+  return undefined;
+}

@@ -1,0 +1,55 @@
+/**
+ * The loop that hands the task of `swarm run` to the scheduler, and ends it when it cannot continue.
+ *
+ * - Owns: the time since each run's command last renewed it.
+ * - Watches: the tasks of runs; services, nodes and volumes while there are runs.
+ * - Writes: the step from `new` to `pending`; `desired_state` and the reason for it.
+ * - Never: starts or replaces a task, or deletes one (the task reaper does).
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+import { nextOfRun } from './decide.js';
+
+/** The keys are ids of tasks. */
+export class RunReconciler extends KeyedLoop {
+  readonly name = 'runs';
+  /** `until` is monotonic, so the clocks of the managers need not agree. */
+  readonly #leases = new Map<string, { renewedAt: string; until: Millis }>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#leases.clear();
+  }
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store, clock } = this.options;
+    const stored = store.view.tasks.get(id);
+    if (!stored?.run || stored.desired_state === 'remove') return void this.#leases.delete(id);
+    const { renewed_at: renewedAt } = stored.run;
+    const known = this.#leases.get(id);
+    const until = known?.renewedAt === renewedAt ? known.until : clock.monotonic() + limits.run_lease_ms;
+    this.#leases.set(id, { renewedAt, until });
+    await store.update((view) => {
+      const task = view.tasks.get(id);
+      const isAbandoned = task?.run?.renewed_at === renewedAt && clock.monotonic() >= until;
+      const object = task && nextOfRun(task, view, isAbandoned);
+      return object ? [{ action: 'update', kind: 'task', object }] : [];
+    });
+    this.enqueueAfter(id, Math.max(0, until - clock.monotonic()));
+  }
+
+  protected enqueueAll(): void {
+    this.enqueueEach(this.options.store.view.tasks.values(), ({ id, run }) => run && this.enqueue(id));
+  }
+  protected readonly watches: Watches = {
+    task: ({ object }) => object.run && this.enqueue(object.id),
+    service: ({ action }) => action === 'remove' && this.#enqueueKnown(),
+    node: () => this.#enqueueKnown(),
+    volume: () => this.#enqueueKnown(),
+  };
+  #enqueueKnown(): void {
+    for (const id of this.#leases.keys()) this.enqueue(id);
+  }
+}

@@ -1,0 +1,205 @@
+/**
+ * Predicts the effect of specifications: which tasks are created, restarted and stopped, and which would find no node.
+ */
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { eachInSteps, mapInSteps, type Steps } from '../../../lib/slices.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isNewRun, isOneOffJob } from '../../../model/service/mode.js';
+import { joinsStoppedStack } from '../../../model/service/stopped.js';
+import { isWanted } from '../../../model/task/state.js';
+import { tracksVolumes } from '../../../model/volume/binding.js';
+import { volumeNamesOf } from '../../../model/volume/names.js';
+import { placeOfData } from '../../../model/volume/sharing.js';
+import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewResponse.js';
+import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
+import { makeService, sameMessage } from '../../../proto/objects.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import { Demands } from '../../rules/placement/demands.js';
+import { assumingImages } from '../../rules/placement/filters/images.js';
+import { joined, ownerTaskFor } from '../../rules/tasks/pods.js';
+import { hasEnded } from '../../rules/tasks/task.js';
+import { trackVolume } from '../../rules/volumes/records.js';
+import { excludesSuccessor, startsBesideOld } from '../../rules/volumes/slot-volumes.js';
+import { draftOf, type Draft } from '../../store/draft.js';
+import type { StoreView } from '../../store/types.js';
+import { mustFollowMembers } from '../orchestrator/pods.js';
+import { ClusterState } from './cluster-state.js';
+import { schedule, type Decision } from './schedule.js';
+import { successionOf, type Succession } from './succession.js';
+
+export interface PreviewWish {
+  /** Complete and valid, in the form in which they would be created or, if the name exists, updated. */
+  specs: readonly ServiceSpec[];
+  /** Names of services. Missing ones are ignored. */
+  remove_services: readonly string[];
+  /** Jobs get their specifications, but do not run. */
+  skips_jobs?: boolean | undefined;
+}
+
+/**
+ * Predicts the state after the whole change: stopped tasks have left, and new ones use their room. (During a
+ * start-first update, both need room for a short time.) Changes nothing, and depends only on the arguments. Returns one
+ * entry for each spec, and then one for each removed service.
+ */
+export function* preview(
+  view: StoreView,
+  { specs, remove_services, skips_jobs }: PreviewWish,
+  now: Millis,
+): Steps<Pick<PreviewResponse, 'services'>> {
+  const clock: Pick<Clock, 'now'> = { now: () => now };
+  const draft = draftOf(view);
+  const state = yield* ClusterState.of(draft, clock);
+  const images = specs.flatMap(({ task_template: { container_spec: it } }) => (it.never_pull ? [it.image] : []));
+  for (const info of state.nodes.values()) info.node = assumingImages(info.node, images);
+  const wishes: Change[] = [];
+  const inTheWay = new Map<Service, number>();
+  let room: number = limits.preview_replicas_max;
+  for (const [at, spec] of specs.entries()) {
+    const service = wishedService(view, spec, at);
+    const isSkipped = skips_jobs && isOneOffJob(spec);
+    // One task of each service is always tried, since it shows demands that no node meets.
+    const succession = isSkipped
+      ? removalOf(service, view)
+      : yield* successionOf(service, view, now, Math.max(1, room));
+    room -= Math.max(0, succession.coming.length - succession.restarted.length);
+    wishes.push({ service, succession });
+    inTheWay.set(service, tasksInTheWay(state, { service, succession }));
+    yield;
+  }
+  const removals = remove_services.flatMap((name) => {
+    const service = view.services.byName(name);
+    return service ? [{ service, succession: removalOf(service, view) }] : [];
+  });
+  const all = [...wishes, ...removals];
+  for (const { succession } of all) yield* eachInSteps(succession.leaving, ({ id }) => state.restore(id, undefined));
+  for (const { service } of wishes) draft.services.put(service);
+  for (const { service } of removals) draft.services.remove(service.id);
+  yield* draftVolumes(draft, all);
+  const leaving = new Set(all.flatMap(({ succession }) => succession.leaving.map(({ id }) => id)));
+  for (const { service, succession } of all)
+    yield* eachInSteps(succession.coming, (task) => state.restore(task.id, besideOwner(task, service, draft, leaving)));
+  const decisions = yield* decisionsIn(state, now);
+  return {
+    services: yield* mapInSteps(all, ({ service, succession }) => ({
+      ...report(service.spec.name, succession, decisions),
+      stopped_first_tasks: inTheWay.get(service) ?? 0,
+    })),
+  };
+}
+
+/** Ties a member's task to an owner that stays. An owner that is placed again looks for a node that suits its members. */
+function besideOwner(task: Task, { spec }: Service, view: StoreView, leaving: ReadonlySet<string>): Task {
+  const owner = ownerTaskFor(task, spec, view);
+  return owner && !leaving.has(owner.id) && !mustFollowMembers(owner, view) ? joined(task, owner) : task;
+}
+
+/** Places all tasks that wait. Returns the decisions by the ids of their tasks. */
+export function* decisionsIn(state: ClusterState, now: Millis): Steps<Map<string, Decision>> {
+  state.awaitsAnswers = false;
+  const byTask = new Map<string, Decision>();
+  yield* eachInSteps(yield* schedule(state, now), (decision) => byTask.set(decision.from.id, decision));
+  return byTask;
+}
+
+interface Change {
+  service: Service;
+  succession: Succession;
+}
+
+/**
+ * Gives the draft the records that the tracker would make. Holds and surveys count as over. No node is asked, so a
+ * volume that no record knows counts as new.
+ */
+export function* draftVolumes(draft: Draft, changes: readonly Change[]): Steps {
+  if (!tracksVolumes(draft.cluster())) return;
+  const names = new Set<string>();
+  for (const { service, succession } of changes) {
+    const { leaving, restarted, coming } = succession;
+    const [stopping, starting] = [leaving.filter(hasVolumes), coming.filter(hasVolumes)];
+    for (const task of stopping) {
+      if (restarted.includes(task) && startsBesideOld([task], service, draft)) continue;
+      draft.tasks.put({ ...task, desired_state: 'shutdown', status: { ...task.status, state: 'shutdown' } });
+    }
+    for (const task of starting) draft.tasks.put(task);
+    for (const name of [...stopping, ...starting].flatMap(volumeNamesOf)) names.add(name);
+    yield;
+  }
+  for (const name of names) {
+    for (const change of trackVolume(draft, name, '')) {
+      if (change.action === 'remove') draft.volumes.remove(change.object.id);
+      else if (change.kind === 'volume') draft.volumes.put(change.object);
+    }
+    for (const volume of draft.volumes.byName(name)) draft.volumes.put({ ...volume, survey: 'done', hold: null });
+    yield;
+  }
+}
+
+const hasVolumes = (task: Task): boolean => volumeNamesOf(task).length > 0;
+
+/**
+ * Returns how many old tasks must stop first, although the order is start-first, because their successors find no place
+ * beside them, or write to the same volume.
+ */
+function tasksInTheWay(state: ClusterState, { service, succession: { restarted, coming } }: Change): number {
+  const [first] = coming;
+  if (!first || service.spec.update_config?.order !== 'start_first') return 0;
+  const writers = restarted.filter((task) => excludesSuccessor(task, service, state.view));
+  if (writers.length > 0) return writers.length;
+  const demands = Demands.of(first, state.view);
+  const hasPlace = (nodeId: string): boolean => {
+    const node = state.nodes.get(nodeId);
+    return node !== undefined && demands.fits(node);
+  };
+  if (first.node_id !== '') return restarted.filter((task) => !hasPlace(task.node_id)).length;
+  return [...state.nodes.keys()].some(hasPlace) ? 0 : restarted.length;
+}
+
+/**
+ * Returns the service as it would be stored with the spec. If the spec is unchanged, this is the stored service itself.
+ */
+function wishedService(view: StoreView, spec: ServiceSpec, at: number): Service {
+  const stored = view.services.byName(spec.name);
+  if (stored && sameMessage(stored.spec, spec)) return stored;
+  const version = { index: view.index + 1 };
+  const job_status = isNewRun(spec, stored?.spec) ? { job_iteration: version } : (stored?.job_status ?? null);
+  if (stored) return { ...makeService({ ...stored, job_status, spec }), spec, version, spec_version: version };
+  const stopped = joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
+  return makeService({ id: `preview-${at + 1}`, spec, stopped, version, spec_version: version, job_status });
+}
+
+function removalOf(service: Service, view: StoreView): Succession {
+  const leaving = [...view.tasks.byService(service.id)].filter((task) => !hasEnded(task));
+  return { restarted: [], stopped: leaving.filter(isWanted), leaving, coming: [], created: 0 };
+}
+
+function report(
+  name: string,
+  succession: Succession,
+  decisions: ReadonlyMap<string, Decision>,
+): Omit<ServicePreview, 'stopped_first_tasks'> {
+  const unplaced = succession.coming.filter((task) => decisions.get(task.id)?.node === undefined);
+  return {
+    name,
+    created_tasks: succession.created,
+    restarted_task_ids: succession.restarted.map((task) => task.id),
+    moved_task_ids: movedOf(succession, decisions).map((task) => task.id),
+    stopped_tasks: succession.stopped.length,
+    unplaced_tasks: unplaced.length === 0 ? 0 : unplaced.length + (succession.untried ?? 0),
+    unplaced_reason: reasonOf(unplaced, decisions),
+  };
+}
+
+/**
+ * Returns the restarted tasks whose successor gets another node than that with their data. The slot connects the
+ * two. Tasks without a slot stay on their node.
+ */
+function movedOf({ restarted, coming }: Succession, decisions: ReadonlyMap<string, Decision>): Task[] {
+  if (restarted.length === 0) return [];
+  const nodes = new Map(coming.map((task) => [task.slot, decisions.get(task.id)?.node?.id]));
+  return restarted.filter((task) => task.slot > 0 && (nodes.get(task.slot) ?? placeOfData(task)) !== placeOfData(task));
+}
+
+function reasonOf([first]: readonly Task[], decisions: ReadonlyMap<string, Decision>): string {
+  return first ? (decisions.get(first.id)?.to.status.err ?? '') : '';
+}

@@ -1,0 +1,361 @@
+import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { eachInSteps, type Steps } from '../../../lib/slices.js';
+import { bindsOf } from '../../../model/host-paths/binds.js';
+import { needsAddresses } from '../../../model/network/needs.js';
+import { isolatedNodes } from '../../../model/network/paths.js';
+import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import type { Node, Task, TaskStatus } from '../../../proto/types.js';
+import { Demands } from '../../rules/placement/demands.js';
+import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
+import type { NodeInfo } from '../../rules/placement/node-info.js';
+import { podDemand } from '../../rules/placement/pod-demand.js';
+import { VolumeTerms, type VolumeWrite } from '../../rules/placement/volume-terms.js';
+import { hasUncheckedPaths, pathTermsOf } from '../../rules/volumes/host-path-terms.js';
+import { pathError } from '../../rules/volumes/host-path-waits.js';
+import { draftOf, type Draft } from '../../store/draft.js';
+import type { ClusterState, Group } from './cluster-state.js';
+import { KeptRoom } from './kept-room.js';
+import { Predecessors } from './predecessors.js';
+import { avoiding, candidates, labelReaders, treeOf, type Candidates, type Tree } from './spread.js';
+
+/** The scheduler's decision about one task. */
+export interface Decision {
+  /** The task as it was when the decision was made, and as it will be written. */
+  from: Task;
+  to: Task;
+  /** The chosen node, as it was at that time. Undefined: the task keeps waiting, and its status gets the reason. */
+  node?: Node;
+  /** The records of the task's volumes. They are written in the same transaction, so a hold or a move wins. */
+  volumes?: readonly VolumeWrite[];
+}
+
+/**
+ * Places the tasks that are due in `state`, and counts the room that they take there at once. Places about `most`
+ * tasks; the others stay due. The result depends only on the arguments. The pass checks each node once for each kind of
+ * demand. After that, the cost for each task, and for each node on which its service has tasks, is the logarithm of the
+ * number of nodes. Nothing else may change `state` until the last step.
+ */
+export function* schedule(state: ClusterState, now: Millis, most = Infinity): Steps<Decision[]> {
+  yield* noteDue(state);
+  const pass = new Pass(state, now, most);
+  for (const group of state.due) yield* pass.returnToData(group);
+  // Tasks that fit only one node come before those with a choice.
+  for (const due of [state.dueBound, state.due]) {
+    for (const group of due) {
+      if (pass.isFull) break;
+      due.delete(group);
+      yield* pass.place(group);
+      yield;
+    }
+  }
+  yield* pass.placeFollowers();
+  yield* pass.explain();
+  pass.close();
+  return pass.decisions;
+}
+
+/** Makes groups due: all of them if a node changed, otherwise those that fit where room was freed. */
+function* noteDue(state: ClusterState): Steps {
+  if (state.nodesChanged || state.freed.size > 0) {
+    yield* eachInSteps(state.groups(), (group) => {
+      if (state.nodesChanged || mayFitFreed(state, group)) state.setDue(group);
+    });
+  }
+  state.freed.clear();
+  state.nodesChanged = false;
+}
+
+/** Whether a node with freed room would take a task of the group. */
+function mayFitFreed(state: ClusterState, group: Group): boolean {
+  if (group.nodeId !== '' ? !state.freed.has(group.nodeId) : state.freed.size === 0) return false;
+  const demands = Demands.of(group.sample, state.view);
+  for (const id of group.nodeId === '' ? state.freed : [group.nodeId]) {
+    const info = state.nodes.get(id);
+    if (info && demands.fits(info)) return true;
+  }
+  return false;
+}
+
+const ASSIGNED = 'scheduler assigned task to node';
+const CONFIRMED = 'scheduler confirmed task can run on preassigned node';
+
+class Pass {
+  readonly decisions: Decision[] = [];
+  readonly #state: ClusterState;
+  readonly #now: Millis;
+  readonly #most: number;
+  readonly #timestamp: string;
+  /** One tree for each combination of node demands and spread preferences. */
+  readonly #trees = new Map<string, Tree>();
+  /** Demands that no node could meet. They are not tried again, since a pass never frees room. */
+  readonly #hopeless = new Set<string>();
+  readonly #waiting: { group: Group; demands: Demands; key: string }[] = [];
+  /** Groups whose tasks wait, and whose volumes may be the cause. */
+  readonly #restricted: { group: Group; demands: Demands }[] = [];
+  readonly #predecessors: Predecessors;
+  readonly #keptRoom: KeptRoom;
+  /** The store with this pass's tasks that have volumes or paths, and with their claims. */
+  readonly #draft: Draft;
+  #isolated: ReadonlySet<string> | undefined;
+
+  constructor(state: ClusterState, now: Millis, most: number) {
+    this.#state = state;
+    this.#predecessors = new Predecessors(state);
+    this.#keptRoom = new KeptRoom(state);
+    this.#draft = draftOf(state.view);
+    this.#now = now;
+    this.#most = most;
+    this.#timestamp = rfc3339(now);
+  }
+
+  get isFull(): boolean {
+    return this.decisions.length >= this.#most;
+  }
+
+  /** Assigns tasks to the node with their data if they fit there. This comes before any ranking. */
+  *returnToData(group: Group): Steps {
+    const { sample } = group;
+    if (this.#isUnchecked(sample)) return;
+    const preferred = pathTermsOf(sample, this.#draft)?.preferences() ?? [];
+    if (localVolumes(sample.spec).length + preferred.length === 0) return;
+    const demands = this.#demandsOf(sample);
+    yield* eachInSteps(group.tasks(), (task) => {
+      const terms = this.#termsOf(task);
+      if (this.isFull || this.#goHome(task, demands, terms) || this.#awaitsMembers(group)) return;
+      const isOpen = (info: NodeInfo): boolean =>
+        terms.allows(info.id) && terms.suitsAll(info.node) && this.#fits(task, demands, info);
+      preferred.some((ids) => this.#chooseOne(task, demands, (info) => ids.has(info.id) && isOpen(info)));
+    });
+  }
+
+  *place(group: Group): Steps {
+    if (isImageUnchecked(group.sample, this.#state.nodes)) return; // the result changes the nodes, so it is due again
+    if (this.#awaitsMembers(group) || this.#isUnchecked(group.sample)) return;
+    // A task that shares one of its paths may have got a node in this pass.
+    if (group.nodeId === '' && bindsOf(group.sample).length > 0) yield* this.returnToData(group);
+    if (group.isEmpty) return;
+    const demands = this.#demandsOf(group.sample);
+    if (group.volumes.length > 0 && this.#termsOf(group.sample).isBinding)
+      return yield* this.#placeByTerms(group, demands);
+    const key = `${demands.key}\n${group.nodeId}`;
+    if (!this.#hopeless.has(key)) {
+      const own = this.#state.nodes.get(group.nodeId);
+      if (group.nodeId === '') yield* this.#choose(group, demands);
+      else if (own) yield* this.#confirm(group, demands, own);
+      if (group.isEmpty) return;
+      if (this.isFull) return this.#state.setDue(group);
+      this.#hopeless.add(key);
+    }
+    this.#waiting.push({ group, demands, key });
+  }
+
+  /** Assigns tasks that found no other place to that of the task that they follow, if they fit there. */
+  *placeFollowers(): Steps {
+    for (const task of [...this.#state.followers()]) {
+      const node = this.#predecessors.nodeOf(task);
+      const isFree = task.node_id === '' || task.node_id === node?.id;
+      const demands = this.#demandsOf(task);
+      if (
+        node &&
+        isFree &&
+        !this.#isUnchecked(task) &&
+        this.#fits(task, demands, node) &&
+        this.#termsOf(task).allows(node.id)
+      )
+        this.#assign(task, node, ASSIGNED);
+      yield;
+    }
+  }
+
+  close(): void {
+    this.#keptRoom.restore();
+    this.#predecessors.restore();
+  }
+
+  /** Writes into the status of waiting tasks why they wait. This comes after all others have their nodes. */
+  *explain(): Steps {
+    const refusals = new Map<string, string>();
+    for (const { group, demands, key } of this.#waiting) {
+      if (group.isEmpty) continue;
+      const err = refusals.get(key) ?? this.#refusal(group, demands);
+      refusals.set(key, err);
+      const error = this.#pathError(group.sample) ?? { err, reason_code: 'no_node' };
+      yield* eachInSteps(group.tell(error.err), (task) => this.#tell(task, error));
+      yield;
+    }
+    for (const { group, demands } of this.#restricted) {
+      group.forgetTold();
+      for (const task of group.tasks()) {
+        const terms = this.#termsOf(task);
+        const ofPaths = terms.delay ? undefined : this.#pathError(task);
+        const ofVolumes = terms.error((nodeId) => this.#refusalsOn(nodeId, task, demands));
+        const error = ofPaths?.reason_code === 'awaits_path' ? ofPaths : (ofVolumes ?? ofPaths);
+        this.#tell(task, error ?? { err: this.#refusal(group, demands), reason_code: 'no_node' });
+        yield;
+      }
+    }
+  }
+
+  #tell(task: Task, error: TaskError): void {
+    if (task.status.err === error.err) return;
+    const status = { ...task.status, timestamp: this.#timestamp, ...error };
+    this.decisions.push({ from: task, to: { ...task, status } });
+  }
+
+  #demandsOf(task: Task): Demands {
+    return Demands.of(task, this.#draft, podDemand(task, this.#draft));
+  }
+
+  /** Returns the task, and those of the members if it owns a pod. */
+  #withMembers(task: Task): Task[] {
+    return [task, ...(podDemand(task, this.#draft)?.memberTasks ?? [])];
+  }
+
+  /** Whether nodes are being asked about paths. Their answers change the nodes, so the task is due again. */
+  #isUnchecked(task: Task): boolean {
+    return this.#state.awaitsAnswers && this.#withMembers(task).some((one) => hasUncheckedPaths(one, this.#draft));
+  }
+
+  /** Undefined: no bind mount is the cause of the task's wait. */
+  #pathError(task: Task): TaskError | undefined {
+    const mounting = this.#withMembers(task).filter((one) => bindsOf(one).length > 0);
+    if (mounting.length === 0) return undefined;
+    const [demands, terms] = [new Demands(task, this.#state.networks), this.#termsOf(task)];
+    const othersOn = ({ id }: Node): string[] => [...this.#refusalsOn(id, task, demands), ...terms.refusals(id)];
+    return mounting.flatMap((one) => pathError(one, this.#draft, othersOn) ?? [])[0];
+  }
+
+  /** Whether the group's tasks own pods, and it is not known yet what their members need. */
+  #awaitsMembers(group: Group): boolean {
+    const pod = podDemand(group.sample, this.#draft);
+    if (!pod) return false;
+    this.#state.owners.add(group);
+    return pod.isUnsettled || pod.memberTasks.some((task) => isImageUnchecked(task, this.#state.nodes));
+  }
+
+  #termsOf(task: Task): VolumeTerms {
+    return new VolumeTerms(this.#draft, task);
+  }
+
+  /** Returns whether the task was assigned to a node with its data. */
+  #goHome(task: Task, demands: Demands, terms: VolumeTerms): boolean {
+    const homes = terms.homes().flatMap((id) => this.#state.nodes.get(id) ?? []);
+    const home = homes.find((info) => terms.allows(info.id) && this.#fits(task, demands, info));
+    if (home) this.#assign(task, home, ASSIGNED);
+    return home !== undefined;
+  }
+
+  /** Places the tasks one by one, since each may claim a volume for its node. */
+  *#placeByTerms(group: Group, demands: Demands): Steps {
+    const own = this.#state.nodes.get(group.nodeId);
+    for (const task of group.tasks()) {
+      yield;
+      if (this.isFull) return this.#state.setDue(group);
+      const terms = this.#termsOf(task);
+      if (terms.delay) continue;
+      if (group.nodeId !== '') {
+        if (own && terms.allows(own.id) && demands.fits(own)) this.#assign(task, own, CONFIRMED);
+      } else if (!this.#goHome(task, demands, terms) && !terms.isTied) {
+        const isAllowed = (info: NodeInfo): boolean => demands.hasRoom(info) && terms.allows(info.id);
+        if (!this.#chooseOne(task, demands, (info) => isAllowed(info) && terms.suitsAll(info.node)))
+          this.#chooseOne(task, demands, isAllowed);
+      }
+    }
+    if (!group.isEmpty) this.#restricted.push({ group, demands });
+  }
+
+  #chooseOne(task: Task, demands: Demands, accepts: (info: NodeInfo) => boolean): boolean {
+    const choice = this.#candidates(task, demands);
+    const chosen = choice.next(accepts, (info) => this.#assign(task, info, ASSIGNED));
+    choice.close();
+    return chosen !== undefined;
+  }
+
+  #refusalsOn(nodeId: string, task: Task, demands: Demands): string[] {
+    const info = this.#state.nodes.get(nodeId);
+    if (!info || (task.node_id !== '' && task.node_id !== nodeId)) return ['it is not there for this task'];
+    return this.#predecessors.without(task, info, () => demands.refusals(info));
+  }
+
+  *#choose(group: Group, demands: Demands): Steps {
+    const choice = this.#candidates(group.sample, demands);
+    const hasRoom = (info: NodeInfo): boolean => demands.hasRoom(info);
+    for (const task of group.tasks()) {
+      const place = (info: NodeInfo): void => this.#assign(task, info, ASSIGNED);
+      if (this.isFull || !choice.next(hasRoom, place)) break;
+      yield;
+    }
+    choice.close();
+  }
+
+  *#confirm(group: Group, demands: Demands, node: NodeInfo): Steps {
+    for (const task of group.tasks()) {
+      if (this.isFull || !demands.fits(node)) return;
+      this.#assign(task, node, CONFIRMED);
+      yield;
+    }
+  }
+
+  /** In an overlay network, a task is of little use on a node that reaches no other. */
+  #candidates(task: Task, demands: Demands): Omit<Candidates, 'tasks'> {
+    if (!needsAddresses(task)) return this.#ranked(task, demands);
+    this.#isolated ??= isolatedNodes(this.#state.view.nodes);
+    return avoiding(this.#isolated, () => this.#ranked(task, demands));
+  }
+
+  #ranked(task: Task, demands: Demands): Candidates {
+    const { placement } = task.spec;
+    const readers = labelReaders(placement);
+    const preferences = placement?.preferences.map(({ spread }) => spread?.spread_descriptor) ?? [];
+    const key = [demands.nodeKey, ...preferences].join('\n');
+    let tree = this.#trees.get(key);
+    if (!tree) {
+      const suitable = [...this.#state.nodes.values()].filter((info) => demands.suits(info));
+      tree = treeOf(suitable, readers);
+      this.#trees.set(key, tree);
+    }
+    const standing = this.#predecessors.afterwards(task, this.#state.tally.standing(task, this.#now));
+    return candidates(tree, readers, standing);
+  }
+
+  #fits(task: Task, demands: Demands, node: NodeInfo): boolean {
+    return this.#predecessors.without(task, node, () => demands.fits(node));
+  }
+
+  #assign(task: Task, info: NodeInfo, message: string): void {
+    const status: TaskStatus = { ...task.status, timestamp: this.#timestamp, state: 'assigned', message, ...NO_ERROR };
+    const assigned_generic_resources = this.#predecessors.without(task, info, () => info.assign(task));
+    const terms = localVolumes(task.spec).length > 0 ? this.#termsOf(task) : undefined;
+    const writes = terms?.writes(info.id, this.#timestamp);
+    const expected = writes && terms?.expectedOn(info.id, writes);
+    const expects_image = hasImage(info.node, task);
+    const to = { ...task, node_id: info.id, assigned_generic_resources, expects_image, ...expected, status };
+    this.#state.reserve(to);
+    if (terms || bindsOf(task).length > 0) this.#draft.tasks.put(to);
+    this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claim(writes) }) });
+  }
+
+  #claim(writes: readonly VolumeWrite[]): VolumeWrite[] {
+    for (const { to } of writes) this.#draft.volumes.put(to);
+    // If one transaction cannot hold them all, the task's successor claims the rest.
+    const claimsFirst = writes.toSorted((a, b) => Number(a.from === a.to) - Number(b.from === b.to));
+    return claimsFirst.slice(0, limits.transaction_changes_max - 1);
+  }
+
+  /**
+   * Returns the reason in Docker's wording. A task for one node, as in a global service, gets the reasons of that node
+   * only. If the node lacks something that may never change, the message also says how to exclude the node.
+   */
+  #refusal(group: Group, demands: Demands): string {
+    const own = this.#state.nodes.get(group.nodeId);
+    const isBound = group.nodeId !== '';
+    const reasons = demands.explain(isBound ? (own ? [own] : []) : this.#state.nodes.values());
+    if (reasons === '') return 'no suitable node';
+    if (!isBound) return `no suitable node (${reasons})`;
+    if (!own || demands.suits(own)) return reasons;
+    const host = own.node.description?.hostname ?? '';
+    return `${reasons} (${host}; the constraint node.hostname!=${host} leaves it out)`;
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * The scheduler's loop.
+ *
+ * - Owns: the step of a task from `pending` to `assigned`, and its `node_id` if it has none yet.
+ * - Watches: tasks, nodes and volumes, through every commit. It lists them all only at its start.
+ * - Writes: `node_id` and status of pending tasks that should run; in the same transaction, the records of their
+ *   volumes.
+ * - Never: moves an assigned task, creates or ends tasks.
+ *
+ * It never waits before it places: the first event starts a pass at once, and the events that arrive while that pass is
+ * being committed form the next one. So a single task is placed without delay, and many are placed in large batches.
+ *
+ * A pass runs in slices, and its copy of the cluster must not change meanwhile. So events wait for the next one. A
+ * decision that they have overtaken is not written.
+ */
+import { Backoff } from '../../../lib/backoff.js';
+import { sleep, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { Log } from '../../../lib/log.js';
+import { eachInSteps, inSlices, type Steps } from '../../../lib/slices.js';
+import type { Volume } from '../../../proto/types.js';
+import { commitBatches } from '../../loops/commit-batches.js';
+import type { LoopOptions } from '../../loops/keyed-loop.js';
+import { updated } from '../../rules/volumes/operation.js';
+import type { Commit, LeaderLoop, Store, StoreChange, StoreEvent, StoreView } from '../../store/types.js';
+import { ClusterState } from './cluster-state.js';
+import { schedule, type Decision } from './schedule.js';
+
+export class Scheduler implements LeaderLoop {
+  readonly name = 'scheduler';
+  readonly #store: Store;
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #onFatal: (error: unknown) => void;
+  readonly #startDelay: LoopOptions['startDelay'];
+  readonly #backoff: Backoff;
+  /** Undefined: it must be read from the store. */
+  #state: ClusterState | undefined;
+  /** The whole store was replaced since `#state` was read. */
+  #isOutdated = false;
+  /** The events that `#state` lacks. */
+  #events: StoreEvent[] = [];
+  #unwatch: Cancel | undefined;
+  #stopping = new AbortController();
+  #work: Promise<void> | undefined;
+
+  constructor(options: LoopOptions) {
+    this.#store = options.store;
+    this.#clock = options.clock;
+    this.#log = options.log.child({ component: this.name });
+    this.#onFatal = options.onFatal;
+    this.#startDelay = options.startDelay;
+    this.#backoff = new Backoff({ first: 50, most: 5_000, random: options.random });
+  }
+
+  start(): void {
+    this.#stopping = new AbortController();
+    this.#unwatch = this.#store.watch((commit) => this.#note(commit));
+    this.#wake(this.#startDelay?.());
+  }
+
+  async stop(): Promise<void> {
+    this.#unwatch?.();
+    this.#stopping.abort();
+    await this.#work;
+    this.#state = undefined;
+    this.#events = [];
+  }
+
+  #note(commit: Commit): void {
+    if (commit.reset || commit.events.some(changesEncryption)) this.#isOutdated = true;
+    this.#events.push(...commit.events);
+    this.#wake();
+  }
+
+  #wake(delay: Millis = 0): void {
+    this.#work ??= this.#run(delay).catch(this.#onFatal);
+  }
+
+  async #run(delay: Millis): Promise<void> {
+    await Promise.resolve(); // leaves the watch's callback first
+    if (delay > 0) await this.#pause(delay);
+    while (!this.#stopping.signal.aborted && (this.#isBehind || this.#state?.hasWork)) {
+      const state = await inSlices(this.#catchUp(), this.#clock);
+      if (!state.hasWork) continue;
+      const pass = schedule(state, this.#clock.now(), limits.placements_per_pass_max);
+      await this.#commit(state, await inSlices(pass, this.#clock));
+    }
+    this.#work = undefined;
+  }
+
+  get #isBehind(): boolean {
+    return !this.#state || this.#isOutdated || this.#events.length > 0;
+  }
+
+  *#catchUp(): Steps<ClusterState> {
+    const { view } = this.#store;
+    if (!this.#state || this.#isOutdated) {
+      this.#isOutdated = false;
+      this.#events = [];
+      this.#state = yield* ClusterState.of(view, this.#clock);
+    }
+    const state = this.#state;
+    yield* eachInSteps(this.#events.splice(0), (event) => state.apply(event, view));
+    return this.#isBehind ? yield* this.#catchUp() : state;
+  }
+
+  async #commit(state: ClusterState, decisions: readonly Decision[]): Promise<void> {
+    let obsolete: Iterable<Decision>;
+    try {
+      obsolete = await this.#write(decisions);
+      this.#backoff.reset();
+    } catch (error) {
+      obsolete = decisions;
+      if (!(error instanceof SwarmError)) throw error;
+      this.#log.warn({ err: error, decisions: decisions.length }, 'placements not stored, deciding again');
+      await this.#pause(this.#backoff.next()); // so that a failing store does not get constant requests
+    }
+    for (const { from } of obsolete) state.restore(from.id, this.#store.view.tasks.get(from.id));
+  }
+
+  /** Returns the decisions that were not written, because their input has changed. */
+  async #write(decisions: readonly Decision[]): Promise<Set<Decision>> {
+    const obsolete = new Set<Decision>();
+    const decide = (view: StoreView, batch: readonly Decision[]): StoreChange[] => {
+      const changes: StoreChange[] = [];
+      const volumes = new Map<string, Volume>();
+      for (const decision of batch) {
+        if (isCurrent(decision, view, volumes)) {
+          changes.push({ action: 'update', kind: 'task', object: decision.to });
+          for (const { to } of decision.volumes ?? []) volumes.set(to.id, to);
+          obsolete.delete(decision);
+        } else obsolete.add(decision);
+      }
+      return [...changes, ...[...volumes.values()].map(updated)];
+    };
+    const volumesMax = decisions.reduce((most, { volumes = [] }) => Math.max(most, volumes.length), 0);
+    await commitBatches(this.#store, decisions, decide, 1 + volumesMax);
+    return obsolete;
+  }
+
+  /** A stop ends the pause. */
+  async #pause(ms: Millis): Promise<void> {
+    try {
+      await sleep(this.#clock, ms, this.#stopping.signal);
+    } catch (error) {
+      if (!this.#stopping.signal.aborted) throw error;
+    }
+  }
+}
+
+/** Whether the input of a decision is unchanged. `written`: the records after the transaction's earlier decisions. */
+function isCurrent({ from, node, volumes = [] }: Decision, view: StoreView, written: Map<string, Volume>): boolean {
+  if (view.tasks.get(from.id) !== from || (node && view.nodes.get(node.id) !== node)) return false;
+  return volumes.every(({ from }) => from === (written.get(from.id) ?? view.volumes.get(from.id)));
+}
+
+/** That changes the demands of all waiting tasks. */
+const changesEncryption = (event: StoreEvent): boolean =>
+  event.kind === 'cluster' &&
+  event.action === 'update' &&
+  event.old.spec.network_encryption !== event.object.spec.network_encryption;

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { SimClock } from '../../../lib/clock.js';
+import { atOnce } from '../../../lib/slices.js';
+import type { TaskInput } from '../../../proto/gen/swarm/v1/Task.js';
+import { makeNode, makeService, makeTask } from '../../../proto/objects.js';
+import type { StoreChange } from '../../store/types.js';
+import { localStore } from '../../testing/store.js';
+import { ClusterState } from './cluster-state.js';
+import { schedule } from './schedule.js';
+
+/** Slot 1 runs on n1 and slot 2 on n2. Returns the node of a task that starts beside the one of `slot`. */
+async function nodeOfSuccessor(slot: number, max_replicas = 0): Promise<string | undefined> {
+  const clock = new SimClock();
+  const store = localStore(clock);
+  const task = (id: string, more: TaskInput): StoreChange => ({
+    action: 'create',
+    kind: 'task',
+    object: makeTask({ id, service_id: 'web', spec: { placement: { max_replicas } }, ...more }),
+  });
+  const old = { spec_version: { index: 1 }, desired_state: 'running', status: { state: 'running' } } as const;
+  await store.update(() => [
+    { action: 'create', kind: 'service', object: makeService({ id: 'web', spec: { name: 'web' } }) },
+    ...[1, 2].flatMap((n): StoreChange[] => [
+      { action: 'create', kind: 'node', object: makeNode({ id: `n${n}`, status: { state: 'ready' } }) },
+      task(`old${n}`, { ...old, slot: n, node_id: `n${n}` }),
+    ]),
+    task('new', { slot, spec_version: { index: 2 }, desired_state: 'ready', status: { state: 'pending' } }),
+  ]);
+  const state = atOnce(ClusterState.of(store.view, clock));
+  return atOnce(schedule(state, clock.now()))[0]?.node?.id;
+}
+
+test('a task that starts beside its predecessor stays away from the other replicas', async () => {
+  assert.deepEqual([await nodeOfSuccessor(1), await nodeOfSuccessor(2)], ['n1', 'n2']);
+});
+
+test('its predecessor still counts against the replicas per node, since both run for a while', async () => {
+  assert.equal(await nodeOfSuccessor(2, 1), undefined);
+});

@@ -1,0 +1,41 @@
+import type { TaskContainers } from '../model/cluster-api.js';
+import type { CallNode } from './access/tunnels/node-calls.js';
+import { ArchiveLoop } from './data/backups/archive/archive-loop.js';
+import { BackupScheduler } from './data/backups/backup-scheduler.js';
+import { backupProcedure } from './data/backups/backup.js';
+import { LossRestorer } from './data/backups/loss-restorer.js';
+import { ManagersBackup, type ManagersBackupOptions } from './data/backups/managers-backup.js';
+import { testProcedure } from './data/backups/restore-test.js';
+import { restoreProcedure } from './data/backups/restore.js';
+import { askNode } from './data/volumes/ask-node.js';
+import { moveProcedure } from './data/volumes/move.js';
+import { NodeSurveyor } from './data/volumes/node-surveyor.js';
+import { VolumeOperations, type Procedures } from './data/volumes/operations.js';
+import { VolumeSurveyor } from './data/volumes/surveyor.js';
+import type { LeaderLoop } from './store/types.js';
+
+export interface VolumeLoopOptions extends ManagersBackupOptions {
+  callNode: CallNode;
+  dial: TaskContainers['dial'];
+}
+
+/** The leader's loops for volumes that need the nodes. */
+export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
+  const procedures: Procedures = {
+    backup: backupProcedure(options.callNode),
+    restore: restoreProcedure(options),
+    test: testProcedure(options),
+    move: moveProcedure(options.callNode),
+  };
+  const ask = askNode(options);
+  const nodes = new NodeSurveyor({ ...options, ask });
+  return [
+    new VolumeSurveyor({ ...options, ask, onSkipped: (nodeId) => nodes.survey(nodeId) }),
+    nodes,
+    new VolumeOperations({ ...options, procedures }),
+    new BackupScheduler(options),
+    new ArchiveLoop(options),
+    new LossRestorer(options),
+    new ManagersBackup(options),
+  ];
+}
