@@ -5,6 +5,7 @@ import { limits } from '../../../../lib/limits.js';
 import { allStored, withoutLeftNode } from '../../../rules/volumes/archive-status.js';
 import { servingTask } from '../backup-plan.js';
 import { newChain } from './chain.js';
+import { receiverName } from './receiver.js';
 import { needlessParts } from './retention.js';
 import type { Answer, Call, State, Step } from './state.js';
 
@@ -62,7 +63,9 @@ function afterShipment(state: State, { content, result }: Extract<Answer, { kind
     // The receiver has all that the database has, so the target's WAL is of a history that the database has left.
     if (result.lacksArchived) return { status: newChain(state, report, 'rewound'), next: 0 };
     if (result.next < report.segment)
-      return failed("the WAL receiver's volume lacks segments that the database has sent");
+      return failed(
+        `the WAL receiver's volume lacks segments that the database has sent. For a new receiver, use "swarm service rm ${receiverName(state.volume.id)}"`,
+      );
   }
   const status = { next_segment: result.next, ...allStored(state.status) };
   return { ...(result.next !== '' && { status }), memory: { shipped: content } };
