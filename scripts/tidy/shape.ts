@@ -2,7 +2,7 @@ import type { Finding, ProjectFile } from './project.js';
 import { isForTests, isGenerated } from './project.js';
 
 const LINES_MAX = 500;
-const FOLDERS_MAX = 3;
+const FOLDERS_MAX = 4;
 const SOURCE = /\.(ts|sh|proto|md)$/;
 const KEBAB_CASE = /^\.?[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9]+(-[a-z0-9]+)*)*$/;
 

@@ -72,7 +72,7 @@ test('shape: length, depth, names', () => {
   const findings = checkShape([
     file('lib/long.ts', ...Array<string>(501).fill('//')),
     file('lib/just.ts', ...Array<string>(500).fill('//')),
-    file('a/b/c/d/e.ts'),
+    file('a/b/c/d/e/f.ts'),
     file('lib/camelCase.ts'),
     file('lib/fine-name.test.ts'),
     file('lib/README.md'),
@@ -84,7 +84,7 @@ test('shape: length, depth, names', () => {
   ]);
   assert.deepEqual(lines(findings), [
     'lib/long.ts:501: has 501 lines: the limit is 500',
-    'a/b/c/d/e.ts:1: is 4 folders deep: the limit is 3',
+    'a/b/c/d/e/f.ts:1: is 5 folders deep: the limit is 4',
     'lib/camelCase.ts:1: "camelCase.ts" is not kebab-case',
     'raft/index.ts:1: is a barrel: import from the file that has it',
     'agent/fake-engine.ts:1: is a test double: move it to testing/',
