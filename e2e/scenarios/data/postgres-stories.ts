@@ -24,6 +24,22 @@ export async function mishaps(t: TestContext, version: PostgresVersion): Promise
     await shop.isProtected();
     t.diagnostic(await lostHost(shop));
   });
+  await chapter('with the method dump, a dropped table comes back too', () => dumpedTable(shop));
+}
+
+async function dumpedTable(shop: Shop): Promise<void> {
+  const commands = {
+    dump: 'pg_dump --username shop --format custom shop',
+    load: 'pg_restore --username shop --dbname shop --exit-on-error',
+    ready: 'pg_isready --host 127.0.0.1',
+  };
+  await shop.isProtected();
+  await shop.cluster.swarm('volume', 'use', 'shop_db', await shop.hostOf());
+  await shop.deploy({ backup: { method: 'dump', ...commands } });
+  await shop.cluster.swarm('volume', 'backup', 'shop_db');
+  await shop.sql('DROP TABLE customers');
+  await shop.restore('--replace', 'shop_db');
+  assert.equal(await shop.sql(NAMES), 'Cy');
 }
 
 async function droppedTable(shop: Shop): Promise<void> {
