@@ -1,7 +1,7 @@
 /**
  * The NodeCa service, which admits nodes to the cluster. Any manager serves it. Owns the creation of node objects and
  * their `certificate`. Reads the cluster's root and tokens. Never sends out the root's key, and never changes a node's
- * role: it issues certificates for the role that the store has (members/role.ts).
+ * role: it issues certificates for the role that the store has (objects/role.ts).
  */
 import { X509Certificate } from 'node:crypto';
 import { parseTime, rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
