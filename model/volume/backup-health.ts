@@ -67,14 +67,14 @@ function chainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
   if (at !== '')
     problems.push({
       kind: 'replaced',
-      text: `since ${toSecond(at)}, it has another database than before. PostgreSQL's image creates an empty one when it does not find its data`,
-      advice: `Undo the change of its image, mount or PGDATA, or get the former one back with "swarm volume restore --at ${at} --allow-partial ${name}". If the new one is right, use "swarm volume backup --accept ${name}"`,
+      text: `since ${toSecond(at)}, it has a different database. PostgreSQL's image creates an empty one when it does not find its data`,
+      advice: `If you have changed its image, mount or PGDATA, undo that first. If the data is still missing, use "swarm volume restore --at ${at} --allow-partial ${name}". If the new one is right, use "swarm volume backup --accept ${name}"`,
     });
   if (!has_base && because !== '' && gap_since === '')
     problems.push({
       kind: 'no base',
       text: `${because}, so new commits cannot be restored until the next base backup has ended`,
-      advice: 'That begins by itself once the database runs. "swarm volume backups" shows it',
+      advice: 'Nothing, if the database runs: the base backup starts by itself. "swarm volume backups" shows it',
     });
   return problems;
 }

@@ -190,6 +190,23 @@ test('archive: a label sends the receiver away, and its successor claims nothing
   assert.notEqual(shop.status.stored_until, '');
 });
 
+test('archive: a receiver that has nowhere to go keeps working on its drained node', async () => {
+  const shop = await Shop.open();
+  const { cluster } = shop.world;
+  const set = (id: string, availability: 'drain' | 'active'): Promise<void> => {
+    const node = cluster.view.nodes.get(id)!;
+    return cluster.write({ action: 'update', kind: 'node', object: { ...node, spec: { ...node.spec, availability } } });
+  };
+  await cluster.addTask(shop.receiver!.id, 'h3', { ...RUNNING, service_name: shop.receiver!.spec.name });
+  for (const id of ['h1', 'h2', 'h3']) await set(id, 'drain');
+  shop.written = 3;
+  await shop.world.pass(MINUTE);
+  assert.deepEqual([shop.status.next_segment, shop.problems], [segment(3), '']);
+  await set('h1', 'active');
+  await shop.world.pass(MINUTE);
+  assert.equal(shop.status.node_id, 'h1');
+});
+
 test('archive: a gap is a problem until a base backup ends it, however often that fails', async () => {
   const shop = await Shop.open();
   const { world, status: before } = shop;
@@ -276,7 +293,7 @@ test('archive: a new database is a problem, and expires no backup, until it is a
   await shop.restart(() => (shop.system = '8'));
   await shop.restart(() => (shop.system = '9'));
   await shop.world.backUp();
-  assert.match(shop.problems, /it has another database than before/);
+  assert.match(shop.problems, /it has a different database/);
   assert.deepEqual([await shop.restart(() => (shop.system = '7')), shop.problems], [5, '']);
   await shop.restart(() => (shop.system = '8'));
   await shop.world.backUp('data', { accept: true });

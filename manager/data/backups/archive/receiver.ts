@@ -93,7 +93,7 @@ export function nodeForReceiver(view: StoreView, volume: Volume, database: Task,
   const hasReceiver = ({ id }: Node): boolean => receiversOn(view, volume.id, id).some((task) => serves(task, view));
   const isFit = (node: Node): boolean =>
     node.status.state === 'ready' &&
-    (node.spec.availability === 'active' || (node.spec.availability === 'pause' && hasReceiver(node))) &&
+    (node.spec.availability === 'active' || hasReceiver(node)) &&
     nodeLevel(node) >= ARCHIVE_LEVEL &&
     suitsPlatforms(database.spec.placement?.platforms ?? [], node) &&
     (hasStore(node) || !isForManagers) &&
@@ -102,6 +102,7 @@ export function nodeForReceiver(view: StoreView, volume: Volume, database: Task,
   // It gets all data, and the target's password. The service's own nodes and the managers are trusted with these.
   const rank = (node: Node): number[] =>
     [
+      node.spec.availability === 'drain',
       isLeaving(node),
       node.id === database.node_id,
       node.id !== status.node_id,
