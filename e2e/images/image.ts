@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -53,7 +53,7 @@ export async function archiveOf(image: Image): Promise<string> {
   const files = image.layers.map(({ digest: layer }) => `${layer.replace('sha256:', '')}.tar`);
   const manifest = JSON.stringify([{ Config: `${hex}.json`, RepoTags: [tagged(image.name)], Layers: files }]);
   const tar = pack();
-  const draft = `${path}.${process.pid}`;
+  const draft = `${path}.${randomUUID()}`; // other callers, also in this process, may create the same archive
   const written = pipeline(tar, createWriteStream(draft));
   for (const [index, layer] of image.layers.entries()) {
     await pipeline(createReadStream(layer.file), tar.entry({ name: files[index] ?? '', size: layer.size }));
