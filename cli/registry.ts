@@ -146,6 +146,9 @@ const serviceVerbs: readonly Verb[] = [
 ];
 
 const stackVerbs: readonly Verb[] = [
+  verb('backup', 'Back up a whole stack now', () => import('./commands/stack/backup.js')),
+  verb('backups', 'List the backup sets of stacks', () => import('./commands/stack/backups.js')),
+  verb('cancel', 'Cancel the backup or restore of a stack', () => import('./commands/stack/cancel.js')),
   verb(
     'config',
     'Print the merged stack file, with its variables filled in',
@@ -159,6 +162,11 @@ const stackVerbs: readonly Verb[] = [
   verb('plan', 'Show what a deploy would change (dry run)', () => import('./commands/stack/plan.js')),
   verb('promote', 'Promote the canaries of all services in the stack', () => import('./commands/stack/promote.js')),
   verb('ps', 'List the tasks in the stack', () => import('./commands/stack/ps.js')),
+  verb(
+    'restore',
+    'Restore a stack from a backup set, or make a copy of it',
+    () => import('./commands/stack/restore.js'),
+  ),
   verb('rm', 'Remove one or more stacks', () => import('./commands/stack/rm.js'), 'remove', 'down'),
   verb('rollback', 'Roll back a stack to an earlier revision', () => import('./commands/stack/rollback.js')),
   verb('services', 'List the services in the stack', () => import('./commands/stack/services.js')),

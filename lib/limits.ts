@@ -2,6 +2,7 @@ import { assert } from './assert.js';
 import { access } from './limits/access.js';
 import { api } from './limits/api.js';
 import { backupRuns } from './limits/backup-runs.js';
+import { backupSets } from './limits/backup-sets.js';
 import { ca } from './limits/ca.js';
 import { channels } from './limits/channels.js';
 import { dns } from './limits/dns.js';
@@ -36,6 +37,7 @@ export const limits = {
   ...access,
   ...api,
   ...backupRuns,
+  ...backupSets,
   ...ca,
   ...channels,
   ...dns,

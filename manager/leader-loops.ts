@@ -5,6 +5,7 @@ import type { CallNode } from './access/tunnels/node-calls.js';
 import type { AgentSide } from './agent-side.js';
 import { TakenOver } from './cluster/dispatcher/taken-over.js';
 import { MembersLoop } from './cluster/members/members-loop.js';
+import type { Filesets } from './data/filesets/filesets.js';
 import { HostPathSurveyor } from './data/host-paths/surveyor.js';
 import { decidingLoops } from './deciding-loops.js';
 import type { Foundation } from './foundation.js';
@@ -29,6 +30,7 @@ import { AutoUpdater } from './services/auto-update/auto-update.js';
 import { digestOnHub } from './services/auto-update/docker-hub.js';
 import { Autoscaler } from './services/autoscale/autoscaler.js';
 import { CpuUse } from './services/autoscale/cpu-use.js';
+import { BackupSetLoop } from './services/backup-sets/set-loop.js';
 import { askProxies } from './services/deploys/proxies.js';
 import { ImageCleaner } from './services/images/cleaner.js';
 import { ImageDistributor } from './services/images/distributor.js';
@@ -46,6 +48,7 @@ interface Parts {
   term: LeaderTerm;
   callNode: CallNode;
   images: Images;
+  filesets: Filesets;
   contact: Contact;
   seen: Sightings;
   backup: () => Promise<Pieces>;
@@ -54,7 +57,7 @@ interface Parts {
 /** All loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const { foundation, agents, asLeader, term, callNode, images, contact, seen, backup } = parts;
+  const { foundation, agents, asLeader, term, callNode, images, filesets, contact, seen, backup } = parts;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, lines } = agents;
   const { nodeId } = transport.identity.current;
@@ -70,6 +73,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new ImageCleaner({ ...asLeader, callNode }),
     new HostPathSurveyor({ ...asLeader, callNode }),
     ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
+    new BackupSetLoop({ ...asLeader, callNode, cache: images.cache, filesets, nodeId }),
     new CertificateLoop({
       ...asLeader,
       connect: connectByAcme(clock),

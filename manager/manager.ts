@@ -139,9 +139,11 @@ export class Manager {
     const backup = (): Promise<Pieces> => this.backup();
     const { nodeId } = identity.current;
     const images = new Images({ disk, store, dial, callNode, nodeId, clock, random, log, onFatal });
-    const loops = leaderLoops(options, { foundation, agents, asLeader, term, callNode, images, contact, seen, backup });
+    const filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
+    const parts = { foundation, agents, asLeader, term, callNode, images, filesets, contact, seen, backup };
+    const loops = leaderLoops(options, parts);
     this.#images = images;
-    this.#filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
+    this.#filesets = filesets;
     this.#contact = contact;
     this.#options = options;
     this.#foundation = foundation;

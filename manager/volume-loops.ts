@@ -7,6 +7,8 @@ import { LossRestorer } from './data/backups/loss-restorer.js';
 import { ManagersBackup, type ManagersBackupOptions } from './data/backups/managers-backup.js';
 import { testProcedure } from './data/backups/restore-test.js';
 import { restoreProcedure } from './data/backups/restore.js';
+import { setBackupProcedure } from './data/backups/set-backup.js';
+import { setRestoreProcedure } from './data/backups/set-restore.js';
 import { askNode } from './data/volumes/ask-node.js';
 import { moveProcedure } from './data/volumes/move.js';
 import { NodeSurveyor } from './data/volumes/node-surveyor.js';
@@ -25,6 +27,8 @@ export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     backup: backupProcedure(options.callNode),
     restore: restoreProcedure(options),
     test: testProcedure(options),
+    'set backup': setBackupProcedure(options.callNode),
+    'set restore': setRestoreProcedure(options),
     move: moveProcedure(options.callNode),
   };
   const ask = askNode(options);

@@ -32,6 +32,7 @@ import type {
   Service,
   ServiceRevision,
   Silence,
+  StackBackup,
   StackRevision,
   Task,
   Volume,
@@ -149,6 +150,7 @@ interface Answers {
   Secret: Secret;
   Service: Service;
   Silence: Silence;
+  StackBackup: StackBackup;
   Task: Task;
   Volume: Volume;
 
@@ -170,6 +172,7 @@ interface Answers {
   ListRoutesResponse: RouteList;
   ListServiceRevisionsResponse: { revisions: ServiceRevision[] };
   ListSilencesResponse: { silences: Silence[] };
+  ListStackBackupsResponse: { stacks: StackBackup[] };
   ListStackRevisionsResponse: { revisions: StackRevision[] };
   ListVolumesResponse: { volumes: Volume[] };
 

@@ -4,6 +4,8 @@ export const STACK_LABEL = 'com.docker.stack.namespace';
 export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
 /** Marks the job that stands for `x-pre-deploy`. The value is the name of the service with that key. */
 export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
+/** Marks what `stack restore --as` has made. The value is the name of the original stack. */
+export const COPY_LABEL = 'swarm-ts.stack.copy-of';
 /** Gives a service routes, for clients that know only Docker's options. The value has them in their short form. */
 export const ROUTE_LABEL = 'swarm-ts.route';
 /** Marks the receiver of a database's log, and its secret. The value is the id of the database's volume. */

@@ -57,6 +57,8 @@ const OMITTED_AT_ZERO = new Set([
   'stopped',
   'sticky',
   'keep_logs_off',
+  'stack_backup',
+  'recovery_keys',
   'network_owner',
   'canary',
   'networks_beside',

@@ -2,6 +2,7 @@
 import type { AcmeSettings, AcmeSettingsInput } from './gen/swarm/v1/AcmeSettings.js';
 import type { ArchiveStatus, ArchiveStatusInput } from './gen/swarm/v1/ArchiveStatus.js';
 import type { BackupChoice, BackupChoiceInput } from './gen/swarm/v1/BackupChoice.js';
+import type { BackupPolicy, BackupPolicyInput } from './gen/swarm/v1/BackupPolicy.js';
 import type { BackupRetention, BackupRetentionInput } from './gen/swarm/v1/BackupRetention.js';
 import type { BindOptions, BindOptionsInput } from './gen/swarm/v1/BindOptions.js';
 import type { ConfigReference, ConfigReferenceInput } from './gen/swarm/v1/ConfigReference.js';
@@ -36,6 +37,7 @@ function maker<Input extends object, Output extends object>(name: string): (inpu
 export const makeAcmeSettings = maker<AcmeSettingsInput, AcmeSettings>('AcmeSettings');
 export const makeArchiveStatus = maker<ArchiveStatusInput, ArchiveStatus>('ArchiveStatus');
 export const makeBackupChoice = maker<BackupChoiceInput, BackupChoice>('BackupChoice');
+export const makeBackupPolicy = maker<BackupPolicyInput, BackupPolicy>('BackupPolicy');
 export const makeBackupRetention = maker<BackupRetentionInput, BackupRetention>('BackupRetention');
 export const makeBindOptions = maker<BindOptionsInput, BindOptions>('BindOptions');
 export const makeConfigReference = maker<ConfigReferenceInput, ConfigReference>('ConfigReference');

@@ -11,6 +11,10 @@ import type { Node as NodeMessage } from './gen/swarm/v1/Node.js';
 import type { NodeDescription as NodeDescriptionMessage } from './gen/swarm/v1/NodeDescription.js';
 import type { Service as ServiceMessage } from './gen/swarm/v1/Service.js';
 import type { ServiceSpec as ServiceSpecMessage } from './gen/swarm/v1/ServiceSpec.js';
+import type { SetManifest as SetManifestMessage } from './gen/swarm/v1/SetManifest.js';
+import type { SetVolume as SetVolumeMessage } from './gen/swarm/v1/SetVolume.js';
+import type { StackBackup as StackBackupMessage } from './gen/swarm/v1/StackBackup.js';
+import type { StackOperation as StackOperationMessage } from './gen/swarm/v1/StackOperation.js';
 import type { Task as TaskMessage } from './gen/swarm/v1/Task.js';
 import type { TaskSpec as TaskSpecMessage } from './gen/swarm/v1/TaskSpec.js';
 import type { Volume as VolumeMessage } from './gen/swarm/v1/Volume.js';
@@ -69,6 +73,18 @@ export type SiteCertificate = Always<SiteCertificateMessage, 'version'>;
 export type Issuer = Always<IssuerMessage, 'version'>;
 export type DnsZoneSpec = Always<DnsZoneSpecMessage, 'access'>;
 export type DnsZone = With<Always<DnsZoneMessage, 'version' | 'status'>, { spec: DnsZoneSpec }>;
+export type SetVolume = Always<SetVolumeMessage, 'policy' | 'backup'>;
+export type StackOperation = With<Always<StackOperationMessage, 'set'>, { services: Service[]; volumes: SetVolume[] }>;
+export type StackBackup = With<
+  Always<StackBackupMessage, 'version' | 'status'>,
+  { operation: StackOperation | null; history: StackOperation[] }
+>;
+export type SetManifest = With<
+  Always<SetManifestMessage, 'set'>,
+  { services: Service[]; networks: Network[]; secrets: Secret[]; configs: Config[]; volumes: SetVolume[] }
+>;
+export type { BackupSet } from './gen/swarm/v1/BackupSet.js';
+export type { StackBackupPolicy } from './gen/swarm/v1/StackBackupPolicy.js';
 export type { IssuedCertificate } from './gen/swarm/v1/IssuedCertificate.js';
 export type { Route } from './gen/swarm/v1/Route.js';
 

@@ -27,6 +27,8 @@ export class Backups {
       'backup-store': async (...call) => (await loaded())['backup-store'](...call),
       'backup-confirm': async (...call) => (await loaded())['backup-confirm'](...call),
       'backup-list': async (...call) => (await loaded())['backup-list'](...call),
+      'backup-read': async (...call) => (await loaded())['backup-read'](...call),
+      'backup-clock': async (...call) => (await loaded())['backup-clock'](...call),
       'backup-check': async (...call) => (await loaded())['backup-check'](...call),
       'backup-restore': async (...call) => (await loaded())['backup-restore'](...call),
       'archive-command': async (...call) => (await loaded())['archive-command'](...call),

@@ -1,4 +1,5 @@
 /** The handlers of model/volume/calls/backup.ts and archive.ts. */
+import { rfc3339 } from '../../lib/clock.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls, Repository } from '../../model/volume/calls/backup.js';
 import { repositoryFolder } from '../../model/volume/repository.js';
@@ -8,7 +9,7 @@ import { ResticContainer } from './container.js';
 import type { BackupDeps } from './deps.js';
 import { Restic } from './restic.js';
 import { restoreBackup } from './restore.js';
-import { backupsIn } from './snapshots.js';
+import { backupsIn, PATHS } from './snapshots.js';
 import { storeBackup } from './store.js';
 import { checkTarget, listRepositories } from './target.js';
 import { checkRepository, confirmBackup } from './upkeep.js';
@@ -35,6 +36,13 @@ export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls | 
     'backup-list': async ({ repository, withSuspect = false }, { signal }) => ({
       backups: backupsIn(await inRepository(repository, signal, (restic) => restic.snapshots()), { withSuspect }),
     }),
+    'backup-read': ({ repository, snapshot }, { signal, download }) =>
+      inRepository(repository, signal, async (restic) => {
+        for await (const piece of restic.source(['dump', '--no-lock', '--', snapshot, PATHS.set])(signal))
+          await download(piece);
+        return {};
+      }),
+    'backup-clock': () => Promise.resolve({ time: rfc3339(deps.clock.now()) }),
     'backup-check': ({ repository, whole = false }, { signal }) =>
       inRepository(repository, signal, (restic) => checkRepository(restic, whole)),
     'backup-restore': (request, context) => restoreBackup(deps, request, context),

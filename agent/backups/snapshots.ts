@@ -1,6 +1,6 @@
 /** What the snapshots of our repositories look like. docs/internals/volumes.md describes it for users. Pure. */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
-import type { Base, StoredBackup } from '../../model/volume/calls/backup.js';
+import type { Base, KeptSets, SetTags, StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RepositoryName } from '../../model/volume/repository.js';
 import type { BackupRetention } from '../../proto/types.js';
 
@@ -25,7 +25,13 @@ export const UNCONFIRMED = 'unconfirmed';
 export const SUSPECT = 'suspect';
 
 /** The path in a snapshot, by its kind. */
-export const PATHS = { files: '/data', dump: '/dump', base: '/base.tar', upload: '/managers.backup' } as const;
+export const PATHS = {
+  files: '/data',
+  dump: '/dump',
+  base: '/base.tar',
+  upload: '/managers.backup',
+  set: '/set.tar',
+} as const;
 
 const isKind = (text: string): text is StoredBackup['kind'] => Object.hasOwn(PATHS, text);
 
@@ -60,10 +66,25 @@ export function backupsIn(snapshots: readonly Snapshot[], { withSuspect = false 
         generation,
         ...(suspect && { suspect }),
         ...(tagOf(snapshot, 'chain') !== '' && { base: baseOf(snapshot) }),
+        ...(tagOf(snapshot, 'set.id') !== '' && { set: setOf(snapshot) }),
       },
     ];
   });
   return backups.sort((a, b) => parseTime(a.time) - parseTime(b.time));
+}
+
+export const setTagOptions = (set: SetTags | undefined): string[] =>
+  Object.entries(set ?? {}).flatMap(([name, value]) => tagOptions({ [`set.${name}`]: value }));
+
+function setOf(snapshot: Snapshot): SetTags {
+  const names = (snapshot.tags ?? []).flatMap((tag) => /^set\.(\w+)=/.exec(tag)?.[1] ?? []);
+  return { id: '', stack: '', ...Object.fromEntries(names.map((name) => [name, tagOf(snapshot, `set.${name}`)])) };
+}
+
+/** Whether the snapshot is a volume's part of a backup set that may still exist. */
+export function isPinned(snapshot: Snapshot, kept: KeptSets | undefined): boolean {
+  const { id, stack } = setOf(snapshot);
+  return id !== '' && tagOf(snapshot, 'kind') !== 'set' && (kept?.stack !== stack || kept.ids.includes(id));
 }
 
 function baseOf(snapshot: Snapshot): Base {

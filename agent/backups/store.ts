@@ -14,7 +14,7 @@ import { isOfBackup, type BackupDeps } from './deps.js';
 import type { Source } from '../exec/exec.js';
 import type { ResticLine } from './output.js';
 import { Restic, type RunOptions } from './restic.js';
-import { PATHS, tagOptions, UNCONFIRMED } from './snapshots.js';
+import { PATHS, setTagOptions, tagOptions, UNCONFIRMED } from './snapshots.js';
 import { createRepository, diskWarnings } from './target.js';
 import { checkIsTasks, outputOf, runHook } from './task-commands.js';
 import { pastLocks } from './unlock.js';
@@ -73,7 +73,7 @@ const SHARED = { exclusive: false };
 
 async function backUp(
   restic: Restic,
-  { source, node, generation }: Request,
+  { source, node, generation, set }: Request,
   context: CallContext,
 ): Promise<ResticLine> {
   const { kind } = source;
@@ -84,6 +84,7 @@ async function backUp(
     '--host',
     UNCONFIRMED,
     ...tagOptions({ kind, node, generation, ...('base' in source && source.base) }),
+    ...setTagOptions(set),
   ];
   const onProgress = context.progress;
   if (source.kind !== 'files') {

@@ -1,9 +1,19 @@
 /** Lets a snapshot count, removes old ones, and looks for damage. */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import type { KeptSets } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import type { Restic } from './restic.js';
-import { backupsIn, chainStarts, CONFIRMED, keepOptions, SUSPECT, UNCONFIRMED, type Snapshot } from './snapshots.js';
+import {
+  backupsIn,
+  chainStarts,
+  CONFIRMED,
+  isPinned,
+  keepOptions,
+  SUSPECT,
+  UNCONFIRMED,
+  type Snapshot,
+} from './snapshots.js';
 import { pastLocks } from './unlock.js';
 
 const ALONE = { exclusive: true };
@@ -12,7 +22,7 @@ const REMOVALS_MAX = 1000;
 
 export async function confirmBackup(
   restic: Restic,
-  { snapshot, keep, suspect }: RequestOf<'backup-confirm'>,
+  { snapshot, keep, suspect, keptSets }: RequestOf<'backup-confirm'>,
 ): Promise<ResultOf<'backup-confirm'>> {
   const host = suspect ? SUSPECT : CONFIRMED;
   const rewrite = () => restic.run(['rewrite', '--new-host', host, '--', snapshot]);
@@ -26,17 +36,32 @@ export async function confirmBackup(
     const why = detail || `it has no snapshot ${snapshot}`;
     throw swarmError('RESTIC_FAILED', { command: 'rewrite', address: restic.address, detail: why });
   }
-  const failure = await removeOld(restic, snapshots, keepOptions(keep, host), backup.snapshot).catch(messageOf);
+  const failure = await removeOld(restic, snapshots, {
+    policy: keepOptions(keep, host),
+    newest: backup.snapshot,
+    keptSets,
+  }).catch(messageOf);
   return { backup, warnings: failure === '' ? [] : [`old backups were not removed: ${failure}`] };
 }
 
+interface Retention {
+  /** Options of `restic forget`. */
+  policy: string[];
+  newest: string;
+  keptSets: KeptSets | undefined;
+}
+
 /** Returns what restic has complained about, or "". */
-async function removeOld(restic: Restic, snapshots: Snapshot[], policy: string[], newest: string): Promise<string> {
+async function removeOld(
+  restic: Restic,
+  snapshots: Snapshot[],
+  { policy, newest, keptSets }: Retention,
+): Promise<string> {
   const groups =
     policy.length === 0
       ? []
       : await restic.json<{ remove: Snapshot[] | null }[]>(['forget', '--dry-run', '--no-lock', ...policy]);
-  const expired = (groups ?? []).flatMap(({ remove }) => remove ?? []);
+  const expired = (groups ?? []).flatMap(({ remove }) => remove ?? []).filter((one) => !isPinned(one, keptSets));
   const spared = chainStarts(backupsIn(snapshots), new Set(expired.map(({ id }) => id)));
   const old = expired.filter(({ id }) => !spared.includes(id));
   const unconfirmed = snapshots.filter(({ hostname }) => hostname === UNCONFIRMED);

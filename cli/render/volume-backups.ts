@@ -39,7 +39,8 @@ export function backupStates(
     const { id: name, policy, backup_status: status } = volume;
     const problems = volumeBackupProblems(volume, now, status.suspect ? volumeRef(volume, volumes, names) : name);
     if (!policy.backup && status.last_good_at === '' && problems.length === 0) return [];
-    const { target = '', schedule = '' } = policy.backup ?? {};
+    const { target = '', schedule: own = '' } = policy.backup ?? {};
+    const schedule = own || (volume.stacks.length > 0 ? 'with its stack' : '');
     return [{ name, target, schedule, status, problems, doubts: doubtKinds(volume), note: noteOn(volume) }];
   });
   const ofManagers = targets.flatMap((target): BackupState[] => {

@@ -4,6 +4,22 @@ import { row } from './row.js';
 export const backupRuns = {
   BACKUP_IMPOSSIBLE: row('cannot back up the volume {name}: {why}', 'FAILED_PRECONDITION'),
   RESTORE_IMPOSSIBLE: row('cannot restore the volume {name}: {why}', 'FAILED_PRECONDITION'),
+  STACK_BACKUP_IMPOSSIBLE: row('cannot back up the stack {stack}: {why}', 'FAILED_PRECONDITION'),
+  STACK_RESTORE_IMPOSSIBLE: row('cannot restore the stack {stack}: {why}', 'FAILED_PRECONDITION'),
+  STACK_OPERATION_FAILED: row('{why}', 'FAILED_PRECONDITION'),
+  STACK_BUSY: row(
+    'a {kind} of the stack {stack} is under way. Wait for it, or stop it with "swarm stack cancel {stack}"',
+    'FAILED_PRECONDITION',
+  ),
+  STACK_IDLE: row('no backup or restore of the stack {stack} is under way', 'FAILED_PRECONDITION'),
+  SET_AMBIGUOUS: row(
+    'several clusters have backup sets of the stack {stack}. Choose one: {choices}',
+    'FAILED_PRECONDITION',
+  ),
+  SET_SEALED: row(
+    'cannot open the backup set {id}: {why}. Give the target the key that the stack was backed up with: "swarm volume target update --recovery-key-file FILE {target}"',
+    'FAILED_PRECONDITION',
+  ),
   RESTORE_NO_MOMENT: row('cannot restore the volume {name} to {at}: its backups cover the time {spans}', 'NOT_FOUND'),
   RESTORE_INCOMPLETE: row(
     'the backups of {name} lack all that was committed after {moment}: {shortfall}. {advice}',

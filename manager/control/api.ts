@@ -52,6 +52,7 @@ import { whileAllowed, whyRefused, type Audience } from '../rules/objects/caller
 import { findContainer, findNode, listContainers, whyVolumeClosed } from '../rules/objects/containers.js';
 import { onlyRoots, shownTask } from '../rules/objects/redact.js';
 import { resolveNode } from '../rules/objects/resolve.js';
+import { BackupSetApi } from '../services/backup-sets/requests.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { resolveImage, type Registry } from '../services/images/digests.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
@@ -162,6 +163,7 @@ function handlers(options: Options): Handlers {
   const channels = new AlertChannelApi(options);
   const zones = new DnsZoneApi(options);
   const backups = new BackupApi(options);
+  const sets = new BackupSetApi(options);
   const networks = new NetworkApi(options);
   const volumes = new VolumeApi(options);
   const findings = new NodeFindings(options);
@@ -279,6 +281,12 @@ function handlers(options: Options): Handlers {
     backupVolume: ({ ref, accept }) => backups.backUp(ref, accept),
     restoreVolume: (request, { signal }) => backups.restore(request, signal),
     listBackups: (request, { signal }) => backups.list(request, signal),
+
+    backupStack: (request, call) => sets.backUp(request, call),
+    restoreStack: (request, call) => sets.restore(request, call),
+    cancelStackOperation: ({ ref }) => sets.cancel(ref),
+    listStackBackups: () => ({ stacks: sets.records() }),
+    listBackupSets: (request, { signal }) => sets.list(request, signal),
 
     listVolumes: () => ({ volumes: volumes.list() }),
     getVolume: ({ ref }) => volumes.get(ref),

@@ -31,6 +31,7 @@ const DECLARED = {
   certificate: { table: 'certificates', Table: CertificateTable },
   issuer: { table: 'issuers', Table: ObjectTable<objects.Issuer> },
   dns_zone: { table: 'dnsZones', Table: NamedTable<objects.DnsZone> },
+  stack_backup: { table: 'stackBackups', Table: ObjectTable<objects.StackBackup> },
 } as const;
 
 type Declared = typeof DECLARED;

@@ -3,6 +3,7 @@
  * has a rule, so the compiler demands a decision for a new one.
  */
 import { shellQuote } from '../../lib/shell-quote.js';
+import { makeVolumePolicy } from '../../proto/blank.js';
 import type {
   ContainerSpec,
   Mount,
@@ -14,6 +15,8 @@ import type {
 } from '../../proto/types.js';
 import { isEngineNetwork } from '../network/needs.js';
 import { secretsOfRoute, type SecretName } from '../route/secrets.js';
+import { localVolumes } from '../service/local-volumes.js';
+import { isCovered } from '../stack/backup.js';
 
 export const SHARED_KINDS = ['network', 'secret', 'config', 'volume', 'port', 'host', 'target'] as const;
 
@@ -149,6 +152,16 @@ const SERVICE: Rules<ServiceSpec> = {
   canary: harmless,
   keep_logs_off: harmless,
 
+  // Its sets stop and read each volume that they cover, and may delete its backups.
+  stack_backup: (policy, spec) =>
+    policy
+      ? [
+          { kind: 'target', name: policy.target },
+          ...localVolumes(spec.task_template)
+            .filter((source) => isCovered(spec, source))
+            .flatMap((source) => ofPolicy(makeVolumePolicy({ source }), spec.name)),
+        ]
+      : [],
   task_template: (template, spec) => findings(TASK, template, spec),
   // Only new routes must keep off the hosts of others, so the store decides on these.
   routes: (all) => all.flatMap(secretsOfRoute).map(ofSecret),

@@ -108,6 +108,12 @@ export const CLUSTER_CALLS = {
   restoreVolume: 'admin',
   listBackups: 'view',
 
+  backupStack: 'admin',
+  restoreStack: 'admin',
+  cancelStackOperation: 'admin',
+  listStackBackups: 'view',
+  listBackupSets: 'view',
+
   listVolumes: 'view',
   getVolume: 'view',
   measureVolumes: 'view',

@@ -128,6 +128,18 @@ export const FEATURES: readonly Feature[] = [
   { name: '--allow-partial', level: 13, indicators: ['BackupChoice.allow_partial'] },
   { name: 'the record of unapproved hosts', level: 13, indicators: ['Service.unapproved_hosts'] },
   { name: 'the purposes of volumes', level: 13, indicators: ['Volume.purposes'] },
+  {
+    name: 'backups of whole stacks',
+    level: 13,
+    indicators: [
+      ...['ServiceSpec.stack_backup', 'Change.stack_backup', 'Volume.stacks', 'VolumeOperation.stack'],
+      ...[
+        'BackupTarget.recovery_keys',
+        'CreateBackupTargetRequest.recovery_key',
+        'UpdateBackupTargetRequest.recovery_key',
+      ],
+    ],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -184,3 +196,5 @@ export const VERIFIED_LEVEL = 13;
 export const UNAPPROVED_HOSTS_LEVEL = 13;
 /** From this level on, the record of a volume says which programs have mounted it where. */
 export const PURPOSES_LEVEL = 13;
+/** From this level on, a node keeps the backups that a stack's backup set names. */
+export const BACKUP_SETS_LEVEL = 13;

@@ -76,6 +76,7 @@ const OWN_OF_SERVICE = [
   'autoscale',
   'sticky',
   'keep_logs_off',
+  'stack_backup',
   'canary',
   'routes',
 ] as const;

@@ -32,7 +32,8 @@ export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.i
   if (!in_use) return [];
   const isDue = has_data && operation?.kind !== 'backup';
   const problems = policy.backup ? problemsOf(status, isDue ? policy.backup.schedule : '', now) : [];
-  if (policy.backup && status.suspect) {
+  // The stack reports a suspect set.
+  if (policy.backup && status.suspect && !volume.history.findLast(({ suspect }) => suspect)?.stack) {
     const text = `the last backup is suspect: ${suspectSizes(status)}`;
     problems.push({ kind: 'suspect', text, advice: suspectAdvice(status, ref) });
   }
@@ -82,7 +83,7 @@ function chainProblems(archive: ArchiveStatus, ref: string): BackupProblem[] {
 export const managersBackupProblems = ({ spec, managers_status }: BackupTarget, now: Millis): BackupProblem[] =>
   spec.managers_schedule === '' ? [] : problemsOf(managers_status, spec.managers_schedule, now);
 
-function problemsOf(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
+export function problemsOf(status: BackupStatus, schedule: string, now: Millis): BackupProblem[] {
   const problems: BackupProblem[] = [];
   const since = status.suspect?.began_at ?? (status.last_good_at || status.last_turn);
   const due = schedule === '' || since === '' ? Infinity : nextTime(schedule, parseTime(since));

@@ -31,16 +31,16 @@ export function operationEnding(ref: string, operation: VolumeOperation): string
   return `the ${kind} of ${ref} has ${state === 'failed' ? 'failed' : 'not finished'}: ${operationResult(operation)}`;
 }
 
-function amountOf({ bytes, total_bytes: total }: VolumeProgress): string {
+export function amountOf({ bytes, total_bytes: total }: VolumeProgress): string {
   if (total > 0) return `${bytesSize(Math.min(bytes, total))} of ${bytesSize(total)}`;
   return bytes > 0 ? bytesSize(bytes) : '';
 }
 
-function tenthsOf({ bytes, total_bytes: total }: VolumeProgress): string {
+export function tenthsOf({ bytes, total_bytes: total }: VolumeProgress): string {
   return total > 0 ? `${10 * Math.floor((10 * Math.min(bytes, total)) / total)}% of ${bytesSize(total)}` : '';
 }
 
-function duration(nanos: Nanos): string {
+export function duration(nanos: Nanos): string {
   const seconds = nanosToMillis(nanos) / 1000;
   if (seconds >= 120) return `${Math.round(seconds / 60)} minutes`;
   return `${seconds >= 10 ? Math.round(seconds) : Number(seconds.toFixed(1))} s`;

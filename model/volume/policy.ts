@@ -21,13 +21,16 @@ export function mountedOnly(policies: readonly VolumePolicy[], task: TaskSpec): 
 
 /** Whether the policies differ, and nothing else does. Such a change concerns no task. */
 export const differsInPolicies = (before: ServiceSpec, after: ServiceSpec): boolean =>
-  !sameMessage(before.volumes, after.volumes) && sameMessage({ ...before, volumes: after.volumes }, after);
+  !sameMessage(policiesOf(before), policiesOf(after)) && sameMessage({ ...before, ...policiesOf(after) }, after);
 
-/** Returns an earlier specification with the present policies of the volumes that both mount. */
+const policiesOf = ({ volumes, stack_backup }: ServiceSpec) => ({ volumes, stack_backup });
+
+/** Returns an earlier specification with the present policies of its stack, and of the volumes that both mount. */
 export function withPoliciesOf(present: ServiceSpec, earlier: ServiceSpec): ServiceSpec {
   const mounted = namedVolumes(present.task_template);
   const own = earlier.volumes.filter(({ source }) => !mounted.includes(source));
-  return { ...earlier, volumes: [...mountedOnly(present.volumes, earlier.task_template), ...own] };
+  const volumes = [...mountedOnly(present.volumes, earlier.task_template), ...own];
+  return { ...earlier, volumes, stack_backup: present.stack_backup };
 }
 
 /** Returns the first task of a service, which need not exist yet, as far as the names of its volumes depend on it. */
@@ -38,6 +41,10 @@ export const firstTaskOf = ({ name, labels, task_template }: ServiceSpec, id = n
   slot: 1,
   spec: task_template,
 });
+
+/** The same for each of its slots. */
+export const slotsOf = (spec: ServiceSpec): Mounter[] =>
+  Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => ({ ...firstTaskOf(spec), slot: at + 1 }));
 
 export const UNTRACKED = {
   driver: 'it has a driver or driver options, so its data is not in the folder of an engine',

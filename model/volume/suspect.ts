@@ -23,6 +23,10 @@ export function isSuspect(backup: Size, good: readonly Size[], emptyAccepted: bo
   return last !== undefined && backup.bytes < last.bytes * limits.backup_suspect_share;
 }
 
+/** A set has all volumes of its stack, and many stay empty for good. */
+export const isSuspectInSet = (backup: Size, good: readonly Size[]): boolean =>
+  (backup.kind === 'dump' || good.some(({ kind }) => kind === backup.kind)) && isSuspect(backup, good, true);
+
 /** Returns why the last backup is suspect. */
 export function suspectSizes({ suspect, last_good_at, last_bytes }: BackupStatus): string {
   const bytes = suspect?.bytes ?? 0;

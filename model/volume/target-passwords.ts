@@ -6,6 +6,7 @@
  * one password serves either the managers or the workers, and all rules are about the targets that have the same one.
  */
 import type { BackupTarget, BackupTargetSpec, Node, Service, Volume } from '../../proto/types.js';
+import { usesTarget } from '../stack/backup.js';
 import { parseAddress, targetAddressOf } from './repository.js';
 
 export interface PasswordView {
@@ -35,7 +36,7 @@ const groupOf = ({ backupTargets }: PasswordView, target: BackupTarget): BackupT
 ];
 
 export const hasServices = ({ services }: PasswordView, { spec: { name } }: BackupTarget): boolean =>
-  [...services.values()].some(({ spec }) => spec.volumes.some(({ backup }) => backup?.target === name));
+  [...services.values()].some(({ spec }) => usesTarget(spec, name));
 
 const volumesOf = (view: PasswordView, target: BackupTarget): Volume[] =>
   [...view.volumes.values()].filter(

@@ -182,6 +182,7 @@ export const service = message<ServiceSpec>({
   canary: at('deploy.x-canary', canary),
   sticky: at('deploy.x-sticky'),
   keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? said('false') : [])),
+  stack_backup: at('x-backup'),
   routes: at('deploy.x-route', named(routeKey, route)),
   volumes: at(
     'volumes',

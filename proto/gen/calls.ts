@@ -84,6 +84,11 @@ export interface ControlCalls {
   BackupVolume: { request: import("./swarm/v1/BackupVolumeRequest.js").BackupVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
   RestoreVolume: { request: import("./swarm/v1/RestoreVolumeRequest.js").RestoreVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
   ListBackups: { request: import("./swarm/v1/ListBackupsRequest.js").ListBackupsRequest; answer: import("./swarm/v1/ListBackupsResponse.js").ListBackupsResponse; answerName: "ListBackupsResponse"; isStream: false };
+  BackupStack: { request: import("./swarm/v1/BackupStackRequest.js").BackupStackRequest; answer: import("./swarm/v1/StackBackup.js").StackBackup; answerName: "StackBackup"; isStream: false };
+  RestoreStack: { request: import("./swarm/v1/RestoreStackRequest.js").RestoreStackRequest; answer: import("./swarm/v1/RestoreStackResponse.js").RestoreStackResponse; answerName: "RestoreStackResponse"; isStream: false };
+  CancelStackOperation: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/StackBackup.js").StackBackup; answerName: "StackBackup"; isStream: false };
+  ListStackBackups: { request: import("./swarm/v1/ListStackBackupsRequest.js").ListStackBackupsRequest; answer: import("./swarm/v1/ListStackBackupsResponse.js").ListStackBackupsResponse; answerName: "ListStackBackupsResponse"; isStream: false };
+  ListBackupSets: { request: import("./swarm/v1/ListBackupSetsRequest.js").ListBackupSetsRequest; answer: import("./swarm/v1/ListBackupSetsResponse.js").ListBackupSetsResponse; answerName: "ListBackupSetsResponse"; isStream: false };
   ListVolumes: { request: import("./swarm/v1/ListVolumesRequest.js").ListVolumesRequest; answer: import("./swarm/v1/ListVolumesResponse.js").ListVolumesResponse; answerName: "ListVolumesResponse"; isStream: false };
   GetVolume: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
   MeasureVolumes: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/MeasureVolumesResponse.js").MeasureVolumesResponse; answerName: "MeasureVolumesResponse"; isStream: false };

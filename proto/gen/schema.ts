@@ -82,6 +82,10 @@ export const schema: object = {
         "keep_logs_off": {
          "type": "bool",
          "id": 19
+        },
+        "stack_backup": {
+         "type": "StackBackupPolicy",
+         "id": 20
         }
        }
       },
@@ -2702,6 +2706,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 24
+        },
+        "stacks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 25
         }
        },
        "nested": {
@@ -2828,6 +2837,39 @@ export const schema: object = {
           "live": 3,
           "postgres": 4
          }
+        }
+       }
+      },
+      "StackBackupPolicy": {
+       "fields": {
+        "target": {
+         "type": "string",
+         "id": 1
+        },
+        "schedule": {
+         "type": "string",
+         "id": 2
+        },
+        "keep": {
+         "type": "BackupRetention",
+         "id": 3
+        },
+        "max_pause": {
+         "type": "int64",
+         "id": 4
+        },
+        "timeout": {
+         "type": "int64",
+         "id": 5
+        },
+        "test_schedule": {
+         "type": "string",
+         "id": 6
+        },
+        "excluded": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 7
         }
        }
       },
@@ -2996,6 +3038,18 @@ export const schema: object = {
         "suspect": {
          "type": "bool",
          "id": 17
+        },
+        "stack": {
+         "type": "string",
+         "id": 18
+        },
+        "moment": {
+         "type": "string",
+         "id": 19
+        },
+        "bytes": {
+         "type": "uint64",
+         "id": 20
         }
        },
        "nested": {
@@ -3288,6 +3342,11 @@ export const schema: object = {
         "password_known_to": {
          "type": "KnownTo",
          "id": 7
+        },
+        "recovery_keys": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 8
         }
        },
        "nested": {
@@ -5324,6 +5383,14 @@ export const schema: object = {
           "forces": {
            "type": "bool",
            "id": 8
+          },
+          "run_skipped": {
+           "type": "bool",
+           "id": 9
+          },
+          "stopped": {
+           "type": "bool",
+           "id": 10
           }
          }
         },
@@ -6820,6 +6887,10 @@ export const schema: object = {
         "node": {
          "type": "string",
          "id": 2
+        },
+        "recovery_key": {
+         "type": "string",
+         "id": 3
         }
        }
       },
@@ -6840,6 +6911,10 @@ export const schema: object = {
         "node": {
          "type": "string",
          "id": 4
+        },
+        "recovery_key": {
+         "type": "string",
+         "id": 5
         }
        }
       },
@@ -7363,6 +7438,26 @@ export const schema: object = {
         "ListBackups": {
          "requestType": "ListBackupsRequest",
          "responseType": "ListBackupsResponse"
+        },
+        "BackupStack": {
+         "requestType": "BackupStackRequest",
+         "responseType": "StackBackup"
+        },
+        "RestoreStack": {
+         "requestType": "RestoreStackRequest",
+         "responseType": "RestoreStackResponse"
+        },
+        "CancelStackOperation": {
+         "requestType": "GetRequest",
+         "responseType": "StackBackup"
+        },
+        "ListStackBackups": {
+         "requestType": "ListStackBackupsRequest",
+         "responseType": "ListStackBackupsResponse"
+        },
+        "ListBackupSets": {
+         "requestType": "ListBackupSetsRequest",
+         "responseType": "ListBackupSetsResponse"
         },
         "ListVolumes": {
          "requestType": "ListVolumesRequest",
@@ -10658,6 +10753,441 @@ export const schema: object = {
         }
        }
       },
+      "StackBackup": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "version": {
+         "type": "Version",
+         "id": 2
+        },
+        "created_at": {
+         "type": "string",
+         "id": 3
+        },
+        "updated_at": {
+         "type": "string",
+         "id": 4
+        },
+        "status": {
+         "type": "BackupStatus",
+         "id": 5
+        },
+        "operation": {
+         "type": "StackOperation",
+         "id": 6
+        },
+        "history": {
+         "rule": "repeated",
+         "type": "StackOperation",
+         "id": 7
+        },
+        "ancestors": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 8
+        }
+       }
+      },
+      "StackOperation": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "kind": {
+         "type": "Kind",
+         "id": 2
+        },
+        "state": {
+         "type": "VolumeOperation.State",
+         "id": 3
+        },
+        "phase": {
+         "type": "Phase",
+         "id": 4
+        },
+        "requested_at": {
+         "type": "string",
+         "id": 5
+        },
+        "ended_at": {
+         "type": "string",
+         "id": 6
+        },
+        "automatic": {
+         "type": "bool",
+         "id": 7
+        },
+        "author": {
+         "type": "string",
+         "id": 8
+        },
+        "message": {
+         "type": "string",
+         "id": 9
+        },
+        "progress": {
+         "type": "VolumeProgress",
+         "id": 10
+        },
+        "paused": {
+         "type": "int64",
+         "id": 11
+        },
+        "accept": {
+         "type": "bool",
+         "id": 12
+        },
+        "suspect": {
+         "type": "bool",
+         "id": 13
+        },
+        "set": {
+         "type": "BackupSet",
+         "id": 14
+        },
+        "allow_egress": {
+         "type": "bool",
+         "id": 15
+        },
+        "drop_constraints": {
+         "type": "bool",
+         "id": 21
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 16
+        },
+        "volumes": {
+         "rule": "repeated",
+         "type": "SetVolume",
+         "id": 17
+        },
+        "services": {
+         "rule": "repeated",
+         "type": "Service",
+         "id": 18
+        },
+        "kept_sets": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 19
+        },
+        "cancelled": {
+         "type": "bool",
+         "id": 20
+        }
+       },
+       "nested": {
+        "Kind": {
+         "values": {
+          "backup": 0,
+          "restore": 1,
+          "test": 2
+         }
+        },
+        "Phase": {
+         "values": {
+          "preparing": 0,
+          "copying": 1,
+          "storing": 2,
+          "replacing": 3,
+          "starting": 4,
+          "removing": 5
+         }
+        }
+       }
+      },
+      "BackupSet": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "stack": {
+         "type": "string",
+         "id": 2
+        },
+        "target": {
+         "type": "string",
+         "id": 3
+        },
+        "cluster_id": {
+         "type": "string",
+         "id": 4
+        },
+        "snapshot": {
+         "type": "string",
+         "id": 5
+        },
+        "time": {
+         "type": "string",
+         "id": 6
+        },
+        "revision": {
+         "type": "uint64",
+         "id": 7
+        },
+        "release": {
+         "type": "string",
+         "id": 8
+        },
+        "bytes": {
+         "type": "uint64",
+         "id": 9
+        },
+        "suspect": {
+         "type": "bool",
+         "id": 10
+        },
+        "ancestors": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 11
+        }
+       }
+      },
+      "SetManifest": {
+       "fields": {
+        "feature_level": {
+         "type": "uint32",
+         "id": 1
+        },
+        "set": {
+         "type": "BackupSet",
+         "id": 2
+        },
+        "services": {
+         "rule": "repeated",
+         "type": "Service",
+         "id": 3
+        },
+        "networks": {
+         "rule": "repeated",
+         "type": "Network",
+         "id": 4
+        },
+        "secrets": {
+         "rule": "repeated",
+         "type": "Secret",
+         "id": 5
+        },
+        "configs": {
+         "rule": "repeated",
+         "type": "Config",
+         "id": 6
+        },
+        "volumes": {
+         "rule": "repeated",
+         "type": "SetVolume",
+         "id": 7
+        },
+        "images": {
+         "rule": "repeated",
+         "type": "SetImage",
+         "id": 8
+        }
+       }
+      },
+      "SetVolume": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "name": {
+         "type": "string",
+         "id": 2
+        },
+        "services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "policy": {
+         "type": "VolumePolicy",
+         "id": 4
+        },
+        "node": {
+         "type": "string",
+         "id": 5
+        },
+        "backup": {
+         "type": "BackupChoice",
+         "id": 6
+        },
+        "bytes": {
+         "type": "uint64",
+         "id": 7
+        }
+       }
+      },
+      "SetImage": {
+       "fields": {
+        "name": {
+         "type": "string",
+         "id": 1
+        },
+        "config": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "BackupStackRequest": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "accept": {
+         "type": "bool",
+         "id": 2
+        }
+       }
+      },
+      "ListStackBackupsRequest": {
+       "fields": {}
+      },
+      "ListStackBackupsResponse": {
+       "fields": {
+        "stacks": {
+         "rule": "repeated",
+         "type": "StackBackup",
+         "id": 1
+        }
+       }
+      },
+      "ListBackupSetsRequest": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "target": {
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "ListBackupSetsResponse": {
+       "fields": {
+        "sets": {
+         "rule": "repeated",
+         "type": "BackupSet",
+         "id": 1
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        }
+       }
+      },
+      "RestoreStackRequest": {
+       "fields": {
+        "stack": {
+         "type": "string",
+         "id": 1
+        },
+        "target": {
+         "type": "string",
+         "id": 2
+        },
+        "cluster_id": {
+         "type": "string",
+         "id": 3
+        },
+        "set": {
+         "type": "string",
+         "id": 4
+        },
+        "at": {
+         "type": "string",
+         "id": 5
+        },
+        "copy_name": {
+         "type": "string",
+         "id": 6
+        },
+        "allow_egress": {
+         "type": "bool",
+         "id": 7
+        },
+        "test": {
+         "type": "bool",
+         "id": 8
+        },
+        "replace": {
+         "type": "bool",
+         "id": 9
+        },
+        "dry_run": {
+         "type": "bool",
+         "id": 10
+        },
+        "drop_constraints": {
+         "type": "bool",
+         "id": 11
+        }
+       }
+      },
+      "RestoreStackResponse": {
+       "fields": {
+        "set": {
+         "type": "BackupSet",
+         "id": 1
+        },
+        "stack": {
+         "type": "string",
+         "id": 2
+        },
+        "steps": {
+         "rule": "repeated",
+         "type": "Step",
+         "id": 3
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        },
+        "replaces": {
+         "type": "bool",
+         "id": 5
+        },
+        "operation_id": {
+         "type": "string",
+         "id": 6
+        }
+       },
+       "nested": {
+        "Step": {
+         "fields": {
+          "kind": {
+           "type": "string",
+           "id": 1
+          },
+          "name": {
+           "type": "string",
+           "id": 2
+          },
+          "action": {
+           "type": "string",
+           "id": 3
+          },
+          "detail": {
+           "type": "string",
+           "id": 4
+          }
+         }
+        }
+       }
+      },
       "Relay": {
        "methods": {
         "Connect": {
@@ -11868,7 +12398,8 @@ export const schema: object = {
           "grant",
           "certificate",
           "issuer",
-          "dns_zone"
+          "dns_zone",
+          "stack_backup"
          ]
         }
        },
@@ -11960,6 +12491,10 @@ export const schema: object = {
         "dns_zone": {
          "type": "DnsZone",
          "id": 22
+        },
+        "stack_backup": {
+         "type": "StackBackup",
+         "id": 23
         }
        },
        "nested": {
@@ -12090,6 +12625,11 @@ export const schema: object = {
          "rule": "repeated",
          "type": "DnsZone",
          "id": 20
+        },
+        "stack_backups": {
+         "rule": "repeated",
+         "type": "StackBackup",
+         "id": 21
         }
        }
       }

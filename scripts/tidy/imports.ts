@@ -46,6 +46,7 @@ const MANAGER_LAYERS: Record<string, readonly string[]> = {
     'runs',
     'cleanup',
     'requests',
+    'backup-sets',
   ],
   metrics: [],
   control: [],

@@ -7,6 +7,7 @@ import {
   credentialsOf,
   environmentFor,
   printWarnings,
+  recoveryKeyOf,
   settingsOf,
   THROUGH_NODE,
   type TargetOptions,
@@ -21,9 +22,11 @@ export const addCommand: AddCommand = (command, app) => {
       `
 A node tests the target before it is stored. Secrets without a flag come from RESTIC_PASSWORD_FILE, RESTIC_PASSWORD,
 AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without a password, the command asks for one.
+Backups of whole stacks need a recovery key as well.
 
 Examples:
-  swarm volume target create --password-file vault.password vault s3:https://s3.example.com/backups
+  swarm volume target create --password-file vault.password --recovery-key-file recovery.key \\
+    vault s3:https://s3.example.com/backups
   ssh-keyscan nas.example.com > known_hosts
   swarm volume target create --ssh-key-file id_ed25519 --known-hosts-file known_hosts \\
     nas sftp:backup@nas.example.com:/srv/backups`,
@@ -35,11 +38,13 @@ Examples:
         const settings = settingsOf(io, options);
         const credentials = await credentialsOf(io, options, environmentFor(io, address));
         credentials.password ||= await askPassword(io);
-        const request = { spec: { ...settings, name, address, credentials }, node: options.node ?? '' };
+        const recovery_key = await recoveryKeyOf(app, options);
+        const request = { spec: { ...settings, name, address, credentials }, node: options.node ?? '', recovery_key };
         const shownBy = 'swarm volume target ls';
         printWarnings(io, await app.cluster.createBackupTarget(request, { ...THROUGH_NODE, shownBy }));
         io.out(`${name}\n`);
-        io.err('Keep the address and the password outside this swarm. Without them, nobody can read the backups.\n');
+        const needed = recovery_key === '' ? ' and the password' : ', the password and the recovery key';
+        io.err(`Keep the address${needed} outside this swarm. Without them, nobody can read the backups.\n`);
       }),
     );
 };

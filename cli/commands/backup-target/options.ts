@@ -2,14 +2,17 @@
 import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
+import { checkLevel } from '../../../model/route/available.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
 import type { BackupCredentials } from '../../../proto/gen/swarm/v1/BackupCredentials.js';
 import type { BackupTargetResponse } from '../../../proto/gen/swarm/v1/BackupTargetResponse.js';
 import type { BackupRetention, BackupTargetSpec } from '../../../proto/types.js';
-import type { Io } from '../../app.js';
+import type { App, Io } from '../../app.js';
 
 export interface TargetOptions {
   passwordFile?: string;
+  recoveryKeyFile?: string;
   accessKeyIdFile?: string;
   secretAccessKeyFile?: string;
   sshKeyFile?: string;
@@ -31,6 +34,10 @@ export const addNodeOption = (command: Command): Command =>
 export const addTargetOptions = (command: Command): Command =>
   addNodeOption(command)
     .option('--password-file <file>', 'File with the password that encrypts the backups, or - for stdin')
+    .option(
+      '--recovery-key-file <file>',
+      'File with a second password, which seals the secrets of stacks. No worker gets it',
+    )
     .option('--access-key-id-file <file>', 'S3: file with the id of the access key')
     .option('--secret-access-key-file <file>', 'S3: file with the secret access key')
     .option('--region <string>', 'S3: the region, if the server needs it')
@@ -74,15 +81,14 @@ function parseKeep(text: string): BackupRetention | null {
 export async function credentialsOf(io: Io, options: TargetOptions, env: Io['env']): Promise<BackupCredentials> {
   const { accessKeyIdFile, secretAccessKeyFile, sshKeyFile } = options;
   const passwordFile = options.passwordFile ?? (env['RESTIC_PASSWORD_FILE'] || undefined);
-  if ([passwordFile, accessKeyIdFile, secretAccessKeyFile, sshKeyFile].filter((file) => file === '-').length > 1)
+  if (
+    [passwordFile, accessKeyIdFile, secretAccessKeyFile, sshKeyFile, options.recoveryKeyFile].filter(
+      (file) => file === '-',
+    ).length > 1
+  )
     throw usage('only one secret can come from stdin');
-  // restic drops the white space around the password in a file too.
-  const read = async (file: string | undefined, variable = ''): Promise<string> => {
-    if (file === undefined) return env[variable] ?? '';
-    const secret = (file === '-' ? await io.readStdin() : io.readFile(file)).trim();
-    if (secret === '') throw usage(`${file === '-' ? 'stdin' : file} is empty`);
-    return secret;
-  };
+  const read = async (file: string | undefined, variable = ''): Promise<string> =>
+    file === undefined ? (env[variable] ?? '') : readSecret(io, file);
   const sshKey = await read(sshKeyFile);
   return {
     password: await read(passwordFile, 'RESTIC_PASSWORD'),
@@ -90,6 +96,21 @@ export async function credentialsOf(io: Io, options: TargetOptions, env: Io['env
     secret_access_key: (await read(secretAccessKeyFile, 'AWS_SECRET_ACCESS_KEY')).trim(),
     ssh_key: sshKey && `${sshKey.replaceAll('\r\n', '\n')}\n`,
   };
+}
+
+/** restic drops the white space around the password in a file too. */
+async function readSecret(io: Io, file: string): Promise<string> {
+  const secret = (file === '-' ? await io.readStdin() : io.readFile(file)).trim();
+  if (secret === '') throw usage(`${file === '-' ? 'stdin' : file} is empty`);
+  return secret;
+}
+
+/** Returns "" without the flag. */
+export async function recoveryKeyOf({ io, cluster }: App, { recoveryKeyFile: file }: TargetOptions): Promise<string> {
+  if (file === undefined) return '';
+  // An older manager would ignore it.
+  checkLevel(await cluster.getCluster({}), { name: '--recovery-key-file', level: BACKUP_SETS_LEVEL });
+  return readSecret(io, file);
 }
 
 /** Returns the variables that concern a target at this address. Keys for Amazon may be there for another purpose. */

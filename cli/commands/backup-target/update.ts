@@ -5,6 +5,7 @@ import {
   credentialsOf,
   environmentFor,
   printWarnings,
+  recoveryKeyOf,
   settingsOf,
   THROUGH_NODE,
   type TargetOptions,
@@ -24,7 +25,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       `
 New credentials are stored only if they work. A new password must already open the repositories: add it to each of
-them with "restic key add".`,
+them with "restic key add". A new recovery key seals the next backup sets, and this swarm still opens earlier ones.`,
     )
     .action(
       app.action<Options>(async ([ref = ''], options) => {
@@ -33,7 +34,8 @@ them with "restic key add".`,
         const address = options.address === undefined ? old.address : parseAddress(options.address).text;
         const credentials = await credentialsOf(io, options, options.fromEnv ? environmentFor(io, address) : {});
         const spec = { ...old, ...settingsOf(io, options), address, credentials };
-        const request = { ref: id, version: version.index, spec, node: options.node ?? '' };
+        const recovery_key = await recoveryKeyOf(app, options);
+        const request = { ref: id, version: version.index, spec, node: options.node ?? '', recovery_key };
         const shownBy = `swarm volume target inspect ${old.name}`;
         printWarnings(io, await cluster.updateBackupTarget(request, { ...THROUGH_NODE, shownBy }));
         io.out(`${ref}\n`);

@@ -47,7 +47,7 @@ export async function guarded(
   }
   const limited = limitedTo(holder, store);
   const hideAddresses = (error: unknown): never => {
-    if (name === 'listBackups' && error instanceof Error)
+    if ((name === 'listBackups' || name === 'listBackupSets') && error instanceof Error)
       error.message = withoutAddresses(error.message, store.view.backupTargets.values());
     throw error;
   };

@@ -89,57 +89,61 @@ const asStored = (view: StoreView, input: Parameters<typeof readSpec>[0]) => wit
  * The checks of requests. Even a call that writes nothing may tell something, such as whether a secret has the data
  * that the caller has guessed. So may a refusal: that of a route says what is wrong with its certificate.
  */
-export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackups']: Check<Name> } = {
-  createService: ({ spec }, own, view) => own.checkService(asStored(view, spec)),
-  updateService: ({ ref, spec, rollback }, own, view) => {
-    own.checkOwn('service', resolveService(view, ref).spec);
-    if (!rollback) own.checkService(asStored(view, spec));
-  },
-  removeService: byItsWrites,
-  promote: byItsWrites,
-  setStopped: ({ refs }, own, view) => refs.forEach((ref) => own.checkOwn('service', resolveService(view, ref).spec)),
-  prepareRun: ({ ref }, own, view) => own.checkOwn('service', resolveOrigin(view, ref).service.spec),
-  followRun: ofOwnRun,
-  endRun: ofOwnRun,
-  deployStack: ({ stack, services }, own, view) => {
-    own.checkStack(stack);
-    for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));
-  },
-  commitFilesets: ({ stack }, own) => own.checkStack(stack),
-  uploadFileset: ({ fileset }, own) => own.checkStack(fileset?.stack ?? ''),
-  previewFileset: ({ fileset, volume }, own) => {
-    own.checkStack(fileset?.stack ?? '');
-    if (volume !== '') own.checkVolume(volume);
-  },
-  findProjectVolumes: ({ names }, own) => names.forEach((name) => own.checkVolume(name)),
+export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackups' | 'listBackupSets']: Check<Name> } =
+  {
+    createService: ({ spec }, own, view) => own.checkService(asStored(view, spec)),
+    updateService: ({ ref, spec, rollback }, own, view) => {
+      own.checkOwn('service', resolveService(view, ref).spec);
+      if (!rollback) own.checkService(asStored(view, spec));
+    },
+    removeService: byItsWrites,
+    promote: byItsWrites,
+    setStopped: ({ refs }, own, view) => refs.forEach((ref) => own.checkOwn('service', resolveService(view, ref).spec)),
+    prepareRun: ({ ref }, own, view) => own.checkOwn('service', resolveOrigin(view, ref).service.spec),
+    followRun: ofOwnRun,
+    endRun: ofOwnRun,
+    deployStack: ({ stack, services }, own, view) => {
+      own.checkStack(stack);
+      for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));
+    },
+    commitFilesets: ({ stack }, own) => own.checkStack(stack),
+    uploadFileset: ({ fileset }, own) => own.checkStack(fileset?.stack ?? ''),
+    previewFileset: ({ fileset, volume }, own) => {
+      own.checkStack(fileset?.stack ?? '');
+      if (volume !== '') own.checkVolume(volume);
+    },
+    findProjectVolumes: ({ names }, own) => names.forEach((name) => own.checkVolume(name)),
 
-  // A deploy begins with a preview, so it is refused before its first step.
-  preview: ({ specs, networks, remove_services }, own, view) => {
-    const services = specs.map(makeServiceSpec).map((spec) => ofService(spec.name, () => withAllRoutes(spec)));
-    for (const spec of services) own.checkService(spec);
-    for (const spec of networks) own.checkNetwork(makeNetwork({ spec }).spec);
-    for (const name of remove_services) own.checkOwn('service', resolveService(view, name).spec);
-    for (const spec of services) own.checkUntouchedByAdmin(spec);
-  },
-  // It uses the logins of these services.
-  resolveImage: ({ services }, own, view) =>
-    services.flatMap((name) => view.services.byName(name) ?? []).forEach(({ spec }) => own.checkOwn('service', spec)),
+    // A deploy begins with a preview, so it is refused before its first step.
+    preview: ({ specs, networks, remove_services }, own, view) => {
+      const services = specs.map(makeServiceSpec).map((spec) => ofService(spec.name, () => withAllRoutes(spec)));
+      for (const spec of services) own.checkService(spec);
+      for (const spec of networks) own.checkNetwork(makeNetwork({ spec }).spec);
+      for (const name of remove_services) own.checkOwn('service', resolveService(view, name).spec);
+      for (const spec of services) own.checkUntouchedByAdmin(spec);
+    },
+    // It uses the logins of these services.
+    resolveImage: ({ services }, own, view) =>
+      services.flatMap((name) => view.services.byName(name) ?? []).forEach(({ spec }) => own.checkOwn('service', spec)),
 
-  createSecret: byItsWrites,
-  updateSecret: ({ ref }, own, view) => own.checkOwn('secret', resolveSecret(view, ref).spec),
-  removeSecret: byItsWrites,
-  matchSecret: ({ ref }, own, view) => own.checkOwn('secret', resolveSecret(view, ref).spec),
+    createSecret: byItsWrites,
+    updateSecret: ({ ref }, own, view) => own.checkOwn('secret', resolveSecret(view, ref).spec),
+    removeSecret: byItsWrites,
+    matchSecret: ({ ref }, own, view) => own.checkOwn('secret', resolveSecret(view, ref).spec),
 
-  createConfig: byItsWrites,
-  updateConfig: ({ ref }, own, view) => own.checkOwn('config', resolveConfig(view, ref).spec),
-  removeConfig: byItsWrites,
+    createConfig: byItsWrites,
+    updateConfig: ({ ref }, own, view) => own.checkOwn('config', resolveConfig(view, ref).spec),
+    removeConfig: byItsWrites,
 
-  createNetwork: byItsWrites,
-  removeNetwork: byItsWrites,
-  setMaintenance: byItsWrites,
-  findImageVolumes: () => undefined, // it names no node, and a task of the image would show as much
-  findListeners: () => undefined, // it only names the programs that a published port would displace
-  listBackups: ({ ref }, own) => {
-    if (ref === MANAGERS || ref === '') own.refuse('a list of other backups than those of one volume');
-  },
-};
+    createNetwork: byItsWrites,
+    removeNetwork: byItsWrites,
+    setMaintenance: byItsWrites,
+    findImageVolumes: () => undefined, // it names no node, and a task of the image would show as much
+    findListeners: () => undefined, // it only names the programs that a published port would displace
+    listBackups: ({ ref }, own) => {
+      if (ref === MANAGERS || ref === '') own.refuse('a list of other backups than those of one volume');
+    },
+    listBackupSets: ({ stack }, own) => {
+      if (stack === '') own.refuse('a list of other backup sets than those of one stack');
+    },
+  };

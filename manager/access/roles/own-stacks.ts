@@ -14,6 +14,7 @@ import { lastGood } from '../../../model/revision/service-history.js';
 import { hostsOverlap, isWildcard, routeKey, wildcardOf } from '../../../model/route/hosts.js';
 import { secretBase } from '../../../model/route/service-routes.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import { usesTarget } from '../../../model/stack/backup.js';
 import { BASE_LABEL, isVersionOf } from '../../../model/stack/payload-versions.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
@@ -313,7 +314,7 @@ interface Owner {
  */
 function hasTarget(view: StoreView, owner: Owner, target: string): boolean {
   const isTo = ({ backup }: VolumePolicy): boolean => backup?.target === target;
-  const uses = (spec: ServiceSpec | null): boolean => spec?.volumes.some(isTo) ?? false;
+  const uses = (spec: ServiceSpec | null): boolean => spec !== null && usesTarget(spec, target);
   const { services, serviceRevisions, stackRevisions, volumes } = view;
   return (
     [...services.values()].some(

@@ -103,6 +103,8 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   listSilences: asItIs,
 
   listBackups: aboutBackups,
+  listBackupSets: aboutBackups,
+  listStackBackups: aboutBackups,
   listVolumes: ({ volumes }, own, view) => aboutBackups({ volumes: volumes.map(hiddenVolume) }, own, view),
   getVolume: (volume, own, view) => aboutBackups(hiddenVolume(volume), own, view),
   measureVolumes: asItIs,

@@ -1,6 +1,6 @@
 /** Whether a volume can be backed up now, and how. Pure. */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { stoppedNote } from '../../../model/service/stopped.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../../model/volume/calls/backup.js';
@@ -21,10 +21,10 @@ export interface BackupPlan {
   pass: { source: BackupSource; before?: ContainerCommand; after?: ContainerCommand };
 }
 
-export const maxPauseOf = ({ max_pause }: BackupPolicy): Millis =>
+export const maxPauseOf = ({ max_pause }: Pick<BackupPolicy, 'max_pause'>): Millis =>
   nanosToMillis(max_pause) || limits.backup_pause_default_ms;
 
-export const timeoutOf = ({ timeout }: BackupPolicy): Millis =>
+export const timeoutOf = ({ timeout }: Pick<BackupPolicy, 'timeout'>): Millis =>
   nanosToMillis(timeout) || limits.backup_timeout_default_ms;
 
 /** Throws BACKUP_IMPOSSIBLE. */
@@ -38,6 +38,16 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
   if (!target)
     throw impossible(volume, `there is no target ${policy.target}. Create it with "swarm volume target create"`);
   return { policy, repository: ownRepository(view, target, volume.id), pass: passOf(view, volume, policy) };
+}
+
+export function canBackUp(view: StoreView, volume: Volume): boolean {
+  try {
+    planBackup(view, volume);
+    return true;
+  } catch (error) {
+    if (hasCode(error, 'BACKUP_IMPOSSIBLE')) return false;
+    throw error;
+  }
 }
 
 /** Throws BACKUP_IMPOSSIBLE if a pause would become an outage. */

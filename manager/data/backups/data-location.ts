@@ -6,11 +6,11 @@ import { strayAdvice, strayData, strayText } from '../../../model/volume/shadows
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import { shownNode, tasksOn } from '../../rules/volumes/find.js';
-import type { Run } from '../volumes/run.js';
+import type { VolumeRun } from '../volumes/run.js';
 
 /** Throws BACKUP_IMPOSSIBLE. Otherwise the empty database of each new task would push out the good backups. */
 export async function checkDataLocation(
-  { view, volume }: Run,
+  { view, volume }: VolumeRun,
   { kind }: BackupSource,
   callNode: CallNode,
   signal: AbortSignal,

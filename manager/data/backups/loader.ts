@@ -2,6 +2,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import type { Loader } from '../../../model/volume/calls/backup.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
+import { slotsOf } from '../../../model/volume/policy.js';
 import type { Service, Volume } from '../../../proto/types.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { withoutData } from '../../rules/objects/redact.js';
@@ -48,7 +49,8 @@ export const loaderOfBase: LoaderOf = (context, volume, wish) => {
 function likeTaskOf(context: Context, service: Service, { name }: Volume, nodeId: string): Loader | undefined {
   const { view } = context;
   // The name of the volume may depend on the slot.
-  const slot = [...view.tasks.byVolume(name)].find(({ service_id }) => service_id === service.id)?.slot ?? 1;
+  const known = [...view.tasks.byVolume(name)].find(({ service_id }) => service_id === service.id);
+  const slot = (known ?? slotsOf(service.spec).find((task) => volumeNamesOf(task).includes(name)))?.slot ?? 1;
   const task = newTask(context, service, { slot, node_id: nodeId }, { desired_state: 'running' });
   if (!volumeNamesOf(task).includes(name)) return undefined;
   const { secrets, configs } = task.spec.container_spec;

@@ -16,9 +16,9 @@ import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { ended, updated } from '../../rules/volumes/operation.js';
 import type { Watches } from '../../store/watches.js';
-import { withStatus } from './backup.js';
 import { isLeftBehind, needsRestore, nextTryAt, withAutomaticRestore } from './loss.js';
 import { isGone } from './nodes.js';
+import { withStatus } from './repository.js';
 
 /** An obstacle may be any of nodes, tasks, targets and other volumes, so the loop looks again instead of watching. */
 const LOOK_AGAIN: Millis = 30_000;

@@ -18,13 +18,13 @@ const OWN = { name: 'managers', address: '/own', credentials: { password: 'sesam
 const SHARED = { code: 'TARGET_SHARED' };
 
 async function create(world: BackupWorld, spec: BackupTargetSpecInput, node = ''): Promise<void> {
-  await world.answer(world.targets.create({ spec: makeBackupTarget({ spec }).spec, node }, NEVER));
+  await world.answer(world.targets.create({ spec: makeBackupTarget({ spec }).spec, node, recovery_key: '' }, NEVER));
   await world.pass(MINUTE);
 }
 async function update(world: BackupWorld, ref: string, change: BackupTargetSpecInput, node = ''): Promise<void> {
   const old = world.targets.get(ref);
   const { spec } = makeBackupTarget({ spec: { ...old.spec, ...change } });
-  await world.answer(world.targets.update({ ref, version: old.version.index, spec, node }, NEVER));
+  await world.answer(world.targets.update({ ref, version: old.version.index, spec, node, recovery_key: '' }, NEVER));
   await world.pass(MINUTE);
 }
 const check = (world: BackupWorld, ref: string, node = '', init = false) =>

@@ -8,7 +8,7 @@ import { inTime, type TimeLimit } from '../../../lib/within.js';
 import type { Repository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import { repositoryAddress } from '../../../model/volume/repository.js';
 import { makeBackupRetention } from '../../../proto/blank.js';
-import type { BackupRetention, BackupStatus, BackupTarget } from '../../../proto/types.js';
+import type { BackupRetention, BackupStatus, BackupTarget, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -94,3 +94,8 @@ export async function checkRepository(
     return { found: {}, warnings: [`the repository was not checked: ${messageOf(error)}`] };
   }
 }
+
+export const withStatus = (volume: Volume, status: Partial<BackupStatus>): Volume => ({
+  ...volume,
+  backup_status: { ...volume.backup_status, ...status },
+});

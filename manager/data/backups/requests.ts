@@ -3,6 +3,7 @@ import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
+import { stackOfRepository } from '../../../model/stack/backup.js';
 import { archiveOf } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
 import type { Repository } from '../../../model/volume/calls/backup.js';
@@ -155,7 +156,8 @@ export class BackupApi {
   }
 
   async #repositoriesOf(target: BackupTargetSpec, nodeId: string, signal: AbortSignal): Promise<RepositoryName[]> {
-    return (await this.#options.callNode(nodeId, 'target-list', { target }, { signal })).repositories;
+    const { repositories } = await this.#options.callNode(nodeId, 'target-list', { target }, { signal });
+    return repositories.filter(({ volumeId }) => stackOfRepository(volumeId) === undefined);
   }
 
   async #write(decide: (view: StoreView) => Volume): Promise<Volume> {

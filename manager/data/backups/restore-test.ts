@@ -7,8 +7,7 @@ import { clusterLevel } from '../../rules/objects/levels.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
-import { withStatus } from './backup.js';
-import { clusterIdOf } from './repository.js';
+import { clusterIdOf, withStatus } from './repository.js';
 import { described, discard, SEARCHING, stage, type StageOptions } from './stage.js';
 
 export const testProcedure = (options: StageOptions & { store: { view: StoreView } }): Procedure => ({

@@ -6,22 +6,23 @@ import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { copyOn, split, stale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
 import { lastingName } from '../../../model/volume/names.js';
+import { firstTaskOf } from '../../../model/volume/policy.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
-import { refOf, shownNode } from '../../rules/volumes/find.js';
+import { boundServices, refOf, shownNode } from '../../rules/volumes/find.js';
 import { markOf } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import type { Outcome, Procedure, Run } from '../volumes/run.js';
+import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volumes/run.js';
 import type { Adopted } from '../volumes/transfer.js';
 import { flushArchive } from './archive/flush.js';
-import { withStatus } from './backup.js';
 import { needsRestore } from './loss.js';
 import { companionsOf, futureNodeOf, isGone, isUp, whyUnfit } from './nodes.js';
-import { described, discard, reservations, stage, type StageOptions } from './stage.js';
+import { withStatus } from './repository.js';
+import { described, discard, reservations, stage, type Staged, type StageOptions } from './stage.js';
 
-const ADOPTING = 'putting the data in place';
+export const ADOPTING = 'putting the data in place';
 
 export const restoreProcedure = (options: StageOptions): Procedure => ({
   run: (run) => restore(run, options),
@@ -59,24 +60,33 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
     message: [done, ...notes].join('. '),
     change: (stored, view) => {
       checkNeeded(view, stored);
-      const now = rfc3339(clock.now());
-      // A lost node has what was written since the backup, and its task may still be writing. If it has returned
-      // meanwhile, nobody has agreed to give that up.
-      const leaves = operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost');
-      const filled = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
-        nodeId,
-        mark,
-        setAside,
-        leaves,
-        now,
-      });
-      return withStatus(withChainEnded(filled, 'it was restored'), { restored: staged.choice, restore_failure: '' });
+      return withRestoredData(run, staged, { setAside, mark })(stored, view);
     },
   };
 }
 
+export const withRestoredData =
+  ({ operation, clock }: VolumeRun, staged: Staged, { setAside, mark }: Adopted): VolumeChange =>
+  (stored, view) => {
+    const now = rfc3339(clock.now());
+    // A lost node has what was written since the backup, and its task may still be writing. If it has returned
+    // meanwhile, nobody has agreed to give that up.
+    const leaves = operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost');
+    const filled = withFilledCopy(withNewerCopiesSplit(view, stored, staged.moment), {
+      nodeId: operation.node_id,
+      mark,
+      setAside,
+      leaves,
+      now,
+    });
+    return withStatus(withChainEnded(filled, 'it was restored'), { restored: staged.choice, restore_failure: '' });
+  };
+
 /** Stores the log of the data that is replaced, so that its last moments can be restored too. It may fail. */
-async function keepLastCommits({ volume, view, clock, signal }: Run, { callNode }: StageOptions): Promise<void> {
+export async function keepLastCommits(
+  { volume, view, clock, signal }: VolumeRun,
+  { callNode }: StageOptions,
+): Promise<void> {
   const stored = view.volumes.get(volume.id);
   if (stored?.backup_status.archive && isUp(view, stored.node_id))
     await Promise.allSettled([flushArchive({ view, callNode, clock, signal }, stored)]);
@@ -90,7 +100,7 @@ function withNewerCopiesSplit(view: StoreView, volume: Volume, time: string): Vo
   return { ...volume, copies: volume.copies.map((copy) => (isNewer(copy) ? { ...copy, ...split('lost') } : copy)) };
 }
 
-async function adopt(run: Run, staging: string, { callNode }: StageOptions): Promise<Adopted> {
+export async function adopt(run: VolumeRun, staging: string, { callNode }: StageOptions): Promise<Adopted> {
   const { volume, operation, view, signal } = run;
   // If the commit fails, the record must still know the true copy's node by its mark.
   const mark = (operation.node_id === volume.node_id && volume.mark) || run.mark;
@@ -104,7 +114,7 @@ async function adopt(run: Run, staging: string, { callNode }: StageOptions): Pro
   }
 }
 
-const mayHaveReplaced = ({ volume: { name } }: Run): string =>
+const mayHaveReplaced = ({ volume: { name } }: VolumeRun): string =>
   `if it has replaced the data, "swarm volume ls" shows the old data in a volume whose name begins with ${name}.old-`;
 
 /** A restore may take hours, in which somebody may have drained the node or changed a constraint. */
@@ -120,7 +130,7 @@ function checkNeeded(view: StoreView, volume: Volume): void {
 }
 
 /** If the last step has begun, the node may have the restored data under the volume's name. No task may start on it. */
-function afterFailure(volume: Volume, message: string): Volume {
+export function afterFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');
   const { automatic, node_id, progress, requested_at: since } = operation;
   const mayHaveCopy = progress?.step === ADOPTING && node_id !== volume.node_id && !copyOn(volume, node_id);
@@ -129,8 +139,10 @@ function afterFailure(volume: Volume, message: string): Volume {
 }
 
 /** Returns the labels with which a task would create the volume, such as that of its stack. */
-function labelsOf(view: StoreView, { name }: Volume): Record<string, string> {
-  const mounts = [...view.tasks.byVolume(name)].flatMap((task) =>
+function labelsOf(view: StoreView, volume: Volume): Record<string, string> {
+  const { name } = volume;
+  const future = boundServices(view, volume).map(({ spec }) => firstTaskOf(spec));
+  const mounts = [...future, ...view.tasks.byVolume(name)].flatMap((task) =>
     task.spec.container_spec.mounts.filter(
       ({ type, source }) => type === 'volume' && lastingName(source, task) === name,
     ),
@@ -138,8 +150,8 @@ function labelsOf(view: StoreView, { name }: Volume): Record<string, string> {
   return mounts.at(-1)?.volume_options?.labels ?? {};
 }
 
-/** Says where the data is that the restore has replaced. */
-function oldData(
+/** Returns where the data is that the restore has replaced. */
+export function oldPlaces(
   view: StoreView,
   { name, node_id: old, has_data, missing }: Volume,
   nodeId: string,
@@ -148,6 +160,12 @@ function oldData(
   const places = setAside === '' ? [] : [`${shownNode(view, nodeId)}:${setAside}`];
   if (has_data && missing !== 'gone' && old !== nodeId && view.nodes.get(old))
     places.unshift(`${shownNode(view, old)}:${name}`);
+  return places;
+}
+
+function oldData(view: StoreView, volume: Volume, nodeId: string, setAside: string): string[] {
+  const { node_id: old, has_data } = volume;
+  const places = oldPlaces(view, volume, nodeId, setAside);
   if (places.length === 0) return [];
   const isAway = has_data && old !== nodeId && view.nodes.get(old)?.status.state === 'down';
   return [

@@ -3,7 +3,7 @@ import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clo
 import { limits } from '../../../lib/limits.js';
 import { nextTime } from '../../../model/service/schedule.js';
 import { methodOf, runsCommands } from '../../../model/volume/methods/table.js';
-import type { BackupPolicy, Volume } from '../../../proto/types.js';
+import type { BackupPolicy, BackupStatus, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import { endedWithService, hasEnded } from '../../rules/tasks/task.js';
 import { LOOK_AGAIN, settledUntil } from '../../rules/tasks/turns.js';
@@ -11,8 +11,8 @@ import { waitsUntil } from '../../rules/tasks/wait.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import { maxPauseOf } from './backup-plan.js';
-import { withStatus } from './backup.js';
 import { isUp } from './nodes.js';
+import { withStatus } from './repository.js';
 
 /** How often a backup that waits for another one, or for its service, looks whether it may begin. */
 export const LOOK_SOON: Millis = 10_000;
@@ -40,7 +40,8 @@ export function followSchedule(context: Context, volume: Volume): { next?: Volum
   const turn = turnAfter(policy.schedule, volume.backup_status.last_turn, now);
   const handled = withStatus(volume, { last_turn: rfc3339(now) });
   if (turn === undefined) return { next: handled };
-  const due = Math.min(turn, retryAt(volume, policy, now));
+  const own = volume.history.filter(({ stack }) => stack === '');
+  const due = Math.min(turn, retryAt(own, volume.backup_status, policy, now));
   if (due > now) return { wait: waitFor(due, now) };
   if (!volume.has_data) return turn <= now ? { next: handled } : {};
   // The turn is kept for when the node is back.
@@ -50,8 +51,15 @@ export function followSchedule(context: Context, volume: Volume): { next?: Volum
   return { next: withOperation(turn <= now ? handled : volume, { id: newId(), kind: 'backup', automatic: true }, now) };
 }
 
+type Attempt = Pick<VolumeOperation, 'kind' | 'state' | 'automatic' | 'requested_at' | 'ended_at' | 'paused'>;
+
 /** Returns when the backup of the last turn is tried again. Infinity: not at all. */
-function retryAt({ history, backup_status: status }: Volume, policy: BackupPolicy, now: Millis): Millis {
+export function retryAt(
+  history: readonly Attempt[],
+  status: BackupStatus,
+  policy: Pick<BackupPolicy, 'max_pause'>,
+  now: Millis,
+): Millis {
   const tries = history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= status.last_turn);
   const last = tries.at(-1);
   const pause = limits.backup_retry_ms[tries.length - 1];

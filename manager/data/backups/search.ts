@@ -50,7 +50,8 @@ export async function searchBackup(caller: Flusher, volume: Volume, wish: Wish):
   const { backups } = await callNode(wish.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
   const found = { ...chooseBackup(view, volume, wish, backups), repository };
   const { base } = found.backup;
-  if (!base || wish.backup.snapshot !== '') return found;
+  // Only a backup set names both a base backup and a moment.
+  if (!base || (wish.backup.snapshot !== '' && wish.backup.at === '')) return found;
   return { ...found, log: await new LogSearch(caller, { volume, wish, repository, backups, base }).run() };
 }
 

@@ -15,8 +15,7 @@ import { shortSnapshot } from '../../../model/volume/suspect.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupChoice, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import type { Run } from '../volumes/run.js';
-import { progressOf } from './backup.js';
+import { progressOf, type VolumeRun } from '../volumes/run.js';
 import type { Wish } from './choice.js';
 import { completenessOf, type Completeness } from './completeness.js';
 import { loaderOfBase, loaderOfDump, type LoaderOf } from './loader.js';
@@ -43,10 +42,12 @@ const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }>
   files: FILES,
   dump: { step: 'loading the dump', loaderOf: loaderOfDump },
   base: { step: 'restoring the database from its backup and its WAL', loaderOf: loaderOfBase },
-  upload: FILES, // the node refuses it
+  // The node refuses these two.
+  upload: FILES,
+  set: FILES,
 };
 
-export function stage(run: Run, { callNode, random }: StageOptions): Promise<Staged> {
+export function stage(run: VolumeRun, { callNode, random }: StageOptions): Promise<Staged> {
   const { volume, operation, view, clock } = run;
   const wish = { ...operation, backup: operation.backup ?? makeBackupChoice() };
   return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {
@@ -76,7 +77,7 @@ export function stage(run: Run, { callNode, random }: StageOptions): Promise<Sta
 }
 
 export async function discard(
-  { volume, operation }: Run,
+  { volume, operation }: VolumeRun,
   { callNode }: StageOptions,
   signal: AbortSignal,
 ): Promise<void> {

@@ -9,10 +9,16 @@ const S3 = { name: 'cloud', address: 's3:https://s3.example.com/bucket', credent
 
 const specOf = (spec: BackupTargetSpecInput) => makeBackupTarget({ spec }).spec;
 const create = (world: BackupWorld, spec: BackupTargetSpecInput) =>
-  world.answer(world.targets.create({ spec: specOf(spec), node: '' }, NEVER));
+  world.answer(world.targets.create({ spec: specOf(spec), node: '', recovery_key: '' }, NEVER));
 function update(world: BackupWorld, change: BackupTargetSpecInput) {
   const { spec, version } = world.targets.get('cloud');
-  const request = { ref: 'cloud', version: version.index, spec: specOf({ ...spec, ...change }), node: '' };
+  const request = {
+    ref: 'cloud',
+    version: version.index,
+    spec: specOf({ ...spec, ...change }),
+    node: '',
+    recovery_key: '',
+  };
   return world.answer(world.targets.update(request, NEVER));
 }
 const storedCredentials = ({ cluster }: BackupWorld) => cluster.view.backupTargets.byName('cloud')?.spec.credentials;

@@ -6,6 +6,7 @@ import type { Random } from '../../../lib/random.js';
 import { someOf } from '../../../lib/some-of.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { nextTime } from '../../../model/service/schedule.js';
+import { stackPolicyOf, usesTarget } from '../../../model/stack/backup.js';
 import { checkedAddress, MANAGERS } from '../../../model/volume/repository.js';
 import { hasStore, holdsManagers } from '../../../model/volume/target-passwords.js';
 import type { BackupTargetResponse } from '../../../proto/gen/swarm/v1/BackupTargetResponse.js';
@@ -19,13 +20,12 @@ import { checkAvailable } from '../../rules/objects/levels.js';
 import { shownTarget } from '../../rules/objects/redact.js';
 import { nodeName, resolveBackupTarget, resolveNode } from '../../rules/objects/resolve.js';
 import { assertVersion } from '../../rules/objects/versions.js';
-import { checkCount, invalid, isServiceName } from '../../rules/validate/problem.js';
+import { checkCount, invalid, isServiceName, problem } from '../../rules/validate/problem.js';
 import { withPasswordChecked } from '../../rules/validate/target-password.js';
 import { updated } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
-import { withStatus } from './backup.js';
 import { nodeForTarget } from './nodes.js';
-import { addressOf, ownRepository } from './repository.js';
+import { addressOf, ownRepository, withStatus } from './repository.js';
 
 type Tested = Omit<BackupTargetResponse, 'target'> & { onWorker: boolean };
 
@@ -48,9 +48,12 @@ export class BackupTargetApi {
     return shownTarget(resolveBackupTarget(this.#store.view, ref));
   }
 
-  async create({ spec, node }: CreateBackupTargetRequest, signal: AbortSignal): Promise<BackupTargetResponse> {
+  async create(
+    { spec, node, recovery_key }: CreateBackupTargetRequest,
+    signal: AbortSignal,
+  ): Promise<BackupTargetResponse> {
     const { view } = this.#store;
-    const object = makeBackupTarget({ id: newId(this.#random), spec });
+    const object = withRecoveryKey(makeBackupTarget({ id: newId(this.#random), spec }), recovery_key);
     const { name } = object.spec;
     // These refusals come before the test, which takes time and writes to the target.
     checkAvailable(knownFeatures, view, 'Change', { backup_target: object });
@@ -71,14 +74,14 @@ export class BackupTargetApi {
     const spec = withCredentials(makeBackupTarget({ spec: request.spec }).spec, old.spec);
     if (spec.name !== old.spec.name) throw invalid('name of a backup target', spec.name, 'it cannot be changed');
     checkBackupTarget(spec);
-    withPasswordChecked(this.#store.view, { ...old, spec });
+    withPasswordChecked(this.#store.view, withRecoveryKey({ ...old, spec }, request.recovery_key));
     const { onWorker, ...tested } = sameMessage(accessOf(spec), accessOf(old.spec))
       ? { warnings: [], node: '', onWorker: false }
       : await this.#test(spec, { node: request.node, create: spec.address !== old.spec.address }, signal);
     await this.#store.update((view) => {
       const stored = resolveBackupTarget(view, old.id);
       if (!sameMessage(stored.spec, old.spec)) assertVersion(stored, request.version, 'backup_target');
-      return [changed(withPasswordChecked(view, { ...stored, spec }, onWorker))];
+      return [changed(withPasswordChecked(view, withRecoveryKey({ ...stored, spec }, request.recovery_key), onWorker))];
     });
     return { ...tested, target: this.get(old.id) };
   }
@@ -123,6 +126,14 @@ export class BackupTargetApi {
         return volume ? [updated(withStatus(volume, { repository: '' }))] : [];
       });
     }
+    for (const { id: stack } of [...view.stackBackups.values()]) {
+      await this.#store.update(({ stackBackups, services }) => {
+        const record = stackBackups.get(stack);
+        if (!record || stackPolicyOf(services.byStack(stack))?.target !== name) return [];
+        const object = { ...record, status: { ...record.status, repository: '' } };
+        return [{ action: 'update', kind: 'stack_backup', object }];
+      });
+    }
     await this.#store.update((view) => {
       const target = resolveBackupTarget(view, id);
       return [changed({ ...target, managers_status: { ...target.managers_status, repository: '' } })];
@@ -159,6 +170,20 @@ function withCredentials(spec: BackupTargetSpec, { credentials: old }: BackupTar
   return { ...spec, credentials: old && { ...old, ...Object.fromEntries(given) } };
 }
 
+/** `given`: "" for none. Earlier keys stay, since earlier sets need them. */
+function withRecoveryKey(target: BackupTarget, given = ''): BackupTarget {
+  const key = given.trim();
+  const [least, most] = [limits.recovery_key_length_min, limits.recovery_key_length_max];
+  if (given !== '' && (key.length < least || key.length > most))
+    throw problem(
+      `a recovery key has ${least} to ${most} characters. Make one with "head -c 24 /dev/urandom | base64"`,
+    );
+  const recovery_keys = [...new Set([key, ...target.recovery_keys])].filter(Boolean).slice(0, limits.recovery_keys_max);
+  if (Object.values(target.spec.credentials ?? {}).some((secret) => recovery_keys.includes(secret.trim())))
+    throw problem("the recovery key must differ from the target's password and keys, since workers get those");
+  return { ...target, recovery_keys };
+}
+
 /** Returns the fields that decide whether a node can use the target. */
 const accessOf = (spec: BackupTargetSpec): BackupTargetSpec => ({
   ...spec,
@@ -170,7 +195,7 @@ function usersOf(view: StoreView, target: string): string | undefined {
   const listed = (kind: string, names: string[]): string | undefined =>
     names.length === 0 ? undefined : `${plural(names.length, kind)}: ${someOf(names.sort())}`;
   const services = [...view.services.values()]
-    .filter(({ spec }) => spec.volumes.some(({ backup }) => backup?.target === target))
+    .filter(({ spec }) => usesTarget(spec, target))
     .map(({ spec }) => spec.name);
   const restoring = [...view.volumes.values()].filter(({ operation }) => operation?.backup?.target === target);
   return (

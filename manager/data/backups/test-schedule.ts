@@ -9,10 +9,9 @@ import type { Context } from '../../rules/tasks/plan.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { ended, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
-import { withStatus } from './backup.js';
 import { repositoryOf } from './choice.js';
 import { isUp } from './nodes.js';
-import { isNew } from './repository.js';
+import { isNew, withStatus } from './repository.js';
 import { followSchedule, LOOK_SOON, turnAfter, waitFor } from './schedule.js';
 
 type Step = ReturnType<typeof followSchedule>;

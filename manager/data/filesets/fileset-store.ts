@@ -63,6 +63,12 @@ export class FilesetStore {
       await file.close();
     }
   }
+  /** Returns the packed file after it was verified. Throws FILESET_MISSING. */
+  async packed(fileset: FilesetRef): Promise<{ size: number; content: AsyncIterable<Buffer> }> {
+    await this.#checked(fileset, verifyFileset);
+    const path = this.#pathOf(keyOf(fileset));
+    return { size: (await stat(path)).size, content: createReadStream(path) };
+  }
   /** Throws FILESET_MISSING. */
   manifest(fileset: FilesetRef): Promise<Manifest> {
     return this.#checked(fileset, (packed, digest) => readFileset(packed, digest, ({ manifest }) => manifest));

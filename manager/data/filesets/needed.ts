@@ -1,5 +1,6 @@
 import { filesetsOf } from '../../../model/project/mounts.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
+import type { ServiceSpec, StackBackup } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Returns the filesets that a task, a service or a rollback may need, each once. Those of services come first. */
@@ -8,6 +9,7 @@ export function neededFilesets(view: StoreView): FilesetRef[] {
     ...[...view.services.values()].flatMap(({ spec, previous_spec }) => (previous_spec ? [spec, previous_spec] : spec)),
     ...[...view.stackRevisions.values()].flatMap(({ services }) => services),
     ...[...view.serviceRevisions.values()].map(({ spec }) => spec),
+    ...[...view.stackBackups.values()].flatMap(restoredSpecs),
   ];
   const all = [
     ...specs.flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
@@ -15,6 +17,9 @@ export function neededFilesets(view: StoreView): FilesetRef[] {
   ];
   return [...new Map(all.map((one) => [`${one.digest} ${one.stack}`, one])).values()];
 }
+
+const restoredSpecs = (record: StackBackup | undefined): ServiceSpec[] =>
+  record?.operation?.services.map(({ spec }) => spec) ?? [];
 
 /** Whether a task of the node mounts the fileset, or the container in which the node restores a backup does. */
 export function mayRead(view: StoreView, nodeId: string, { stack, digest }: FilesetRef): boolean {
@@ -25,8 +30,13 @@ export function mayRead(view: StoreView, nodeId: string, { stack, digest }: File
     .flatMap((volume) => [volume, view.volumes.get(volume.operation?.backup?.volume_id ?? '')])
     .flatMap((volume) => (volume ? [volume.policy.backup?.service ?? '', ...volume.services] : []))
     .flatMap((name) => view.services.byName(name)?.spec ?? []);
+  const ofSets = restoring.flatMap(({ id, operation }) => {
+    const record = view.stackBackups.get(operation?.stack ?? '');
+    const loader = record?.operation?.volumes.find((volume) => volume.id === id)?.policy.backup?.service;
+    return restoredSpecs(record).filter(({ name }) => name === loader);
+  });
   return [
     ...[...view.tasks.byNode(nodeId)].flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
-    ...loaders.flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
+    ...[...loaders, ...ofSets].flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
   ].some((one) => one.stack === stack && one.digest === digest);
 }

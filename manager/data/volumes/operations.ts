@@ -15,7 +15,8 @@ import { released, sharingOperation, updated } from '../../rules/volumes/operati
 import type { Watches } from '../../store/watches.js';
 import { Run, type Procedure } from './run.js';
 
-export type Procedures = Partial<Record<VolumeOperation['kind'], Procedure>>;
+/** Those that begin with "set" serve the operations of whole stacks. */
+export type Procedures = Partial<Record<`${'' | 'set '}${VolumeOperation['kind']}`, Procedure>>;
 
 export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Procedures }> {
   readonly name = 'volume-operations';
@@ -38,7 +39,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
         present.abort(swarmError('CANCELLED', { why: 'the operation has ended' }));
       return;
     }
-    const procedure = operation && this.options.procedures[operation.kind];
+    const procedure = operation && this.options.procedures[`${operation.stack === '' ? '' : 'set '}${operation.kind}`];
     // One run serves all records of an operation.
     if (!procedure || sharingOperation(store.view, stored)[0]?.id !== id) return;
     if (!this.#hasRoomFor(operation)) return void this.#queued.add(id);

@@ -13,7 +13,9 @@ import { messageOf, swarmError } from '../../../lib/errors.js';
 import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
+import type { CallProgress } from '../../../model/volume/calls/calls.js';
 import type { Task, Volume, VolumeOperation, VolumeProgress } from '../../../proto/types.js';
+import { untilStored } from '../../loops/until.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { tasksOn } from '../../rules/volumes/find.js';
@@ -47,11 +49,14 @@ export interface RunOptions {
   log: Log;
 }
 
+/** What the steps for a single volume need of a run. */
+export type VolumeRun = Pick<Run, 'volume' | 'operation' | 'view' | 'clock' | 'signal' | 'mark' | 'report' | 'update'>;
+
 export class Run {
   /** The record and its operation when the attempt began. */
   readonly volume: Volume;
   readonly operation: VolumeOperation;
-  /** That record, and those that share its operation. Each change and each hold applies to all of them. */
+  /** That record, and those that share its operation. Each change applies to all of them. */
   readonly volumes: readonly Volume[];
   /** For the copy that this attempt fills. */
   readonly mark: string;
@@ -61,6 +66,7 @@ export class Run {
   readonly #store: Store;
   readonly #abort = new AbortController();
   #progress: VolumeProgress;
+  readonly #parts = new Map<string, Partial<VolumeProgress>>();
   #cancelReport: Cancel | undefined;
   #cancelDeadline: Cancel | undefined;
 
@@ -74,7 +80,7 @@ export class Run {
     this.view = store.view;
     this.clock = clock;
     this.log = log;
-    if (volume.hold) this.#limitHold(parseTime(volume.hold.since), nanosToMillis(volume.hold.max));
+    if (volume.hold) this.#limitHold(volume.name, parseTime(volume.hold.since), nanosToMillis(volume.hold.max));
   }
 
   /** Aborted when the operation is cancelled, its hold has lasted too long, or this manager ceases to lead. */
@@ -90,6 +96,7 @@ export class Run {
   /** Shows progress to the user. Can be called at any rate. A new step begins at 0 bytes. */
   report(progress: Partial<VolumeProgress>): void {
     const isNewStep = progress.step !== undefined && progress.step !== this.#progress.step;
+    if (isNewStep) this.#parts.clear();
     this.#progress = { ...this.#progress, ...(isNewStep && { bytes: 0, total_bytes: 0 }), ...progress };
     // Nobody watches a scheduled backup, which may take hours.
     const isWorthIt = isNewStep || !this.operation.automatic;
@@ -119,25 +126,44 @@ export class Run {
    * Stops the tasks that use the true copy, and resolves when they have ended. They start again after `release`, with
    * the end of the operation, or after `max`, which aborts the run. A job that uses the volume may finish first.
    */
-  async hold(max: Millis): Promise<void> {
-    const { name } = this.volume;
-    const job = (): Task | undefined => this.#users().find(({ job_iteration }) => job_iteration !== null);
-    while (!this.view.volumes.get(this.volume.id)?.hold) {
-      await this.#until(
-        () => !job(),
-        () => swarmError('VOLUME_JOB_RUNS', { name, job: job()?.service_name ?? '', limit: formatWait(max) }),
-        max,
-      );
+  async hold(max: Millis, volumes = this.volumes): Promise<void> {
+    const job = (): Task | undefined => this.#users(volumes).find(({ job_iteration }) => job_iteration !== null);
+    const isMeant = ({ id }: Volume): boolean => volumes.some((volume) => volume.id === id);
+    const name = volumes[0]?.name ?? '';
+    while (volumes.some(({ id }) => !this.view.volumes.get(id)?.hold)) {
+      if (!(await this.until(() => !job(), max)))
+        throw swarmError('VOLUME_JOB_RUNS', { name, job: job()?.service_name ?? '', limit: formatWait(max) });
       const hold = { since: rfc3339(this.clock.now()), max: millisToNanos(max) };
-      await this.update((volume) => (job() ? volume : { ...volume, hold }));
+      await this.update((volume) => (isMeant(volume) && !job() ? { ...volume, hold } : volume));
     }
-    if (!this.#cancelDeadline) this.#limitHold(this.clock.now(), max);
-    await this.#until(() => this.#users().length === 0);
+    if (!this.#cancelDeadline) this.#limitHold(name, this.clock.now(), max);
+    await this.until(() => this.#users(volumes).length === 0);
   }
   async release(): Promise<void> {
     await this.update((volume) => released(volume, this.clock.now()));
     this.#cancelDeadline?.();
     this.#cancelDeadline = undefined;
+  }
+
+  /** Waits until the store meets the condition. Returns false after `ms`. */
+  until(isMet: () => boolean, ms?: Millis): Promise<boolean> {
+    return untilStored({ store: this.#store, clock: this.clock, signal: this.signal }, isMet, ms);
+  }
+
+  /** For work on one of several volumes. It changes only that record, and its bytes add to those of the present step. */
+  partFor(volume: Volume): VolumeRun {
+    const { view, clock, signal, mark } = this;
+    const sum = (of: 'bytes' | 'total_bytes'): number =>
+      [...this.#parts.values()].reduce((all, one) => all + (one[of] ?? 0), 0);
+    return {
+      ...{ volume, view, clock, signal, mark },
+      operation: volume.operation ?? this.operation,
+      update: (change) => this.update((stored, view) => (stored.id === volume.id ? change(stored, view) : stored)),
+      report: (progress) => {
+        this.#parts.set(volume.id, progress);
+        this.report({ bytes: sum('bytes'), total_bytes: sum('total_bytes') });
+      },
+    };
   }
 
   succeed({ message, change = (volume) => volume }: Outcome): Promise<void> {
@@ -163,30 +189,22 @@ export class Run {
   }
 
   /** Tasks of a node that is down report no end. */
-  #users(): Task[] {
-    return this.volumes
+  #users(volumes: readonly Volume[]): Task[] {
+    return volumes
       .flatMap((volume) => tasksOn(this.view, volume).filter((task) => !staysDuringHold(task, volume)))
       .filter((task) => !isLost(task, this.view));
   }
 
-  #limitHold(since: Millis, max: Millis): void {
+  #limitHold(name: string, since: Millis, max: Millis): void {
     const now = this.clock.now();
     this.#cancelDeadline = this.clock.after(Math.max(0, waitsUntil(since, max, now) - now), () =>
-      this.abort(swarmError('VOLUME_PAUSE_OVER', { name: this.volume.name, limit: formatWait(max) })),
+      this.abort(swarmError('VOLUME_PAUSE_OVER', { name, limit: formatWait(max) })),
     );
   }
-
-  /** Resolves when the store meets the condition. Rejects with `late` after `ms`. */
-  async #until(isMet: () => boolean, late?: () => Error, ms = 0): Promise<void> {
-    this.signal.throwIfAborted();
-    if (isMet()) return;
-    const cancels: Cancel[] = [];
-    await new Promise<void>((resolve, reject) => {
-      const abort = (): void => reject(this.signal.reason as Error);
-      this.signal.addEventListener('abort', abort);
-      cancels.push(() => this.signal.removeEventListener('abort', abort));
-      cancels.push(this.#store.watch(() => isMet() && resolve()));
-      if (late) cancels.push(this.clock.after(ms, () => reject(late())));
-    }).finally(() => cancels.forEach((cancel) => cancel()));
-  }
 }
+
+/** Returns a listener that shows a call's progress as that of the run. */
+export const progressOf =
+  (run: VolumeRun) =>
+  ({ bytes, totalBytes }: CallProgress): void =>
+    run.report({ bytes, total_bytes: totalBytes });

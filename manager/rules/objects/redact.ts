@@ -31,6 +31,7 @@ export function withoutData<T extends Secret | Config>(payload: T): T {
 export const shownTarget = (target: BackupTarget): BackupTarget => ({
   ...target,
   spec: { ...target.spec, credentials: null },
+  recovery_keys: [],
 });
 
 export const shownGrant = (grant: Grant): Grant => ({ ...grant, hash: '' });

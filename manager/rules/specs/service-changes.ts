@@ -140,6 +140,7 @@ const ASIDE = [
   'keep_logs_off',
   'canary',
   'volumes',
+  'stack_backup',
 ] as const;
 
 /** Returns the new values of the fields that differ. Undefined: none differs, or other fields differ too. */

@@ -41,10 +41,16 @@ export function readSpec(input: ServiceSpecInput | null | undefined): ServiceSpe
   return spec;
 }
 
-export function creation(moment: Moment, id: string, spec: ServiceSpec, by: Returning): StoreChange[] {
+export function creation(
+  moment: Moment,
+  id: string,
+  spec: ServiceSpec,
+  by: Returning & { isStopped?: boolean },
+): StoreChange[] {
   const { view } = moment;
   checkCapabilityNames(spec.task_template.container_spec);
-  const stopped = joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
+  const stopped =
+    by.isStopped === true || joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
   const service = { ...BLANK, id, stopped, spec: withStoredIds(view, spec), run_skipped: isSkipped(spec, by) };
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update,
   // and show the reason of this second refusal.

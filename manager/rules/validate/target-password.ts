@@ -16,12 +16,12 @@ import type { StoreView } from '../../store/types.js';
 import { clusterLevel } from '../objects/levels.js';
 import { problem } from './problem.js';
 
-/** For a volume's policy. If services have the target already, `swarm status` reports it, and deploys continue. */
-export function checkForVolumes(view: StoreView, target: BackupTarget, volume: string): void {
+/** For the policy of a volume or a stack. If services have the target already, `swarm status` reports it, and deploys continue. */
+export function checkForVolumes(view: StoreView, target: BackupTarget, user: string): void {
   const holder = reservedFor(view, target);
   if (!holder || !hasWorkers(view) || hasServices(view, target)) return;
   const why = `${whyReserved(target.spec, holder.spec)}, so workers do not get its password`;
-  throw problem(`volume ${volume}: ${why}. Give volumes a target with another password`);
+  throw problem(`${user}: ${why}. Give volumes a target with another password`);
 }
 
 /**

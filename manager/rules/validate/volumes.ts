@@ -1,12 +1,14 @@
 import { messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
 import { nextTime } from '../../../model/service/schedule.js';
+import { inheritedPolicy, isCovered } from '../../../model/stack/backup.js';
 import type { OwnKey } from '../../../model/volume/methods/method.js';
 import { commandsOf, uselessKeys, methodOf, METHODS_TEXT, runsCommands } from '../../../model/volume/methods/table.js';
 import { namedVolumes, SHARED_NEVER_EMPTY, whyUntracked } from '../../../model/volume/policy.js';
-import type { BackupPolicy, BackupTarget, ServiceSpec, VolumePolicy } from '../../../proto/types.js';
+import type { BackupPolicy, BackupTarget, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { atLeastZero, isServiceName, knownWord, problem } from './problem.js';
 import { checkForVolumes } from './target-password.js';
@@ -20,19 +22,38 @@ export function checkVolumePolicies(spec: ServiceSpec): void {
     if (fault !== undefined) throw problem(`volume ${policy.source}: ${fault}`);
     seen.add(policy.source);
   }
+  const fault = spec.stack_backup && stackFault(spec, spec.stack_backup);
+  if (fault) throw problem(`x-backup: ${fault}`);
 }
 
-export function checkTargets(view: StoreView, { volumes }: ServiceSpec): void {
+function stackFault({ name, labels }: ServiceSpec, policy: StackBackupPolicy): string | undefined {
+  const { schedule, test_schedule, max_pause, timeout } = policy;
+  if (!labels[STACK_LABEL]) return 'the service belongs to no stack';
+  atLeastZero('max_pause', max_pause);
+  atLeastZero('timeout', timeout);
+  return settingsFault({ ...inheritedPolicy(policy, name), schedule, test_schedule });
+}
+
+export function checkTargets(view: StoreView, { volumes, stack_backup: whole }: ServiceSpec): void {
   for (const { source, backup } of volumes)
-    if (backup) checkForVolumes(view, targetOf(view, source, backup.target), source);
+    if (backup) checkForVolumes(view, targetOf(view, `volume ${source}`, backup.target), `volume ${source}`);
+  if (!whole) return;
+  const target = targetOf(view, 'x-backup', whole.target);
+  checkForVolumes(view, target, 'x-backup');
+  if (target.recovery_keys.length === 0)
+    throw problem(
+      `x-backup: the target ${whole.target} needs a recovery key, which seals the secrets of a stack. ` +
+        `Make one with "head -c 24 /dev/urandom | base64 > recovery.key", keep it outside the cluster, ` +
+        `and use "swarm volume target update --recovery-key-file recovery.key ${whole.target}"`,
+    );
 }
 
-function targetOf({ backupTargets: targets }: StoreView, source: string, name: string): BackupTarget {
+function targetOf({ backupTargets: targets }: StoreView, user: string, name: string): BackupTarget {
   const target = targets.byName(name);
   if (target) return target;
   const names = [...targets.values()].map(({ spec }) => spec.name);
   const remedy = nameSuggestion(name, names) || `. Create it with "swarm volume target create ${name} ADDRESS"`;
-  throw problem(`volume ${source}: there is no backup target ${name}${remedy}`);
+  throw problem(`${user}: there is no backup target ${name}${remedy}`);
 }
 
 function faultOf(spec: ServiceSpec, policy: VolumePolicy): string | undefined {
@@ -40,7 +61,9 @@ function faultOf(spec: ServiceSpec, policy: VolumePolicy): string | undefined {
   if (!namedVolumes(spec.task_template).includes(source)) return 'it has a policy, but the service does not mount it';
   if (policy.shared_by_tasks && on_loss === 'empty') return SHARED_NEVER_EMPTY;
   if (!backup)
-    return on_loss === 'restore' ? '"restore" needs backups: give the volume x-backup in a stack file' : undefined;
+    return on_loss === 'restore' && !isCovered(spec, source)
+      ? '"restore" needs backups: give the volume x-backup in a stack file'
+      : undefined;
   const why = whyUntracked(spec, source);
   if (why !== undefined) return `it cannot be backed up: ${why}`;
   knownWord('method', backup.method);

@@ -3,12 +3,11 @@ import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
 import { PURPOSES_LEVEL } from '../../../model/features/table.js';
 import { isReproducible } from '../../../model/project/mounts.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
-import { boundNamesOf, isSharedBy, mayMissWrites, onLossOf, sharesName } from '../../../model/volume/binding.js';
+import { boundNamesOf, mayMissWrites, onLossOf, sharesName } from '../../../model/volume/binding.js';
 import {
   copyOn,
   isFollowed,
@@ -18,24 +17,21 @@ import {
   withCopiesOf,
   withoutTrueCopy,
 } from '../../../model/volume/copies.js';
-import { lastingName, volumeNamesOf, writesTo, type Mounter } from '../../../model/volume/names.js';
+import { volumeNamesOf, writesTo, type Mounter } from '../../../model/volume/names.js';
 import { purposeOf } from '../../../model/volume/purpose.js';
 import { recordToShare } from '../../../model/volume/sharing.js';
-import { makeVolumePolicy } from '../../../proto/blank.js';
 import { makeVolume, sameMessage } from '../../../proto/objects.js';
-import type { OnLoss, Service, Task, Volume, VolumePolicy } from '../../../proto/types.js';
+import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { clusterLevel } from '../objects/levels.js';
 import { hasCrashed } from '../tasks/restart.js';
 import { freeId, hasStarted, hasUsed, shownNode, tasksOn } from './find.js';
+import { policyOf, stacksOf, type VolumeUser } from './policy.js';
 
 /** A service that mounts the volume. */
-interface User {
-  service: Service;
+interface User extends VolumeUser {
   /** Its tasks with the volume, oldest first. */
   tasks: readonly Task[];
-  /** One of these tasks, or the one that the service would have. */
-  sample: Mounter;
   /** Whether its tasks go to a true copy. Otherwise each uses that of its node. */
   isBound: boolean;
   /** Whether it has `x-shared`. */
@@ -336,6 +332,7 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
     has_data: volume.has_data || users.some(hasFilled),
     copies: isWritten ? copies.map(outdated) : copies,
     policy,
+    stacks: stacksOf(users, volume.name),
     purposes: clusterLevel(view) < PURPOSES_LEVEL ? volume.purposes : purposesOf(volume, users),
   };
 }
@@ -346,28 +343,6 @@ function purposesOf({ name, purposes }: Volume, users: readonly User[]): string[
     spec.task_template.container_spec.mounts.filter(({ source }) => source === name).map((one) => purposeOf(spec, one)),
   );
   return [...new Set([...present.sort(), ...purposes])].slice(0, limits.volume_former_services_max).sort();
-}
-
-/** The safest choice first. */
-const ON_LOSS: readonly OnLoss[] = ['wait', 'restore', 'empty'];
-
-/** Returns what the users ask for together. A job's policy counts last, since its tasks can run no commands. */
-function policyOf(users: readonly User[], name: string): VolumePolicy {
-  const ordered = users.toSorted((a, b) => Number(isJob(a.service.spec)) - Number(isJob(b.service.spec)));
-  const asked = ordered.flatMap(({ service: { spec }, sample }) =>
-    spec.volumes
-      .filter(({ source }) => localVolumes(spec.task_template).includes(source) && lastingName(source, sample) === name)
-      .map(({ source, on_loss, backup }) => ({
-        on_loss,
-        isShared: isSharedBy(spec, source),
-        backup: backup && { ...backup, service: backup.service || spec.name },
-      })),
-  );
-  return makeVolumePolicy({
-    on_loss: ON_LOSS.find((choice) => asked.some(({ on_loss }) => on_loss === choice)) ?? 'inherit',
-    backup: asked.find(({ backup }) => backup)?.backup ?? null,
-    shared_by_tasks: asked.some(({ isShared }) => isShared),
-  });
 }
 
 /** A record goes when nothing uses it and no data is known, or when a bound service has taken over its copy. */

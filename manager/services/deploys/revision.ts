@@ -25,7 +25,16 @@ export function contentOf(
   live: readonly Service[],
   cause: 'deployed' | 'rolled_back',
 ): Pick<StackRevision, 'cause' | 'state' | 'services' | 'steps' | 'confinements'> {
-  const blank = { removes: false, forces: false, keeps_replicas: false, replicas: 0, dependents: [], port_givers: [] };
+  const blank = {
+    removes: false,
+    forces: false,
+    keeps_replicas: false,
+    replicas: 0,
+    dependents: [],
+    port_givers: [],
+    run_skipped: false,
+    stopped: false,
+  };
   const removals = removed.map(({ id, spec }, at): Step => {
     const isDependent = (other: Service): boolean => other.spec.depends_on.some(({ service }) => service === spec.name);
     const dependents = removed.slice(0, at).filter(isDependent);

@@ -111,9 +111,10 @@ function writesOf(
   const by = { author: revision.author, stack_revision: revision.number, confinement };
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
-  const skipsRun = target !== undefined && hasProvedItself(spec, target, history);
+  const skipsRun = step.run_skipped || (target !== undefined && hasProvedItself(spec, target, history));
   const returning = { ...by, skipsRun, isAutomatic: isAutomaticRollback(revision) };
-  if (!live) return creation(occasion, occasion.newId(), withLogin(spec, login), returning);
+  if (!live)
+    return creation(occasion, occasion.newId(), withLogin(spec, login), { ...returning, isStopped: step.stopped });
   if (revision.cause === 'rolled_back') {
     return needsRestoring(live, spec) ? restoration(occasion, live, withLogin(spec, login), returning) : [];
   }

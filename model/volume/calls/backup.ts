@@ -39,7 +39,18 @@ export type BackupSource =
   /** The same, for a command that prints a base backup. */
   | ({ kind: 'base'; base: Omit<Base, 'ended'> } & ContainerCommand)
   /** A backup of the managers, which follows as the upload of the call. */
-  | { kind: 'upload' };
+  | { kind: 'upload' }
+  /** The same for the archive of a stack's backup set. */
+  | { kind: 'set' };
+
+/** The tags `set.NAME` of a snapshot that belongs to a backup set. Its archive has more than its volumes. */
+export type SetTags = { id: string; stack: string } & Record<string, string>;
+
+/** All sets that a stack has. */
+export interface KeptSets {
+  stack: string;
+  ids: string[];
+}
 
 /** A complete backup: its run has ended with 0, and the leader has confirmed it. */
 export interface StoredBackup {
@@ -55,6 +66,7 @@ export interface StoredBackup {
   suspect?: true;
   /** Only the kind `base` has it. */
   base?: Base;
+  set?: SetTags;
 }
 
 /** How to turn a dump or a base backup into the files of a volume. */
@@ -113,6 +125,7 @@ export interface BackupCalls {
       source: BackupSource;
       node: string;
       generation: number;
+      set?: SetTags;
       before?: ContainerCommand;
       /** Also runs if the call fails, or its connection ends. */
       after?: ContainerCommand;
@@ -122,14 +135,24 @@ export interface BackupCalls {
   /**
    * Lets a snapshot count, which gives it another id. Then drops those that do not count, and applies `keep`. A failure
    * of these two is only a warning. `suspect`: it joins the suspect ones instead, and `keep` applies only to those. A
-   * node below MARKS_LEVEL ignores that.
+   * node below MARKS_LEVEL ignores that. A backup that belongs to a set stays, unless `keptSets` shows that this is gone.
    */
   'backup-confirm': {
-    request: { repository: Repository; snapshot: string; keep: BackupRetention; suspect?: boolean };
+    request: {
+      repository: Repository;
+      snapshot: string;
+      keep: BackupRetention;
+      suspect?: boolean;
+      keptSets?: KeptSets;
+    };
     result: { backup: StoredBackup; warnings: string[] };
   };
   /** Oldest first. Suspect ones only on request, since an older leader would take them for good ones. */
   'backup-list': { request: { repository: Repository; withSuspect?: boolean }; result: { backups: StoredBackup[] } };
+  /** Sends the archive of a backup set as its download. */
+  'backup-read': { request: { repository: Repository; snapshot: string }; result: object };
+  /** Returns the node's time, in RFC 3339. */
+  'backup-clock': { request: Record<string, never>; result: { time: string } };
   /** Frees unused space, and reads a part of the data, or with `whole` all. `damage` is "" if all is well. */
   'backup-check': { request: { repository: Repository; whole?: boolean }; result: { damage: string } };
   /**

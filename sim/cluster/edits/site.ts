@@ -91,7 +91,9 @@ export class Site {
       spec: { name: VAULT, address: '/vault', credentials: { password: 'secret' } },
     });
     const answer = await this.#outlast(
-      askAndWait(this.#around, `create ${VAULT}`, (call) => api.createBackupTarget({ spec, node: '' }, call)),
+      askAndWait(this.#around, `create ${VAULT}`, (call) =>
+        api.createBackupTarget({ spec, node: '', recovery_key: '' }, call),
+      ),
     );
     rule(answer === 'done', 'a backup target can be created', () => answer);
   }

@@ -1,6 +1,6 @@
 /** The nodes' side of model/volume/calls/, on the simulated disks. All that the managers do with it is real. */
 import { must } from '../../../lib/assert.js';
-import { sleep } from '../../../lib/clock.js';
+import { rfc3339, sleep } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import type { CallNode, CallOptions } from '../../../manager/access/tunnels/node-calls.js';
 import { UNKNOWN } from '../../../model/host-paths/calls.js';
@@ -44,6 +44,10 @@ export class NodeCalls {
       ...volumeCalls(around, observer),
       ...transferCalls,
       ...backupCalls(vault),
+      'backup-clock': () => ({ time: rfc3339(around.clock.now()) }),
+      'backup-read': ({ repository }) => {
+        throw swarmError('REPOSITORY_MISSING', { address: repository.volumeId }); // the vault has no backup sets
+      },
       ...logCalls,
       ...previewCalls,
       'image-clean': () => ({}),

@@ -77,7 +77,9 @@ export class Shop {
     const manager = must(this.cluster.managers[0], 'the manager');
     this.#terminal = await openTerminal(manager, (ms) => this.pass(ms));
     const { spec } = makeBackupTarget({ spec: { name: 'vault', address: '/vault', credentials: { password: 'p' } } });
-    ask(this.#around, 'create vault', (call) => manager.api.createBackupTarget({ spec, node: '' }, call));
+    ask(this.#around, 'create vault', (call) =>
+      manager.api.createBackupTarget({ spec, node: '', recovery_key: '' }, call),
+    );
     await this.pass(1_500);
     await this.swarm('swarm update --task-history-limit 5');
     await this.swarm('swarm node update --label-add disk=ssd h3');

@@ -58,7 +58,9 @@ export class Database {
       spec: { name: VAULT, address: '/vault', credentials: { password: 'secret' } },
     });
     this.#begin(async () => {
-      await this.#ask(`create ${VAULT}`, (api, call) => api.createBackupTarget({ spec, node: '' }, call));
+      await this.#ask(`create ${VAULT}`, (api, call) =>
+        api.createBackupTarget({ spec, node: '', recovery_key: '' }, call),
+      );
       // This backup knows no volume.
       if (this.#restores) this.#helps.hostAdmin.backUpManagers();
       await this.#wait(1_000);

@@ -80,6 +80,7 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
     case 'dns_zone':
       return ofDnsZone(event);
     case 'service_revision':
+    case 'stack_backup':
     case 'notice':
       return [];
   }

@@ -30,6 +30,7 @@ export interface BackupTargetInput {
   'spec'?: (_swarm_v1_BackupTargetSpecInput | null);
   'managers_status'?: (_swarm_v1_BackupStatusInput | null);
   'password_known_to'?: (_swarm_v1_BackupTarget_KnownToInput);
+  'recovery_keys'?: (string)[];
 }
 
 export interface BackupTarget {
@@ -40,4 +41,5 @@ export interface BackupTarget {
   'spec': (_swarm_v1_BackupTargetSpec | null);
   'managers_status': (_swarm_v1_BackupStatus | null);
   'password_known_to': (_swarm_v1_BackupTarget_KnownTo);
+  'recovery_keys': (string)[];
 }

@@ -19,6 +19,7 @@ import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } fro
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from '../../swarm/v1/SiteCertificate.js';
 import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
+import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -62,7 +63,8 @@ export interface ChangeInput {
   'certificate'?: (_swarm_v1_SiteCertificateInput | null);
   'issuer'?: (_swarm_v1_IssuerInput | null);
   'dns_zone'?: (_swarm_v1_DnsZoneInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone";
+  'stack_backup'?: (_swarm_v1_StackBackupInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup";
 }
 
 export interface Change {
@@ -88,4 +90,5 @@ export interface Change {
   'certificate'?: (_swarm_v1_SiteCertificate | null);
   'issuer'?: (_swarm_v1_Issuer | null);
   'dns_zone'?: (_swarm_v1_DnsZone | null);
+  'stack_backup'?: (_swarm_v1_StackBackup | null);
 }

@@ -10,6 +10,7 @@ import type { AddDnsZoneRequestInput as _swarm_v1_AddDnsZoneRequestInput, AddDns
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from '../../swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from '../../swarm/v1/AddGrantResponse.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
+import type { BackupStackRequestInput as _swarm_v1_BackupStackRequestInput, BackupStackRequest as _swarm_v1_BackupStackRequest } from '../../swarm/v1/BackupStackRequest.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from '../../swarm/v1/BackupTargetResponse.js';
 import type { BackupVolumeRequestInput as _swarm_v1_BackupVolumeRequestInput, BackupVolumeRequest as _swarm_v1_BackupVolumeRequest } from '../../swarm/v1/BackupVolumeRequest.js';
@@ -59,6 +60,8 @@ import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsReques
 import type { ListAlertChannelsResponseInput as _swarm_v1_ListAlertChannelsResponseInput, ListAlertChannelsResponse as _swarm_v1_ListAlertChannelsResponse } from '../../swarm/v1/ListAlertChannelsResponse.js';
 import type { ListAnonymousVolumesRequestInput as _swarm_v1_ListAnonymousVolumesRequestInput, ListAnonymousVolumesRequest as _swarm_v1_ListAnonymousVolumesRequest } from '../../swarm/v1/ListAnonymousVolumesRequest.js';
 import type { ListAnonymousVolumesResponseInput as _swarm_v1_ListAnonymousVolumesResponseInput, ListAnonymousVolumesResponse as _swarm_v1_ListAnonymousVolumesResponse } from '../../swarm/v1/ListAnonymousVolumesResponse.js';
+import type { ListBackupSetsRequestInput as _swarm_v1_ListBackupSetsRequestInput, ListBackupSetsRequest as _swarm_v1_ListBackupSetsRequest } from '../../swarm/v1/ListBackupSetsRequest.js';
+import type { ListBackupSetsResponseInput as _swarm_v1_ListBackupSetsResponseInput, ListBackupSetsResponse as _swarm_v1_ListBackupSetsResponse } from '../../swarm/v1/ListBackupSetsResponse.js';
 import type { ListBackupTargetsRequestInput as _swarm_v1_ListBackupTargetsRequestInput, ListBackupTargetsRequest as _swarm_v1_ListBackupTargetsRequest } from '../../swarm/v1/ListBackupTargetsRequest.js';
 import type { ListBackupTargetsResponseInput as _swarm_v1_ListBackupTargetsResponseInput, ListBackupTargetsResponse as _swarm_v1_ListBackupTargetsResponse } from '../../swarm/v1/ListBackupTargetsResponse.js';
 import type { ListBackupsRequestInput as _swarm_v1_ListBackupsRequestInput, ListBackupsRequest as _swarm_v1_ListBackupsRequest } from '../../swarm/v1/ListBackupsRequest.js';
@@ -77,6 +80,8 @@ import type { ListServiceRevisionsResponseInput as _swarm_v1_ListServiceRevision
 import type { ListServicesResponseInput as _swarm_v1_ListServicesResponseInput, ListServicesResponse as _swarm_v1_ListServicesResponse } from '../../swarm/v1/ListServicesResponse.js';
 import type { ListSilencesRequestInput as _swarm_v1_ListSilencesRequestInput, ListSilencesRequest as _swarm_v1_ListSilencesRequest } from '../../swarm/v1/ListSilencesRequest.js';
 import type { ListSilencesResponseInput as _swarm_v1_ListSilencesResponseInput, ListSilencesResponse as _swarm_v1_ListSilencesResponse } from '../../swarm/v1/ListSilencesResponse.js';
+import type { ListStackBackupsRequestInput as _swarm_v1_ListStackBackupsRequestInput, ListStackBackupsRequest as _swarm_v1_ListStackBackupsRequest } from '../../swarm/v1/ListStackBackupsRequest.js';
+import type { ListStackBackupsResponseInput as _swarm_v1_ListStackBackupsResponseInput, ListStackBackupsResponse as _swarm_v1_ListStackBackupsResponse } from '../../swarm/v1/ListStackBackupsResponse.js';
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from '../../swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from '../../swarm/v1/ListStackRevisionsResponse.js';
 import type { ListTasksResponseInput as _swarm_v1_ListTasksResponseInput, ListTasksResponse as _swarm_v1_ListTasksResponse } from '../../swarm/v1/ListTasksResponse.js';
@@ -121,6 +126,8 @@ import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestI
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from '../../swarm/v1/RemoveVolumeCopyResponse.js';
 import type { ResolveImageRequestInput as _swarm_v1_ResolveImageRequestInput, ResolveImageRequest as _swarm_v1_ResolveImageRequest } from '../../swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, ResolveImageResponse as _swarm_v1_ResolveImageResponse } from '../../swarm/v1/ResolveImageResponse.js';
+import type { RestoreStackRequestInput as _swarm_v1_RestoreStackRequestInput, RestoreStackRequest as _swarm_v1_RestoreStackRequest } from '../../swarm/v1/RestoreStackRequest.js';
+import type { RestoreStackResponseInput as _swarm_v1_RestoreStackResponseInput, RestoreStackResponse as _swarm_v1_RestoreStackResponse } from '../../swarm/v1/RestoreStackResponse.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from '../../swarm/v1/RestoreVolumeRequest.js';
 import type { RevisionNeedsInput as _swarm_v1_RevisionNeedsInput, RevisionNeeds as _swarm_v1_RevisionNeeds } from '../../swarm/v1/RevisionNeeds.js';
 import type { RevokeGrantsRequestInput as _swarm_v1_RevokeGrantsRequestInput, RevokeGrantsRequest as _swarm_v1_RevokeGrantsRequest } from '../../swarm/v1/RevokeGrantsRequest.js';
@@ -136,6 +143,7 @@ import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSil
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
+import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { TakeDnsNameRequestInput as _swarm_v1_TakeDnsNameRequestInput, TakeDnsNameRequest as _swarm_v1_TakeDnsNameRequest } from '../../swarm/v1/TakeDnsNameRequest.js';
 import type { TakeDnsNameResponseInput as _swarm_v1_TakeDnsNameResponseInput, TakeDnsNameResponse as _swarm_v1_TakeDnsNameResponse } from '../../swarm/v1/TakeDnsNameResponse.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from '../../swarm/v1/Task.js';
@@ -198,6 +206,15 @@ export interface ControlClient extends grpc.Client {
   addGrant(argument: _swarm_v1_AddGrantRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
   addGrant(argument: _swarm_v1_AddGrantRequestInput, callback: grpc.requestCallback<_swarm_v1_AddGrantResponse>): grpc.ClientUnaryCall;
   
+  BackupStack(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  BackupStack(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  BackupStack(argument: _swarm_v1_BackupStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  BackupStack(argument: _swarm_v1_BackupStackRequestInput, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  backupStack(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  backupStack(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  backupStack(argument: _swarm_v1_BackupStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  backupStack(argument: _swarm_v1_BackupStackRequestInput, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  
   BackupVolume(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   BackupVolume(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   BackupVolume(argument: _swarm_v1_BackupVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -206,6 +223,15 @@ export interface ControlClient extends grpc.Client {
   backupVolume(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   backupVolume(argument: _swarm_v1_BackupVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   backupVolume(argument: _swarm_v1_BackupVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  
+  CancelStackOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  CancelStackOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  CancelStackOperation(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  CancelStackOperation(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  cancelStackOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  cancelStackOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  cancelStackOperation(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
+  cancelStackOperation(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_StackBackup>): grpc.ClientUnaryCall;
   
   CancelVolumeOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   CancelVolumeOperation(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -531,6 +557,15 @@ export interface ControlClient extends grpc.Client {
   listAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
   listAnonymousVolumes(argument: _swarm_v1_ListAnonymousVolumesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListAnonymousVolumesResponse>): grpc.ClientUnaryCall;
   
+  ListBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  ListBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  ListBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  ListBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  listBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  listBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  listBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  listBackupSets(argument: _swarm_v1_ListBackupSetsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListBackupSetsResponse>): grpc.ClientUnaryCall;
+  
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
   ListBackupTargets(argument: _swarm_v1_ListBackupTargetsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListBackupTargetsResponse>): grpc.ClientUnaryCall;
@@ -638,6 +673,15 @@ export interface ControlClient extends grpc.Client {
   listSilences(argument: _swarm_v1_ListSilencesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
   listSilences(argument: _swarm_v1_ListSilencesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
   listSilences(argument: _swarm_v1_ListSilencesRequestInput, callback: grpc.requestCallback<_swarm_v1_ListSilencesResponse>): grpc.ClientUnaryCall;
+  
+  ListStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
+  ListStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
+  ListStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
+  ListStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
+  listStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
+  listStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
+  listStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
+  listStackBackups(argument: _swarm_v1_ListStackBackupsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListStackBackupsResponse>): grpc.ClientUnaryCall;
   
   ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
   ListStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
@@ -873,6 +917,15 @@ export interface ControlClient extends grpc.Client {
   resolveImage(argument: _swarm_v1_ResolveImageRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ResolveImageResponse>): grpc.ClientUnaryCall;
   resolveImage(argument: _swarm_v1_ResolveImageRequestInput, callback: grpc.requestCallback<_swarm_v1_ResolveImageResponse>): grpc.ClientUnaryCall;
   
+  RestoreStack(argument: _swarm_v1_RestoreStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  RestoreStack(argument: _swarm_v1_RestoreStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  RestoreStack(argument: _swarm_v1_RestoreStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  RestoreStack(argument: _swarm_v1_RestoreStackRequestInput, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  restoreStack(argument: _swarm_v1_RestoreStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  restoreStack(argument: _swarm_v1_RestoreStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  restoreStack(argument: _swarm_v1_RestoreStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  restoreStack(argument: _swarm_v1_RestoreStackRequestInput, callback: grpc.requestCallback<_swarm_v1_RestoreStackResponse>): grpc.ClientUnaryCall;
+  
   RestoreVolume(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   RestoreVolume(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
   RestoreVolume(argument: _swarm_v1_RestoreVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
@@ -1096,7 +1149,11 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   AddGrant: grpc.handleUnaryCall<_swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponseInput>;
   
+  BackupStack: grpc.handleUnaryCall<_swarm_v1_BackupStackRequest, _swarm_v1_StackBackupInput>;
+  
   BackupVolume: grpc.handleUnaryCall<_swarm_v1_BackupVolumeRequest, _swarm_v1_VolumeInput>;
+  
+  CancelStackOperation: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_StackBackupInput>;
   
   CancelVolumeOperation: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
   
@@ -1170,6 +1227,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListAnonymousVolumes: grpc.handleUnaryCall<_swarm_v1_ListAnonymousVolumesRequest, _swarm_v1_ListAnonymousVolumesResponseInput>;
   
+  ListBackupSets: grpc.handleUnaryCall<_swarm_v1_ListBackupSetsRequest, _swarm_v1_ListBackupSetsResponseInput>;
+  
   ListBackupTargets: grpc.handleUnaryCall<_swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponseInput>;
   
   ListBackups: grpc.handleUnaryCall<_swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponseInput>;
@@ -1193,6 +1252,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   ListServices: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListServicesResponseInput>;
   
   ListSilences: grpc.handleUnaryCall<_swarm_v1_ListSilencesRequest, _swarm_v1_ListSilencesResponseInput>;
+  
+  ListStackBackups: grpc.handleUnaryCall<_swarm_v1_ListStackBackupsRequest, _swarm_v1_ListStackBackupsResponseInput>;
   
   ListStackRevisions: grpc.handleUnaryCall<_swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponseInput>;
   
@@ -1245,6 +1306,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   RemoveVolumeCopy: grpc.handleUnaryCall<_swarm_v1_RemoveVolumeCopyRequest, _swarm_v1_RemoveVolumeCopyResponseInput>;
   
   ResolveImage: grpc.handleUnaryCall<_swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponseInput>;
+  
+  RestoreStack: grpc.handleUnaryCall<_swarm_v1_RestoreStackRequest, _swarm_v1_RestoreStackResponseInput>;
   
   RestoreVolume: grpc.handleUnaryCall<_swarm_v1_RestoreVolumeRequest, _swarm_v1_VolumeInput>;
   
@@ -1309,7 +1372,9 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   AddCertificate: MethodDefinition<_swarm_v1_AddCertificateRequestInput, _swarm_v1_AddCertificateResponseInput, _swarm_v1_AddCertificateRequest, _swarm_v1_AddCertificateResponse>
   AddDnsZone: MethodDefinition<_swarm_v1_AddDnsZoneRequestInput, _swarm_v1_DnsZoneInput, _swarm_v1_AddDnsZoneRequest, _swarm_v1_DnsZone>
   AddGrant: MethodDefinition<_swarm_v1_AddGrantRequestInput, _swarm_v1_AddGrantResponseInput, _swarm_v1_AddGrantRequest, _swarm_v1_AddGrantResponse>
+  BackupStack: MethodDefinition<_swarm_v1_BackupStackRequestInput, _swarm_v1_StackBackupInput, _swarm_v1_BackupStackRequest, _swarm_v1_StackBackup>
   BackupVolume: MethodDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_BackupVolumeRequest, _swarm_v1_Volume>
+  CancelStackOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_StackBackupInput, _swarm_v1_GetRequest, _swarm_v1_StackBackup>
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CommitFilesets: MethodDefinition<_swarm_v1_CommitFilesetsRequestInput, _swarm_v1_CommitFilesetsResponseInput, _swarm_v1_CommitFilesetsRequest, _swarm_v1_CommitFilesetsResponse>
@@ -1346,6 +1411,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   IssueApiCertificate: MethodDefinition<_swarm_v1_IssueApiCertificateRequestInput, _swarm_v1_IssueApiCertificateResponseInput, _swarm_v1_IssueApiCertificateRequest, _swarm_v1_IssueApiCertificateResponse>
   ListAlertChannels: MethodDefinition<_swarm_v1_ListAlertChannelsRequestInput, _swarm_v1_ListAlertChannelsResponseInput, _swarm_v1_ListAlertChannelsRequest, _swarm_v1_ListAlertChannelsResponse>
   ListAnonymousVolumes: MethodDefinition<_swarm_v1_ListAnonymousVolumesRequestInput, _swarm_v1_ListAnonymousVolumesResponseInput, _swarm_v1_ListAnonymousVolumesRequest, _swarm_v1_ListAnonymousVolumesResponse>
+  ListBackupSets: MethodDefinition<_swarm_v1_ListBackupSetsRequestInput, _swarm_v1_ListBackupSetsResponseInput, _swarm_v1_ListBackupSetsRequest, _swarm_v1_ListBackupSetsResponse>
   ListBackupTargets: MethodDefinition<_swarm_v1_ListBackupTargetsRequestInput, _swarm_v1_ListBackupTargetsResponseInput, _swarm_v1_ListBackupTargetsRequest, _swarm_v1_ListBackupTargetsResponse>
   ListBackups: MethodDefinition<_swarm_v1_ListBackupsRequestInput, _swarm_v1_ListBackupsResponseInput, _swarm_v1_ListBackupsRequest, _swarm_v1_ListBackupsResponse>
   ListConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
@@ -1358,6 +1424,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListServiceRevisions: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_ListServiceRevisionsResponseInput, _swarm_v1_GetRequest, _swarm_v1_ListServiceRevisionsResponse>
   ListServices: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListServicesResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListServicesResponse>
   ListSilences: MethodDefinition<_swarm_v1_ListSilencesRequestInput, _swarm_v1_ListSilencesResponseInput, _swarm_v1_ListSilencesRequest, _swarm_v1_ListSilencesResponse>
+  ListStackBackups: MethodDefinition<_swarm_v1_ListStackBackupsRequestInput, _swarm_v1_ListStackBackupsResponseInput, _swarm_v1_ListStackBackupsRequest, _swarm_v1_ListStackBackupsResponse>
   ListStackRevisions: MethodDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponse>
   ListTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
   ListVolumes: MethodDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesRequest, _swarm_v1_ListVolumesResponse>
@@ -1384,6 +1451,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveService: MethodDefinition<_swarm_v1_RemoveServiceRequestInput, _swarm_v1_RemoveServiceResponseInput, _swarm_v1_RemoveServiceRequest, _swarm_v1_RemoveServiceResponse>
   RemoveVolumeCopy: MethodDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyRequest, _swarm_v1_RemoveVolumeCopyResponse>
   ResolveImage: MethodDefinition<_swarm_v1_ResolveImageRequestInput, _swarm_v1_ResolveImageResponseInput, _swarm_v1_ResolveImageRequest, _swarm_v1_ResolveImageResponse>
+  RestoreStack: MethodDefinition<_swarm_v1_RestoreStackRequestInput, _swarm_v1_RestoreStackResponseInput, _swarm_v1_RestoreStackRequest, _swarm_v1_RestoreStackResponse>
   RestoreVolume: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_Volume>
   RevokeGrants: MethodDefinition<_swarm_v1_RevokeGrantsRequestInput, _swarm_v1_GrantsInput, _swarm_v1_RevokeGrantsRequest, _swarm_v1_Grants>
   SearchLogs: MethodDefinition<_swarm_v1_SearchLogsRequestInput, _swarm_v1_SearchLogsResponseInput, _swarm_v1_SearchLogsRequest, _swarm_v1_SearchLogsResponse>

@@ -5,9 +5,11 @@ import type { BackupTargetSpecInput as _swarm_v1_BackupTargetSpecInput, BackupTa
 export interface CreateBackupTargetRequestInput {
   'spec'?: (_swarm_v1_BackupTargetSpecInput | null);
   'node'?: (string);
+  'recovery_key'?: (string);
 }
 
 export interface CreateBackupTargetRequest {
   'spec': (_swarm_v1_BackupTargetSpec | null);
   'node': (string);
+  'recovery_key': (string);
 }

@@ -10,6 +10,7 @@ import type { AutoscaleInput as _swarm_v1_AutoscaleInput, Autoscale as _swarm_v1
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from '../../swarm/v1/VolumePolicy.js';
 import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from '../../swarm/v1/Canary.js';
 import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
+import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from '../../swarm/v1/StackBackupPolicy.js';
 
 export interface ServiceSpecInput {
   'name'?: (string);
@@ -30,6 +31,7 @@ export interface ServiceSpecInput {
   'canary'?: (_swarm_v1_CanaryInput | null);
   'routes'?: (_swarm_v1_RouteInput)[];
   'keep_logs_off'?: (boolean);
+  'stack_backup'?: (_swarm_v1_StackBackupPolicyInput | null);
 }
 
 export interface ServiceSpec {
@@ -51,4 +53,5 @@ export interface ServiceSpec {
   'canary': (_swarm_v1_Canary | null);
   'routes': (_swarm_v1_Route)[];
   'keep_logs_off': (boolean);
+  'stack_backup': (_swarm_v1_StackBackupPolicy | null);
 }

@@ -103,6 +103,8 @@ export interface _swarm_v1_StackRevision_StepInput {
   'port_givers'?: (string)[];
   'replicas'?: (number | string | Long);
   'forces'?: (boolean);
+  'run_skipped'?: (boolean);
+  'stopped'?: (boolean);
 }
 
 export interface _swarm_v1_StackRevision_Step {
@@ -114,6 +116,8 @@ export interface _swarm_v1_StackRevision_Step {
   'port_givers': (string)[];
   'replicas': (number);
   'forces': (boolean);
+  'run_skipped': (boolean);
+  'stopped': (boolean);
 }
 
 export interface StackRevisionInput {

@@ -19,6 +19,7 @@ import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } fro
 import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertificate as _swarm_v1_SiteCertificate } from '../../swarm/v1/SiteCertificate.js';
 import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
+import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -42,6 +43,7 @@ export interface StoreSnapshotInput {
   'certificates'?: (_swarm_v1_SiteCertificateInput)[];
   'issuers'?: (_swarm_v1_IssuerInput)[];
   'dns_zones'?: (_swarm_v1_DnsZoneInput)[];
+  'stack_backups'?: (_swarm_v1_StackBackupInput)[];
 }
 
 export interface StoreSnapshot {
@@ -65,4 +67,5 @@ export interface StoreSnapshot {
   'certificates': (_swarm_v1_SiteCertificate)[];
   'issuers': (_swarm_v1_Issuer)[];
   'dns_zones': (_swarm_v1_DnsZone)[];
+  'stack_backups': (_swarm_v1_StackBackup)[];
 }

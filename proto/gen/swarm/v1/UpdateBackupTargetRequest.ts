@@ -8,6 +8,7 @@ export interface UpdateBackupTargetRequestInput {
   'version'?: (number | string | Long);
   'spec'?: (_swarm_v1_BackupTargetSpecInput | null);
   'node'?: (string);
+  'recovery_key'?: (string);
 }
 
 export interface UpdateBackupTargetRequest {
@@ -15,4 +16,5 @@ export interface UpdateBackupTargetRequest {
   'version': (number);
   'spec': (_swarm_v1_BackupTargetSpec | null);
   'node': (string);
+  'recovery_key': (string);
 }

@@ -69,6 +69,7 @@ export interface VolumeInput {
   'spread_services'?: (string)[];
   'bypassed'?: (boolean);
   'purposes'?: (string)[];
+  'stacks'?: (string)[];
 }
 
 export interface Volume {
@@ -96,4 +97,5 @@ export interface Volume {
   'spread_services': (string)[];
   'bypassed': (boolean);
   'purposes': (string)[];
+  'stacks': (string)[];
 }

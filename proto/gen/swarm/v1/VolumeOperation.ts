@@ -64,6 +64,9 @@ export interface VolumeOperationInput {
   'accept'?: (boolean);
   'replace'?: (boolean);
   'suspect'?: (boolean);
+  'stack'?: (string);
+  'moment'?: (string);
+  'bytes'?: (number | string | Long);
 }
 
 export interface VolumeOperation {
@@ -84,4 +87,7 @@ export interface VolumeOperation {
   'accept': (boolean);
   'replace': (boolean);
   'suspect': (boolean);
+  'stack': (string);
+  'moment': (string);
+  'bytes': (number);
 }

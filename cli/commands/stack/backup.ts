@@ -1,0 +1,36 @@
+import { must } from '../../../lib/assert.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import type { AddCommand } from '../shared.js';
+import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
+import { followOperation } from './follow-operation.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  addFollowOptions(command)
+    .argument('<stack>')
+    .option('--accept', 'Let this set count, even if a volume has shrunk a lot, or has a new database')
+    .addHelpText(
+      'after',
+      `
+Stores a backup set: all volumes as of one moment, with the services, secrets, configs, project files and built images.
+The stack file needs x-backup at its top. Tasks that use volumes stop for some seconds, except those of PostgreSQL.
+If a volume has shrunk to less than a quarter, the set is stored as suspect. The exit code is then 1.
+
+Example:
+  swarm stack backup shop`,
+    )
+    .action(
+      app.action<FollowFlags & { accept?: boolean }>(async ([operand = ''], flags) => {
+        const stack = checkStackName(operand);
+        const { operation, history } = await app.cluster.backupStack(
+          { stack, accept: flags.accept ?? false },
+          { shownBy: 'swarm stack backups' },
+        );
+        return followOperation(
+          app,
+          stack,
+          must(operation ?? history.at(-1), 'the operation that was requested').id,
+          flags,
+        );
+      }),
+    );
+};

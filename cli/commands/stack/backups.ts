@@ -1,0 +1,52 @@
+import { STACK_LABEL } from '../../../model/labels.js';
+import { stackBackupProblems } from '../../../model/stack/backup-health.js';
+import { stackOperationDoing, stackOperationEnding } from '../../../model/stack/backup-words.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import { toSecond } from '../../../model/volume/spans.js';
+import type { App } from '../../app.js';
+import { exitCodes } from '../../exit-codes.js';
+import { renderSets } from '../../render/stack-backups.js';
+import { asLines, exact } from '../../render/visible.js';
+import { problemLine } from '../../render/volume-backups.js';
+import { THROUGH_NODE } from '../backup-target/options.js';
+import type { AddCommand } from '../shared.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('[stack]', 'list only the sets of this stack')
+    .option('--target <target>', 'The target to read (default: that of x-backup, or else all with a recovery key)')
+    .option('--format <format>', 'Format output: "table", "json", or a Go template')
+    .addHelpText(
+      'after',
+      '\nLists the sets of all clusters, oldest first. Problems and operations under way go to stderr.',
+    )
+    .action(
+      app.action<{ target?: string; format?: string }>(async ([operand], { target = '', format = '' }) => {
+        const { io, cluster } = app;
+        const stack = operand === undefined ? '' : checkStackName(operand);
+        // These come first, since the target may be the problem.
+        if (format === '') io.err(asLines(await stateLines(app, stack)));
+        const { sets, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
+        io.out(exact(renderSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now())));
+        io.err(asLines(warnings.map((warning) => `Error: ${warning}`)));
+        return warnings.length > 0 ? exitCodes.failed : exitCodes.done;
+      }),
+    );
+};
+
+async function stateLines({ cluster, io }: App, stack: string): Promise<string[]> {
+  const [{ stacks }, { services }] = await Promise.all([cluster.listStackBackups({}), cluster.listServices({})]);
+  return stacks
+    .filter(({ id, operation }) => ['', id, operation?.set.stack].includes(stack))
+    .flatMap((record) => {
+      const { id, operation, status, history } = record;
+      const own = services.map(({ service }) => service).filter(({ spec }) => spec.labels[STACK_LABEL] === id);
+      const last = operation ? undefined : history.at(-1);
+      return [
+        ...(operation ? [`${id}: a ${operation.kind} is under way: ${stackOperationDoing(operation)}`] : []),
+        ...(last?.kind === 'restore' ? [stackOperationEnding(id, last)] : []),
+        ...(status.tested_at === '' ? [] : [`${id}: a restore last passed its test at ${toSecond(status.tested_at)}`]),
+        ...stackBackupProblems(record, own, io.clock.now()).map((problem) => `Warning: ${id}: ${problemLine(problem)}`),
+      ];
+    });
+}

@@ -1,0 +1,19 @@
+import { checkStackName } from '../../../model/stack/name.js';
+import { forEach, type AddCommand } from '../shared.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<stack...>')
+    .addHelpText(
+      'after',
+      '\nTasks that were stopped for a backup start again. A restore changes nothing until all its data is staged.',
+    )
+    .action(
+      app.action((names) =>
+        forEach(app, names, async (name) => {
+          await app.cluster.cancelStackOperation({ ref: checkStackName(name) }, { shownBy: 'swarm stack backups' });
+          app.io.out(`${name}\n`);
+        }),
+      ),
+    );
+};

@@ -1,0 +1,46 @@
+/** Follows the backup or restore that the leader carries out on a stack. */
+import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { stackOperationDoing, stackOperationEnding, suspectSetAdvice } from '../../../model/stack/backup-words.js';
+import { amountOf, tenthsOf } from '../../../model/volume/operation-words.js';
+import type { StackOperation } from '../../../proto/types.js';
+import type { App } from '../../app.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { poll, type Look } from '../../progress/poll.js';
+import { asLines } from '../../render/visible.js';
+import { chooseDisplay } from '../await-services.js';
+import type { FollowFlags } from '../volume/follow.js';
+
+/** Shows progress until the operation has ended, and then its result. After Ctrl-C, it continues. */
+export async function followOperation(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
+  const { io } = app;
+  const seen: { result?: StackOperation | undefined } = {};
+  const look = async (): Promise<Look> => {
+    const record = (await app.cluster.listStackBackups({})).stacks.find((each) => each.id === stack);
+    seen.result = record?.history.find((each) => each.id === id);
+    if (seen.result) return { done: true, lines: [] };
+    if (record?.operation?.id !== id) throw swarmError('STACK_IDLE', { stack });
+    return {
+      done: false,
+      lines: [`${stack}: ${stackOperationDoing(record.operation, io.terminalSize ? amountOf : tenthsOf)}`],
+    };
+  };
+  if (!flags.detach) await poll(app, chooseDisplay(app, flags), look, { pause: 250 });
+  const { result } = seen;
+  if (!result) {
+    const name = shellQuote(stack);
+    if (!flags.quiet || !flags.detach)
+      io.err(
+        `It continues in the background.\nUse \`swarm stack backups\` to check progress, or \`swarm stack cancel ${name}\` to stop it.\n`,
+      );
+    return flags.detach ? exitCodes.done : exitCodes.interrupted;
+  }
+  const ending = stackOperationEnding(result.kind === 'test' ? result.set.stack : stack, result);
+  io.err(asLines(result.warnings.map((warning) => `Warning: ${warning}`)));
+  if (result.state === 'succeeded' && !result.suspect) {
+    if (!flags.quiet) io.out(`${ending}\n`);
+    return exitCodes.done;
+  }
+  io.err(`Error: ${ending}\n${result.state === 'succeeded' ? `${suspectSetAdvice(stack)}.\n` : ''}`);
+  return exitCodes.failed;
+}

@@ -1,0 +1,92 @@
+import { Option } from 'commander';
+import { must } from '../../../lib/assert.js';
+import { rfc3339 } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import type { App } from '../../app.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { parseMoment, TIMES_HELP } from '../../flags/period.js';
+import { renderRestorePlan } from '../../render/stack-backups.js';
+import { asLines } from '../../render/visible.js';
+import { THROUGH_NODE } from '../backup-target/options.js';
+import { confirm, type AddCommand } from '../shared.js';
+import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
+import { followOperation } from './follow-operation.js';
+
+interface Options extends FollowFlags {
+  set?: string;
+  at?: string;
+  cluster?: string;
+  target?: string;
+  as?: string;
+  allowEgress?: boolean;
+  test?: boolean;
+  dropConstraints?: boolean;
+  dryRun?: boolean;
+  replace?: boolean;
+}
+
+export const addCommand: AddCommand = (command, app) => {
+  addFollowOptions(command)
+    .argument('<stack>')
+    .option('--set <id>', 'The backup set, as "swarm stack backups" lists it (default: the last good one)')
+    .addOption(new Option('--at <time>', 'The last good set up to this time').conflicts('set'))
+    .option('--cluster <id>', 'The cluster that has made it, if several have sets of this stack')
+    .option('--target <target>', 'The target that has it (default: that of x-backup, or else all with a recovery key)')
+    .option('--as <name>', 'Restore a copy without routes, published ports, schedules, backups and egress')
+    .addOption(new Option('--test', 'Restore such a copy, wait until it is healthy, and remove it').conflicts('as'))
+    .option('--allow-egress', 'Let the copy open connections to the outside, such as to send mail')
+    .option('--drop-constraints', 'Drop the placement constraints that no node meets')
+    .option('--dry-run', 'Only show the plan')
+    .option('--replace', 'Do not ask before replacing services and data')
+    .addHelpText(
+      'after',
+      `
+Brings back the services, volumes, secrets, configs, project files and built images of a backup set.
+A new cluster needs only the target, with its password and recovery key. Do not deploy the stack first.
+A running stack stops only when all data is staged. The data that it had is set aside, and never deleted.
+
+${TIMES_HELP}
+
+Examples:
+  swarm stack restore shop
+  swarm stack restore --at "yesterday 14:05" --dry-run shop
+  swarm stack restore --as staging shop`,
+    )
+    .action(app.action<Options>(([stack = ''], options) => restore(app, requestOf(app, stack, options), options)));
+};
+
+function requestOf({ io }: App, stack: string, options: Options): RestoreStackRequest {
+  const { set = '', cluster = '', target = '', at, as, test = false, replace = false } = options;
+  // An unset variable in a script must not turn into the latest set.
+  for (const flag of ['set', 'cluster', 'at', 'as'] as const)
+    if (options[flag]?.trim() === '') throw swarmError('USAGE', { why: `--${flag} is empty` });
+  return {
+    ...{ target, test, replace },
+    stack: checkStackName(stack),
+    set: set.trim(),
+    cluster_id: cluster.trim(),
+    at: at === undefined ? '' : rfc3339(parseMoment(io, '--at', at, io.clock.now())),
+    copy_name: as === undefined ? '' : checkStackName(as),
+    allow_egress: options.allowEgress ?? false,
+    drop_constraints: options.dropConstraints ?? false,
+    dry_run: options.dryRun ?? false,
+  };
+}
+
+async function restore(app: App, request: RestoreStackRequest, flags: FollowFlags): Promise<ExitCode> {
+  const { io } = app;
+  const call = { ...THROUGH_NODE, shownBy: 'swarm stack backups' };
+  const plan = await app.cluster.restoreStack(request, call);
+  const set = must(plan.set, 'the set of a plan');
+  if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, set, io.clock.now()));
+  io.err(asLines(plan.warnings.map((warning) => `Warning: ${warning}`)));
+  if (request.dry_run) return exitCodes.done;
+  if (plan.operation_id !== '') return followOperation(app, plan.stack, plan.operation_id, flags);
+  if (!(await confirm(app, `This replaces the services and the data of ${plan.stack}. Continue?`)))
+    throw swarmError('USAGE', { why: 'nothing was restored. To restore without this question, use --replace' });
+  // A newer set may have been made meanwhile.
+  const agreed = { ...request, set: set.id, cluster_id: set.cluster_id, target: set.target, at: '', replace: true };
+  return followOperation(app, plan.stack, (await app.cluster.restoreStack(agreed, call)).operation_id, flags);
+}

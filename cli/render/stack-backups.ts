@@ -1,0 +1,48 @@
+/** The lists of `swarm stack backups`, and the plan of `swarm stack restore`. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { bytesSize, humanDuration } from '../../lib/human.js';
+import { toSecond } from '../../model/volume/spans.js';
+import type { RestoreStackResponse } from '../../proto/gen/swarm/v1/RestoreStackResponse.js';
+import type { BackupSet } from '../../proto/types.js';
+import { renderList, type Column } from './list.js';
+import { asLines } from './visible.js';
+
+export function renderSets(
+  sets: readonly BackupSet[],
+  { format, ownCluster }: { format: string; ownCluster: string },
+  now: Millis,
+): string {
+  const columns: Column<BackupSet>[] = [
+    { key: 'Stack', header: 'STACK', value: ({ stack }) => stack },
+    { key: 'ID', header: 'SET', value: ({ id }) => id },
+    { key: 'Time', header: 'TIME', value: ({ time }) => time, cell: ({ time }) => toSecond(time) },
+    { key: 'Age', header: 'AGE', value: ({ time }) => humanDuration(now - parseTime(time)) },
+    { key: 'Size', header: 'SIZE', value: ({ bytes }) => bytesSize(bytes) },
+    { key: 'Revision', header: 'REVISION', value: ({ revision }) => String(revision || '') },
+    { key: 'State', header: 'STATE', value: ({ suspect }) => (suspect ? 'suspect' : 'good') },
+    {
+      key: 'Cluster',
+      header: 'CLUSTER',
+      value: ({ cluster_id }) => cluster_id,
+      cell: ({ cluster_id: id }) => (id === ownCluster ? `${id} (this one)` : id),
+    },
+    { key: 'Release', header: 'RELEASE', value: ({ release }) => release, extra: true },
+    { key: 'Target', header: 'TARGET', value: ({ target }) => target, extra: true },
+    { key: 'Snapshot', header: 'SNAPSHOT', value: ({ snapshot }) => snapshot, extra: true },
+  ];
+  return renderList(sets, columns, { format, quiet: false });
+}
+
+const SIGNS: Partial<Record<string, string>> = { create: '+', load: '+', replace: '~', remove: '-', keep: '=' };
+
+export function renderRestorePlan({ stack, steps }: RestoreStackResponse, set: BackupSet, now: Millis): string {
+  const what = stack === set.stack ? `Stack ${stack}` : `Stack ${stack}, as a copy of ${set.stack}`;
+  const revision = set.revision > 0 ? `, revision ${set.revision}${set.release && ` (${set.release})`}` : '';
+  return asLines([
+    `${what}: backup set ${set.id} of ${toSecond(set.time)} (${humanDuration(now - parseTime(set.time)).toLowerCase()} ago)`,
+    `From the cluster ${set.cluster_id}${revision}`,
+    ...steps.map(
+      ({ action, kind, name, detail }) => `${SIGNS[action] ?? '?'} ${kind} ${name}${detail && ` (${detail})`}`,
+    ),
+  ]);
+}

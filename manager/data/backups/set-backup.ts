@@ -1,0 +1,160 @@
+/** The procedure that backs up the volumes of a stack as of one moment. Each operation ends with its result. */
+import { must } from '../../../lib/assert.js';
+import { parseTime, rfc3339, sleep } from '../../../lib/clock.js';
+import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import { inTime } from '../../../lib/within.js';
+import { stackPolicyOf } from '../../../model/stack/backup.js';
+import { archiveOf } from '../../../model/volume/archive.js';
+import type { Base } from '../../../model/volume/calls/backup.js';
+import { methodOf } from '../../../model/volume/methods/table.js';
+import { covers, spanOf } from '../../../model/volume/spans.js';
+import { makeBackupChoice } from '../../../proto/blank.js';
+import type { StackBackupPolicy, Volume } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { Outcome, Procedure, Run, VolumeChange } from '../volumes/run.js';
+import { flushArchive } from './archive/flush.js';
+import { canBackUp, checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
+import { driverOf } from './methods.js';
+import { timeLimit, withStatus } from './repository.js';
+import { VolumeBackup } from './volume-backup.js';
+
+export const setBackupProcedure = (callNode: CallNode): Procedure => ({
+  run: async (run) => {
+    const policy = stackPolicyOf(run.view.services.byStack(run.operation.stack));
+    if (!policy) throw swarmError('CANCELLED', { why: 'the stack no longer has x-backup' });
+    return inTime(run.clock, timeLimit('backup', timeoutOf(policy), run.signal), (signal) =>
+      new SetBackup(run, callNode, signal).carryOut(policy),
+    );
+  },
+});
+
+/** Adds the name of the volume to a failure, since all volumes of a set share the message. */
+export const about = <Result>({ name }: Volume, work: Promise<Result>): Promise<Result> =>
+  work.catch((error: unknown) => {
+    if (!(error instanceof SwarmError) || error.message.includes(`volume ${name}`)) throw error;
+    throw new SwarmError(error.code, `volume ${name}: ${error.message}`);
+  });
+
+class SetBackup {
+  readonly #run: Run;
+  readonly #callNode: CallNode;
+  readonly #signal: AbortSignal;
+  /** The moment by the clock of each database's node, which stamps its commits. */
+  readonly #replayUntil = new Map<VolumeBackup, string>();
+
+  constructor(run: Run, callNode: CallNode, signal: AbortSignal) {
+    this.#run = run;
+    this.#callNode = callNode;
+    this.#signal = signal;
+  }
+
+  /** Dumps are older than the moment, and live files newer. So a row has its file even with these methods. */
+  async carryOut(policy: StackBackupPolicy): Promise<Outcome> {
+    const run = this.#run;
+    const isLive = (volume: Volume): boolean => volume.policy.backup?.method === 'live';
+    const early = await this.#firstPasses(run.volumes.filter((volume) => !isLive(volume)));
+    const moment = await this.#pause(early, policy);
+    const backups = [...early, ...(await this.#firstPasses(run.volumes.filter(isLive)))];
+    run.report({ step: 'confirming the backups' });
+    const changes = await mapConcurrently(backups, limits.set_copies_max, async (backup) => {
+      const { volume } = backup.run;
+      return [volume.id, await about(volume, this.#complete(backup, moment))] as const;
+    });
+    return {
+      message: [
+        `stored its part of the backup set ${run.operation.id}`,
+        ...new Set(backups.flatMap(({ warnings }) => warnings)),
+      ].join('. Warning: '),
+      change: (volume, view) => must(new Map(changes).get(volume.id), 'the result of a volume')(volume, view),
+    };
+  }
+
+  #firstPasses(volumes: readonly Volume[]): Promise<VolumeBackup[]> {
+    const run = this.#run;
+    run.report({ step: 'storing the volumes while their tasks run' });
+    return mapConcurrently(volumes, limits.set_copies_max, async (each) => {
+      // After a pause or a change of the leader, its task or its node may need a moment.
+      await run.until(() => canBackUp(run.view, this.#stored(each)), limits.archive_patience_ms);
+      const volume = this.#stored(each);
+      const backup = new VolumeBackup(run.partFor(volume), planBackup(run.view, volume), this.#callNode);
+      await about(volume, backup.firstPass(this.#signal));
+      return backup;
+    });
+  }
+
+  /** Stops all writers of files at once. Returns the moment of the set. */
+  async #pause(backups: readonly VolumeBackup[], policy: StackBackupPolicy): Promise<string> {
+    const [run, signal] = [this.#run, this.#signal];
+    const stopping = backups.filter(({ plan }) => methodOf(plan.policy).stopsTasks);
+    const databases = backups.filter(({ plan }) => driverOf(plan.policy).archiver);
+    const held = stopping.map((backup) => backup.run.volume);
+    for (const volume of held) checkStoppable(run.view, volume);
+    run.report({ step: 'storing what has changed, while the writers are stopped' });
+    const limit = Math.max(...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause));
+    await run.hold(maxPauseOf({ max_pause: limit }), held);
+    const moment = rfc3339(run.clock.now());
+    await Promise.all([
+      ...stopping.map((backup) => about(backup.run.volume, backup.secondPass(signal))),
+      ...databases.map(async (backup) => {
+        const { time } = await this.#callNode(backup.run.volume.node_id, 'backup-clock', {}, { signal });
+        this.#replayUntil.set(backup, time);
+      }),
+    ]);
+    // This write fails if another copy has become the true one, or another manager leads. Then nothing is confirmed.
+    await run.release();
+    return moment;
+  }
+
+  async #complete(backup: VolumeBackup, moment: string): Promise<VolumeChange> {
+    const { view, volume, operation } = backup.run;
+    const { id, stack, accept } = operation;
+    const kept = view.stackBackups.get(stack)?.operation;
+    if (kept?.id !== id) throw swarmError('CANCELLED', { why: 'the operation has ended' });
+    const confirmed = await backup.confirm(this.#signal, { stack, ids: [...kept.kept_sets, id] });
+    await backup.run.update((stored) => backup.recorded(stored, confirmed));
+    const at = this.#replayUntil.get(backup) ?? '';
+    if (confirmed.base) await this.#awaitWal(backup, confirmed.base, at);
+    const found = await backup.check();
+    const { target, clusterId: cluster_id, volumeId: volume_id } = backup.plan.repository;
+    const result = {
+      backup: makeBackupChoice({ target: target.name, cluster_id, volume_id, snapshot: confirmed.snapshot, at }),
+      suspect: confirmed.suspect ?? (!accept && Boolean(volume.backup_status.archive?.replaced_at)),
+      bytes: confirmed.bytes,
+      moment,
+    };
+    return (stored) => ({
+      ...withStatus(stored, found),
+      operation: stored.operation && { ...stored.operation, ...result },
+    });
+  }
+
+  /** Resolves when the target alone can restore the database to `at`, as a new cluster must. */
+  async #awaitWal({ run, plan }: VolumeBackup, base: Base, at: string): Promise<void> {
+    const { view, clock, volume } = run;
+    const [callNode, signal] = [this.#callNode, this.#signal];
+    const repository = archiveOf(plan.repository);
+    for (const deadline = clock.monotonic() + limits.archive_patience_ms; ;) {
+      const [flushed] = await Promise.allSettled([
+        flushArchive({ view, callNode, clock, signal }, this.#stored(volume)),
+      ]);
+      const { parts } = await callNode(volume.node_id, 'archive-list', { repository }, { signal });
+      if (covers(spanOf(base, parts), at)) return;
+      if (clock.monotonic() > deadline) {
+        const cause =
+          flushed.status === 'rejected'
+            ? messageOf(flushed.reason)
+            : this.#stored(volume).backup_status.archive?.failure ||
+              (parseTime(at) > clock.now() ? "its node's clock is ahead" : 'its WAL receiver is behind');
+        const why = `the target lacks its WAL up to the moment of the set: ${cause}`;
+        throw swarmError('BACKUP_IMPOSSIBLE', { name: volume.name, why });
+      }
+      await sleep(clock, limits.archive_look_ms, signal);
+    }
+  }
+
+  #stored(volume: Volume): Volume {
+    return this.#run.view.volumes.get(volume.id) ?? volume;
+  }
+}

@@ -1,0 +1,68 @@
+/** The procedure that restores the volumes of a backup set. It stages all of them before it replaces any. */
+import { must } from '../../../lib/assert.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import { draftOf } from '../../store/draft.js';
+import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volumes/run.js';
+import { adopt, ADOPTING, afterFailure, keepLastCommits, oldPlaces, withRestoredData } from './restore.js';
+import { about } from './set-backup.js';
+import { discard, stage, type StageOptions } from './stage.js';
+
+/** This step tells the stack's operation that it may stop the services. */
+export const STAGED = 'waiting for the services to stop';
+
+export const setRestoreProcedure = (options: StageOptions): Procedure => ({
+  run: (run) => restore(run, options),
+  failed: afterFailure,
+  cleanUp: async (run, signal) => {
+    await Promise.all(run.volumes.map((volume) => discard(run.partFor(volume), options, signal)));
+  },
+  keepsHold: true,
+});
+
+async function restore(run: Run, options: StageOptions): Promise<Outcome> {
+  const { view, operation, signal } = run;
+  run.report({ step: 'restoring the volumes' });
+  const all = await mapConcurrently(partsOf(run), limits.set_copies_max, async (part) => {
+    if (operation.attempts > 1) await discard(part, options, signal);
+    return { part, staged: await about(part.volume, stage(part, options)) };
+  });
+  await Promise.all(all.map(({ part }) => keepLastCommits(part, options)));
+  run.report({ step: STAGED });
+  await run.update((volume) => volume);
+  // The hold ends with the commit. From then on, only the stop keeps the present version from the restored data.
+  await run.until(
+    () =>
+      view.stackBackups.get(operation.stack)?.operation?.phase === 'replacing' &&
+      [...view.services.byStack(operation.stack)].every(({ stopped }) => stopped),
+  );
+  await run.hold(limits.restore_pause_ms);
+  run.report({ step: ADOPTING });
+  const changes = new Map<string, VolumeChange>();
+  const old: string[] = [];
+  for (const { part, staged } of all) {
+    const adopted = await about(part.volume, adopt(part, staged.staging, options));
+    changes.set(part.volume.id, withRestoredData(part, staged, adopted));
+    old.push(...oldPlaces(view, part.volume, part.operation.node_id, adopted.setAside));
+  }
+  const set = view.stackBackups.get(operation.stack)?.operation?.set.id ?? '';
+  const kept = old.length > 0 ? `. The old data stays in ${old.join(', ')} until you remove it` : '';
+  return {
+    message: `restored from the backup set ${set}${kept}`,
+    change: (volume, view) => must(changes.get(volume.id), 'the result of a volume')(volume, view),
+  };
+}
+
+/** Dumps and base backups are loaded by the services and commands of the set, which the cluster does not have yet. */
+function partsOf(run: Run): VolumeRun[] {
+  const whole = run.view.stackBackups.get(run.operation.stack)?.operation;
+  if (whole?.id !== run.operation.id) throw swarmError('CANCELLED', { why: 'the operation has ended' });
+  const view = draftOf(run.view);
+  for (const { id } of run.view.services.byStack(run.operation.stack)) view.services.remove(id);
+  for (const service of whole.services) view.services.put(service);
+  return run.volumes.map((volume) => {
+    const { policy } = whole.volumes.find(({ id }) => id === volume.id) ?? volume;
+    return { ...run.partFor({ ...volume, policy }), view };
+  });
+}

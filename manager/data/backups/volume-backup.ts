@@ -1,0 +1,132 @@
+/** The steps of one volume's backup. backup.ts and set-backup.ts put them in their order. */
+import { must } from '../../../lib/assert.js';
+import type { Millis } from '../../../lib/clock.js';
+import { MARKS_LEVEL } from '../../../model/features/table.js';
+import type { KeptSets, StoredBackup } from '../../../model/volume/calls/backup.js';
+import type { ResultOf } from '../../../model/volume/calls/calls.js';
+import { isEmpty, isSuspect, isSuspectInSet } from '../../../model/volume/suspect.js';
+import { makeBackupRetention } from '../../../proto/blank.js';
+import type { BackupStatus, Volume } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { nodeLevel } from '../../rules/objects/levels.js';
+import { withBase, withDatabaseAccepted } from '../../rules/volumes/archive-status.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { progressOf, type VolumeRun } from '../volumes/run.js';
+import type { BackupPlan } from './backup-plan.js';
+import { checkDataLocation } from './data-location.js';
+import { driverOf } from './methods.js';
+import {
+  checkRepository,
+  isCheckDue,
+  isNew,
+  keepOf,
+  withGoodBackup,
+  withRepository,
+  withStatus,
+  withSuspectBackup,
+} from './repository.js';
+
+export type ConfirmedBackup = Pick<StoredBackup, 'snapshot' | 'kind' | 'bytes' | 'suspect' | 'base'>;
+
+export class VolumeBackup {
+  readonly run: VolumeRun;
+  readonly plan: BackupPlan;
+  readonly warnings: string[] = [];
+  readonly #callNode: CallNode;
+  readonly #began: Millis;
+  #stored: ResultOf<'backup-store'> | undefined;
+  /** Those that counted before this one. */
+  #good: StoredBackup[] = [];
+
+  constructor(run: VolumeRun, plan: BackupPlan, callNode: CallNode) {
+    this.run = run;
+    this.plan = plan;
+    this.#callNode = callNode;
+    this.#began = run.clock.now();
+  }
+
+  /** With `stop`, this pass also proves the image, the password and the target before any task is stopped. */
+  async firstPass(signal: AbortSignal): Promise<void> {
+    const { run } = this;
+    const { policy, repository, pass } = this.plan;
+    await checkDataLocation(run, pass.source, this.#callNode, signal);
+    const create = isNew(run.volume.backup_status, repository);
+    await this.#store(driverOf(policy).step, { ...pass, create }, signal);
+    if (create) await run.update((volume) => withStatus(volume, withRepository(volume.backup_status, repository)));
+    // The repository is the measure. The record may be from a backup of the managers, or about another target or method.
+    this.#good = (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
+  }
+
+  /** Fails if a task uses the volume. */
+  secondPass(signal: AbortSignal): Promise<void> {
+    const { name, mark } = this.run.volume;
+    const source = { kind: 'files', volume: name, atRest: true, mark } as const;
+    return this.#store('storing what has changed', { source, create: false }, signal);
+  }
+
+  /** Lets the last pass count, and removes the backups that have expired. */
+  async confirm(signal: AbortSignal, keptSets?: KeptSets): Promise<ConfirmedBackup> {
+    const { volume, operation, view } = this.run;
+    const { policy, repository, pass } = this.plan;
+    const { snapshot, bytes, warnings } = must(this.#stored, 'the pass that is confirmed');
+    this.warnings.push(...warnings);
+    const size = { kind: pass.source.kind, bytes };
+    const hasShrunk = keptSets
+      ? isSuspectInSet(size, this.#good)
+      : isSuspect(size, this.#good, volume.backup_status.empty_accepted);
+    const suspect = hasShrunk && !operation.accept;
+    const node = view.nodes.get(volume.node_id);
+    // Such a node would confirm it as a good one, and remove others for it.
+    if (suspect && (!node || nodeLevel(node) < MARKS_LEVEL)) {
+      this.warnings.push(
+        `${shownNode(view, volume.node_id)} runs an older version of swarm-ts, so only restic itself can list and restore it`,
+      );
+      return { ...size, snapshot, suspect };
+    }
+    const keep = mayExpireOthers(this.run) ? keepOf(policy.keep) : makeBackupRetention();
+    const request = { repository, snapshot, keep, suspect, ...(keptSets && { keptSets }) };
+    const confirmed = await this.#callNode(volume.node_id, 'backup-confirm', request, { signal });
+    this.warnings.push(...confirmed.warnings);
+    return confirmed.backup;
+  }
+
+  /** Returns the record with the result. */
+  recorded(volume: Volume, backup: ConfirmedBackup): Volume {
+    const status = backup.suspect
+      ? withSuspectBackup(volume.backup_status, backup, this.#began)
+      : { ...withGoodBackup(volume.backup_status, backup, this.#began), empty_accepted: isEmpty(backup) };
+    const next = withBase(withStatus(volume, status), backup.base);
+    return this.run.operation.accept ? withDatabaseAccepted(next) : next;
+  }
+
+  /** Prunes and checks the repository if that is due, and returns what it has found. */
+  async check(): Promise<Partial<BackupStatus>> {
+    const { volume, clock, signal } = this.run;
+    const { repository } = this.plan;
+    if (!isCheckDue(withRepository(volume.backup_status, repository), clock.now())) return {};
+    this.run.report({ step: 'checking the repository' });
+    const caller = { callNode: this.#callNode, clock, signal, nodeId: volume.node_id };
+    const { found, warnings } = await checkRepository(caller, repository, volume.backup_status);
+    this.warnings.push(...warnings);
+    return found;
+  }
+
+  async #store(step: string, pass: BackupPlan['pass'] & { create: boolean }, signal: AbortSignal): Promise<void> {
+    const { run } = this;
+    const { node_id: nodeId, generation } = run.volume;
+    const { id, stack } = run.operation;
+    run.report({ step });
+    const tags = { generation, node: shownNode(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
+    const request = { ...pass, ...tags, repository: this.plan.repository };
+    this.#stored = await this.#callNode(nodeId, 'backup-store', request, { signal, onProgress: progressOf(run) });
+  }
+}
+
+/**
+ * Nobody has asked for the first base backup of a chain, and after a restore the user may want to try another moment.
+ * The backups of a database that has replaced another by accident must not push out those of the real one.
+ */
+function mayExpireOthers({ volume, operation }: VolumeRun): boolean {
+  const { archive } = volume.backup_status;
+  return !archive || (archive.has_base && (archive.replaced_at === '' || operation.accept));
+}

@@ -1,0 +1,126 @@
+/** Moves the project files and images of a set between its tar file and the stores of this manager. */
+import type { TarEntry } from '../../../engine/archives/tar-entries.js';
+import type { AddFile } from '../../../engine/archives/write-tar.js';
+import { buildFor, hostOf } from '../../../engine/images/answers.js';
+import { layersIn } from '../../../engine/images/content-digest.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import { builtStackOf } from '../../../model/image/built.js';
+import { withTag } from '../../../model/image/reference.js';
+import { filesetsOf } from '../../../model/project/mounts.js';
+import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
+import type { Service, SetManifest } from '../../../proto/types.js';
+import { isTrusted, unpulledImage } from '../images/decide.js';
+import { stackOf } from '../images/supply.js';
+import type { StackRun } from './stack-run.js';
+
+type Images = SetManifest['images'];
+
+/** Both return their findings by the names of their files. */
+const filesetsIn = (services: readonly Service[]): Map<string, FilesetRef> =>
+  new Map(
+    services
+      .flatMap(({ spec }) => filesetsOf(spec.labels, spec.task_template))
+      .map((one) => [`project/${one.digest}`, one]),
+  );
+
+const layersOf = (images: Images): Map<string, { stack: string; id: string }> =>
+  new Map(
+    images.flatMap(({ name, config }) =>
+      (layersIn(config) ?? []).map(
+        (id) =>
+          [`layers/${stackOf(name) || '_'}/${id.replace('sha256:', '')}.tar.gz`, { stack: stackOf(name), id }] as const,
+      ),
+    ),
+  );
+
+export const unpulledImagesOf = (services: readonly Service[]): string[] => [
+  ...new Set(services.flatMap(({ spec }) => unpulledImage(spec)).map(withTag)),
+];
+
+/** An image can be built again, unlike the data. So one that this manager cannot read costs only a warning. */
+export async function findImages(
+  { options: { cache, nodeId }, signal }: StackRun,
+  services: readonly Service[],
+): Promise<{ images: Images; warnings: string[] }> {
+  const images: Images = [];
+  const warnings: string[] = [];
+  for (const name of unpulledImagesOf(services)) {
+    let why = "the leader's engine does not have it for a single platform";
+    if (cache.complete(name).length === 0)
+      await cache.supply
+        .on(nodeId, signal, (own) => cache.fromManager(own, name, signal))
+        .catch((error: unknown) => (why = messageOf(error)));
+    images.push(...cache.complete(name).map(({ config }) => ({ name, config })));
+    if (cache.complete(name).length === 0) warnings.push(`the set lacks the image ${name}: ${why}`);
+  }
+  return { images, warnings };
+}
+
+/** Throws FILESET_MISSING, LAYER_MISSING. */
+export async function packArtifacts(
+  { options: { cache, filesets } }: StackRun,
+  manifest: SetManifest,
+  add: AddFile,
+): Promise<void> {
+  const { layers } = cache.supply.options;
+  for (const [name, fileset] of filesetsIn(manifest.services)) {
+    await filesets.fetch(fileset);
+    await add({ name, ...(await filesets.disk.packed(fileset)) });
+  }
+  for (const [name, { stack, id }] of layersOf(manifest.images)) {
+    const layer = layers.find(stack, id);
+    if (!layer) throw swarmError('LAYER_MISSING', { layer: id });
+    await add({ name, size: layer.size, content: layers.read(layer) });
+  }
+}
+
+/** Only the manifest is authentic. The stores take a file only if it has the digest that the manifest names. */
+export async function unpackArtifacts(
+  run: StackRun,
+  manifest: SetManifest,
+  entries: AsyncIterable<TarEntry>,
+): Promise<void> {
+  const { cache, filesets } = run.options;
+  const { layers } = cache.supply.options;
+  const [wantedFilesets, wantedLayers] = [filesetsIn(manifest.services), layersOf(manifest.images)];
+  for await (const { name, content } of entries) {
+    const [fileset, layer] = [wantedFilesets.get(name), wantedLayers.get(name)];
+    if (fileset) await filesets.disk.save(fileset, content);
+    else if (layer && !layers.has(layer.stack, layer.id))
+      await layers.add(layer.stack, content, (id) => id === layer.id);
+  }
+  const all = [...wantedFilesets.values()];
+  if (!all.every((fileset) => filesets.disk.has(fileset))) throw swarmError('FILESET_MISSING', { stack: run.stack });
+  await filesets.replicate(all);
+}
+
+/** Gives the images to the managers and to these nodes. The distributor serves the others. Returns warnings. */
+export async function loadImages(
+  { options: { cache }, view, signal }: StackRun,
+  images: Images,
+  nodeIds: readonly string[],
+): Promise<string[]> {
+  const nodes = [...view.nodes.values()].filter(
+    (node) => node.status.state === 'ready' && (isTrusted(node) || nodeIds.includes(node.id)),
+  );
+  const inUse = unpulledImagesOf([...view.services.values()]);
+  const warnings: string[] = [];
+  for (const name of new Set(images.map((image) => image.name))) {
+    const configs = images.filter((image) => image.name === name).map(({ config }) => config);
+    // Unlike the name of a build, that of a pushed image may stand for a newer one by now, which services run.
+    if (builtStackOf(name) === undefined && inUse.includes(name)) {
+      if (cache.complete(name).some(({ config }) => !configs.includes(config)))
+        warnings.push(`the image ${name} has changed since the backup, and stays as it is now`);
+      continue;
+    }
+    for (const config of configs) cache.supply.assemble([{ name }], config, { isTrusted: true });
+    const builds = cache.complete(name).map(({ build }) => build);
+    await mapConcurrently(nodes, limits.image_copies_max, async ({ id, description }) => {
+      const build = buildFor(builds, hostOf(description))?.build;
+      if (build) await cache.supply.load(id, cache.get(name, build), signal);
+    });
+  }
+  return warnings;
+}

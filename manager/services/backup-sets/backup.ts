@@ -1,0 +1,186 @@
+/** The procedure that makes a backup set. Its snapshot is written last, so only a complete set exists. */
+import { textFile, writeTar } from '../../../engine/archives/write-tar.js';
+import { must } from '../../../lib/assert.js';
+import { parseTime, rfc3339 } from '../../../lib/clock.js';
+import { hasCode } from '../../../lib/errors.js';
+import { plural } from '../../../lib/format.js';
+import { bytesSize } from '../../../lib/human.js';
+import { limits } from '../../../lib/limits.js';
+import { inTime } from '../../../lib/within.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { setsToKeep } from '../../../model/stack/backup.js';
+import { repositoryFolder } from '../../../model/volume/repository.js';
+import { isScheduledTest } from '../../../model/volume/restore-tests.js';
+import { makeBackupChoice } from '../../../proto/blank.js';
+import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
+import type { SetManifest, Volume } from '../../../proto/types.js';
+import { canBackUp, timeoutOf } from '../../data/backups/backup-plan.js';
+import {
+  checkRepository,
+  clusterIdOf,
+  isCheckDue,
+  isNew,
+  timeLimit,
+  withGoodBackup,
+  withRepository,
+  withSuspectBackup,
+} from '../../data/backups/repository.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import { resolveBackupTarget } from '../../rules/objects/resolve.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { updated, withOperation } from '../../rules/volumes/operation.js';
+import { findImages, packArtifacts } from './artifacts.js';
+import { repositoryOf, setsIn, tagsOf } from './catalog.js';
+import { checkVolumes, objectsOf, policyOf, volumesOf } from './contents.js';
+import { sealManifest } from './seal.js';
+import { MANIFEST_FILE } from './set-archive.js';
+import type { StackRun } from './stack-run.js';
+
+/** Returns the message for the user. */
+export async function backUp(run: StackRun): Promise<string> {
+  if (run.isIn('preparing')) await requestVolumes(run);
+  if (run.isIn('copying')) await collectResults(run);
+  await store(run);
+  await check(run);
+  const { set, volumes } = run.operation;
+  const doubt = set.suspect ? ', but it is suspect' : '';
+  return `stored the backup set ${set.id} in ${set.target}, with ${bytesSize(set.bytes)} in ${plural(volumes.length, 'volume')}${doubt}`;
+}
+
+async function requestVolumes(run: StackRun): Promise<void> {
+  const { view, stack, record } = run;
+  const { id, automatic, accept } = run.operation;
+  const policy = policyOf(view, stack);
+  const set = makeBackupSet({
+    id,
+    stack,
+    target: policy.target,
+    cluster_id: clusterIdOf(view),
+    ancestors: record.ancestors,
+  });
+  // The target is asked, since a store from a backup of the managers does not know the latest sets.
+  const kept = await setsIn(run.caller, repositoryOf(view, set)).catch((error: unknown) => {
+    if (hasCode(error, 'REPOSITORY_MISSING') && isNew(record.status, repositoryOf(view, set))) return [];
+    throw error;
+  });
+  const areAll = (test: (volume: Volume) => boolean) => () => volumesOf(view, stack).every(test);
+  await run.until(() => !view.stackRevisions.byStack(stack).some(isUnderWay), limits.set_deploy_wait_ms);
+  await run.until(
+    areAll((volume) => volume.operation !== null || canBackUp(view, volume)),
+    limits.archive_patience_ms,
+  );
+  for (const deadline = run.context.now + timeoutOf(policy); run.isIn('preparing');) {
+    const areFree = areAll(({ operation }) => !operation || isScheduledTest(operation));
+    const isLate = !(await run.until(areFree, Math.max(0, deadline - run.context.now)));
+    await run.advance(() => {
+      if (!areFree() && !isLate) return {};
+      const members = volumesOf(view, stack);
+      checkVolumes(view, stack, members);
+      const wish = {
+        id,
+        stack,
+        kind: 'backup' as const,
+        automatic,
+        accept,
+        volumes: members.map((volume) => volume.id),
+      };
+      const volumes = members.map(({ id, name, services, policy, node_id }) => ({
+        ...{ id, name, services, policy },
+        node: shownNode(view, node_id),
+        backup: makeBackupChoice(),
+        bytes: 0,
+      }));
+      return {
+        operation: { phase: 'copying', set, volumes, kept_sets: kept.map((each) => each.id) },
+        changes: members.map((volume) => updated(withOperation(volume, wish, run.context.now))),
+      };
+    });
+  }
+}
+
+async function collectResults(run: StackRun): Promise<void> {
+  const results = await run.volumeResults();
+  const volumes = run.operation.volumes.map((volume, at) => {
+    const { backup, bytes } = must(results[at], 'the result of a volume');
+    return { ...volume, bytes, backup: must(backup, 'the backup of a volume') };
+  });
+  const doubts = volumes
+    .filter((_, at) => results[at]?.suspect)
+    .map(({ name }) => `the data in the volume ${name} has shrunk or was replaced`);
+  const { number: revision = 0, name: release = '' } = run.view.stackRevisions.byStack(run.stack).at(-1) ?? {};
+  const { moment: time = rfc3339(run.context.now), message = '' } = results[0] ?? {};
+  const suspect = doubts.length > 0;
+  const set = {
+    ...run.operation.set,
+    time,
+    revision,
+    release,
+    suspect,
+    bytes: volumes.reduce((sum, { bytes }) => sum + bytes, 0),
+  };
+  const paused = Math.max(0, ...results.map((result) => result.paused));
+  const warnings = [...doubts, ...message.split('. Warning: ').slice(1)];
+  await run.advance(() => ({ operation: { phase: 'storing', set, volumes, paused, suspect, warnings } }));
+}
+
+async function store(run: StackRun): Promise<void> {
+  const { view, stack } = run;
+  const { callNode, clock, nodeId } = run.options;
+  const { set, volumes } = run.operation;
+  const policy = policyOf(view, stack);
+  const objects = objectsOf(view, stack, set.time);
+  const { images, warnings } = await findImages(run, objects.services);
+  const manifest = { ...objects, set, volumes, images, feature_level: clusterLevel(view) };
+  const [key] = resolveBackupTarget(view, set.target).recovery_keys;
+  const sealed = await sealManifest(manifest, must(key, 'the recovery key of a target with sets'));
+  const repository = repositoryOf(view, set);
+  async function* archive(): AsyncGenerator<Buffer> {
+    yield* writeTar(async (add) => {
+      await add({ name: MANIFEST_FILE, size: sealed.length, content: [sealed] });
+      await add(textFile('volumes.tsv', listOfVolumes(manifest)));
+      await packArtifacts(run, manifest, add);
+    }) as AsyncIterable<Buffer>;
+  }
+  const confirmed = await inTime(clock, timeLimit('backup', timeoutOf(policy), run.signal), async (signal) => {
+    const tags = { node: shownNode(view, nodeId), generation: 0, set: tagsOf(set) };
+    const request = {
+      ...tags,
+      repository,
+      create: isNew(run.record.status, repository),
+      source: { kind: 'set' } as const,
+    };
+    const { snapshot } = await callNode(nodeId, 'backup-store', request, { signal, upload: archive() });
+    // This write fails if another manager leads. Then nothing is confirmed.
+    await run.advance(() => ({ record: { status: withRepository(run.record.status, repository) } }));
+    return callNode(
+      nodeId,
+      'backup-confirm',
+      { repository, snapshot, keep: setsToKeep(policy), suspect: set.suspect },
+      { signal },
+    );
+  });
+  const withResult = set.suspect ? withSuspectBackup : withGoodBackup;
+  await run.advance(() => ({
+    record: { status: withResult(run.record.status, { snapshot: set.id, bytes: set.bytes }, parseTime(set.time)) },
+    operation: { warnings: [...new Set([...run.operation.warnings, ...warnings, ...confirmed.warnings])] },
+  }));
+}
+
+/** For users who restore with restic alone. */
+const listOfVolumes = ({ volumes }: SetManifest): string =>
+  volumes
+    .map(
+      ({ name, backup: { cluster_id: clusterId, volume_id: volumeId, snapshot, at } }) =>
+        `${name}\t${repositoryFolder({ clusterId, volumeId })}\t${snapshot}\t${at}\n`,
+    )
+    .join('');
+
+async function check(run: StackRun): Promise<void> {
+  const { status } = run.record;
+  if (!isCheckDue(status, run.context.now)) return;
+  const { found, warnings } = await checkRepository(run.caller, repositoryOf(run.view, run.operation.set), status);
+  await run.advance(() => ({
+    record: { status: { ...run.record.status, ...found } },
+    operation: { warnings: [...run.operation.warnings, ...warnings] },
+  }));
+}

@@ -1,0 +1,56 @@
+/** Takes the operation of a stack from its stored phase to its end. */
+import { messageOf, SwarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { backUp } from './backup.js';
+import { cancelVolumes, ending, type Verdict } from './record.js';
+import { removeCopy } from './remove-copy.js';
+import { restore } from './restore.js';
+import { StackRun, type SetOptions, type StackAssignment } from './stack-run.js';
+
+/** If a write fails, the operation stays in its phase, and the loop or the next leader calls this again. */
+export async function carryOut(options: SetOptions, assignment: StackAssignment): Promise<void> {
+  const { store, log } = options;
+  const run = new StackRun(options, assignment);
+  try {
+    const { kind } = run.operation;
+    const { state, message } = run.isIn('removing') ? run.operation : await verdictOf(run);
+    if (kind === 'test') {
+      await run.advance(() => ({
+        operation: { phase: 'removing', state, message },
+        changes: cancelVolumes(run.context, run.operation, message),
+      }));
+      await removeCopy(run);
+    }
+    await store.update(() => ending(run.context, { ...run.record, operation: run.operation }, { state, message }));
+    log[state === 'failed' ? 'warn' : 'info'](
+      { stack: run.stack, kind, state, result: message },
+      'an operation on a stack has ended',
+    );
+  } catch (error) {
+    if (run.signal.aborted) return;
+    if (!(error instanceof SwarmError)) throw error;
+    log.debug({ stack: run.stack, reason: error.message }, 'an operation on a stack was interrupted');
+  }
+}
+
+async function verdictOf(run: StackRun): Promise<Verdict> {
+  const { kind, cancelled } = run.operation;
+  if (cancelled) return { state: 'cancelled', message: `a user has cancelled it${aftermathOf(run)}` };
+  try {
+    return { state: 'succeeded', message: await (kind === 'backup' ? backUp(run) : restore(run)) };
+  } catch (error) {
+    if (run.signal.aborted || (error instanceof SwarmError && error.code.startsWith('RAFT_'))) throw error;
+    if (!(error instanceof SwarmError))
+      run.options.log.error({ err: error, stack: run.stack }, 'an operation on a stack has failed');
+    return { state: 'failed', message: messageOf(error) + aftermathOf(run) };
+  }
+}
+
+/** Says what a restore leaves behind that ends early. */
+function aftermathOf({ stack, operation: { kind, phase, message } }: StackRun): string {
+  if (kind !== 'restore') return '';
+  if (phase === 'starting') return `. See "swarm stack ps ${shellQuote(stack)}". The data was ${message}`;
+  if (phase === 'replacing')
+    return '. Some volumes may have been replaced, so no service runs: restore again. "swarm volume ls" shows the old data';
+  return '. No service or volume was changed';
+}

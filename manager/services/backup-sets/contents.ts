@@ -1,0 +1,79 @@
+/** What a set of a stack contains. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { assessJob } from '../../../model/convergence/job.js';
+import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
+import { isSameTask } from '../../../model/revision/version.js';
+import { secretsOf } from '../../../model/route/secrets.js';
+import { isOneOffJob } from '../../../model/service/mode.js';
+import { stackPolicyOf } from '../../../model/stack/backup.js';
+import { makeService } from '../../../proto/objects.js';
+import type { Service, SetManifest, StackBackupPolicy, Volume } from '../../../proto/types.js';
+import { planBackup } from '../../data/backups/backup-plan.js';
+import { nodeLevel } from '../../rules/objects/levels.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import type { StoreView, Table } from '../../store/types.js';
+import { observedOf, servicesOf } from '../deploys/stack.js';
+
+const impossible = (stack: string, why: string): Error => swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why });
+
+/** Throws NOT_FOUND, STACK_BACKUP_IMPOSSIBLE. */
+export function policyOf(view: StoreView, stack: string): StackBackupPolicy {
+  const services = servicesOf(view, stack);
+  if (services.length === 0) throw swarmError('NOT_FOUND', { kind: 'stack', ref: stack });
+  const policy = stackPolicyOf(services);
+  if (policy) return policy;
+  throw impossible(stack, 'add "x-backup: {to: TARGET}" at the top of its stack file, and deploy');
+}
+
+export const volumesOf = (view: StoreView, stack: string): Volume[] =>
+  [...view.volumes.values()].filter(({ stacks, has_data, shared }) => stacks.includes(stack) && has_data && !shared);
+
+/** Throws BACKUP_IMPOSSIBLE, STACK_BACKUP_IMPOSSIBLE. */
+export function checkVolumes(view: StoreView, stack: string, volumes: readonly Volume[]): void {
+  if (volumes.length > limits.set_volumes_max)
+    throw impossible(
+      stack,
+      `it has more than ${limits.set_volumes_max} volumes. Leave some out with "x-backup: false"`,
+    );
+  for (const volume of volumes) {
+    planBackup(view, volume);
+    const node = view.nodes.get(volume.node_id);
+    if (node && nodeLevel(node) < BACKUP_SETS_LEVEL)
+      throw impossible(
+        stack,
+        `${shownNode(view, node.id)} has the volume ${volume.name}, but runs an older version of swarm-ts`,
+      );
+  }
+}
+
+/** Returns the services, and all that they refer to. Throws STACK_BACKUP_IMPOSSIBLE if they no longer fit the data of `moment`. */
+export function objectsOf(
+  view: StoreView,
+  stack: string,
+  moment: string,
+): Pick<SetManifest, 'services' | 'networks' | 'secrets' | 'configs'> {
+  const services = servicesOf(view, stack);
+  const changed = services.find((service) => hasChangedSince(view, service, moment));
+  if (changed) throw impossible(stack, `${changed.spec.name} was deployed meanwhile`);
+  const named = <Stored extends { id: string }>(
+    table: Table<Stored>,
+    idsOf: (spec: Service['spec']) => string[],
+  ): Stored[] => [...new Set(services.flatMap(({ spec }) => idsOf(spec)))].flatMap((id) => table.get(id) ?? []);
+  return {
+    services: services.map((service) => {
+      const { id, spec, stopped, confinement } = service;
+      const run_skipped = isOneOffJob(spec) && assessJob(observedOf(view, [id]), service).phase === 'converged';
+      return makeService({ id, spec, stopped, confinement, run_skipped });
+    }),
+    networks: named(view.networks, (spec) => spec.task_template.networks.map(({ target }) => target)),
+    secrets: named(view.secrets, (spec) => secretsOf(spec).map(({ secret_id }) => secret_id)),
+    configs: named(view.configs, (spec) => spec.task_template.container_spec.configs.map(({ config_id }) => config_id)),
+  };
+}
+
+function hasChangedSince(view: StoreView, { id, spec }: Service, moment: string): boolean {
+  const history = view.serviceRevisions.byService(id);
+  const then = history.findLast(({ created_at }) => created_at <= moment);
+  return then ? !isSameTask(then.spec.task_template, spec.task_template) : history.length > 0;
+}

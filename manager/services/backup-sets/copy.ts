@@ -1,0 +1,204 @@
+/** Turns a set into that of a copy, which shares nothing with the original but its images. Pure. */
+import { mayHaveData } from '../../../model/host-paths/binds.js';
+import { COPY_LABEL, PRE_DEPLOY_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
+import { portsOf, storedNetworks } from '../../../model/network/needs.js';
+import { NETWORK_OPTIONS } from '../../../model/network/options.js';
+import { completeCheck, usualPorts } from '../../../model/service/ready-check.js';
+import { BASE_LABEL } from '../../../model/stack/payload-versions.js';
+import { lastingName } from '../../../model/volume/names.js';
+import { firstTaskOf, namedVolumes, slotsOf } from '../../../model/volume/policy.js';
+import { makeVolumeOptions } from '../../../proto/blank.js';
+import { makeNetwork } from '../../../proto/objects.js';
+import type {
+  Mount,
+  Network,
+  Service,
+  ServiceSpec,
+  SetManifest,
+  SetVolume,
+  TaskSpec,
+  VolumePolicy,
+} from '../../../proto/types.js';
+
+type Labels = Record<string, string>;
+
+/** A user's own reverse proxy would send the original's visitors to the copy. */
+const PROXY_LABEL = /^(traefik\.|caddy(_\d+)?($|\.))/i;
+/** Labels whose values are names. */
+const NAMING_LABELS = [PRE_DEPLOY_LABEL, BASE_LABEL];
+/** The network of services that had none, or one of their host. */
+const SPARE = 'isolated';
+
+const without = (labels: Labels, isDropped: (key: string) => boolean): Labels =>
+  Object.fromEntries(Object.entries(labels).filter(([key]) => !isDropped(key)));
+
+export function asCopy(
+  manifest: SetManifest,
+  name: string,
+  allowsEgress: boolean,
+): { manifest: SetManifest; warnings: string[] } {
+  const copier = new Copier(manifest, name, allowsEgress);
+  return { manifest: copier.copy(), warnings: copier.warnings };
+}
+
+class Copier {
+  readonly warnings: string[] = [];
+  readonly #original: SetManifest;
+  readonly #name: string;
+  readonly #allowsEgress: boolean;
+
+  constructor(original: SetManifest, name: string, allowsEgress: boolean) {
+    this.#original = original;
+    this.#name = name;
+    this.#allowsEgress = allowsEgress;
+  }
+
+  copy(): SetManifest {
+    const { set, networks, secrets, configs, volumes } = this.#original;
+    const services = this.#original.services.map((service) => this.#service(service));
+    const tasks = services.map(({ spec }) => spec.task_template);
+    const spare = makeNetwork({
+      id: SPARE,
+      spec: { name: `${set.stack}_${SPARE}`, driver_config: { name: 'overlay' } },
+    });
+    return {
+      ...this.#original,
+      services,
+      networks: [...networks, spare]
+        .filter(({ id }) => tasks.some((task) => task.networks.some(({ target }) => target === id)))
+        .map((network) => this.#network(network)),
+      secrets: secrets
+        .filter(({ id }) => tasks.some((task) => task.container_spec.secrets.some(({ secret_id }) => secret_id === id)))
+        .map((secret) => ({ ...secret, spec: this.#owned(secret.spec) })),
+      configs: configs.map((config) => ({ ...config, spec: this.#owned(config.spec) })),
+      volumes: volumes.map((volume) => this.#volume(volume)),
+    };
+  }
+
+  /** External objects get a prefix of their own, so that "shop_db" and "db" stay two. */
+  readonly #rename = (name: string): string => {
+    const prefix = `${this.#original.set.stack}_`;
+    if (name === '') return '';
+    return `${this.#name}_${name.startsWith(prefix) ? name.slice(prefix.length) : `ext-${name}`}`;
+  };
+
+  #labels(labels: Labels): Labels {
+    const naming = Object.entries(labels).filter(([key]) => NAMING_LABELS.includes(key));
+    return {
+      ...without(labels, (key) => key === ROUTE_LABEL || PROXY_LABEL.test(key)),
+      ...Object.fromEntries(naming.map(([key, value]) => [key, this.#rename(value)])),
+      [STACK_LABEL]: this.#name,
+      [COPY_LABEL]: this.#original.set.stack,
+    };
+  }
+
+  #owned<Spec extends { name: string; labels: Labels }>(spec: Spec): Spec {
+    return { ...spec, name: this.#rename(spec.name), labels: this.#labels(spec.labels) };
+  }
+
+  #network({ spec, ...network }: Network): Network {
+    const { driver_config: driver, internal } = spec;
+    const driver_config = driver && {
+      ...driver,
+      options: without(driver.options, (key) => key === NETWORK_OPTIONS.vxlanId),
+    };
+    return {
+      ...network,
+      spec: { ...this.#owned(spec), driver_config, ipam: null, internal: internal || !this.#allowsEgress },
+    };
+  }
+
+  #service({ spec, ...service }: Service): Service {
+    const isInSet = (name: string): boolean => this.#original.services.some((other) => other.spec.name === name);
+    const policy = ({ source, shared_by_tasks }: VolumePolicy): VolumePolicy => ({
+      source: this.#rename(source),
+      shared_by_tasks,
+      on_loss: 'wait',
+      backup: null,
+    });
+    return {
+      ...service,
+      run_skipped: service.run_skipped || spec.schedule !== '',
+      spec: {
+        ...this.#owned(spec),
+        task_template: this.#task(spec),
+        depends_on: spec.depends_on
+          .filter((each) => isInSet(each.service))
+          .map((each) => ({ ...each, service: this.#rename(each.service) })),
+        endpoint_spec: spec.endpoint_spec && { ...spec.endpoint_spec, ports: [] },
+        volumes: spec.volumes.map(policy),
+        ...{ routes: [], canary: null, schedule: '', auto_update: '', stack_backup: null },
+      },
+    };
+  }
+
+  #task(spec: ServiceSpec): TaskSpec {
+    const { container_spec: container, ready, network_owner } = spec.task_template;
+    const ports = usualPorts(portsOf(spec), spec.routes.map(({ port }) => port).filter(Boolean));
+    for (const { path_on_host } of container.devices)
+      this.warnings.push(`${this.#rename(spec.name)} does not get the device ${path_on_host}`);
+    return {
+      ...spec.task_template,
+      container_spec: {
+        ...container,
+        labels: this.#labels(container.labels),
+        mounts: container.mounts.flatMap((mount) => this.#mount(spec, mount)),
+        project_mounts: container.project_mounts.map((mount) => ({ ...mount, volume: this.#rename(mount.volume) })),
+        devices: [],
+      },
+      networks: this.#attachments(spec),
+      network_owner: this.#rename(network_owner),
+      ready: ready && { ...ready, port: completeCheck(ready, ports).port },
+    };
+  }
+
+  /** Settings that name a service in full, such as DB_HOST=shop_db, must lead to its copy. */
+  #attachments({ name, task_template: task }: ServiceSpec): TaskSpec['networks'] {
+    if (task.network_owner !== '' || task.networks.some(({ target }) => target === 'none')) return task.networks;
+    const stored = storedNetworks(task);
+    return (stored.length > 0 ? stored : [{ target: SPARE, aliases: [], driver_opts: {} }]).map((each) => ({
+      ...each,
+      aliases: [...new Set([...each.aliases, name])],
+    }));
+  }
+
+  /** A folder of the host, or a volume with a driver, would be the original's data. A socket is a way out. */
+  #mount({ name }: ServiceSpec, mount: Mount): Mount[] {
+    const { type, source, read_only, volume_options: options } = mount;
+    const warn = (text: string): void => void this.warnings.push(`${this.#rename(name)} ${text}`);
+    if (type === 'volume') {
+      const labels = this.#labels(options?.labels ?? {});
+      return [
+        {
+          ...mount,
+          source: this.#rename(source),
+          volume_options: makeVolumeOptions({ ...options, labels, driver_config: null }),
+        },
+      ];
+    }
+    if (type !== 'bind') return [mount];
+    if (!mayHaveData(source) && !/^\/(etc|usr)\//.test(source)) {
+      warn(`does not get ${source} of its host`);
+      return [];
+    }
+    if (!read_only) warn(`gets ${source} of its host read-only`);
+    return [{ ...mount, read_only: true }];
+  }
+
+  #volume({ policy, ...volume }: SetVolume): SetVolume {
+    const name = this.#volumeName(volume.name);
+    const backup = policy.backup && { ...policy.backup, service: this.#rename(policy.backup.service) };
+    return { ...volume, id: name, name, services: volume.services.map(this.#rename), policy: { ...policy, backup } };
+  }
+
+  /** The source of its mount may be a template. */
+  #volumeName(name: string): string {
+    for (const { spec } of this.#original.services)
+      for (const source of namedVolumes(spec.task_template)) {
+        const slot = slotsOf(spec).find((task) => lastingName(source, task) === name)?.slot;
+        const copied = slot && lastingName(this.#rename(source), { ...firstTaskOf(this.#owned(spec)), slot });
+        if (copied) return copied;
+      }
+    return this.#rename(name);
+  }
+}

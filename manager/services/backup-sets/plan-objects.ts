@@ -1,0 +1,126 @@
+/** Gives the services of a set their networks, secrets and configs in this cluster. It changes no stored one. Pure. */
+import { must } from '../../../lib/assert.js';
+import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
+import { mapTargets } from '../../../model/network/targets.js';
+import { mapSecrets } from '../../../model/route/secrets.js';
+import { BASE_LABEL, isVersionOf, VERSION_LABEL, versionName } from '../../../model/stack/payload-versions.js';
+import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
+import { makeConfig, makeNetwork, makeSecret, sameMessage } from '../../../proto/objects.js';
+import type { Config, Network, Secret, ServiceSpec, SetManifest } from '../../../proto/types.js';
+import { stillThere } from '../../rules/networks/network-users.js';
+import { checkPayload, payloadsOf, sameData } from '../../rules/specs/payloads.js';
+import type { Context } from '../../rules/tasks/plan.js';
+import { checkNetworkFree, validateNetworkSpec } from '../../rules/validate/network-spec.js';
+import { emptyTables } from '../../store/kinds.js';
+import type { PayloadKind } from '../../store/references.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+
+export type RestoreStep = RestoreStackResponse['steps'][number];
+type Payload = Secret | Config;
+
+export class ObjectPlan {
+  readonly creations: StoreChange[] = [];
+  readonly steps: RestoreStep[] = [];
+  /** The store after the creations. */
+  readonly view: StoreView;
+  readonly #context: Context;
+  readonly #stack: string;
+  readonly #tables = emptyTables();
+  /** By the ids in the set. */
+  readonly #present = new Map<string, { id: string; name: string }>();
+
+  /** Throws the refusals of these objects, and STACK_RESTORE_IMPOSSIBLE. */
+  constructor(context: Context, stack: string, manifest: SetManifest) {
+    const { view } = context;
+    const { networks, secrets, configs } = this.#tables;
+    this.#context = context;
+    this.#stack = stack;
+    for (const network of view.networks.values()) networks.put(network);
+    for (const secret of view.secrets.values()) secrets.put(secret);
+    for (const config of view.configs.values()) configs.put(config);
+    this.view = { ...view, networks, secrets, configs };
+    for (const network of manifest.networks) this.#note('network', network, this.#network(network));
+    for (const secret of manifest.secrets) this.#note('secret', secret, this.#payload('secret', secret));
+    for (const config of manifest.configs) this.#note('config', config, this.#payload('config', config));
+  }
+
+  /** Returns a specification of the set with the ids and names of this cluster. */
+  resolve(spec: ServiceSpec): ServiceSpec {
+    const present = (id: string) => must(this.#present.get(id), 'an object that a service of the set names');
+    const { container_spec: container } = spec.task_template;
+    const configs = container.configs.map((ref) => ({
+      ...ref,
+      config_id: present(ref.config_id).id,
+      config_name: present(ref.config_id).name,
+    }));
+    const task_template = { ...spec.task_template, container_spec: { ...container, configs } };
+    return mapTargets(
+      mapSecrets({ ...spec, task_template }, ({ secret_id: id }) => ({
+        secret_id: present(id).id,
+        secret_name: present(id).name,
+      })),
+      (id) => present(id).id,
+    );
+  }
+
+  #note(kind: PayloadKind | 'network', wanted: Payload | Network, object: Payload | Network): void {
+    const { name } = object.spec;
+    const table = this.#tables.of(kind);
+    const isNew = !table.get(object.id);
+    if (isNew) {
+      table.put(object);
+      this.creations.push({ action: 'create', kind, object } as StoreChange);
+    }
+    const isInternal = 'internal' in object.spec && object.spec.internal;
+    const detail =
+      name !== wanted.spec.name ? `the former content of ${wanted.spec.name}` : isInternal ? 'internal' : '';
+    this.steps.push({ kind, name, action: isNew ? 'create' : 'keep', detail });
+    this.#present.set(wanted.id, { id: object.id, name });
+  }
+
+  #network({ spec }: Network): Network {
+    const { view } = this;
+    const stack = this.#stack;
+    const stored = view.networks.byName(spec.name);
+    if (stored?.pending_delete) throw stillThere(view, stored, this.#context.now);
+    if (
+      stored &&
+      COPY_LABEL in spec.labels &&
+      (stored.spec.internal !== spec.internal || stored.spec.labels[STACK_LABEL] !== stack)
+    ) {
+      const why = `the network ${spec.name} exists with other settings. Remove the earlier copy with "swarm stack rm ${shellQuote(stack)}"`;
+      throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
+    }
+    if (stored) return stored;
+    const network = makeNetwork({ id: this.#context.newId(), spec });
+    validateNetworkSpec(spec);
+    checkNetworkFree(view, network, [...view.networks.values()]);
+    return network;
+  }
+
+  /** If its name stands for other content by now, it becomes a new version that belongs to the stack. */
+  #payload(kind: PayloadKind, { spec }: Payload): Payload {
+    const stack = this.#stack;
+    const all: Payload[] = [...payloadsOf(this.view, kind).values()];
+    const base =
+      spec.labels[STACK_LABEL] === stack ? (spec.labels[BASE_LABEL] ?? spec.name) : `${stack}_ext-${spec.name}`;
+    const versions = all.filter(({ spec: { name } }) => name === spec.name || isVersionOf(name, base));
+    const same = versions.find(
+      (one) => sameData(one.spec.data, spec.data) && sameMessage(one.spec.templating, spec.templating),
+    );
+    if (same) return same;
+    const isTaken = (name: string): boolean => versions.some((one) => one.spec.name === name);
+    let version = Math.max(0, ...versions.map((one) => Number(one.spec.labels[VERSION_LABEL]) || 0)) + 1;
+    while (isTaken(versionName(base, version))) version++;
+    const labels = { ...spec.labels, [STACK_LABEL]: stack, [BASE_LABEL]: base, [VERSION_LABEL]: String(version) };
+    const input = {
+      id: this.#context.newId(),
+      spec: isTaken(spec.name) ? { ...spec, name: versionName(base, version), labels } : spec,
+    };
+    const object = kind === 'secret' ? makeSecret(input) : makeConfig(input);
+    checkPayload(kind, object.spec);
+    return object;
+  }
+}

@@ -1,0 +1,77 @@
+/** How an operation begins and ends in a stack's record, and in those of its volumes. Pure. */
+import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { swarmError } from '../../../lib/errors.js';
+import { randomBase36 } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Random } from '../../../lib/random.js';
+import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
+import { makeStackBackup, makeStackOperation } from '../../../proto/stack-backup-objects.js';
+import type { BackupStatus, StackBackup, StackOperation, Volume } from '../../../proto/types.js';
+import { clusterIdOf } from '../../data/backups/repository.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import { ended, updated } from '../../rules/volumes/operation.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+
+export type Verdict = Pick<StackOperation, 'state' | 'message'>;
+
+/** Short, since users type the id of a set. */
+export const newOperationId = (random: Random): string => randomBase36(random, 10);
+
+export const recordOf = (view: StoreView, stack: string): StackBackup =>
+  view.stackBackups.get(stack) ?? makeStackBackup({ id: stack });
+
+export const written = (view: StoreView, object: StackBackup): StoreChange => ({
+  action: view.stackBackups.get(object.id) ? 'update' : 'create',
+  kind: 'stack_backup',
+  object,
+});
+
+export const withStatus = (record: StackBackup, status: Partial<BackupStatus>): StackBackup => ({
+  ...record,
+  status: { ...record.status, ...status },
+});
+
+/** Throws STACK_BUSY. */
+export function begun(record: StackBackup, wish: StackOperationInput, now: Millis): StackBackup {
+  if (record.operation) throw swarmError('STACK_BUSY', { stack: record.id, kind: record.operation.kind });
+  return { ...record, operation: makeStackOperation({ ...wish, requested_at: rfc3339(now) }) };
+}
+
+/** Returns the volumes that still work for the operation. */
+export const volumesAtWork = (view: StoreView, { id, volumes }: StackOperation): Volume[] =>
+  volumes.flatMap((each) => view.volumes.get(each.id) ?? []).filter(({ operation }) => operation?.id === id);
+
+export const cancelVolumes = ({ view, now }: Moment, operation: StackOperation, message: string): StoreChange[] =>
+  volumesAtWork(view, operation).map((volume) => updated(ended(volume, { state: 'cancelled', message }, now)));
+
+/** Specifications may contain passwords. */
+export const withoutWork = (operation: StackOperation): StackOperation => ({
+  ...operation,
+  volumes: [],
+  services: [],
+  kept_sets: [],
+});
+
+/** Ends the record's operation, and frees its volumes. */
+export function ending(moment: Moment, record: StackBackup, verdict: Verdict): StoreChange[] {
+  const { view, now } = moment;
+  if (!record.operation) return [];
+  const message = cut(verdict.message, limits.status_text_bytes_max);
+  const last = { ...withoutWork(record.operation), state: verdict.state, message, ended_at: rfc3339(now) };
+  const history = [...record.history, last].slice(-limits.volume_history_max);
+  const failure = last.kind === 'backup' && last.state === 'failed' ? message : record.status.failure;
+  return [
+    written(view, withStatus({ ...record, operation: null, history }, { failure })),
+    ...cancelVolumes(moment, record.operation, message),
+    ...testResult(view, last),
+  ];
+}
+
+/** A test runs in the record of its copy, but its verdict is about the original. */
+function testResult(view: StoreView, { kind, state, set, message, ended_at }: StackOperation): StoreChange[] {
+  const original = view.stackBackups.get(set.stack);
+  if (kind !== 'test' || state === 'cancelled' || !original || set.cluster_id !== clusterIdOf(view)) return [];
+  const passed = { tested_at: ended_at, test_failure: '', untested_since: '' };
+  return [written(view, withStatus(original, state === 'succeeded' ? passed : { test_failure: message }))];
+}

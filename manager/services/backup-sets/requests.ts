@@ -1,0 +1,163 @@
+import { parseTime, type Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import type { Random } from '../../../lib/random.js';
+import type { Call } from '../../../model/cluster-api.js';
+import { rehearsalOf } from '../../../model/stack/backup.js';
+import type { BackupStackRequest } from '../../../proto/gen/swarm/v1/BackupStackRequest.js';
+import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
+import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
+import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
+import type { StackBackup } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { isGone, nodeForTarget } from '../../data/backups/nodes.js';
+import { clusterIdOf, type Caller } from '../../data/backups/repository.js';
+import { invalid, isServiceName } from '../../rules/validate/problem.js';
+import type { Store } from '../../store/types.js';
+import { listSets, targetsFor } from './catalog.js';
+import { chooseSet } from './choice.js';
+import { checkVolumes, policyOf, volumesOf } from './contents.js';
+import { begun, ending, newOperationId, recordOf, volumesAtWork, withoutWork, written } from './record.js';
+
+interface Options {
+  store: Store;
+  clock: Clock;
+  random: Random;
+  callNode: CallNode;
+}
+
+type Asker = Pick<Call, 'author' | 'signal'>;
+
+/** Serves the users' requests to make, list and restore the backup sets of stacks. */
+export class BackupSetApi {
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  records(): StackBackup[] {
+    return [...this.#options.store.view.stackBackups.values()].map(({ id }) => this.#shown(id));
+  }
+
+  list(request: ListBackupSetsRequest, signal: AbortSignal): Promise<ListBackupSetsResponse> {
+    return listSets(this.#options.store.view, this.#caller(signal), request);
+  }
+
+  async backUp({ stack, accept }: BackupStackRequest, { author = '' }: Asker): Promise<StackBackup> {
+    const { store, clock, random } = this.#options;
+    const wish = { id: newOperationId(random), kind: 'backup', accept, author } as const;
+    await store.update((view) => {
+      policyOf(view, stack);
+      // Other obstacles may pass while the leader waits.
+      checkVolumes(
+        view,
+        stack,
+        volumesOf(view, stack).filter(({ node_id }) => isGone(view, node_id)),
+      );
+      return [written(view, begun(recordOf(view, stack), wish, clock.now()))];
+    });
+    return this.#shown(stack);
+  }
+
+  async restore(request: RestoreStackRequest, { author = '', signal }: Asker): Promise<RestoreStackResponse> {
+    const { store, clock, random } = this.#options;
+    const { view } = store;
+    const { allow_egress, drop_constraints, test } = request;
+    const stack = destinationOf(request);
+    const { kind: busy = 'backup' } = recordOf(view, stack).operation ?? {};
+    if (busy !== 'backup') throw swarmError('STACK_BUSY', { stack, kind: busy });
+    const [{ planRestore }, { readSet }] = await Promise.all([import('./restore-plan.js'), import('./set-archive.js')]);
+    const { set, warnings } = await this.#choose(request, signal);
+    const { steps, replaces, ...plan } = await readSet(view, this.#caller(signal), set, (manifest) =>
+      planRestore({ view, now: clock.now(), newId: () => newId(random) }, manifest, { ...request, stack }),
+    );
+    const answer = { set, stack, steps, replaces, warnings: [...warnings, ...plan.warnings], operation_id: '' };
+    if (request.dry_run || (replaces && !request.replace && !test)) return answer;
+    await store.update((view) => {
+      const record = recordOf(view, stack);
+      const verdict = { state: 'cancelled', message: 'it has given way to a restore' } as const;
+      return record.operation?.kind === 'backup' ? ending({ view, now: clock.now() }, record, verdict) : [];
+    });
+    const wish = {
+      id: newOperationId(random),
+      kind: test ? 'test' : 'restore',
+      set,
+      allow_egress,
+      drop_constraints,
+      author,
+    } as const;
+    await store.update((view) => [written(view, begun(recordOf(view, stack), wish, clock.now()))]);
+    return { ...answer, operation_id: wish.id };
+  }
+
+  /** With nothing else to cancel, it means the stack's test. */
+  async cancel(ref: string): Promise<StackBackup> {
+    const { store } = this.#options;
+    const stack = [ref, rehearsalOf(ref)].find((name) => recordOf(store.view, name).operation) ?? ref;
+    await store.update((view) => {
+      const { operation, ...record } = recordOf(view, stack);
+      if (!operation) throw swarmError('STACK_IDLE', { stack });
+      if (operation.phase === 'replacing')
+        throw swarmError('USAGE', {
+          why: `the data of ${stack} is being put in place, which must not end halfway. Try again in a moment`,
+        });
+      return [written(view, { ...record, operation: { ...operation, cancelled: true } })];
+    });
+    return this.#shown(stack);
+  }
+
+  async #choose(request: RestoreStackRequest, signal: AbortSignal): Promise<ReturnType<typeof chooseSet>> {
+    const { view } = this.#options.store;
+    const {
+      sets,
+      warnings: [unread],
+    } = await this.list(request, signal);
+    // The sets that cannot be read may be the ones with the data.
+    if (
+      unread !== undefined &&
+      !sets.some(
+        ({ cluster_id }) => request.cluster_id + request.set !== '' && cluster_id.startsWith(request.cluster_id),
+      )
+    )
+      throw swarmError('STACK_RESTORE_IMPOSSIBLE', {
+        stack: request.stack,
+        why: `${unread}. --cluster chooses another one`,
+      });
+    const target = targetsFor(view, request)
+      .map(({ spec }) => spec.name)
+      .join(' or ');
+    return chooseSet(sets, { ...request, target }, clusterIdOf(view));
+  }
+
+  #shown(stack: string): StackBackup {
+    const { view } = this.#options.store;
+    const { operation, ...record } = recordOf(view, stack);
+    const progress = operation && (volumesAtWork(view, operation)[0]?.operation?.progress ?? null);
+    return { ...record, operation: operation && { ...withoutWork(operation), progress } };
+  }
+
+  #caller(signal: AbortSignal): Caller {
+    return { ...this.#options, signal, nodeId: nodeForTarget(this.#options.store.view).id };
+  }
+}
+
+/** Returns the name of the stack that is written. Throws USAGE, MISSING_FIELD, INVALID_FIELD. */
+function destinationOf({ stack, copy_name: copy, test, allow_egress, set, at }: RestoreStackRequest): string {
+  const usage = (why: string): Error => swarmError('USAGE', { why });
+  if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
+  if (set !== '' && at !== '') throw usage('give only one of a set and a time');
+  if (at !== '' && Number.isNaN(parseTime(at))) throw invalid('time', at, 'a time such as 2026-01-02T15:04:05Z');
+  if (test && copy !== '') throw usage('a test removes its copy, so that takes no name');
+  if (test) return rehearsalOf(stack);
+  if (copy === '') {
+    if (allow_egress) throw usage('--allow-egress is only for a copy: add --as NAME or --test');
+    return stack;
+  }
+  if (!isServiceName(copy)) throw invalid('name of the copy', copy, 'use letters, digits, - and _');
+  if (copy.toLowerCase() === stack.toLowerCase()) throw usage('a copy needs another name than its original');
+  if (copy.endsWith(rehearsalOf('')))
+    throw usage(`names that end with "${rehearsalOf('')}" are reserved for tests, which remove their copies`);
+  return copy;
+}

@@ -1,0 +1,175 @@
+/** The procedure that restores a set. No service stops before all data is staged, and none starts before it is in place. */
+import { millisToNanos } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { isUnderWay, lastRequested } from '../../../model/revision/stack-history.js';
+import { graceOf } from '../../../model/service/defaults.js';
+import { toSecond } from '../../../model/volume/spans.js';
+import type { BackupSet, StackOperation, StackRevision } from '../../../proto/types.js';
+import { clusterIdOf } from '../../data/backups/repository.js';
+import { STAGED } from '../../data/backups/set-restore.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import { hasEnded, isLost } from '../../rules/tasks/task.js';
+import { ended, withOperation } from '../../rules/volumes/operation.js';
+import type { StoreChange } from '../../store/types.js';
+import { accept } from '../deploys/request.js';
+import { confinementsOf, write } from '../deploys/revision.js';
+import { servicesOf } from '../deploys/stack.js';
+import { setStopped } from '../requests/stop-start.js';
+import { loadImages, unpackArtifacts } from './artifacts.js';
+import { repositoryOf, setsIn } from './catalog.js';
+import { chooseSet } from './choice.js';
+import type { VolumePlacement } from './plan-volumes.js';
+import { volumesAtWork } from './record.js';
+import { planRestore, type RestorePlan } from './restore-plan.js';
+import { readSet } from './set-archive.js';
+import type { StackRun } from './stack-run.js';
+
+/** Returns the message for the user. */
+export async function restore(run: StackRun): Promise<string> {
+  if (run.isIn('preparing')) await prepare(run);
+  if (run.isIn('copying')) await awaitStaging(run);
+  if (run.isIn('replacing')) await replace(run);
+  await awaitServices(run);
+  const { kind, set, message } = run.operation;
+  return kind === 'test'
+    ? `the backup set ${set.id} of ${toSecond(set.time)} can be restored: all services of its copy became healthy`
+    : message;
+}
+
+async function prepare(run: StackRun): Promise<void> {
+  const { view, stack, operation } = run;
+  const set = operation.set.id === '' ? await lastSet(run, operation.set) : operation.set;
+  const wish = { ...operation, stack };
+  const manifest = await readSet(view, run.caller, set, async (manifest, rest) => {
+    await unpackArtifacts(run, { ...manifest, services: planRestore(run.context, manifest, wish).services }, rest);
+    return manifest;
+  });
+  const plan = (): RestorePlan => planRestore(run.context, manifest, wish);
+  const warnings = await loadImages(
+    run,
+    manifest.images,
+    plan().volumes.map(({ nodeId }) => nodeId),
+  );
+  // Each may fill a transaction.
+  for (const creation of plan().creations) await run.advance(() => ({ changes: [creation] }));
+  await run.advance(() => {
+    const { creations, volumes, services } = plan();
+    return {
+      operation: {
+        phase: 'copying',
+        set,
+        services,
+        warnings,
+        volumes: volumes.map(({ source, record }) => ({ ...source, id: record.id })),
+      },
+      changes: [...creations, ...volumeRequests(run, volumes)],
+    };
+  });
+}
+
+async function lastSet({ view, caller }: StackRun, place: BackupSet): Promise<BackupSet> {
+  return chooseSet(await setsIn(caller, repositoryOf(view, place)), { ...place, set: '', at: '' }, place.cluster_id)
+    .set;
+}
+
+function volumeRequests(
+  { view, stack, operation: { id }, context: { now } }: StackRun,
+  placements: readonly VolumePlacement[],
+): StoreChange[] {
+  const volumes = placements.map(({ record }) => record.id);
+  return placements.map(({ source, record, nodeId }) => {
+    const free = ended(record, { state: 'cancelled', message: 'it has given way to a restore' }, now);
+    const services = [...new Set([...free.services, ...source.services])].filter(
+      (name) => !free.spread_services.includes(name),
+    );
+    const wish = {
+      id,
+      stack,
+      volumes,
+      kind: 'restore',
+      node_id: nodeId,
+      backup: source.backup,
+      replace: true,
+    } as const;
+    return {
+      action: view.volumes.get(record.id) ? 'update' : 'create',
+      kind: 'volume',
+      object: withOperation({ ...free, services }, wish, now),
+    };
+  });
+}
+
+async function awaitStaging(run: StackRun): Promise<void> {
+  const { view, operation } = run;
+  await run.until(() => volumesAtWork(view, operation).every((volume) => volume.operation?.progress?.step === STAGED));
+  if (volumesAtWork(view, operation).length < operation.volumes.length) await run.volumeResults();
+  await run.advance(() => {
+    if (run.operation.cancelled) throw swarmError('CANCELLED', { why: 'a user has cancelled it' });
+    return { operation: { phase: 'replacing' } };
+  });
+}
+
+async function replace(run: StackRun): Promise<void> {
+  const { view, stack, operation } = run;
+  const { set } = operation;
+  const isStarted = (): boolean => servicesOf(view, stack).some(({ stopped }) => !stopped);
+  // A user may start a service meanwhile.
+  do {
+    await stopServices(run);
+    await run.until(() => isStarted() || volumesAtWork(view, operation).length === 0);
+  } while (isStarted());
+  const [result] = await run.volumeResults();
+  const ancestors = [...new Set([...set.ancestors, set.cluster_id])].filter((id) => id !== clusterIdOf(view));
+  await run.advance(() => ({
+    record: { ancestors },
+    operation: { phase: 'starting', message: result?.message ?? `restored from the backup set ${set.id}` },
+    changes: deployOf(run.context, stack, run.operation),
+  }));
+}
+
+/** A task without a volume could otherwise still write to the restored database. */
+async function stopServices(run: StackRun): Promise<void> {
+  const { view } = run;
+  const live = servicesOf(view, run.stack);
+  await setStopped(run.options, { refs: live.map(({ id }) => id), stopped: true });
+  const tasks = () => live.flatMap(({ id }) => [...view.tasks.byService(id)]);
+  const patience = limits.stop_wait_ms + graceOf(live.map(({ spec }) => spec.task_template));
+  await run.until(() => tasks().every((task) => task.node_id === '' || hasEnded(task) || isLost(task, view)), patience);
+}
+
+/**
+ * The services are created anew. After an update, canaries or an automatic rollback would run the version that was
+ * replaced on the restored data.
+ */
+function deployOf(moment: Moment, stack: string, { id, set, services, author }: StackOperation): StoreChange[] {
+  const request = {
+    ...{ stack, id, restores: 0, rollback_on_failure: false, rollback_within: 0 },
+    follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
+    remove_services: servicesOf(moment.view, stack).map(({ spec }) => spec.name),
+    services: services.map(({ spec }) => ({ spec, version: 0, keeps_replicas: false, forces: false })),
+    timeout: millisToNanos(limits.set_start_ms),
+    name: `backup set ${set.id}${set.release && `: ${set.release}`}`,
+  };
+  const { changes, asked } = accept(moment, request, { author });
+  const steps = asked.steps.map((step) => {
+    const { run_skipped = false, stopped = false } = services.find(({ spec }) => spec.name === step.service) ?? {};
+    return { ...step, run_skipped, stopped, dependents: [] };
+  });
+  // A new service is stopped if all others of its stack are.
+  steps.sort((a, b) => Number(b.removes) - Number(a.removes) || Number(a.stopped) - Number(b.stopped));
+  const revision = { ...asked, steps, confinements: confinementsOf(services) };
+  return changes.map((change) => (change.object === asked ? write('create', revision) : change));
+}
+
+async function awaitServices(run: StackRun): Promise<void> {
+  const { id, kind } = run.operation;
+  const own = (): StackRevision[] =>
+    run.view.stackRevisions.byStack(run.stack).filter(({ request_id }) => request_id === id);
+  await run.until(() => !own().some(isUnderWay));
+  const { state, message = 'the stack was removed' } = own()[0] ?? {};
+  if (state === 'succeeded' || (state === 'untried' && kind === 'restore')) return;
+  throw swarmError('STACK_OPERATION_FAILED', {
+    why: `the services have not become healthy: ${message || 'all are stopped'}`,
+  });
+}

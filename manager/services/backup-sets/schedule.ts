@@ -1,0 +1,67 @@
+/** When the backup of a stack and the test of its restore are due, and when its record goes. Pure. */
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { rehearsalOf, stackPolicyOf } from '../../../model/stack/backup.js';
+import type { StackBackup, StackBackupPolicy } from '../../../proto/types.js';
+import { clusterIdOf } from '../../data/backups/repository.js';
+import { LOOK_SOON, retryAt, turnAfter, waitFor } from '../../data/backups/schedule.js';
+import type { Context } from '../../rules/tasks/plan.js';
+import type { StoreChange } from '../../store/types.js';
+import { begun, recordOf, withStatus, written } from './record.js';
+
+export interface ScheduleDecision {
+  changes?: StoreChange[];
+  /** The decision may change after this time without any event. */
+  wait?: Millis | undefined;
+}
+
+export function followSchedules(context: Context, stack: string): ScheduleDecision {
+  const { view, now } = context;
+  const services = [...view.services.byStack(stack)];
+  const policy = stackPolicyOf(services);
+  const record = view.stackBackups.get(stack);
+  if (!record) return policy ? { changes: [written(view, recordOf(view, stack))] } : {};
+  if (record.operation) return {};
+  if (!policy) {
+    const until = parseTime(record.history.at(-1)?.ended_at ?? '') + limits.set_result_kept_ms;
+    return until > now
+      ? { wait: waitFor(until, now) }
+      : { changes: [{ action: 'remove', kind: 'stack_backup', object: record }] };
+  }
+  // Nothing changes in a stopped stack, and it keeps its turn for the start.
+  const backup = services.every(({ stopped }) => stopped) ? {} : followBackups(context, record, policy);
+  const test = backup.changes ? backup : followTests(context, record, policy);
+  const wait = Math.min(backup.wait ?? Infinity, test.wait ?? Infinity);
+  return { ...test, wait: wait === Infinity ? undefined : wait };
+}
+
+function followBackups(
+  { view, now, newId }: Context,
+  record: StackBackup,
+  policy: StackBackupPolicy,
+): ScheduleDecision {
+  if (policy.schedule === '') return {};
+  const turn = turnAfter(policy.schedule, record.status.last_turn, now);
+  const handled = withStatus(record, { last_turn: rfc3339(now) });
+  if (turn === undefined) return { changes: [written(view, handled)] };
+  const due = Math.min(turn, retryAt(record.history, record.status, policy, now));
+  if (due > now) return { wait: waitFor(due, now) };
+  const wish = { id: newId(), kind: 'backup', automatic: true } as const;
+  return { changes: [written(view, begun(turn <= now ? handled : record, wish, now))] };
+}
+
+/** The first test follows the first set. */
+function followTests({ view, now, newId }: Context, record: StackBackup, policy: StackBackupPolicy): ScheduleDecision {
+  const { test_turn, untested_since, last_good_at } = record.status;
+  if (policy.test_schedule === '' || last_good_at === '') return {};
+  const turn = turnAfter(policy.test_schedule, test_turn, now) ?? now;
+  if (turn > now) return { wait: waitFor(turn, now) };
+  const copy = recordOf(view, rehearsalOf(record.id));
+  if (copy.operation) return { wait: LOOK_SOON };
+  const set = { stack: record.id, target: policy.target, cluster_id: clusterIdOf(view) };
+  const records = [
+    withStatus(record, { test_turn: rfc3339(now), untested_since: untested_since || rfc3339(now) }),
+    begun(copy, { id: newId(), kind: 'test', automatic: true, set }, now),
+  ];
+  return { changes: records.map((each) => written(view, each)) };
+}

@@ -1,0 +1,53 @@
+/**
+ * Seals the manifest of a set with the target's recovery key. Workers can read and write the target. So this keeps the
+ * secrets from them, and keeps them from forging services that a restore would start.
+ */
+import { randomBytes, scrypt } from 'node:crypto';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { openPieces, SEAL_KEY_BYTES, sealPieces } from '../../../lib/seal.js';
+import { codec } from '../../../proto/messages.js';
+import type { BackupSet, BackupTarget, SetManifest } from '../../../proto/types.js';
+
+const SALT_BYTES = 16;
+const COST = { N: 2 ** 15, r: 8, p: 1, maxmem: 2 ** 26 };
+const manifests = codec<SetManifest, SetManifest>('SetManifest');
+
+const keyOf = (recoveryKey: string, salt: Uint8Array): Promise<Buffer> =>
+  new Promise((resolve, reject) =>
+    scrypt(recoveryKey, salt, SEAL_KEY_BYTES, COST, (error, key) => (error ? reject(error) : resolve(key))),
+  );
+
+/** So tags cannot pass one set off as another. */
+const contextOf = ({ cluster_id, stack, id, time }: BackupSet): string =>
+  `backup set 1 ${cluster_id} ${stack} ${id} ${time}`;
+
+/** Returns the salt, followed by the format of lib/seal.ts. Throws LIMIT_REACHED. */
+export async function sealManifest(manifest: SetManifest, recoveryKey: string): Promise<Buffer> {
+  const salt = randomBytes(SALT_BYTES);
+  const sealed = Buffer.concat([
+    salt,
+    ...(await sealPieces(await keyOf(recoveryKey, salt), contextOf(manifest.set), [manifests.encode(manifest)])),
+  ]);
+  const limit = limits.set_manifest_bytes_max;
+  if (sealed.length <= limit) return sealed;
+  throw swarmError('LIMIT_REACHED', { what: "the size of a backup set's services, secrets and configs", limit });
+}
+
+/** Throws SET_SEALED. */
+export async function openManifest(
+  sealed: Buffer,
+  set: BackupSet,
+  { spec, recovery_keys }: BackupTarget,
+): Promise<SetManifest> {
+  for (const recoveryKey of recovery_keys) {
+    const key = await keyOf(recoveryKey, sealed.subarray(0, SALT_BYTES));
+    const plain = await openPieces(key, contextOf(set), sealed.subarray(SALT_BYTES));
+    if (plain) return manifests.decode(Buffer.concat(plain));
+  }
+  const why =
+    recovery_keys.length === 0
+      ? 'its target has no recovery key'
+      : 'the recovery key is wrong, or somebody has changed the set';
+  throw swarmError('SET_SEALED', { id: set.id, why, target: spec.name });
+}

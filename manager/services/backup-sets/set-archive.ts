@@ -1,0 +1,81 @@
+/** Reads the tar file of a set from its target. The manifest comes first, so a plan need not read the images. */
+import { once } from 'node:events';
+import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { tarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { BackupSet, SetManifest } from '../../../proto/types.js';
+import type { Caller } from '../../data/backups/repository.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import { resolveBackupTarget } from '../../rules/objects/resolve.js';
+import type { StoreView } from '../../store/types.js';
+import { repositoryOf } from './catalog.js';
+import { openManifest } from './seal.js';
+
+export const MANIFEST_FILE = 'manifest.sealed';
+
+/** The download ends with `use`. Throws SET_SEALED, STACK_RESTORE_IMPOSSIBLE, and the errors of the target. */
+export async function readSet<Result>(
+  view: StoreView,
+  caller: Caller,
+  set: BackupSet,
+  use: (manifest: SetManifest, rest: AsyncIterable<TarEntry>) => Promise<Result> | Result,
+): Promise<Result> {
+  const impossible = (why: string): Error => swarmError('STACK_RESTORE_IMPOSSIBLE', { stack: set.stack, why });
+  const entries = tarEntries(download(view, caller, set));
+  try {
+    const first = await entries.next();
+    if (first.done || first.value.name !== MANIFEST_FILE || first.value.size > limits.set_manifest_bytes_max)
+      throw impossible(`the backup set ${set.id} has no manifest`);
+    const manifest = await openManifest(await buffer(first.value.content), set, resolveBackupTarget(view, set.target));
+    // This version would silently drop the options that it does not know.
+    if (manifest.feature_level > clusterLevel(view))
+      throw impossible(`a newer version of swarm-ts has made the backup set ${set.id}. Upgrade this cluster first`);
+    return await use(withTargetNamed(manifest, set.target), entries);
+  } finally {
+    await entries.return(undefined);
+  }
+}
+
+async function* download(
+  view: StoreView,
+  { callNode, nodeId, signal: outer }: Caller,
+  set: BackupSet,
+): AsyncGenerator<Buffer> {
+  const enough = new AbortController();
+  const signal = AbortSignal.any([outer, enough.signal]);
+  const stream = new PassThrough();
+  const download = async (piece: Buffer): Promise<void> => {
+    if (!stream.write(piece)) await once(stream, 'drain', { signal });
+  };
+  callNode(
+    nodeId,
+    'backup-read',
+    { repository: repositoryOf(view, set), snapshot: set.snapshot },
+    { signal, download },
+  ).then(
+    () => stream.end(),
+    (error: Error) => stream.destroy(error),
+  );
+  try {
+    yield* stream as AsyncIterable<Buffer>;
+  } finally {
+    enough.abort();
+  }
+}
+
+/** A new cluster may know the target by another name. */
+function withTargetNamed(manifest: SetManifest, target: string): SetManifest {
+  const renamed = <User extends { target: string } | null>(user: User): User =>
+    user?.target === manifest.set.target ? { ...user, target } : user;
+  return {
+    ...manifest,
+    set: renamed(manifest.set),
+    volumes: manifest.volumes.map((volume) => ({ ...volume, backup: renamed(volume.backup) })),
+    services: manifest.services.map(({ spec, ...service }) => {
+      const volumes = spec.volumes.map((policy) => ({ ...policy, backup: renamed(policy.backup) }));
+      return { ...service, spec: { ...spec, volumes, stack_backup: renamed(spec.stack_backup) } };
+    }),
+  };
+}

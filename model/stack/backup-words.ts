@@ -1,0 +1,30 @@
+/** The words for an operation on a stack. Pure. */
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { StackOperation } from '../../proto/types.js';
+import { amountOf, duration } from '../volume/operation-words.js';
+
+const PHASES: Record<StackOperation['phase'], string> = {
+  preparing: 'fetching project files and images',
+  copying: 'copying the volumes',
+  storing: 'storing services, secrets, project files and images',
+  replacing: 'putting the data in place',
+  starting: 'waiting for the services to become healthy',
+  removing: 'removing the copy',
+};
+
+/** Returns what an operation under way is doing. */
+export function stackOperationDoing({ kind, phase, progress }: StackOperation, amount = amountOf): string {
+  if (kind === 'backup' && phase === 'preparing') return 'waiting until its services and volumes are ready';
+  if (phase !== 'copying' || !progress) return PHASES[phase];
+  return amount(progress) === '' ? progress.step : `${progress.step} (${amount(progress)})`;
+}
+
+export function stackOperationEnding(stack: string, { kind, state, message, paused }: StackOperation): string {
+  const result = message + (paused > 0 ? `. Its writers were stopped for ${duration(paused)}` : '');
+  if (state === 'succeeded') return `${stack}: ${result}`;
+  return `the ${kind} of ${stack} has ${state === 'failed' ? 'failed' : 'not finished'}: ${result}`;
+}
+
+export const suspectSetAdvice = (stack: string): string =>
+  `If that is right, accept it with "swarm stack backup --accept ${shellQuote(stack)}". ` +
+  `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set`;

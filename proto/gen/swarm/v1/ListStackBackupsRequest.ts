@@ -1,0 +1,8 @@
+// Original file: proto/stack-backup.proto
+
+
+export interface ListStackBackupsRequestInput {
+}
+
+export interface ListStackBackupsRequest {
+}

@@ -1,0 +1,30 @@
+// Original file: proto/stack-backup.proto
+
+
+export interface RestoreStackRequestInput {
+  'stack'?: (string);
+  'target'?: (string);
+  'cluster_id'?: (string);
+  'set'?: (string);
+  'at'?: (string);
+  'copy_name'?: (string);
+  'allow_egress'?: (boolean);
+  'test'?: (boolean);
+  'replace'?: (boolean);
+  'dry_run'?: (boolean);
+  'drop_constraints'?: (boolean);
+}
+
+export interface RestoreStackRequest {
+  'stack': (string);
+  'target': (string);
+  'cluster_id': (string);
+  'set': (string);
+  'at': (string);
+  'copy_name': (string);
+  'allow_egress': (boolean);
+  'test': (boolean);
+  'replace': (boolean);
+  'dry_run': (boolean);
+  'drop_constraints': (boolean);
+}

@@ -1,0 +1,25 @@
+// Original file: proto/stack-backup.proto
+
+import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from '../../swarm/v1/VolumePolicy.js';
+import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from '../../swarm/v1/BackupChoice.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface SetVolumeInput {
+  'id'?: (string);
+  'name'?: (string);
+  'services'?: (string)[];
+  'policy'?: (_swarm_v1_VolumePolicyInput | null);
+  'node'?: (string);
+  'backup'?: (_swarm_v1_BackupChoiceInput | null);
+  'bytes'?: (number | string | Long);
+}
+
+export interface SetVolume {
+  'id': (string);
+  'name': (string);
+  'services': (string)[];
+  'policy': (_swarm_v1_VolumePolicy | null);
+  'node': (string);
+  'backup': (_swarm_v1_BackupChoice | null);
+  'bytes': (number);
+}

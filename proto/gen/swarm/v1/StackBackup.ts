@@ -1,0 +1,27 @@
+// Original file: proto/stack-backup.proto
+
+import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
+import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as _swarm_v1_BackupStatus } from '../../swarm/v1/BackupStatus.js';
+import type { StackOperationInput as _swarm_v1_StackOperationInput, StackOperation as _swarm_v1_StackOperation } from '../../swarm/v1/StackOperation.js';
+
+export interface StackBackupInput {
+  'id'?: (string);
+  'version'?: (_swarm_v1_VersionInput | null);
+  'created_at'?: (string);
+  'updated_at'?: (string);
+  'status'?: (_swarm_v1_BackupStatusInput | null);
+  'operation'?: (_swarm_v1_StackOperationInput | null);
+  'history'?: (_swarm_v1_StackOperationInput)[];
+  'ancestors'?: (string)[];
+}
+
+export interface StackBackup {
+  'id': (string);
+  'version': (_swarm_v1_Version | null);
+  'created_at': (string);
+  'updated_at': (string);
+  'status': (_swarm_v1_BackupStatus | null);
+  'operation': (_swarm_v1_StackOperation | null);
+  'history': (_swarm_v1_StackOperation)[];
+  'ancestors': (string)[];
+}
