@@ -1,0 +1,64 @@
+// Tier: promises
+// Promise: One command restores a whole app
+// Failure: every host and the project's folder are destroyed
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { postgresImage } from '../../images/postgres.js';
+import { resticProgram } from '../../images/restic.js';
+import { chapters } from '../chapters.js';
+import { Cluster } from '../cluster.js';
+import { clusterWith } from '../data/postgres-stack.js';
+import { printedIn } from '../printed.js';
+import { hostOf } from '../probe.js';
+import { DB_PASSWORD, Gallery, GALLERY_REPOSITORIES, lacking } from './gallery.js';
+import { clusterIdOf, Vault } from './vault.js';
+
+test('total loss: a new host serves the site from the target alone, and each row has its file', async (t) => {
+  const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 3, 2));
+  if (!cluster) return;
+  const { lab } = cluster;
+  const [vault, site, chapter] = [new Vault(t), new Gallery(t, lab), chapters(t)];
+  let before: string[] = [];
+
+  await chapter('one key backs up the app and its database on two nodes, and PostgreSQL keeps running', async () => {
+    await cluster.waitLongForNodes();
+    await vault.addTo(cluster, GALLERY_REPOSITORIES);
+    await site.deploy('h1', 'one');
+    const [web, db] = ['shop_web', 'shop_db'].map((name) => hostOf(cluster, cluster.running(name)[0]!));
+    if (web === db) await cluster.swarm('volume', 'move', 'shop_uploads', db === 'h1' ? 'h2' : 'h1');
+    const database = await cluster.containers(db!, 'shop_db');
+    before = await site.rows('h1');
+    assert.match(await cluster.swarm('stack', 'backup', 'shop'), /stored the backup set \w+ in vault, .* 2 volumes/);
+    assert.deepEqual(await cluster.containers(db!, 'shop_db'), database);
+  });
+
+  await chapter("restic alone restores the files, but the workers' password opens no secret", async () => {
+    const start = `restic() { ${await resticProgram()} --no-cache --quiet "$@"; }; CLUSTER_ID=${await clusterIdOf(cluster)}\n`;
+    const recipe = printedIn('../reference/backups.md', '### A set without a cluster');
+    const files = await vault.type(lab, 'h3', `${start}${recipe}cat shop_uploads/data/*`);
+    assert.deepEqual(lacking(before, files.split('\n')), []);
+    const dump = 'restic -p vault.password -r $ADDRESS/$CLUSTER_ID/_stack.shop dump latest /set.tar';
+    const found = await vault.type(
+      lab,
+      'h3',
+      `${start}${dump} | grep -aoF -e manifest.sealed -e ${DB_PASSWORD} -e POSTGRES_PASSWORD_FILE`,
+    );
+    assert.equal(found, 'manifest.sealed\n');
+  });
+
+  await chapter('init, the target and one command bring it back', async () => {
+    cluster.close();
+    await Promise.all(['h1', 'h2'].map((host) => lab.powerOff(host)));
+    site.deleteProject();
+    await lab.startSwarmd('h3');
+    await lab.swarm('h3', ['init', '--advertise-addr', lab.address('h3'), '--dispatcher-heartbeat', '30s']);
+    await vault.type(lab, 'h3', printedIn('restores.md', '### Restore in a new cluster'));
+    await site.assertWhole('h3', 'one', before);
+    assert.deepEqual(await site.visit('h3', 'cgi-bin/page?migrations'), ['1']);
+    assert.doesNotMatch(
+      await lab.must('h3', ['docker', 'volume', 'ls']),
+      /\.old-/,
+      'a task has started on an empty volume',
+    );
+  });
+});

@@ -1,0 +1,44 @@
+/** A target for backup sets in a folder that outlives all hosts, with the files that its user keeps elsewhere. */
+import { dirname, join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { initWithCheapKey } from '../../backups/cheap-key.js';
+import type { Lab } from '../../lab/lab.js';
+import type { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+
+export class Vault {
+  readonly address: string;
+  readonly password: string;
+  readonly #recoveryKey: string;
+
+  constructor(t: TestContext) {
+    const keep = folder(t);
+    this.address = dirname(folder(t)('empty'));
+    this.password = keep('vault.password', 'a long password');
+    this.#recoveryKey = keep('recovery.key', 'another and much longer password');
+  }
+
+  /** `repositories`: those that the scenario will use. They get cheap keys. */
+  async addTo(cluster: Cluster, repositories: readonly string[]): Promise<void> {
+    const id = await clusterIdOf(cluster);
+    for (const name of ['_index', ...repositories.map((each) => join(id, each))])
+      await initWithCheapKey(join(this.address, name), this.password);
+    const keys = ['--password-file', this.password, '--recovery-key-file', this.#recoveryKey];
+    await cluster.swarm('volume', 'target', 'create', ...keys, 'vault', this.address);
+  }
+
+  /** Runs commands of the manual in the folder with the user's files. */
+  type(lab: Lab, host: string, script: string): Promise<string> {
+    const typed = script.replace('s3:https://s3.example.com/backups', this.address);
+    return lab.must(host, [
+      'bash',
+      '-eo',
+      'pipefail',
+      '-c',
+      `cd ${dirname(this.password)}; ADDRESS=${this.address}\n${typed}`,
+    ]);
+  }
+}
+
+export const clusterIdOf = async (cluster: Cluster): Promise<string> =>
+  (await cluster.swarm('info', '--format', '{{.ClusterID}}')).trim();
