@@ -8,7 +8,7 @@ import type { BackupTargetSpec } from '../../proto/types.js';
  * Where restic's container has what is not for the owner of a volume. A task can replace a folder by a link while restic
  * reads it, and restic then follows that. So all of it is below a name that no link can guess, and that backups exclude.
  */
-export interface Layout {
+export interface ContainerLayout {
   root: string;
   /** A tmpfs with the credentials. */
   secrets: string;
@@ -20,7 +20,7 @@ export interface Layout {
 }
 
 /** `name`: random, and used once. */
-export function layoutOf(name: string): Layout {
+export function layoutOf(name: string): ContainerLayout {
   const root = `/${name}`;
   const exclusion = ['--exclude', name];
   return { root, secrets: `${root}/secrets`, target: `${root}/target`, cache: `${root}/cache`, exclusion };
@@ -30,7 +30,7 @@ export interface Access {
   address: TargetAddress;
   /** The address as the container sees it. */
   inside: string;
-  /** Content of `Layout.secrets`, by name. Nothing else contains credentials. */
+  /** Content of `ContainerLayout.secrets`, by name. Nothing else contains credentials. */
   files: Record<string, string>;
   /** Starts restic with the arguments that follow. */
   program: string[];
@@ -42,7 +42,7 @@ export interface Access {
 }
 
 /** Throws as `checkedAddress`. */
-export function accessTo(target: BackupTargetSpec, layout: Layout): Access {
+export function accessTo(target: BackupTargetSpec, layout: ContainerLayout): Access {
   const address = checkedAddress(target);
   const { files = {}, options = [], ...rest } = KINDS[address.kind](target, layout, address.text);
   return {
@@ -60,7 +60,7 @@ export function accessTo(target: BackupTargetSpec, layout: Layout): Access {
 
 const KINDS: Record<
   TargetAddress['kind'],
-  (target: BackupTargetSpec, layout: Layout, address: string) => Partial<Access>
+  (target: BackupTargetSpec, layout: ContainerLayout, address: string) => Partial<Access>
 > = {
   folder: (_, { target }, path) => ({
     inside: target,

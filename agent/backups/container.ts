@@ -11,7 +11,7 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
 import type { BackupTargetSpec } from '../../proto/types.js';
-import { accessTo, layoutOf, type Access, type Layout } from './access.js';
+import { accessTo, layoutOf, type Access, type ContainerLayout } from './access.js';
 import type { BackupDeps } from './deps.js';
 import { isRecentEnough } from './output.js';
 import { ToolContainer, type ToolSettings } from './tool-container.js';
@@ -31,7 +31,7 @@ export interface ContainerOptions {
 
 export class ResticContainer extends ToolContainer {
   readonly target: BackupTargetSpec;
-  readonly layout: Layout;
+  readonly layout: ContainerLayout;
   readonly access: Access;
 
   private constructor(deps: BackupDeps, { target, signal }: ContainerOptions) {

@@ -11,7 +11,7 @@ import type { BackupDeps } from './deps.js';
 import { Restic } from './restic.js';
 import { Sandbox } from './sandbox.js';
 import { tagOf, tagOptions } from './snapshots.js';
-import { Spool, type Gathered } from './spool.js';
+import { Spool, type GatheredSegments } from './spool.js';
 import { listRepositories } from './target.js';
 import { pastLocks } from './unlock.js';
 
@@ -80,7 +80,7 @@ async function storeChains(restic: Restic, spool: Spool, request: Shipment): Pro
  * Whether the segments have the end of what the target has, or begin after it. After a snapshot of a whole host is put
  * back, the database, the receiver and the leader all agree with each other, and only the target knows better.
  */
-async function continues(spool: Spool, gathered: Gathered, parts: readonly ArchivePart[]): Promise<boolean> {
+async function continues(spool: Spool, gathered: GatheredSegments, parts: readonly ArchivePart[]): Promise<boolean> {
   const end = parseFingerprint(
     parts.reduce((last, { fingerprint = '' }) => (fingerprint > last ? fingerprint : last), ''),
   );
@@ -91,7 +91,7 @@ async function continues(spool: Spool, gathered: Gathered, parts: readonly Archi
 async function storePart(
   restic: Restic,
   spool: Spool,
-  part: Gathered & { chain: string; fingerprint: string },
+  part: GatheredSegments & { chain: string; fingerprint: string },
 ): Promise<void> {
   const { segments, chain, until, position, fingerprint } = part;
   const [first, last] = [segments[0], segments.at(-1)];

@@ -20,7 +20,7 @@ const SEGMENT_BYTES_MAX = 2 ** 30;
 
 /**
  * Links the files of the chain $1 into one folder, since the open segment may get another name before restic reads it.
- * Prints the chain's `Received`, which $2 replaces, and then each name. That of an empty file begins with "-".
+ * Prints the chain's `ReceivedWal`, which $2 replaces, and then each name. That of an empty file begins with "-".
  */
 const GATHER = `
 cd "${SPOOL}/$1"
@@ -42,9 +42,9 @@ const FIND = `file=${PART_PATH}/$1; [ -e "$file" ] || file=$file${OPEN_SUFFIX}`;
 const DIGEST = `${FIND}; dd if="$file" bs=1048576 iflag=skip_bytes,count_bytes skip="$2" count="$3" | sha256sum`;
 
 /** How far the database has confirmed the receiver to be. */
-export type Received = Pick<Required<ArchivePart>, 'until' | 'position'>;
+export type ReceivedWal = Pick<Required<ArchivePart>, 'until' | 'position'>;
 
-export interface Gathered extends Received {
+export interface GatheredSegments extends ReceivedWal {
   /** In their order, and without the suffix of the open one. */
   segments: string[];
   /** A segment of which the receiver has nothing yet, or "". */
@@ -65,7 +65,7 @@ export class Spool {
   }
 
   /** Fills PART_PATH with what the chain has now. Without a time in `received`, that of the last call stays. */
-  async gather(chain: string, received?: Received): Promise<Gathered> {
+  async gather(chain: string, received?: ReceivedWal): Promise<GatheredSegments> {
     const note = received?.until ? `${received.until} ${received.position}` : '';
     const [known = '', ...files] = await this.#lines(GATHER, chain, note);
     const [until = '', position = ''] = known.split(' ');
@@ -79,12 +79,12 @@ export class Spool {
   }
 
   /** Whether the gathered segments have this history, up to that place. */
-  async contains({ segments }: Gathered, fingerprint: Fingerprint): Promise<boolean> {
+  async contains({ segments }: GatheredSegments, fingerprint: Fingerprint): Promise<boolean> {
     return segments.includes(fingerprint.segment) && (await this.#digest(fingerprint)) === fingerprint.digest;
   }
 
   /** Returns the fingerprint of the last gathered byte that is not zero, or "". No receiver may write meanwhile. */
-  async fingerprint({ segments }: Gathered): Promise<string> {
+  async fingerprint({ segments }: GatheredSegments): Promise<string> {
     // The last one may have been created, and not yet written to.
     for (const segment of segments.slice(-2).reverse()) {
       const end = await this.#run([`${FIND}; cat "$file"`, segment], SEGMENT_BYTES_MAX, lengthWithoutPadding);

@@ -17,7 +17,7 @@ import { furtherOf } from '../../../model/volume/wal.js';
 import type { Volume } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { shownNode } from '../../rules/volumes/find.js';
-import { flushArchive, type Flusher } from './archive/flush.js';
+import { flushArchive, type ArchiveCaller } from './archive/flush.js';
 import { chooseBackup, originOf, repositoryOf, withPolicyFor, type Chosen, type Wish } from './choice.js';
 import { isUp, whyUnreadable } from './nodes.js';
 import { isNew } from './repository.js';
@@ -42,7 +42,7 @@ export interface FoundLog {
 }
 
 /** Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target. */
-export async function searchBackup(caller: Flusher, volume: Volume, wish: Wish): Promise<Found> {
+export async function searchBackup(caller: ArchiveCaller, volume: Volume, wish: Wish): Promise<Found> {
   const { view, callNode, signal } = caller;
   const repository = repositoryOf(view, volume, wish.backup);
   const why = whyUnreadable(withPolicyFor(view, volume, wish.backup), resolveNode(view, wish.node_id));
@@ -64,12 +64,12 @@ interface Sought {
 }
 
 class LogSearch {
-  readonly #caller: Flusher;
+  readonly #caller: ArchiveCaller;
   readonly #sought: Sought;
   /** The record whose receiver writes to this repository. */
   readonly #origin: Volume | undefined;
 
-  constructor(caller: Flusher, sought: Sought) {
+  constructor(caller: ArchiveCaller, sought: Sought) {
     this.#caller = caller;
     this.#sought = sought;
     const origin = originOf(caller.view, sought.volume, sought.wish.backup);

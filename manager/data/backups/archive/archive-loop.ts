@@ -17,7 +17,7 @@ import { KeyedLoop } from '../../../loops/keyed-loop.js';
 import type { Watches } from '../../../store/watches.js';
 import { ownerOf, receiverRemoval } from './receiver.js';
 import { runTurn, type TurnOptions } from './run-turn.js';
-import type { Memory } from './state.js';
+import type { ArchiveMemory } from './state.js';
 import { wantsArchive } from './turn.js';
 
 const isConcerned = (volume: Volume): boolean => volume.backup_status.archive !== null || wantsArchive(volume);
@@ -44,7 +44,7 @@ const changes = <Kind>(event: Event<Kind>, partOf: (object: Kind) => object): bo
 export class ArchiveLoop extends KeyedLoop<TurnOptions> {
   readonly name = 'archive';
   protected override readonly concurrency = limits.archive_turns_max;
-  readonly #memories = new Map<string, Memory>();
+  readonly #memories = new Map<string, ArchiveMemory>();
 
   override async stop(): Promise<void> {
     await super.stop();

@@ -17,10 +17,10 @@ const BREAKS = {
   rewound: 'the database has gone back in time',
   gap: 'a part of its WAL is lost',
 };
-export type Break = keyof typeof BREAKS;
+export type ChainBreak = keyof typeof BREAKS;
 
 /** Returns why the database cannot continue the chain. `own`: the repository of its base backups. */
-export function breakOf({ volume, status, turn }: State, report: Report, own: Repository): Break | undefined {
+export function breakOf({ volume, status, turn }: State, report: Report, own: Repository): ChainBreak | undefined {
   if (status.chain === '') return 'first';
   if (status.identity === '') return 'ended';
   if (status.generation !== volume.generation || status.identity !== report.identity) return 'data';
@@ -33,7 +33,7 @@ export function breakOf({ volume, status, turn }: State, report: Report, own: Re
 }
 
 /** Returns the fields that a new chain begins with. */
-export function newChain({ status, now, random }: State, report: Report, cause: Break): Partial<ArchiveStatus> {
+export function newChain({ status, now, random }: State, report: Report, cause: ChainBreak): Partial<ArchiveStatus> {
   return {
     chain: randomBase36(random, 12),
     began_at: rfc3339(now),

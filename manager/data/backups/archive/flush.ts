@@ -16,7 +16,7 @@ import { archiverOf } from '../methods.js';
 import { ownRepository, timeLimit } from '../repository.js';
 import { sessionName, spoolName } from './receiver.js';
 
-export interface Flusher {
+export interface ArchiveCaller {
   view: StoreView;
   callNode: CallNode;
   clock: Clock;
@@ -30,7 +30,7 @@ export function targetNamed(view: StoreView, name: string): BackupTarget {
   return target;
 }
 
-export function databaseIn({ view, callNode, clock, signal }: Flusher, volume: Volume, task: Task): Database {
+export function databaseIn({ view, callNode, clock, signal }: ArchiveCaller, volume: Volume, task: Task): Database {
   const run: Database['run'] = async (command, input) => {
     const closed = whyVolumeClosed(view, volume.name);
     if (closed) throw swarmError('ARCHIVE_FAILED', { why: `that needs commands in a container, but ${closed}` });
@@ -46,7 +46,7 @@ type Shipment = Partial<Omit<RequestOf<'archive-ship'>, 'repository' | 'create' 
 
 /** Stores what a node has of the WAL. */
 export async function ship(
-  { view, callNode, signal }: Flusher,
+  { view, callNode, signal }: ArchiveCaller,
   volume: Volume,
   wish: Shipment = {},
 ): Promise<ResultOf<'archive-ship'>> {
@@ -70,7 +70,7 @@ export async function ship(
  * Stores all that the receiver has. It needs neither the database nor the receiver's task. Returns false if the volume
  * has no receiver. Throws if the receiver's node or the target is away.
  */
-export async function flushArchive(flusher: Flusher, volume: Volume): Promise<boolean> {
+export async function flushArchive(flusher: ArchiveCaller, volume: Volume): Promise<boolean> {
   const { node_id: nodeId, received_position: known } = statusOf(volume);
   if (nodeId === '') return false;
   const until = rfc3339(flusher.clock.now());
@@ -84,7 +84,7 @@ export async function flushArchive(flusher: Flusher, volume: Volume): Promise<bo
 }
 
 /** Returns what the database says, if the receiver has all of its WAL. One that does not answer says nothing. */
-async function reportIfCurrent(flusher: Flusher, volume: Volume): Promise<Report | undefined> {
+async function reportIfCurrent(flusher: ArchiveCaller, volume: Volume): Promise<Report | undefined> {
   const status = statusOf(volume);
   const task = servingTask(flusher.view, volume, status.service);
   if (task?.id !== status.task_id) return undefined;

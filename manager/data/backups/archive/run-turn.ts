@@ -11,9 +11,9 @@ import { updated } from '../../../rules/volumes/operation.js';
 import { archiverOf } from '../methods.js';
 import { clusterIdOf, ownRepository } from '../repository.js';
 import { afterAnswer, afterFailure, mayFail } from './answers.js';
-import { databaseIn, ship, targetNamed, type Flusher } from './flush.js';
+import { databaseIn, ship, targetNamed, type ArchiveCaller } from './flush.js';
 import { spoolName } from './receiver.js';
-import type { Answer, Call, Memory, State, Step, Turn } from './state.js';
+import type { Answer, Call, ArchiveMemory, State, Step, ArchiveTurn } from './state.js';
 import { archivedTask, nextStep } from './turn.js';
 
 export type TurnOptions = LoopOptions & { callNode: CallNode };
@@ -22,10 +22,10 @@ export type TurnOptions = LoopOptions & { callNode: CallNode };
 export async function runTurn(
   { store, callNode, clock, random, log }: TurnOptions,
   first: Volume,
-  memory: Memory,
+  memory: ArchiveMemory,
   signal: AbortSignal,
 ): Promise<Millis | 'on change'> {
-  const turn: Turn = { began: clock.now(), task: archivedTask(store.view, first), called: [] };
+  const turn: ArchiveTurn = { began: clock.now(), task: archivedTask(store.view, first), called: [] };
   let volume = first;
 
   const commit = async (decide: (state: State) => Step): Promise<Step> => {
@@ -67,7 +67,7 @@ export async function runTurn(
   }
 }
 
-async function perform(caller: Flusher, volume: Volume, call: Call): Promise<Answer> {
+async function perform(caller: ArchiveCaller, volume: Volume, call: Call): Promise<Answer> {
   const { view, callNode, signal } = caller;
   const status = statusOf(volume);
   const { node_id: nodeId, chain } = status;

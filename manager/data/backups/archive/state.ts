@@ -9,7 +9,7 @@ import type { StoreChange, StoreView } from '../../../store/types.js';
 import type { Report, Wish } from '../driver.js';
 
 /** What a leader remembers from turn to turn. Without it, work is only repeated. */
-export interface Memory {
+export interface ArchiveMemory {
   /** What the last shipment has stored. */
   shipped?: string;
   /** The status has the fingerprint of all that the receiver has got from the task that has ended. */
@@ -20,7 +20,7 @@ export interface Memory {
 }
 
 /** What this turn has found out so far. */
-export interface Turn {
+export interface ArchiveTurn {
   began: Millis;
   /** The task whose WAL is archived. Undefined: none serves, or the volume no longer wants that. */
   task: Task | undefined;
@@ -40,8 +40,8 @@ export interface State {
   volume: Volume;
   /** That of the volume, or a blank one. */
   status: ArchiveStatus;
-  turn: Turn;
-  memory: Memory;
+  turn: ArchiveTurn;
+  memory: ArchiveMemory;
   now: Millis;
   monotonic: Millis;
   random: Random;
@@ -53,7 +53,7 @@ interface Calls {
   examine: { call: { task: Task; wish: Wish }; result: Report | { awaits: string } };
   /** Stores the end of a chain in its own target, before another chain begins. */
   close: { call: object; result: unknown };
-  /** `content`: for `Memory.shipped`. */
+  /** `content`: for `ArchiveMemory.shipped`. */
   ship: { call: { content: string; segmentsMax?: number }; result: ResultOf<'archive-ship'> };
   /** Stores what an earlier receiver has left on a node, and removes its volume. */
   clear: { call: { nodeId: string }; result: unknown };
@@ -73,8 +73,8 @@ export interface Step {
   /** Null removes it. */
   status?: Partial<ArchiveStatus> | null;
   changes?: StoreChange[];
-  turn?: Partial<Turn>;
-  memory?: Memory;
+  turn?: Partial<ArchiveTurn>;
+  memory?: ArchiveMemory;
   call?: Call;
   /** Ends the turn. The next one is due after this time, or only after a change in the store. */
   next?: Millis | 'on change';

@@ -41,7 +41,7 @@ import type { Call, State, Step } from './state.js';
 
 type Maybe = Step | undefined;
 
-/** `Memory.shipped`, once the target has all of a task that has ended. */
+/** `ArchiveMemory.shipped`, once the target has all of a task that has ended. */
 const ALL_SHIPPED = 'all';
 
 /** Whether the volume's WAL must be archived. */
