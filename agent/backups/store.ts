@@ -1,4 +1,5 @@
 /** Stores a snapshot, which does not count before the leader has confirmed it. */
+import { finished } from 'node:stream/promises';
 import type { MountSettings } from 'dockerode';
 import { must } from '../../lib/assert.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
@@ -41,11 +42,13 @@ export async function storeBackup(deps: BackupDeps, request: Request, context: C
 }
 
 async function store(deps: BackupDeps, request: Request, context: CallContext): Promise<Stored> {
-  const { repository, source, create, before } = request;
+  const { repository, source, create, before, onCue } = request;
   const { signal } = context;
-  await checkVolume(deps, source);
+  const checkEarly = (): Promise<void> =>
+    checkVolume(deps, onCue && source.kind === 'files' ? { ...source, atRest: false } : source);
+  await checkEarly();
   const mounts = source.kind === 'files' ? [mountOf(source.volume)] : [];
-  const options = { target: repository.target, signal, mounts, onCreated: () => checkVolume(deps, source) };
+  const options = { target: repository.target, signal, mounts, onCreated: checkEarly };
   try {
     return await ResticContainer.use(deps, options, async (container) => {
       const restic = new Restic(container, repositoryFolder(repository));
@@ -54,8 +57,14 @@ async function store(deps: BackupDeps, request: Request, context: CallContext): 
       if (before || source.kind !== 'files')
         await pastLocks(restic, SHARED, () => restic.run(['cat', 'config', '--json']));
       if (before) await runHook(deps, 'before', before, signal);
+      if (onCue) {
+        await context.download(CUE);
+        await finished(context.upload.resume(), { signal }).catch(() => signal.throwIfAborted());
+        await checkVolume(deps, source);
+      }
       const summary = await backUp(restic, request, context);
       await checkVolume(deps, source);
+      if (onCue) await context.download(CUE);
       return {
         snapshot: must(summary.snapshot_id, 'the id of the snapshot that restic has stored'),
         bytes: summary.total_bytes_processed ?? 0,
@@ -69,6 +78,7 @@ async function store(deps: BackupDeps, request: Request, context: CallContext): 
   }
 }
 
+const CUE = Buffer.of(1);
 const SHARED = { exclusive: false };
 
 async function backUp(

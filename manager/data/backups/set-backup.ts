@@ -16,6 +16,7 @@ import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { Outcome, Procedure, Run, VolumeChange } from '../volumes/run.js';
 import { flushArchive } from './archive/flush.js';
 import { canBackUp, checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
+import { cued } from './cues.js';
 import { driverOf } from './methods.js';
 import { timeLimit, withStatus } from './repository.js';
 import { VolumeBackup } from './volume-backup.js';
@@ -90,13 +91,16 @@ class SetBackup {
     const stopping = backups.filter(({ plan }) => methodOf(plan.policy).stopsTasks);
     const databases = backups.filter(({ plan }) => driverOf(plan.policy).archiver);
     const held = stopping.map((backup) => backup.run.volume);
+    const passes = await Promise.all(
+      stopping.map((backup) => cued((cues) => about(backup.run.volume, backup.secondPass(signal, cues)))),
+    );
     for (const volume of held) checkStoppable(run.view, volume);
     run.report({ step: 'storing what has changed, while the writers are stopped' });
     const limit = Math.max(...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause));
     await run.hold(maxPauseOf({ max_pause: limit }), held);
     const moment = rfc3339(run.clock.now());
     await Promise.all([
-      ...stopping.map((backup) => about(backup.run.volume, backup.secondPass(signal))),
+      ...passes.map((pass) => pass.start()),
       ...databases.map(async (backup) => {
         const { time } = await this.#callNode(backup.run.volume.node_id, 'backup-clock', {}, { signal });
         this.#replayUntil.set(backup, time);
@@ -104,6 +108,7 @@ class SetBackup {
     ]);
     // This write fails if another copy has become the true one, or another manager leads. Then nothing is confirmed.
     await run.release();
+    await Promise.all(passes.map(({ ended }) => ended));
     return moment;
   }
 

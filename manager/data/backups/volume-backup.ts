@@ -13,6 +13,7 @@ import { withBase, withDatabaseAccepted } from '../../rules/volumes/archive-stat
 import { shownNode } from '../../rules/volumes/find.js';
 import { progressOf, type VolumeRun } from '../volumes/run.js';
 import type { BackupPlan } from './backup-plan.js';
+import type { CueOptions } from './cues.js';
 import { checkDataLocation } from './data-location.js';
 import { driverOf } from './methods.js';
 import {
@@ -58,10 +59,10 @@ export class VolumeBackup {
   }
 
   /** Fails if a task uses the volume. */
-  secondPass(signal: AbortSignal): Promise<void> {
+  secondPass(signal: AbortSignal, cues?: CueOptions): Promise<void> {
     const { name, mark } = this.run.volume;
     const source = { kind: 'files', volume: name, atRest: true, mark } as const;
-    return this.#store('storing what has changed', { source, create: false }, signal);
+    return this.#store('storing what has changed', { source, create: false }, signal, cues);
   }
 
   /** Lets the last pass count, and removes the backups that have expired. */
@@ -111,14 +112,23 @@ export class VolumeBackup {
     return found;
   }
 
-  async #store(step: string, pass: BackupPlan['pass'] & { create: boolean }, signal: AbortSignal): Promise<void> {
+  async #store(
+    step: string,
+    pass: BackupPlan['pass'] & { create: boolean },
+    signal: AbortSignal,
+    cues?: CueOptions,
+  ): Promise<void> {
     const { run } = this;
     const { node_id: nodeId, generation } = run.volume;
     const { id, stack } = run.operation;
     run.report({ step });
     const tags = { generation, node: shownNode(run.view, nodeId), ...(stack !== '' && { set: { id, stack } }) };
-    const request = { ...pass, ...tags, repository: this.plan.repository };
-    this.#stored = await this.#callNode(nodeId, 'backup-store', request, { signal, onProgress: progressOf(run) });
+    const request = { ...pass, ...tags, repository: this.plan.repository, ...(cues && { onCue: true }) };
+    this.#stored = await this.#callNode(nodeId, 'backup-store', request, {
+      ...cues,
+      signal,
+      onProgress: progressOf(run),
+    });
   }
 }
 

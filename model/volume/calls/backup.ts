@@ -126,6 +126,11 @@ export interface BackupCalls {
       node: string;
       generation: number;
       set?: SetTags;
+      /**
+       * Keeps the start and the removal of restic's container out of a pause. The node sends one byte when that runs,
+       * waits for the end of the upload, reads the volume, and sends another byte.
+       */
+      onCue?: boolean;
       before?: ContainerCommand;
       /** Also runs if the call fails, or its connection ends. */
       after?: ContainerCommand;

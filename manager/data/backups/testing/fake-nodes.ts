@@ -4,7 +4,7 @@ import type { Repository, StoredBackup } from '../../../../model/volume/calls/ba
 import type { CallName, RequestOf, ResultOf } from '../../../../model/volume/calls/calls.js';
 import type { CallNode } from '../../../access/tunnels/node-calls.js';
 
-type Snapshot = StoredBackup & { data: string; counts: boolean };
+type Snapshot = StoredBackup & { data: string; counts: boolean; archive?: Buffer };
 type Handlers = { [Name in CallName]?: (request: RequestOf<Name>, node: string) => ResultOf<Name> };
 
 /** For tests: nodes whose volumes each hold one text, and a target in memory. Each call takes a second. */
@@ -27,12 +27,21 @@ export class FakeNodes {
   dump = 'rows '.repeat(100);
   readonly #clock: Clock;
   #snapshots = 0;
+  #upload = Buffer.alloc(0);
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  readonly call: CallNode = async (node, name, request, { signal }) => {
+  readonly call: CallNode = async (node, name, request, { signal, upload = [], download }) => {
+    if ('onCue' in request) await download?.(Buffer.of(1));
+    const pieces: Uint8Array[] = [];
+    for await (const piece of upload) pieces.push(piece);
+    if (pieces.length > 0) this.#upload = Buffer.concat(pieces);
+    if (name === 'backup-read') {
+      const { repository, snapshot } = request as RequestOf<'backup-read'>;
+      await download?.(this.#open(repository).find((each) => each.snapshot === snapshot)!.archive!);
+    }
     if (name !== 'volume-survey' && name !== 'anonymous-volumes') {
       this.calls.push({ name, node, request });
       await sleep(this.#clock, this.before(name, request) ?? 1000, signal);
@@ -81,7 +90,7 @@ export class FakeNodes {
         return { clusterId, volumeId };
       }),
     }),
-    'backup-store': ({ repository, create, source, generation }, node) => {
+    'backup-store': ({ repository, create, source, generation, set }, node) => {
       const data =
         source.kind === 'files'
           ? this.data.get(`${node}:${source.volume}`)!
@@ -91,7 +100,14 @@ export class FakeNodes {
       const snapshot = (++this.#snapshots).toString(16).padStart(8, 'a').padEnd(64, '0');
       const facts = { time: rfc3339(this.#clock.now()), kind: source.kind, bytes: data.length, node, generation };
       const base = source.kind === 'base' && { base: { ...source.base, ended: facts.time } };
-      this.#open(repository, create).push({ snapshot, ...facts, ...base, data, counts: false });
+      this.#open(repository, create).push({
+        snapshot,
+        ...facts,
+        ...base,
+        ...(set && { set, archive: this.#upload }),
+        data,
+        counts: false,
+      });
       return { snapshot, bytes: data.length, addedBytes: 0, warnings: [] };
     },
     'backup-confirm': ({ repository, snapshot, keep, suspect }, node) => {
@@ -110,6 +126,8 @@ export class FakeNodes {
         ({ counts, suspect }) => counts && (!suspect || (withSuspect && !this.older.has(node))),
       ),
     }),
+    'backup-read': () => ({}),
+    'volume-remove': ({ name }, node) => ({ wasThere: this.data.delete(`${node}:${name}`) }),
     'backup-check': () => ({ damage: this.damage }),
     'backup-restore': ({ repository, backup, staging }, node) => {
       const { data } = this.#open(repository).find(({ snapshot }) => snapshot === backup.snapshot)!;

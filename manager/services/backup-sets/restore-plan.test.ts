@@ -1,0 +1,181 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
+import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { SetManifestInput } from '../../../proto/gen/swarm/v1/SetManifest.js';
+import { codec } from '../../../proto/messages.js';
+import { makeBackupTarget, makeCluster, makeNode, makeSecret, makeService } from '../../../proto/objects.js';
+import type { SetManifest } from '../../../proto/types.js';
+import { emptyTables } from '../../store/kinds.js';
+import { planRestore, type RestoreWish } from './restore-plan.js';
+
+const labels = { [STACK_LABEL]: 'shop' };
+const mounting = (...sources: string[]) => ({
+  mounts: sources.map((source, at) => ({
+    type: source.startsWith('/') ? ('bind' as const) : ('volume' as const),
+    source,
+    target: `/${at}`,
+  })),
+});
+const service = (name: string, container: ContainerSpecInput = {}, spec: ServiceSpecInput = {}) =>
+  makeService({
+    id: name,
+    spec: {
+      name,
+      labels,
+      mode: { replicated: { replicas: 1 } },
+      ...spec,
+      task_template: { ...spec.task_template, container_spec: { image: 'app', ...container } },
+    },
+  });
+const volume = (name: string, services: string[], node = 'lost') => ({
+  id: name,
+  name,
+  services,
+  node,
+  policy: {},
+  backup: { target: 'vault' },
+});
+
+function clusterOf(...hosts: string[]) {
+  const view = emptyTables();
+  view.clusters.put(makeCluster({ id: 'new', feature_level: FEATURE_LEVEL }));
+  view.backupTargets.put(makeBackupTarget({ id: 'v', spec: { name: 'vault' } }));
+  for (const id of hosts)
+    view.nodes.put(
+      makeNode({ id, status: { state: 'ready' }, description: { hostname: id, feature_level: FEATURE_LEVEL } }),
+    );
+  let ids = 0;
+  const plan = (content: SetManifestInput, wish: Partial<RestoreWish> = {}) =>
+    planRestore(
+      { view, now: 0, newId: () => `id${++ids}` },
+      codec<object, SetManifest>('SetManifest').canonical({ set: { stack: 'shop' }, ...content }),
+      {
+        ...{ stack: 'shop', allow_egress: false, drop_constraints: false },
+        ...wish,
+      },
+    );
+  return { view, plan };
+}
+const places = ({ volumes }: ReturnType<typeof planRestore>) =>
+  volumes.map(({ record, nodeId }) => `${nodeId}:${record.name}`).sort();
+
+test('volumes that tasks connect go to one node, and others spread', () => {
+  const services = [
+    service('a', mounting('xx', 'yy')),
+    service('b', mounting('yy', 'zz')),
+    service('c', mounting('own')),
+  ];
+  const volumes = [volume('xx', ['a']), volume('zz', ['b']), volume('yy', ['a', 'b']), volume('own', ['c'])];
+  const plan = clusterOf('h1', 'h2').plan({ services, volumes });
+  assert.deepEqual(places(plan), ['h1:xx', 'h1:yy', 'h1:zz', 'h2:own']);
+  assert.equal(plan.replaces, false);
+});
+
+test('a smaller cluster says which copies of replicas it leaves out', () => {
+  const services = [service('a', mounting('cache'), { mode: { global: {} } })];
+  const plan = clusterOf('h2').plan({ services, volumes: [volume('cache', [], 'h1'), volume('cache', [], 'h2')] });
+  assert.deepEqual(
+    plan.volumes.map(({ source }) => source.node),
+    ['h2'],
+  );
+  assert.match(plan.warnings.join(), /no node is left for the copy of cache that a replica had on h1/);
+});
+
+test('a constraint that names a lost host is refused, or dropped on request', () => {
+  const services = [
+    service('a', {}, { task_template: { placement: { constraints: ['node.hostname==lost', 'node.role==worker'] } } }),
+  ];
+  const { plan } = clusterOf('h1');
+  assert.throws(() => plan({ services }), /a needs a node with node.hostname==lost\. .*--drop-constraints/);
+  assert.deepEqual(
+    plan({ services }, { drop_constraints: true }).services[0]!.spec.task_template.placement?.constraints,
+    ['node.role==worker'],
+  );
+});
+
+test('a secret that has changed comes back as a new version, once', () => {
+  const secret = (id: string, text: string) =>
+    makeSecret({ id, spec: { name: 'shop_key', labels, data: Buffer.from(text) } });
+  const { view, plan } = clusterOf('h1');
+  view.secrets.put(secret('present', 'rotated'));
+  const secrets = [{ secret_id: 'old', secret_name: 'shop_key', file: { name: 'key', uid: '0', gid: '0' } }];
+  const set = { services: [service('a', { secrets })], secrets: [secret('old', 'former')] };
+  const {
+    creations: [created],
+    services,
+  } = plan(set);
+  assert.ok(created?.kind === 'secret');
+  assert.deepEqual([created.object.spec.name, String(created.object.spec.data)], ['shop_key.v2', 'former']);
+  assert.equal(services[0]!.spec.task_template.container_spec.secrets[0]!.secret_id, created.object.id);
+  view.secrets.put(created.object);
+  assert.deepEqual(plan(set).creations, []);
+});
+
+test('a finished job runs again only to fill a volume that the set lacks', () => {
+  const job = (name: string) => ({
+    ...service(name, mounting(name), { mode: { replicated_job: {} } }),
+    run_skipped: true,
+  });
+  const { services } = clusterOf('h1').plan({ services: [job('db'), job('assets')], volumes: [volume('db', ['db'])] });
+  assert.deepEqual(
+    services.map(({ run_skipped }) => run_skipped),
+    [true, false],
+  );
+});
+
+test("a copy reaches none of the original's data, visitors or schedules", () => {
+  const nfs = {
+    type: 'volume',
+    source: 'media',
+    target: '/media',
+    volume_options: { driver_config: { name: 'local', options: { type: 'nfs' } } },
+  } as const;
+  const web = service(
+    'shop_web',
+    { mounts: [...mounting('{{.Service.Name}}-{{.Task.Slot}}', '/srv/data', '/var/run/docker.sock').mounts, nfs] },
+    {
+      labels: { ...labels, 'traefik.enable': 'true' },
+      routes: [{ host: 'shop.example.com', port: 3000 }],
+      stack_backup: { target: 'vault' },
+      task_template: { ready: { path: '/up' }, networks: [{ target: 'host' }] },
+    },
+  );
+  const mail = service('shop_mail', mounting('outbox'), { mode: { replicated_job: {} }, schedule: '@daily' });
+  const plan = clusterOf('h1').plan(
+    { services: [web, mail], volumes: [volume('shop_web-1', ['shop_web'])] },
+    { stack: 'try' },
+  );
+  const [{ spec }, job] = [plan.services[0]!, plan.services[1]!];
+  assert.deepEqual(
+    spec.task_template.container_spec.mounts.map((mount) => [
+      mount.source,
+      mount.read_only,
+      mount.volume_options?.driver_config ?? null,
+    ]),
+    [
+      ['try_ext-{{.Service.Name}}-{{.Task.Slot}}', false, null],
+      ['/srv/data', true, null],
+      ['try_ext-media', false, null],
+    ],
+  );
+  assert.deepEqual(places(plan), ['h1:try_ext-try_web-1']);
+  assert.deepEqual(
+    [spec.routes, spec.stack_backup, spec.labels['traefik.enable'], spec.task_template.ready?.port],
+    [[], null, undefined, 3000],
+  );
+  assert.deepEqual([job.spec.schedule, job.run_skipped], ['', true]);
+  assert.deepEqual(plan.steps[0], { kind: 'network', name: 'try_isolated', action: 'create', detail: 'internal' });
+});
+
+test('a copy never replaces another stack, and a restore never takes the name of its service', () => {
+  const { view, plan } = clusterOf('h1');
+  view.services.put(service('shop_web', {}, { labels: { [STACK_LABEL]: 'blog' } }));
+  assert.throws(
+    () => plan({ services: [service('shop_web')] }, { stack: 'blog' }),
+    /the stack blog exists, and is no copy/,
+  );
+  assert.throws(() => plan({ services: [service('shop_web')] }), /shop_web.* already exists/);
+});

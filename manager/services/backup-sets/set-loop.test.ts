@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { MINUTE } from '../../../lib/clock.js';
+import { stackBackupProblems } from '../../../model/stack/backup-health.js';
+import { RECOVERY_KEY, SetWorld } from './testing/set-world.js';
+
+const both = (text: string) => [text, text];
+const setsIn = ({ nodes }: SetWorld) =>
+  new Set(nodes.repositories.get('c/_stack.shop')?.flatMap(({ counts, set }) => (counts ? set!.id : []))).size;
+const problems = (world: SetWorld) =>
+  stackBackupProblems(world.record(), [...world.cluster.view.services.byStack('shop')], world.cluster.clock.now()).map(
+    ({ kind }) => kind,
+  );
+
+async function afterRelease(): Promise<SetWorld> {
+  const world = await SetWorld.open();
+  assert.match(await world.backUp(), /^succeeded/);
+  await world.deploy({ image: 'app:2' });
+  await world.cluster.settle(MINUTE);
+  world.write('later');
+  return world;
+}
+
+test('all writers are stopped while any volume is read for the second time, and no node gets the recovery key', async () => {
+  const world = await SetWorld.open();
+  const writers: number[] = [];
+  world.nodes.before = (name, request) =>
+    void (
+      name === 'backup-store' &&
+      JSON.stringify(request).includes('atRest') &&
+      writers.push(world.serving().length)
+    );
+  assert.match(await world.backUp(), /^succeeded: stored the backup set \w+ in vault, with 10B in 2 volumes$/);
+  assert.deepEqual(writers, [2, 2, 0, 0]);
+  assert.deepEqual(world.serving(), both('app:1 first'));
+  assert.ok(!JSON.stringify(world.nodes.calls).includes(RECOVERY_KEY));
+});
+
+test('whichever call of a backup fails, the writers run and no set is added', async () => {
+  const world = await afterRelease();
+  for (let failing = 1; ; failing++) {
+    let calls = 0;
+    world.nodes.before = () => (++calls === failing ? assert.fail('the target is down') : undefined);
+    const result = await world.backUp();
+    assert.deepEqual(world.serving(), both('app:2 later'));
+    if (calls < failing) return assert.deepEqual([failing > 10, setsIn(world), problems(world)], [true, 2, []]);
+    assert.match(result, /^failed: .*the target is down/);
+    assert.deepEqual([setsIn(world), problems(world)], [1, ['failed']]);
+  }
+});
+
+test('whenever the leader changes, a backup and a restore end well, and no version meets the data of another', async () => {
+  for (let after = 0; after < 12_000; after += 700) {
+    const world = await afterRelease();
+    const { cluster } = world;
+    const met = new Set<string>();
+    cluster.store.watch(() => world.serving().forEach((pair) => met.add(pair)));
+    for (const begin of [() => world.beginRestore(), () => world.beginBackup()]) {
+      await begin();
+      const time = cluster.clock.now() + after;
+      await world.until(() => cluster.clock.now() >= time);
+      await world.changeLeader();
+      assert.match(await world.result(), /^succeeded/, `after ${after} ms`);
+      assert.deepEqual(world.serving(), both('app:1 first'));
+    }
+    assert.deepEqual([...met], ['app:2 later', 'app:1 first']);
+    assert.equal([...world.nodes.data.values()].filter((text) => text === 'later').length, 2, 'the old data is kept');
+    assert.equal(setsIn(world), 2);
+  }
+});
+
+test('a restore that is not agreed to, is cancelled, or fails while it stages leaves the stack as it is', async () => {
+  const world = await afterRelease();
+  assert.equal((await world.beginRestore({ replace: false })).operation_id, '');
+  await world.beginRestore();
+  await world.until(() => world.record().operation?.phase === 'copying');
+  await world.api.cancel('shop');
+  assert.match(await world.result(), /^cancelled: .*No service or volume was changed$/);
+  world.nodes.fail('backup-restore');
+  await world.beginRestore();
+  assert.match(await world.result(), /^failed: volume shop_a: .*No service or volume was changed$/);
+  assert.deepEqual(world.serving(), both('app:2 later'));
+});
+
+test('after half of an exchange, nothing runs until the restore is repeated', async () => {
+  const world = await afterRelease();
+  world.nodes.before = (name) =>
+    name === 'staging-adopt' && world.nodes.requests(name).length === 2 ? assert.fail('disk error') : undefined;
+  await world.beginRestore();
+  assert.match(await world.result(), /^failed: .*restore again/);
+  assert.deepEqual(world.serving(), []);
+  await world.beginRestore();
+  assert.match(await world.result(), /^succeeded/);
+  assert.deepEqual(world.serving(), both('app:1 first'));
+});
+
+test('a restore takes the place of a backup that runs, and of a node that is lost', async () => {
+  const world = await afterRelease();
+  world.nodes.before = (name) => (name === 'backup-store' ? 60 * MINUTE : undefined);
+  await world.beginBackup();
+  await world.until(() => world.record().operation?.phase === 'copying');
+  const lost = ['shop_a', 'shop_b'].map((id) => world.cluster.volume(id)).find(({ node_id }) => node_id !== 'h1')!;
+  await world.cluster.setDown(lost.node_id);
+  await world.beginRestore();
+  assert.match(await world.result(), /^succeeded/);
+  assert.deepEqual(
+    world.serving().filter((pair) => pair.startsWith('app:1')),
+    both('app:1 first'),
+  );
+  assert.deepEqual(
+    world.cluster.volume(lost.id).copies.map(({ state }) => state),
+    ['split'],
+  );
+});
+
+test('volumes may be empty from the start, but a set of emptied ones is suspect until it is accepted', async () => {
+  const world = await SetWorld.open();
+  for (const text of ['', '', 'first']) {
+    world.write(text);
+    assert.doesNotMatch(await world.backUp(), /suspect/);
+  }
+  const good = world.record().status.last_snapshot;
+  world.write('');
+  assert.match(await world.backUp(), /suspect$/);
+  assert.deepEqual(problems(world), ['suspect']);
+  const { set, warnings } = await world.beginRestore({ dry_run: true });
+  assert.equal(set?.id, good);
+  assert.match(warnings[0]!, /is suspect.*--set/);
+  await world.backUp(true);
+  assert.deepEqual(problems(world), []);
+});
+
+test('a schedule makes sets and rehearses them. A failed test is a problem until one passes', async () => {
+  const world = await SetWorld.open({ schedule: '*/5 * * * *', test_schedule: '*/7 * * * *' });
+  world.nodes.fail('backup-restore');
+  await world.until(() => world.record().status.test_failure !== '');
+  assert.deepEqual([setsIn(world), problems(world)], [1, ['test failed']]);
+  world.nodes.heal();
+  await world.until(() => world.serving('shop-rehearsal').length === 2);
+  assert.deepEqual(world.serving('shop-rehearsal'), both('app:1 first'));
+  assert.match(await world.result('shop-rehearsal'), /^succeeded/);
+  assert.deepEqual(problems(world), []);
+  const { services, volumes, networks } = world.cluster.view;
+  assert.deepEqual([services.size, volumes.size, networks.size, world.nodes.data.size], [2, 2, 0, 2]);
+});
