@@ -129,6 +129,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     volumes = {},
     secrets = {},
     configs = {},
+    backup,
     ...rest
   } = config ?? {};
   let places: ReadonlyMap<string, Position> | undefined;
@@ -140,6 +141,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     volumes,
     secrets,
     configs,
+    ...(backup && { backup }),
     extensions: rest,
     source: {
       folder,

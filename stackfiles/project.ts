@@ -3,6 +3,7 @@ import type { ObjectConfig } from './schema/objects.js';
 import type { Position, StackFile } from './problems.js';
 import type { Extensions } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
+import type { StackBackupConfig } from './schema/stack-backup.js';
 import type { VolumeConfig } from './schema/stack.js';
 
 /**
@@ -20,7 +21,9 @@ export interface Project {
   volumes: Record<string, VolumeConfig>;
   secrets: Record<string, ObjectConfig>;
   configs: Record<string, ObjectConfig>;
-  /** Top-level keys that start with "x-". */
+  /** The top-level `x-backup`, if it is the stack's policy. */
+  backup?: StackBackupConfig;
+  /** Other top-level keys that start with "x-". */
   extensions: Extensions;
   source: ProjectSource;
 }

@@ -1,4 +1,4 @@
-import { Document, isCollection, isPair, isScalar, Scalar } from 'yaml';
+import { Document, isCollection, isMap, isPair, isScalar, Scalar } from 'yaml';
 import { isShort } from './schema/depends-on.js';
 import { plainScalar } from './yaml/plain-scalar.js';
 import type { Project } from './project.js';
@@ -19,6 +19,7 @@ export function renderConfig({
   volumes,
   secrets,
   configs,
+  backup,
   extensions,
   source,
 }: Project): string {
@@ -30,11 +31,15 @@ export function renderConfig({
     ...(Object.keys(volumes).length > 0 && { volumes: renderVolumes(volumes) }),
     ...(Object.keys(secrets).length > 0 && { secrets }),
     ...(Object.keys(configs).length > 0 && { configs }),
+    ...(backup && { 'x-backup': written(backup, 'x-backup') }),
     ...extensions,
   };
   // Quotes "yes" and "0123", so that YAML 1.1 readers get the same values. Aliases would make the output harder to
   // read.
   const document = new Document(content, { compat: 'yaml-1.1', version: '1.2', aliasDuplicateObjects: false });
+  // Without an anchor, a template would be read back as the stack's policy.
+  const template = backup ? undefined : document.get('x-backup');
+  if (isMap(template) && template.has('to')) template.anchor = 'backup';
   eachScalar(document.contents, (node, isKey) => {
     if (typeof node.value !== 'string') return;
     if (!isKey && !source.isTemplate) node.value = node.value.replaceAll('$', '$$$$');
@@ -82,8 +87,7 @@ const renderVolumes = (volumes: Project['volumes']): unknown =>
 const durations = new Set(
   [
     'stop_grace_period',
-    'volume.x-backup.max_pause',
-    'volume.x-backup.timeout',
+    ...['max_pause', 'timeout'].flatMap((key) => [`x-backup.${key}`, `volume.x-backup.${key}`]),
     ...['timeout', 'interval', 'start_period', 'start_interval'].map((key) => `healthcheck.${key}`),
     ...['timeout', 'interval', 'start_period'].map((key) => `x-ready.${key}`),
   ].concat(

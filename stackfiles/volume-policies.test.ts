@@ -70,7 +70,7 @@ test('a wrong or missing value is refused with its place and the cause', () => {
   const cases: [string, RegExp][] = [
     ['x-on-loss: Wait', /"Wait" is not one of wait, restore, empty/],
     ['x-on-loss: restore', /"restore" needs backups/],
-    ['x-backup: true', /must be a mapping/],
+    ['x-backup: true', /at the top level/],
     ['x-backup: {method: stop}', /"to" must name a target/],
     ['x-backup: {to: v}', /"method" must be given: "stop" .* "dump" .* "live"/],
     ['x-backup: {to: v, method: copy}', /"copy" is not a method: "stop"/],
@@ -99,7 +99,7 @@ test('a wrong or missing value is refused with its place and the cause', () => {
 
 test('the keys are refused on a service or a mount, unless their values show that they mean something else', () => {
   const place = /^a\.yml:4:\d+: services\.db\S+ is in the wrong place: write it in the definition of the volume/;
-  for (const keys of ['x-on-loss: wait', 'deploy: {x-backup: {to: v}}'])
+  for (const keys of ['x-on-loss: wait', 'deploy: {x-backup: {to: v, method: stop}}'])
     assert.match(refused(stack('', '', keys)), place);
   const mount = ' web: {image: b, volumes: [{type: volume, source: data, target: /d, x-on-loss: wait}]}';
   assert.match(refused(stack('', mount)), /^a\.yml:5:\d+: .* is in the wrong place/);

@@ -5,7 +5,9 @@ import type { BackupPolicy, BackupRetention, Service, ServiceSpec, StackBackupPo
 /** Shorter than that of a volume, since the WAL of a database stays as long as the oldest set. */
 const DEFAULT_KEEP = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
 
-export const setsToKeep = ({ keep }: StackBackupPolicy): BackupRetention => keep ?? DEFAULT_KEEP;
+export const ADD_STACK_BACKUP = 'add "x-backup: {to: TARGET}" at the top of the stack file';
+
+export const setsToKeep = ({ keep }: Pick<StackBackupPolicy, 'keep'>): BackupRetention => keep ?? DEFAULT_KEEP;
 
 /** `services`: those of one stack. They differ if a deploy has left out one, so the last change counts. */
 export const stackPolicyOf = (services: Iterable<Service>): StackBackupPolicy | undefined =>

@@ -11,7 +11,7 @@ import type { ServiceDependency } from '../../proto/gen/swarm/v1/ServiceDependen
 import type { ServiceMode } from '../../proto/gen/swarm/v1/ServiceMode.js';
 import type { UpdateConfig } from '../../proto/gen/swarm/v1/UpdateConfig.js';
 import type { VolumePolicy } from '../../proto/gen/swarm/v1/VolumePolicy.js';
-import type { Canary, Route, ServiceSpec, TaskSpec } from '../../proto/types.js';
+import type { Canary, Route, ServiceSpec, TaskSpec, StackBackupPolicy } from '../../proto/types.js';
 import { routeKey } from '../route/hosts.js';
 import { formatRoute } from '../route/syntax.js';
 import { container, driver } from './container.js';
@@ -137,6 +137,12 @@ const backup = message<BackupPolicy>({
   max_log_size: at('max_log_size', size),
   timeout: at('timeout', duration),
 });
+const stackBackup = message<StackBackupPolicy>({
+  target: at('to'),
+  schedule: at('schedule', (times) => always(times || '@never')),
+  max_pause: at('max_pause', duration),
+  timeout: at('timeout', duration),
+});
 const policy = message<VolumePolicy>({
   source: hidden,
   on_loss: at('x-on-loss', withDefault('inherit', word)),
@@ -182,7 +188,7 @@ export const service = message<ServiceSpec>({
   canary: at('deploy.x-canary', canary),
   sticky: at('deploy.x-sticky'),
   keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? said('false') : [])),
-  stack_backup: at('x-backup'),
+  stack_backup: at('x-backup', stackBackup),
   routes: at('deploy.x-route', named(routeKey, route)),
   volumes: at(
     'volumes',

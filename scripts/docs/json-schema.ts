@@ -34,7 +34,10 @@ export function jsonSchema(file: RecordForm): Schema {
  */
 function schemaOf(form: Form): Schema {
   const choices = choicesOf(form);
-  if (choices.some(({ kind }) => kind === 'anything')) return {};
+  const known = choices.filter(({ kind }) => kind === 'record');
+  // Editors still suggest the keys of the record.
+  if (choices.some(({ kind }) => kind === 'anything'))
+    return known.length > 0 ? { anyOf: [...known.map(schemaOf), {}] } : {};
   const scalars = choices.filter((choice) => choice.kind === 'scalar');
   const parts = [textPart(scalars), numberPart(scalars), ...choices.map(otherPart)].filter(
     (part) => part !== undefined,

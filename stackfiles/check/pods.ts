@@ -70,7 +70,7 @@ function checkOwnKeys({ services, volumes, source }: Project, key: string, owner
   if (has(member.deploy?.['x-route'])) report.problem('VALUE', ownKeyPath(source.places, key, 'x-route'), why);
   if (has(member.deploy?.labels?.[ROUTE_LABEL])) report.problem('VALUE', `${path}.deploy.labels.${ROUTE_LABEL}`, why);
   for (const volume of volumeKeysOf(member)) {
-    const { method, service = key } = volumes[volume]?.['x-backup'] ?? {};
+    const { method, service = key } = volumes[volume]?.['x-backup'] || {};
     if (method !== 'postgres' || service !== key || isJob(member)) continue;
     const message = `the method postgres connects to ${key}, which has no address of its own: use the method dump`;
     report.problem('VALUE', `volumes.${volume}.x-backup`, message);

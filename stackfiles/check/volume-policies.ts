@@ -1,14 +1,12 @@
 /** Checks the keys of a volume's policy against the rest of the volume, and against the services that mount it. */
 import { suggestion } from '../../lib/suggestion.js';
+import { ADD_STACK_BACKUP } from '../../model/stack/backup.js';
 import { methodOf } from '../../model/volume/methods/table.js';
-import { lastingName } from '../../model/volume/names.js';
-import { firstTaskOf, SHARED_NEVER_EMPTY, UNTRACKED } from '../../model/volume/policy.js';
-import { makeServiceSpec } from '../../proto/objects.js';
-import { hasCommands, runnersOf, volumeKeysOf } from '../convert/volume-policies.js';
+import { SHARED_NEVER_EMPTY } from '../../model/volume/policy.js';
+import { hasCommands, runnersOf, volumeKeysOf, whyUntracked } from '../convert/volume-policies.js';
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
-import type { VolumeConfig } from '../schema/stack.js';
-import type { BackupConfig } from '../schema/volume-policy.js';
+import { NEEDS_TARGET, type BackupConfig } from '../schema/volume-policy.js';
 
 /** Each message follows the path of its key. */
 interface Report {
@@ -22,10 +20,13 @@ export function checkVolumePolicies(project: Project, report: Report): void {
     const { 'x-on-loss': onLoss, 'x-backup': backup, 'x-shared': isShared } = volume;
     if (!onLoss && !backup && !isShared) continue;
     const [lossPath, backupPath] = [`volumes.${key}.x-on-loss`, `volumes.${key}.x-backup`];
-    if (onLoss === 'restore' && !backup && !report.isRefused(backupPath))
-      report.problem('MISSING', lossPath, '"restore" needs backups: add "x-backup" to the volume');
-    if (onLoss === 'empty' && isShared) report.problem('VALUE', lossPath, SHARED_NEVER_EMPTY);
     const why = whyUntracked(volume);
+    const lack = backup ? undefined : (why ?? whyUncovered(project, key));
+    if (onLoss === 'restore' && lack !== undefined && !report.isRefused(backupPath))
+      report.problem('MISSING', lossPath, `"restore" needs backups: ${lack}`);
+    if (backup && !backup.to && !project.backup && !report.isRefused(`${backupPath}.to`))
+      report.problem('MISSING', backupPath, NEEDS_TARGET);
+    if (onLoss === 'empty' && isShared) report.problem('VALUE', lossPath, SHARED_NEVER_EMPTY);
     if (backup && why !== undefined) report.problem('VALUE', backupPath, `the volume cannot be backed up: ${why}`);
     if (!Object.values(project.services).some((service) => volumeKeysOf(service).includes(key)))
       report.warn(
@@ -36,9 +37,9 @@ export function checkVolumePolicies(project: Project, report: Report): void {
   }
 }
 
-function whyUntracked({ name = '', driver = 'local', driver_opts }: VolumeConfig): string | undefined {
-  if (driver !== 'local' || driver_opts) return UNTRACKED.driver;
-  return lastingName(name, firstTaskOf(makeServiceSpec({}))) === undefined ? UNTRACKED.name : undefined;
+function whyUncovered({ backup, volumes }: Project, key: string): string | undefined {
+  if (volumes[key]?.['x-backup'] === false) return 'remove "x-backup: false"';
+  return backup ? undefined : ADD_STACK_BACKUP;
 }
 
 function checkRunner(project: Project, key: string, backup: BackupConfig, { problem, isRefused }: Report): void {

@@ -6,6 +6,7 @@
  */
 import { foreignKeys } from '../../model/volume/methods/table.js';
 import { resolve } from 'node:path';
+import { isStackPolicy } from '../schema/stack-backup.js';
 import {
   withValues,
   type ListNode,
@@ -48,8 +49,10 @@ type Rule = (base: StackNode, override: StackNode, path: string) => StackNode;
 function merge(base: StackNode, override: StackNode, path: string): StackNode {
   if (base === override) return base; // two files include it
   if (override.tag !== undefined || base.tag === 'reset') return override;
-  const rule = rules.get(path);
-  if (rule) return rule(base, override, path);
+  return (rules.get(path) ?? mergeByKind)(base, override, path);
+}
+
+function mergeByKind(base: StackNode, override: StackNode, path: string): StackNode {
   if (isEmptyScalar(override)) return base;
   if (base.kind === 'map' && override.kind === 'map') return mergeMaps(base, override, path);
   // An item from a file that both include is the same object in both lists.
@@ -202,6 +205,13 @@ const mergeBackup: Rule = (base, override, path) => {
   return mergeMaps({ ...base, entries }, override, path);
 };
 
+/** A template of that name in one file must neither change the stack's policy in another, nor become one. */
+const mergeStackBackup: Rule = (base, override, path) => {
+  if (base.kind !== 'map' || override.kind !== 'map' || !(base.isAnchored ?? override.isAnchored))
+    return mergeByKind(base, override, path);
+  return [base, override].find(isStackPolicy) ?? { ...mergeMaps(base, override, path), isAnchored: true };
+};
+
 const sources = ['file', 'environment', 'content'];
 const makings = [...sources, 'driver', 'driver_opts'];
 
@@ -345,6 +355,7 @@ const rules: ReadonlyMap<string, Rule> = new Map([
   ['secrets.*', mergeDefinition],
   ['configs.*', mergeDefinition],
   ['volumes.*.labels', keyed(equals)],
+  ['x-backup', mergeStackBackup],
   ['volumes.*.x-backup', mergeBackup],
   ...['dump', 'load', 'ready', 'before', 'after'].map((key): [string, Rule] => [`volumes.*.x-backup.${key}`, replace]),
   ['secrets.*.labels', keyed(equals)],

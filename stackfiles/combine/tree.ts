@@ -4,6 +4,7 @@
  */
 import { dirname, isAbsolute, join } from 'node:path';
 import { limits } from '../../lib/limits.js';
+import { isStackPolicy } from '../schema/stack-backup.js';
 import { addEnvFiles, remoteFile, shownPath } from '../variables/env-files.js';
 import { Extender, type OpenServices } from './extends.js';
 import { interpolateTree } from '../variables/interpolate.js';
@@ -12,7 +13,7 @@ import { mergeFiles } from './merge.js';
 import type { Environment, Origin, Variables } from '../origin.js';
 import { parseStackFile, type MapEntry, type MapNode, type StackNode } from '../yaml/parse.js';
 import { cannotRead, type Position, type Problems, type StackFile } from '../problems.js';
-import { isEmptyScalar, missing, text, type ReadContext } from '../schema/read.js';
+import { isEmptyScalar, missing, text, warnAt, type ReadContext } from '../schema/read.js';
 import { includeKeys } from '../schema/reuse.js';
 
 /** A file, or one document of it, with variables that are not replaced yet. */
@@ -120,6 +121,13 @@ export class ModelReader {
     for (const item of include.kind === 'list' ? include.items : []) {
       const imported = this.#import(item, including);
       if (imported) sections.add(imported);
+      const backup = imported?.entries.get('x-backup');
+      if (backup && isStackPolicy(backup.value))
+        warnAt(
+          backup.keyAt,
+          this.#context,
+          '"x-backup" has no effect in an included file: only that of the main file backs up the stack',
+        );
     }
     return sections.tree;
   }

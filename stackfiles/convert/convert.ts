@@ -20,6 +20,7 @@ import { convertReady } from './ready.js';
 import { convertRoutes } from './routes.js';
 import { ownerOfJob, withPreDeploy } from './pre-deploy.js';
 import { servicesThatRunOnce } from './runs-once.js';
+import { convertStackBackup, withStackDefaults } from './stack-backup.js';
 import { convertVolumePolicies } from './volume-policies.js';
 import { networkOwnerOf } from '../schema/networks.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -31,7 +32,8 @@ export { STACK_IMAGE_LABEL, STACK_LABEL };
 /**
  * Returns the specifications of the stack. Throws a StackFileError if the content of a secret or config cannot be read.
  */
-export function convert(project: Project, stack: string): StackSpecs {
+export function convert(written: Project, stack: string): StackSpecs {
+  const project = withStackDefaults(written);
   const once = servicesThatRunOnce(project);
   const names = otherNames(project);
   return {
@@ -80,6 +82,7 @@ function convertService(
     keep_logs_off: deploy['x-keep-logs'] === false,
     routes: convertRoutes(service, project, stack),
     volumes: convertVolumePolicies(names.key, project, stack),
+    stack_backup: convertStackBackup(service, project, stack),
   };
 }
 

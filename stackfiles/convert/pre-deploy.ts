@@ -31,6 +31,7 @@ export function withPreDeploy(service: ServiceSpecInput, command: string[]): Ser
     labels: { ...Object.fromEntries(shared), [PRE_DEPLOY_LABEL]: name },
     mode: { replicated_job: {} },
     depends_on,
+    stack_backup: service.stack_backup ?? null,
     task_template: companionTemplate(service.task_template ?? {}, command),
   } satisfies ServiceSpecInput;
   return [

@@ -1,9 +1,13 @@
 /** Gives each service the `x-on-loss`, `x-backup` and `x-shared` of the volumes that it mounts. */
 import { methodOf } from '../../model/volume/methods/table.js';
+import { lastingName } from '../../model/volume/names.js';
+import { firstTaskOf, UNTRACKED } from '../../model/volume/policy.js';
 import type { BackupPolicyInput } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../proto/gen/swarm/v1/VolumePolicy.js';
+import { makeServiceSpec } from '../../proto/objects.js';
 import type { Project } from '../project.js';
 import type { ServiceConfig } from '../schema/service.js';
+import type { VolumeConfig } from '../schema/stack.js';
 import type { BackupConfig } from '../schema/volume-policy.js';
 import { volumeName } from './mounts.js';
 import { servicesThatRunOnce } from './runs-once.js';
@@ -39,6 +43,11 @@ export function runnersOf(volumeKey: string, project: Project): string[] {
     const ends = once.has(key) || service.deploy?.mode?.endsWith('-job');
     return !ends && volumeKeysOf(service).includes(volumeKey) ? [key] : [];
   });
+}
+
+export function whyUntracked({ name = '', driver = 'local', driver_opts }: VolumeConfig): string | undefined {
+  if (driver !== 'local' || driver_opts) return UNTRACKED.driver;
+  return lastingName(name, firstTaskOf(makeServiceSpec({}))) === undefined ? UNTRACKED.name : undefined;
 }
 
 function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput {

@@ -223,12 +223,13 @@ const no = new Set(['n', 'no', 'false', 'off']);
 
 /** Whether the text means true. */
 export const isYes = (text = ''): boolean => yes.has(text.toLowerCase());
+export const isNo = (text: string): boolean => no.has(text.toLowerCase());
 
-const flagForm = scalar(['true', 'false'], { pattern: inAnyCase([...yes, ...no]), booleans: true });
+export const flagForm = scalar(['true', 'false'], { pattern: inAnyCase([...yes, ...no]), booleans: true });
 
 export const flag: Reader<boolean> = accepting(flagForm, (node, context) => {
   const value = cast(node, (source) => {
-    return isYes(source) ? true : no.has(source.toLowerCase()) ? false : undefined;
+    return isYes(source) ? true : isNo(source) ? false : undefined;
   });
   return typeof value === 'boolean' ? value : wrong(node, context, 'true or false');
 });

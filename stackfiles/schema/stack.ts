@@ -30,6 +30,7 @@ import type { MapEntry, StackNode } from '../yaml/parse.js';
 import type { Read, ReadContext, Reader } from './read.js';
 import { includeField } from './reuse.js';
 import { models, service, type ServiceConfig } from './service.js';
+import { isStackPolicy, stackBackup, stackBackupField, type StackBackupConfig } from './stack-backup.js';
 import { checkStrayPolicies } from './stray-policies.js';
 import { backup, onLoss } from './volume-policy.js';
 
@@ -50,7 +51,10 @@ const volumeKeys = extensible({
   driver_opts: field(mapOf(textOrNumber), 'Options of the driver.'),
   external: field(externalOrOwn, 'Uses a volume by its own name, without settings from the stack.'),
   labels: field(mapOrPairs(''), 'Labels of the volume.'),
-  'x-backup': field(backup, 'Backs up the volume to a target, encrypted, and only what is new.'),
+  'x-backup': field(
+    backup,
+    'Backs up the volume to a target, encrypted, and only what is new. `false` leaves it out of the top-level `x-backup`.',
+  ),
   'x-folder': field(
     projectFolder,
     'A relative path that services mount, such as `./data`. The other keys apply to the volume that holds it.',
@@ -162,10 +166,13 @@ const fields = {
 };
 const topKeys = extensible(fields);
 
-export const stackFileForm = withFields(topKeys.form, { include: includeField });
+export const stackFileForm = withFields(topKeys.form, { include: includeField, 'x-backup': stackBackupField });
 
 /** Reads a whole stack file. */
-export const stackFile: Read<NonNullable<ReturnType<typeof topKeys>>> = (node, context) => {
+export const stackFile: Read<NonNullable<ReturnType<typeof topKeys>> & { backup?: StackBackupConfig }> = (
+  node,
+  context,
+) => {
   if (node.kind !== 'map') return topKeys(node, context);
   checkStrayPolicies(node, context);
   // The first Compose files had their services at the top level. In newer files, the services are there if their
@@ -180,5 +187,8 @@ export const stackFile: Read<NonNullable<ReturnType<typeof topKeys>>> = (node, c
     const where = 'write it under the top-level key "services", and indented';
     context.problems.add('UNKNOWN_KEY', keyAt, `"${key}" looks like a service: ${where}`);
   }
-  return topKeys({ ...node, entries: new Map(entries) }, context);
+  const policy = entries.find(([key, { value }]) => key === 'x-backup' && isStackPolicy(value));
+  const read = topKeys({ ...node, entries: new Map(entries.filter((one) => one !== policy)) }, context);
+  const whole = policy && stackBackup(policy[1].value, context);
+  return read && { ...read, ...(whole && { backup: whole }) };
 };

@@ -6,9 +6,11 @@
 import { nearest } from '../../lib/suggestion.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
 import { entry, isYes, type ReadContext, warnAt } from './read.js';
+import { isAnchored, isStackPolicy, whyNoStackPolicy } from './stack-backup.js';
 import { ON_LOSS } from './volume-policy.js';
 
 const WHERE = 'write it in the definition of the volume, under the top-level key "volumes"';
+const AT_TOP = 'write it at the top level of the file, where it covers the whole stack';
 
 export function checkStrayPolicies(root: StackNode, context: ReadContext): void {
   const { problems } = context;
@@ -23,15 +25,23 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
   // A service may have its own `x-shared: true`, which says nothing about a volume.
   const ofServices = inServices.flatMap(policiesIn).filter(({ meant }) => meant !== 'x-shared');
   for (const { keyAt, value } of [...ofServices, ...atVolumes.flatMap(policiesIn)])
-    problems.add('UNKNOWN_KEY', keyAt, `${value.path} is in the wrong place: ${WHERE}`);
+    problems.add('UNKNOWN_KEY', keyAt, `${value.path} is in the wrong place: ${isStackPolicy(value) ? AT_TOP : WHERE}`);
   const placed = volumes.flatMap(policiesIn);
   for (const { key, keyAt, value, meant } of placed)
     if (key !== meant) problems.add('UNKNOWN_KEY', keyAt, `${value.path} is misspelled: write "${meant}"`);
-  // At the top level, it may be an anchor for the volumes.
-  for (const { key, keyAt, meant } of policiesIn(root)) {
-    if (placed.some((other) => other.meant === meant)) continue;
-    warnAt(keyAt, context, `"${key}" has no effect here: ${WHERE}`);
+  const used = new Set(placed.map(({ meant }) => meant));
+  for (const one of root.kind === 'map' ? root.entries.values() : []) {
+    const why = whyIdleAtTop(one, used);
+    if (why !== undefined) warnAt(one.keyAt, context, `"${one.key}" has no effect here: ${why}`);
   }
+}
+
+/** `used`: the keys that volumes have, for which the top level may hold an anchor. */
+function whyIdleAtTop({ key, value }: MapEntry, used: ReadonlySet<string>): string | undefined {
+  if (key === 'x-backup') return isAnchored(value) && used.has(key) ? undefined : whyNoStackPolicy(value);
+  const meant = meantKey(key, value);
+  if (meant === 'x-backup' && isStackPolicy(value)) return 'to back up the stack, write "x-backup"';
+  return meant === undefined || used.has(meant) ? undefined : WHERE;
 }
 
 function childrenOf(node: StackNode | undefined): StackNode[] {
@@ -41,9 +51,14 @@ function childrenOf(node: StackNode | undefined): StackNode[] {
 
 function policiesIn(node: StackNode | undefined): (MapEntry & { meant: string })[] {
   return [...(node?.kind === 'map' ? node.entries.values() : [])].flatMap((one) => {
-    const meant = /^x-/i.test(one.key) ? keyFor(one.value) : undefined;
-    return meant !== undefined && nearest(one.key, [meant]).length > 0 ? [{ ...one, meant }] : [];
+    const meant = meantKey(one.key, one.value);
+    return meant === undefined ? [] : [{ ...one, meant }];
   });
+}
+
+function meantKey(key: string, value: StackNode): string | undefined {
+  const meant = /^x-/i.test(key) ? keyFor(value) : undefined;
+  return meant !== undefined && nearest(key, [meant]).length > 0 ? meant : undefined;
 }
 
 /** Returns the key that takes such a value. */

@@ -3,12 +3,29 @@ import type { MethodName } from '../../model/volume/methods/method.js';
 import { commandsOf, uselessKeys, METHOD_NAMES, methodOf, METHODS_TEXT } from '../../model/volume/methods/table.js';
 import { shellCommand } from './container.js';
 import { bytes, duration, schedule } from './deploy.js';
-import { words } from './form.js';
-import { accepting, entry, field, invalid, missing, oneOf, record, text, whole, withZero, wrong } from './read.js';
+import { either, words } from './form.js';
+import {
+  accepting,
+  entry,
+  field,
+  flagForm,
+  invalid,
+  isNo,
+  isYes,
+  missing,
+  oneOf,
+  record,
+  text,
+  whole,
+  withZero,
+  wrong,
+} from './read.js';
 import type { Reader } from './read.js';
 
 export const ON_LOSS = ['wait', 'restore', 'empty'] as const;
 export const onLoss = oneOf(...ON_LOSS);
+
+export const NEEDS_TARGET = '"to" must name a target, from "swarm volume target create"';
 
 const COUNT_MAX = 1_000_000;
 const count: Reader<number> = accepting(whole.form, (node, context) => {
@@ -24,7 +41,7 @@ const keepKeys = record({
   monthly: field(count, 'Keeps the last backup of this many months.'),
   yearly: field(count, 'Keeps the last backup of this many years.'),
 });
-const keep: Reader<NonNullable<ReturnType<typeof keepKeys>>> = accepting(keepKeys.form, (node, context) => {
+export const keep: Reader<NonNullable<ReturnType<typeof keepKeys>>> = accepting(keepKeys.form, (node, context) => {
   if (node.kind !== 'map') return wrong(node, context, 'a mapping such as {daily: 7, weekly: 4}');
   const read = keepKeys(node, context);
   if (Object.keys(read ?? {}).length > 0) return read;
@@ -41,11 +58,17 @@ const method: Reader<MethodName> = accepting(words(...METHOD_NAMES), (node, cont
 });
 
 const backupKeys = record({
-  to: field(text, 'The name of the target, from `swarm volume target create`. It must be given.'),
-  schedule: field(schedule, 'When backups are made. Default: only on request, or `@daily` with the method `postgres`.'),
+  to: field(
+    text,
+    'The name of the target, from `swarm volume target create`. Default: that of the top-level `x-backup`.',
+  ),
+  schedule: field(
+    schedule,
+    'When backups are made. Default: with the sets of the top-level `x-backup`. Without that, only on request, or `@daily` with the method `postgres`.',
+  ),
   keep: field(
     withZero(keep),
-    'Which backups stay. A backup stays if any of these keys keeps it. Default: `{last: 3, daily: 7, weekly: 4, monthly: 6}`, or `{last: 3, daily: 7}` with the method `postgres`.',
+    'Which backups stay. A backup stays if any of these keys keeps it. Default: as the top-level `x-backup`. Without that, `{last: 3, daily: 7, weekly: 4, monthly: 6}`, or `{last: 3, daily: 7}` with the method `postgres`.',
   ),
   method: field(
     method,
@@ -74,11 +97,17 @@ const backupKeys = record({
 });
 export type BackupConfig = NonNullable<ReturnType<typeof backupKeys>>;
 
-export const backup: Reader<BackupConfig> = withZero(
-  accepting(backupKeys.form, (node, context) => {
+export const backup: Reader<BackupConfig | false> = withZero(
+  accepting(either(backupKeys.form, { ...flagForm, shown: ['false'] }), (node, context) => {
+    if (node.kind === 'scalar' && isNo(String(node.value))) return false;
+    if (node.kind === 'scalar' && isYes(String(node.value)))
+      return invalid(
+        node,
+        context,
+        'remove it, and write "x-backup: {to: TARGET}" at the top level, which covers all volumes',
+      );
     const read = backupKeys(node, context);
     if (!read) return undefined;
-    if (!read.to) missing(node, context, ['to'], '"to" must name a target, from "swarm volume target create"');
     if (!read.method) missing(node, context, ['method'], `"method" must be given: ${METHODS_TEXT}`);
     for (const [key, job] of commandsOf(methodOf(read)))
       if (!read[key])

@@ -41,6 +41,8 @@ export interface MapEntry {
 export interface MapNode extends Place {
   kind: 'map';
   entries: Map<string, MapEntry>;
+  /** It defines a YAML anchor. An alias of it does not. */
+  isAnchored?: true;
 }
 export type StackNode = ScalarNode | ListNode | MapNode;
 
@@ -169,6 +171,7 @@ class TreeBuilder {
         continue;
       }
       const value = this.build(pair.value, path === '' ? key : `${path}.${key}`, keyAt, depth + 1);
+      if (value.kind === 'map' && isMap(pair.value) && pair.value.anchor) value.isAnchored = true;
       own.set(key, { key, keyAt, value: isEmpty(value) ? { ...value, at: keyAt } : value });
     }
     for (const entry of merged) if (!own.has(entry.key)) own.set(entry.key, entry);

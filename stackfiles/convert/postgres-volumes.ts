@@ -1,0 +1,62 @@
+/** Finds the volumes for which the method `postgres` works and loses nothing. In doubt it finds none, since `stop` always works. */
+import { postgresMajorOf, postgresVolumeOf } from '../../model/image/postgres.js';
+import { isExecOff } from '../../model/labels.js';
+import { isWithin } from '../../model/volume/shadows.js';
+import { isEngineNetwork } from '../engine-networks.js';
+import type { Project } from '../project.js';
+import type { MountConfig } from '../schema/mounts.js';
+import type { ServiceConfig } from '../schema/service.js';
+import { cleanTarget } from '../schema/short-forms.js';
+import { networkKeysOf } from './networks.js';
+import { runnersOf, whyUntracked } from './volume-policies.js';
+
+const MAJOR_MIN = 13;
+
+/** Returns the key of the database's service, by the key of its volume. */
+export function postgresVolumes(project: Project): Map<string, string> {
+  const found = Object.entries(project.services).flatMap(([key, service]): [string, string][] => {
+    const mount = dataMountOf(service);
+    if (!mount?.source || !holdsOnlyDatabase(mount, project)) return [];
+    const isTracked = whyUntracked(project.volumes[mount.source] ?? {}) === undefined;
+    const isServer = runsOneServer(service) && runnersOf(mount.source, project).includes(key);
+    return isTracked && isServer && isReachable(service, project) ? [[mount.source, key]] : [];
+  });
+  return new Map(found);
+}
+
+function dataMountOf({ image = '', environment = {}, volumes = [] }: ServiceConfig): MountConfig | undefined {
+  const major = postgresMajorOf(image);
+  if (major === undefined || (major !== 'floating' && major < MAJOR_MIN)) return undefined;
+  if (environment['POSTGRES_INITDB_WALDIR']) return undefined;
+  const folder = environment['PGDATA'];
+  const usual = (major === 'floating' ? [MAJOR_MIN, Infinity] : [major]).map(postgresVolumeOf);
+  const pathOf = ({ target = '' }: MountConfig): string => cleanTarget(target);
+  const written = volumes.filter(({ read_only }) => !read_only);
+  const mount = written.find((one) => (folder ? isWithin(folder, pathOf(one)) : usual.includes(pathOf(one))));
+  if (!mount) return undefined;
+  const isSplit = written.some((other) => other !== mount && isWithin(pathOf(other), pathOf(mount)));
+  return isSplit ? undefined : mount;
+}
+
+/** A base backup would leave out what other mounts write to the volume. */
+function holdsOnlyDatabase(mount: MountConfig, { services }: Project): boolean {
+  const all = Object.values(services).flatMap(({ volumes = [] }) => volumes);
+  const writers = all.filter(({ source, read_only }) => source === mount.source && !read_only);
+  return mount.type === 'volume' && !mount.volume?.subpath && writers.length === 1;
+}
+
+/** A script in place of the image's command may start a standby, or only a client. */
+function runsOneServer({ deploy = {}, scale, entrypoint, command }: ServiceConfig): boolean {
+  const { mode = 'replicated', replicas = scale ?? 1 } = deploy;
+  const isPlain = !entrypoint && /^(postgres$|-)/.test(command?.[0] ?? 'postgres');
+  return isPlain && mode === 'replicated' && replicas <= 1 && !deploy['x-autoscale'];
+}
+
+/** The method runs commands in the task, and its WAL receiver connects from another node. */
+function isReachable(service: ServiceConfig, { networks }: Project): boolean {
+  const isOverlay = (key: string): boolean => {
+    const { external, name = key, driver = 'overlay' } = networks[key] ?? {};
+    return external ? !isEngineNetwork(name) : driver === 'overlay' || driver === 'bridge';
+  };
+  return !isExecOff(service.deploy?.labels ?? {}) && !service.network_mode && networkKeysOf(service).some(isOverlay);
+}
