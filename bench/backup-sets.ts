@@ -38,7 +38,7 @@ const APP = `mkdir -p /www/cgi-bin; cd /www
   httpd -p 80
   while :; do read -r now rest </proc/uptime; echo $$now >>/files/notes; usleep 20000; done`;
 const STACK = {
-  'x-backup': { to: 'vault', schedule: '0 0 29 2 *' },
+  'x-backup': { to: 'vault', schedule: '@never' },
   services: {
     web: {
       image: 'postgres:15',

@@ -42,7 +42,7 @@ test('backup sets: MariaDB, and SQLite in WAL mode, pass their own checks after 
   };
   const file = folder(t)(
     'compose.yaml',
-    JSON.stringify({ 'x-backup': { to: 'vault', schedule: '0 0 29 2 *' }, services, volumes: { db: {} } }),
+    JSON.stringify({ 'x-backup': { to: 'vault', schedule: '@never' }, services, volumes: { db: {} } }),
   );
   await cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', file, 'bank');
 

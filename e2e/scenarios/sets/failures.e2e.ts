@@ -30,7 +30,7 @@ test('backup sets: after a failure, the writers run again and the previous set s
     deploy: { placement: { constraints: ['node.role == worker'] } },
   });
   const stack = {
-    'x-backup': { to: 'vault', schedule: '0 0 29 2 *', keep: { last: 1 } },
+    'x-backup': { to: 'vault', schedule: '@never', keep: { last: 1 } },
     services: { a: writer('a'), b: writer('b') },
     volumes: { a: {}, b: {} },
   };

@@ -77,7 +77,7 @@ export class Gallery {
     };
     const file = {
       // No set may begin by itself at midnight.
-      'x-backup': { to: 'vault', schedule: '0 0 29 2 *', ...backup },
+      'x-backup': { to: 'vault', schedule: '@never', ...backup },
       services: { web, db, ...services },
       volumes: { db: null },
       secrets: { db_password: { file: 'password.txt' } },

@@ -47,7 +47,6 @@ test('total loss: a new host serves the site from the target alone, and each row
   });
 
   await chapter('init, the target and one command bring it back', async () => {
-    cluster.close();
     await Promise.all(['h1', 'h2'].map((host) => lab.powerOff(host)));
     site.deleteProject();
     await lab.startSwarmd('h3');

@@ -44,7 +44,7 @@ export async function backUp(run: StackRun): Promise<string> {
   await check(run);
   const { set, volumes } = run.operation;
   const doubt = set.suspect ? ', but it is suspect' : '';
-  return `stored the backup set ${set.id} in ${set.target}, with ${bytesSize(set.bytes)} in ${plural(volumes.length, 'volume')}${doubt}`;
+  return `stored the backup set ${set.id} in ${set.target}, with ${bytesSize(set.bytes)} in ${volumes.length} ${plural(volumes.length, 'volume')}${doubt}`;
 }
 
 async function requestVolumes(run: StackRun): Promise<void> {

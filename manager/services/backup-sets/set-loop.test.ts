@@ -1,8 +1,20 @@
 import assert from 'node:assert/strict';
-import test from 'node:test';
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import test, { before } from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
 import { stackBackupProblems } from '../../../model/stack/backup-health.js';
 import { RECOVERY_KEY, SetWorld } from './testing/set-world.js';
+
+// Virtual time would run away while another thread hashes, or while modules load. seal.test.ts has the real cost.
+before(async () => {
+  Object.assign(crypto, {
+    scrypt: (key: string, salt: Buffer, bytes: number, _: object, done: (error: null, key: Buffer) => void) =>
+      done(null, crypto.scryptSync(key, salt, bytes, { N: 2 })),
+  });
+  syncBuiltinESMExports();
+  await import('./carry-out.js');
+});
 
 const both = (text: string) => [text, text];
 const setsIn = ({ nodes }: SetWorld) =>
@@ -141,5 +153,13 @@ test('a schedule makes sets and rehearses them. A failed test is a problem until
   assert.match(await world.result('shop-rehearsal'), /^succeeded/);
   assert.deepEqual(problems(world), []);
   const { services, volumes, networks } = world.cluster.view;
-  assert.deepEqual([services.size, volumes.size, networks.size, world.nodes.data.size], [2, 2, 0, 2]);
+  assert.deepEqual(
+    [
+      services.size,
+      volumes.size,
+      [...networks.values()].filter(({ spec }) => !spec.ingress).length,
+      world.nodes.data.size,
+    ],
+    [2, 2, 0, 2],
+  );
 });

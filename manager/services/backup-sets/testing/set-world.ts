@@ -1,5 +1,3 @@
-import crypto from 'node:crypto';
-import { syncBuiltinESMExports } from 'node:module';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import type { RestoreStackRequest } from '../../../../proto/gen/swarm/v1/RestoreStackRequest.js';
@@ -18,14 +16,6 @@ import { Deployer } from '../../deploys/deployer.js';
 import { BackupSetApi } from '../requests.js';
 import { BackupSetLoop } from '../set-loop.js';
 import type { SetOptions } from '../stack-run.js';
-
-// Virtual time would run away while another thread hashes, or while modules load. seal.test.ts has the real cost.
-Object.assign(crypto, {
-  scrypt: (key: string, salt: Buffer, bytes: number, _: object, done: (error: null, key: Buffer) => void) =>
-    done(null, crypto.scryptSync(key, salt, bytes, { N: 2 })),
-});
-syncBuiltinESMExports();
-await import('../carry-out.js');
 
 export const RECOVERY_KEY = 'a recovery key for tests';
 const VOLUMES = ['a', 'b'];
