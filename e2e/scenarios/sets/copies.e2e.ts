@@ -74,7 +74,7 @@ test('backup sets: a copy is isolated, a test cleans up, and a restore in place 
     const said = await lab.swarm('h1', ['stack', 'restore', 'shop'], { input: 'y\n' });
     await site.assertWhole('h1', 'one', before);
     assert.deepEqual(lacking([late], await site.rows('h1')), [late]);
-    const old = /h1:(shop_uploads\.old-[\w-]+)/.exec(said)?.[1];
+    const old = /h1:(shop_project.uploads\.old-[\w-]+)/.exec(said)?.[1];
     assert.equal(
       await lab.must('h1', ['docker', 'run', '--rm', '-v', `${old}:/old`, 'busybox', 'cat', `/old/${late}.txt`]),
       `${late}\n`,

@@ -25,7 +25,7 @@ test('total loss: a new host serves the site from the target alone, and each row
     await vault.addTo(cluster, GALLERY_REPOSITORIES);
     await site.deploy('h1', 'one');
     const [web, db] = ['shop_web', 'shop_db'].map((name) => hostOf(cluster, cluster.running(name)[0]!));
-    if (web === db) await cluster.swarm('volume', 'move', 'shop_uploads', db === 'h1' ? 'h2' : 'h1');
+    if (web === db) await cluster.swarm('volume', 'move', 'shop_project.uploads', db === 'h1' ? 'h2' : 'h1');
     const database = await cluster.containers(db!, 'shop_db');
     before = await site.rows('h1');
     assert.match(await cluster.swarm('stack', 'backup', 'shop'), /stored the backup set \w+ in vault, .* 2 volumes/);
@@ -35,7 +35,7 @@ test('total loss: a new host serves the site from the target alone, and each row
   await chapter("restic alone restores the files, but the workers' password opens no secret", async () => {
     const start = `restic() { ${await resticProgram()} --no-cache --quiet "$@"; }; CLUSTER_ID=${await clusterIdOf(cluster)}\n`;
     const recipe = printedIn('../reference/backups.md', '### A set without a cluster');
-    const files = await vault.type(lab, 'h3', `${start}${recipe}cat shop_uploads/data/*`);
+    const files = await vault.type(lab, 'h3', `${start}${recipe}cat shop_project.uploads/data/*`);
     assert.deepEqual(lacking(before, files.split('\n')), []);
     const dump = 'restic -p vault.password -r $ADDRESS/$CLUSTER_ID/_stack.shop dump latest /set.tar';
     const found = await vault.type(

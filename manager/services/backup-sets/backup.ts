@@ -3,7 +3,7 @@ import { textFile, writeTar } from '../../../engine/archives/write-tar.js';
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { hasCode } from '../../../lib/errors.js';
-import { plural } from '../../../lib/format.js';
+import { counted } from '../../../lib/format.js';
 import { bytesSize } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { inTime } from '../../../lib/within.js';
@@ -44,7 +44,7 @@ export async function backUp(run: StackRun): Promise<string> {
   await check(run);
   const { set, volumes } = run.operation;
   const doubt = set.suspect ? ', but it is suspect' : '';
-  return `stored the backup set ${set.id} in ${set.target}, with ${bytesSize(set.bytes)} in ${volumes.length} ${plural(volumes.length, 'volume')}${doubt}`;
+  return `stored the backup set ${set.id} in ${set.target}, with ${bytesSize(set.bytes)} in ${counted(volumes.length, 'volume')}${doubt}`;
 }
 
 async function requestVolumes(run: StackRun): Promise<void> {
