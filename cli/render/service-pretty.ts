@@ -49,7 +49,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     ...(spec.update_config ? updateLines('Update', spec.update_config) : []),
     ...(spec.rollback_config ? updateLines('Rollback', spec.rollback_config) : []),
     ...containerLines(spec.task_template.container_spec),
-    ...policyLines(spec.volumes),
+    ...policyLines(spec),
     ...logLines(spec.task_template.log_driver),
     ...(spec.keep_logs_off ? ['Keep logs:	no'] : []),
     ...resourceLines(spec.task_template.resources),

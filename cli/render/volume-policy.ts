@@ -1,28 +1,38 @@
 import { shellQuote } from '../../lib/shell-quote.js';
 import { formatDuration, formatSize } from '../../lib/units.js';
+import { inheritedPolicy } from '../../model/stack/backup.js';
 import { retentionText } from '../../model/volume/policy.js';
-import type { BackupPolicy, VolumePolicy } from '../../proto/types.js';
+import type { BackupPolicy, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../proto/types.js';
 
 /** Returns the lines of `service inspect --pretty` about `x-shared`, `x-on-loss` and `x-backup`. */
-export function policyLines(policies: readonly VolumePolicy[]): string[] {
-  if (policies.length === 0) return [];
-  const linesOf = (policy: VolumePolicy): string[] => [`${policy.source}:`, ...settingLines(policy)];
-  return ['Volumes:', ...policies.flatMap(linesOf).map((line) => ` ${line}`)];
+export function policyLines({ volumes, stack_backup: whole }: ServiceSpec): string[] {
+  const linesOf = (policy: VolumePolicy): string[] => [`${policy.source}:`, ...settingLines(policy, Boolean(whole))];
+  const own = volumes.flatMap(linesOf).map((line) => ` ${line}`);
+  return [...(whole ? stackLines(whole) : []), ...(own.length > 0 ? ['Volumes:', ...own] : [])];
 }
 
-export const settingLines = ({ shared_by_tasks, on_loss, backup }: VolumePolicy): string[] => [
+function stackLines(policy: StackBackupPolicy): string[] {
+  const { schedule, test_schedule, excluded } = policy;
+  return [
+    'Stack Backup:',
+    ...backupLines({ ...inheritedPolicy(policy, ''), schedule, test_schedule }, false),
+    ...(excluded.length > 0 ? [` Excluded:	${excluded.join(', ')}`] : []),
+  ];
+}
+
+export const settingLines = ({ shared_by_tasks, on_loss, backup }: VolumePolicy, isInSets: boolean): string[] => [
   ...(shared_by_tasks ? [' Shared:	by all tasks, on one node'] : []),
   ...(on_loss === 'inherit' ? [] : [` On Loss:	${on_loss}`]),
-  ...(backup ? backupLines(backup) : []),
+  ...(backup ? backupLines(backup, isInSets) : []),
 ];
 
-function backupLines(backup: BackupPolicy): string[] {
+function backupLines(backup: BackupPolicy, isInSets: boolean): string[] {
   const { target, method, schedule, keep, service, max_pause, timeout } = backup;
   const line = (words: readonly string[]): string => words.map(shellQuote).join(' ');
   const fields = {
     'Backup To': target,
     Method: method,
-    Times: schedule || 'on request',
+    Times: schedule || (isInSets ? 'with its stack' : 'on request'),
     Keep: retentionText(keep),
     Service: service,
     Dump: line(backup.dump),

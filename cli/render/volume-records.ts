@@ -28,7 +28,7 @@ export function renderVolumePretty(volume: Volume, names: Names, now: Millis): s
     `True Copy:	${node_id === '' ? 'none yet' : node(node_id)}`,
     `Generation:	${generation}`,
     ...section('Other Copies', copies.map(copyLine)),
-    ...section('Policy', settingLines(volume.policy)),
+    ...section('Policy', settingLines(volume.policy, volume.stacks.length > 0)),
     ...section('Backups', [
       ...(backup.last_good_at ? [` Last Good:	${ago(backup.last_good_at, now)}, ${bytesSize(backup.last_bytes)}`] : []),
       ...(backup.suspect

@@ -1,6 +1,13 @@
 /** What the top-level `x-backup` of a stack covers. docs/internals/backup-sets.md has the design. Pure. */
-import { makeBackupPolicy, makeBackupRetention } from '../../proto/blank.js';
-import type { BackupPolicy, BackupRetention, Service, ServiceSpec, StackBackupPolicy } from '../../proto/types.js';
+import { makeBackupPolicy, makeBackupRetention, makeVolumePolicy } from '../../proto/blank.js';
+import type {
+  BackupPolicy,
+  BackupRetention,
+  Service,
+  ServiceSpec,
+  StackBackupPolicy,
+  VolumePolicy,
+} from '../../proto/types.js';
 
 /** Shorter than that of a volume, since the WAL of a database stays as long as the oldest set. */
 const DEFAULT_KEEP = makeBackupRetention({ last: 3, daily: 7, weekly: 4 });
@@ -23,6 +30,13 @@ export const isCovered = ({ stack_backup: policy }: ServiceSpec, source: string)
 export function inheritedPolicy(policy: StackBackupPolicy, service: string): BackupPolicy {
   const { target, max_pause, timeout } = policy;
   return makeBackupPolicy({ method: 'stop', target, keep: setsToKeep(policy), max_pause, timeout, service });
+}
+
+/** Returns what the service asks for the volume of this source, with the backups that it inherits from its stack. */
+export function effectivePolicy(spec: ServiceSpec, source: string): VolumePolicy | undefined {
+  const own = spec.volumes.find((policy) => policy.source === source);
+  if (own?.backup || !spec.stack_backup || !isCovered(spec, source)) return own;
+  return makeVolumePolicy({ ...own, source, backup: inheritedPolicy(spec.stack_backup, spec.name) });
 }
 
 export const usesTarget = ({ stack_backup, volumes }: ServiceSpec, target: string): boolean =>

@@ -6,6 +6,7 @@ import type { Cluster, Node, OnLoss, ServiceSpec, Volume } from '../../proto/typ
 import type { ClusterAccess } from '../cluster-access.js';
 import { matches, parseConstraint } from '../service/constraint.js';
 import { localVolumes } from '../service/local-volumes.js';
+import { effectivePolicy } from '../stack/backup.js';
 import { isBound, onLossOf, tracksVolumes } from '../volume/binding.js';
 import { isUsedBy } from '../volume/copies.js';
 import { lastingName } from '../volume/names.js';
@@ -54,7 +55,7 @@ export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): N
       if (record?.shared) return [];
       // The policy of a record that only this service uses is about to be replaced.
       const joint = record?.services.some((other) => other !== spec.name) ? record.policy : undefined;
-      const policy = spec.volumes.find((each) => each.source === source) ?? joint ?? makeVolumePolicy({});
+      const policy = effectivePolicy(spec, source) ?? joint ?? makeVolumePolicy({});
       return [{ source, name, record, onLoss: onLossOf({ policy }, cluster), isChosen: isChosen(policy) }];
     });
   });

@@ -54,6 +54,7 @@ test('an upgraded cluster names the services that would start empty, and the one
   const safe = [
     db({ name: 'chosen', ...choosing('empty') }),
     db({ name: 'saved', ...backedUp({ method: 'stop' }) }),
+    db({ name: 'covered', stack_backup: { target: 'vault' } }),
     db({ name: 'pinned', on: 'h1' }),
     db({ name: 'many', ...replicas(2) }),
   ];

@@ -3,6 +3,7 @@ import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { stoppedNote } from '../../../model/service/stopped.js';
+import { ADD_STACK_BACKUP } from '../../../model/stack/backup.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../../model/volume/calls/backup.js';
 import { methodOf } from '../../../model/volume/methods/table.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
@@ -30,7 +31,7 @@ export const timeoutOf = ({ timeout }: Pick<BackupPolicy, 'timeout'>): Millis =>
 /** Throws BACKUP_IMPOSSIBLE. */
 export function planBackup(view: StoreView, volume: Volume): BackupPlan {
   const { backup: policy } = volume.policy;
-  if (!policy) throw impossible(volume, 'it has no x-backup in its stack file');
+  if (!policy) throw impossible(volume, `it has no x-backup. To cover all volumes, ${ADD_STACK_BACKUP}`);
   const why = whyNotTheData(view, volume);
   if (why !== undefined) throw impossible(volume, why);
   if (methodOf(policy).stopsTasks) checkStoppable(view, volume);

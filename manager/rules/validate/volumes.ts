@@ -4,7 +4,7 @@ import { nameSuggestion } from '../../../lib/suggestion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isJob } from '../../../model/service/mode.js';
 import { nextTime } from '../../../model/service/schedule.js';
-import { inheritedPolicy, isCovered } from '../../../model/stack/backup.js';
+import { inheritedPolicy, isCovered, ADD_STACK_BACKUP } from '../../../model/stack/backup.js';
 import type { OwnKey } from '../../../model/volume/methods/method.js';
 import { commandsOf, uselessKeys, methodOf, METHODS_TEXT, runsCommands } from '../../../model/volume/methods/table.js';
 import { namedVolumes, SHARED_NEVER_EMPTY, whyUntracked } from '../../../model/volume/policy.js';
@@ -62,7 +62,7 @@ function faultOf(spec: ServiceSpec, policy: VolumePolicy): string | undefined {
   if (policy.shared_by_tasks && on_loss === 'empty') return SHARED_NEVER_EMPTY;
   if (!backup)
     return on_loss === 'restore' && !isCovered(spec, source)
-      ? '"restore" needs backups: give the volume x-backup in a stack file'
+      ? `"restore" needs backups: ${ADD_STACK_BACKUP}`
       : undefined;
   const why = whyUntracked(spec, source);
   if (why !== undefined) return `it cannot be backed up: ${why}`;

@@ -1,10 +1,12 @@
 /** What the records of volumes demand of a task. The scheduler and the orchestrator apply the same rules. Pure. */
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
+import { effectivePolicy } from '../../../model/stack/backup.js';
 import { isWanted } from '../../../model/task/state.js';
 import { bindingsOf, onLossOf, sharesName, type Binding } from '../../../model/volume/binding.js';
 import { copyOn, isReplacedOn } from '../../../model/volume/copies.js';
 import { lastingName, writesTo, type Mounter } from '../../../model/volume/names.js';
+import { namedVolumes } from '../../../model/volume/policy.js';
 import { makeVolumePolicy } from '../../../proto/blank.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -36,7 +38,9 @@ export const isKnown = (need: Need): need is KnownNeed => need.volume?.survey ==
 function isStrict({ name, volume }: Binding, task: Mounter, { spec }: Service, view: StoreView): boolean {
   if (volume && (isRelocating(volume) || (isJob(spec) && isOfService(volume, view)))) return true;
   // The record gets a new choice of the service only with the next commit.
-  const asked = spec.volumes.find(({ source }) => lastingName(source, task) === name);
+  const [asked] = namedVolumes(spec.task_template)
+    .filter((source) => lastingName(source, task) === name)
+    .flatMap((source) => effectivePolicy(spec, source) ?? []);
   const own = asked && (!volume || asked.on_loss !== 'inherit' || asked.shared_by_tasks) ? [asked] : [];
   const policies = [volume?.policy ?? asked ?? makeVolumePolicy({}), ...own];
   return policies.some((policy) => onLossOf({ policy }, view.cluster()) !== 'empty');
