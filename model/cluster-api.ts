@@ -43,6 +43,8 @@ export interface Call {
   caller: Caller;
   /** Aborted when the caller has disconnected. */
   signal: AbortSignal;
+  /** How long the CLI's client waits for the answer. It does not watch `signal`. */
+  timeoutMs?: number;
   /** Whether another manager forwards the call for its own caller. */
   isForwarded?: boolean;
   /** The feature level of the caller's version. Missing: the caller is a part of this daemon. */

@@ -17,6 +17,8 @@ export interface StackSpecs {
   /** All secrets of the files, whether or not a service uses them. */
   secrets: StackObject[];
   configs: StackObject[];
+  /** Names of the volumes whose backup method comes from their service's image, and not from the files. */
+  inferredBackups?: string[];
 }
 
 /** A network in the stack's files. */

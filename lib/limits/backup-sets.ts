@@ -8,6 +8,8 @@ export const backupSets = {
   set_manifest_bytes_max: 64 * 2 ** 20,
   /** A backup waits this long for a deploy to end. Canaries may wait for days. */
   set_deploy_wait_ms: 10 * 60_000,
+  /** A first deploy waits this long to learn whether the target has sets of another cluster. */
+  set_first_deploy_wait_ms: 10_000,
   /** The restored services have this long to pull their images and become healthy. */
   set_start_ms: 15 * 60_000,
   /** A test tries this long to remove the volumes of its copy. */

@@ -20,7 +20,7 @@ import { convertReady } from './ready.js';
 import { convertRoutes } from './routes.js';
 import { ownerOfJob, withPreDeploy } from './pre-deploy.js';
 import { servicesThatRunOnce } from './runs-once.js';
-import { convertStackBackup, withStackDefaults } from './stack-backup.js';
+import { convertStackBackup, inferredBackups, withStackDefaults } from './stack-backup.js';
 import { convertVolumePolicies } from './volume-policies.js';
 import { networkOwnerOf } from '../schema/networks.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -45,6 +45,7 @@ export function convert(written: Project, stack: string): StackSpecs {
     networks: convertNetworks(project, stack),
     secrets: convertSecrets(project, stack),
     configs: convertConfigs(project, stack),
+    ...(written.backup && { inferredBackups: inferredBackups(written, stack) }),
   };
 }
 

@@ -42,3 +42,8 @@ export function withStackDefaults(project: Project): Project {
   });
   return { ...project, volumes: Object.fromEntries(volumes) };
 }
+
+export const inferredBackups = (project: Project, stack: string): string[] =>
+  [...postgresVolumes(project).keys()]
+    .filter((key) => project.volumes[key]?.['x-backup'] === undefined)
+    .map((key) => volumeName(key, project, stack));

@@ -8,7 +8,7 @@ import type { ObjectKind, Step } from '../plan/operations.js';
 /** The methods of `ClusterApi` that a deploy calls. */
 export type DeployMethod =
   | RuleMethod
-  | `list${'Secrets' | 'Configs' | 'StackRevisions'}`
+  | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`
   | `get${'Service' | 'Config' | 'RevisionNeeds'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
   | 'createNetwork'

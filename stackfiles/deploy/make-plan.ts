@@ -15,6 +15,7 @@ import type { ResolvedImages } from '../plan/services.js';
 import type { LocalFileset } from '../project-files/reader.js';
 import type { ProjectFiles } from '../project-files/resolve.js';
 import type { StackSpecs } from '../stack-specs.js';
+import { otherClusterWarnings, withFeasibleBackups } from './backups.js';
 import type { Context, Report } from './context.js';
 import { withFileChanges } from './filesets.js';
 import { readHistory, readRevisionNeeds, type History } from './history.js';
@@ -49,17 +50,19 @@ export interface Planned {
 }
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
-  const { stack, wanted, prune, credentials } = request;
+  const { stack, prune, credentials } = request;
+  const wanted = await withFeasibleBackups(context, request.wanted);
   const history = await readHistory(context, stack);
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
   const configs = await withData(context, listedConfigs, request);
   const hasPayloads = secrets.length + configs.length > 0;
-  const [sameSecrets, tasks, ofRevisions, images, failedJobs] = await Promise.all([
+  const [sameSecrets, tasks, ofRevisions, images, failedJobs, warnings] = await Promise.all([
     matchSecrets(context, secretsToMatch(wanted, stack, secrets)),
     hasPayloads ? liveTasks(context, stack, services) : [],
     hasPayloads && history.unavailable === undefined ? payloadsOfRevisions(context) : undefined,
     resolveImages(context, request, services, report),
     failedPreDeploys(context, stack, services),
+    otherClusterWarnings(context, request, services),
   ]);
   const input = {
     stack,
@@ -76,7 +79,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     prune,
   };
   return {
-    plan: await withFileChanges(context, plan(input), request.files),
+    plan: await withFileChanges(context, { ...plan(input), ...(warnings.length > 0 && { warnings }) }, request.files),
     services,
     history,
     credentials,

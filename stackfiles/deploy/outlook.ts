@@ -1,11 +1,14 @@
 import { nodeName } from '../../model/node/name.js';
 import { checkRoutesAvailable } from '../../model/route/available.js';
 import { forecastOf, type Forecast } from '../../model/service/forecast.js';
+import { localVolumes } from '../../model/service/local-volumes.js';
 import { taskName } from '../../model/task/name.js';
 import type { RuleAccess } from '../../model/warnings/proposal.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
+import { volumeFacts } from '../../model/warnings/volume-facts.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import type { Task } from '../../proto/types.js';
+import { backupOutlook } from '../plan/backups.js';
 import type { ServiceOutlook } from '../plan/effects.js';
 import type { Outlook } from '../plan/format.js';
 import { planWarnings } from '../plan/warnings.js';
@@ -28,9 +31,13 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   if (routes.length > 0) checkRoutesAvailable(await access.cluster.getCluster({}, access.call), routes);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
   const warnings = await warningsAbout({ services, removed, networks, forecast }, access);
+  const hasVolumes = services.some(({ spec }) => localVolumes(spec.task_template).length > 0);
+  const facts = hasVolumes ? await volumeFacts(access) : undefined;
+  const backups = backupOutlook(plan, stored, facts?.volumes ?? []);
   return {
     services: serviceOutlooks(forecast),
-    warnings: [...planWarnings(plan, stored), ...warnings.map(({ text }) => text)],
+    warnings: [...planWarnings(plan, stored), ...warnings.map(({ text }) => text), ...backups.warnings],
+    notes: backups.notes,
   };
 }
 

@@ -55,7 +55,8 @@ export function effectsOfOperation(
   if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
     return [...effects, { kind: 'note', text: 'the job is not run again' }];
   if (spec && action !== 'create' && !isJob(spec)) effects.push(...podEffects(spec, outlooks));
-  const isBesideTasks = action === 'update' && changes.every(({ field }) => /^(Volumes|Routes)/.test(field));
+  const isBesideTasks =
+    action === 'update' && changes.every(({ field }) => /^(Volumes|Routes|StackBackup)/.test(field));
   if (isBesideTasks && effects.length === 0) effects.push({ kind: 'note', text: 'restarts no task' });
   return spec ? [...effects, ...backupEffects(spec, operation.current?.spec)] : effects;
 }

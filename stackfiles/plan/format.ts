@@ -11,6 +11,8 @@ import { stepOf, type Action, type Operation, type Plan, type Step } from './ope
 export interface Outlook {
   services: ReadonlyMap<string, ServiceOutlook>;
   warnings: readonly string[];
+  /** For those who read the plan. A deploy does not print them. */
+  notes?: readonly string[];
 }
 
 const SIGNS: Record<Action, string> = { create: '+', update: '~', unchanged: '=', remove: '-' };
@@ -27,7 +29,7 @@ export interface Detail {
 }
 
 /** Renders the whole plan for people: its operations in order, with every setting that changes. */
-export function renderPlan(plan: Plan, { services, warnings }: Outlook, detail: Detail = {}): string {
+export function renderPlan(plan: Plan, { services, warnings, notes = [] }: Outlook, detail: Detail = {}): string {
   const { stack, operations, restores } = plan;
   const counts = Object.entries(DONE).flatMap(([action, words]) => {
     const count = operations.filter((operation) => operation.action === action).length;
@@ -37,7 +39,9 @@ export function renderPlan(plan: Plan, { services, warnings }: Outlook, detail: 
     effectsOfOperation(operation, plan, services).map(({ text }) => text);
   return asLines([
     `Stack ${stack}${restores === undefined ? '' : `, back to revision ${restores}`}: ${counts.join(', ') || 'nothing to do'}`,
-    ...operations.flatMap((operation) => describe(operation, detail, effectLines(operation))),
+    ...operations.flatMap((operation) => describe(withoutStackKeys(operation), detail, effectLines(operation))),
+    ...stackKeyLines(operations, detail),
+    ...notes.map((note) => `Note: ${note}`),
     ...warnings.map((warning) => `Warning: ${warning}`),
   ]);
 }
@@ -47,6 +51,23 @@ const asLines = (lines: readonly string[]): string =>
   lines.map((line) => `${line.replaceAll('\n', '\\x0a')}\n`).join('');
 
 type Entry = Pick<Step, 'action' | 'kind' | 'name' | 'differences' | 'why' | 'files'>;
+
+/** All services have a copy of the top-level `x-backup`, but a plan shows it once. */
+const isOfStack = ({ key }: Difference): boolean => /^x-backup\b(?!\.excluded)/.test(key);
+
+function withoutStackKeys(entry: Entry): Entry {
+  const differences = entry.differences.filter((one) => !isOfStack(one));
+  const isOnlyChange = differences.length === 0 && entry.differences.length > 0;
+  return { ...entry, differences, ...(isOnlyChange && { why: entry.why || 'x-backup' }) };
+}
+
+function stackKeyLines(entries: readonly Entry[], { verbose }: Detail): string[] {
+  const shown = entries.filter(({ action }) => action === 'update' || (verbose && action === 'create'));
+  const lines = shown.flatMap((entry) =>
+    settingLines({ ...entry, differences: entry.differences.filter(isOfStack) }, { verbose }),
+  );
+  return lines.length > 0 ? ['For the whole stack:', ...[...new Set(lines)].map((line) => `    ${line}`)] : [];
+}
 
 function describe(entry: Entry, detail: Detail, effects: readonly string[] = []): string[] {
   const { action, kind, name, why, files = [] } = entry;

@@ -380,3 +380,15 @@ test('project files: managers of an earlier version get the mounts as before, wi
   assert.deepEqual(mounts, ['web /html bind $PWD/html ro']);
   assert.match(warnings, /cannot be sent until all managers are upgraded/);
 });
+
+test('project files: a top-level x-backup finds the folder of PostgreSQL, and x-folder can opt out', async (t) => {
+  const { deploy, state } = rig(t, {});
+  const db = '  db: {image: "postgres:17", volumes: [./pgdata:/var/lib/postgresql/data, ./cache:/cache]}';
+  await deploy({}, `${db}\nx-backup: {to: s3}\nvolumes: {cache: {x-folder: ./cache, x-backup: false}}`);
+  const { volumes = [], stack_backup } = state.specs[0] ?? {};
+  assert.deepEqual(
+    volumes.map(({ source, backup }) => [source, backup?.method]),
+    [['shop_project.pgdata', 'postgres']],
+  );
+  assert.deepEqual(stack_backup?.excluded, ['shop_project.cache']);
+});

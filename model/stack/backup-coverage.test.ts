@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import { makeServiceSpec, makeVolume } from '../../proto/objects.js';
+import { COPY_LABEL, STACK_LABEL } from '../labels.js';
+import { dataOfStacks } from './backup-coverage.js';
+
+const volume = (source: string, more: MountInput = {}): MountInput => ({
+  type: 'volume',
+  source,
+  target: '/d',
+  ...more,
+});
+const driver = (type: string): MountInput => ({ volume_options: { driver_config: { options: { type } } } });
+const spec = (mounts: MountInput[], more: ServiceSpecInput = {}) =>
+  makeServiceSpec({
+    labels: { [STACK_LABEL]: 'shop' },
+    task_template: { container_spec: { mounts, project_mounts: [{ path: './site', volume: 'site' }] } },
+    ...more,
+  });
+const told = (...input: Parameters<typeof dataOfStacks>) =>
+  dataOfStacks(...input).map(({ name, method, obstacle }) => `${name}: ${method ?? obstacle ?? 'none'}`);
+
+test('the key covers local volumes, and what it cannot cover has a reason', () => {
+  const mounts = [
+    ...['data', 'cache', 'external', 'n-{{.Node.ID}}', ''].map((name) => volume(name)),
+    ...[volume('nas', driver('nfs')), volume('ram', driver('tmpfs')), volume('read', { read_only: true })],
+    ...['/srv', '/var/run/docker.sock'].map((path) => volume(path, { type: 'bind' })),
+  ];
+  const covered = spec(mounts, { stack_backup: { target: 'vault', excluded: ['cache'] } });
+  assert.deepEqual(told([covered, covered], [makeVolume({ name: 'external', shared: true })]), [
+    '/srv: host folder',
+    'data: stop',
+    'external: volume driver',
+    'n-{{.Node.ID}}: named by node or task',
+    'nas: volume driver',
+  ]);
+});
+
+test('a project folder is data once it has a record, a copy has none, and any service may back up a volume', () => {
+  assert.deepEqual(told([spec([volume('site')])], []), []);
+  assert.deepEqual(told([spec([volume('site')])], [makeVolume({ name: 'site' })]), ['./site: none']);
+  assert.deepEqual(told([spec([volume('a')], { labels: { [STACK_LABEL]: 'staging', [COPY_LABEL]: 'shop' } })], []), []);
+  const other = spec([volume('a')], { labels: {}, volumes: [{ source: 'a', backup: { method: 'live' } }] });
+  assert.deepEqual(told([spec([volume('a')]), other], []), ['a: live']);
+});

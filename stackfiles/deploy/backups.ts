@@ -1,0 +1,61 @@
+/** What the plan of a stack with a top-level `x-backup` must ask the cluster. */
+import { SwarmError } from '../../lib/errors.js';
+import { formatSpan } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { resolvesWithin } from '../../lib/within.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { isChosen } from '../../model/volume/policy.js';
+import { toSecond } from '../../model/volume/spans.js';
+import { makeVolumePolicy } from '../../proto/blank.js';
+import type { Service } from '../../proto/types.js';
+import type { StackSpecs } from '../stack-specs.js';
+import type { Context } from './context.js';
+
+/** In a cluster that forbids exec, databases stay with the method `stop`, unless the files ask for another. */
+export async function withFeasibleBackups(
+  { cluster, call }: Context<'getCluster'>,
+  wanted: StackSpecs,
+): Promise<StackSpecs> {
+  const { inferredBackups: inferred = [] } = wanted;
+  if (inferred.length === 0 || !(await cluster.getCluster({}, call)).spec.exec_off) return wanted;
+  const services = wanted.services.map((spec) => ({
+    ...spec,
+    volumes: (spec.volumes ?? [])
+      .map((policy) => makeVolumePolicy(inferred.includes(policy.source ?? '') ? { ...policy, backup: null } : policy))
+      .filter(isChosen),
+  }));
+  return { ...wanted, services };
+}
+
+/** After the loss of a cluster, a deploy is the obvious step, but it would serve empty data. */
+export async function otherClusterWarnings(
+  { cluster, call, clock }: Context<'getCluster' | 'listBackupSets'>,
+  { stack, wanted }: { stack: string; wanted: StackSpecs },
+  stored: readonly Service[],
+): Promise<string[]> {
+  const target = wanted.services[0]?.stack_backup?.target;
+  if (!target || stored.some(({ spec }) => spec.labels[STACK_LABEL] === stack)) return [];
+  const unknown = (why: string): string =>
+    `cannot tell whether the target ${target} has earlier backups of ${stack}: ${why}`;
+  const abandon = new AbortController();
+  const timeoutMs = limits.set_first_deploy_wait_ms;
+  const brief = { ...call, timeoutMs, signal: AbortSignal.any([call.signal, abandon.signal]) };
+  try {
+    const asked = Promise.all([cluster.listBackupSets({ stack, target }, brief), cluster.getCluster({}, call)]);
+    if (!(await resolvesWithin(clock, timeoutMs, Promise.allSettled([asked]))))
+      return [unknown(`it has not answered within ${formatSpan(timeoutMs)}`)];
+    const [{ sets, warnings }, { id }] = await asked;
+    const last = sets.findLast(({ cluster_id }) => cluster_id !== id);
+    if (!last) return warnings.map(unknown);
+    return [
+      `the target ${target} has backups of ${stack} from another cluster (${last.cluster_id}), the last from ${toSecond(last.time)}. ` +
+        `A deploy starts without their data. To bring it back, use "swarm stack restore ${shellQuote(stack)}"`,
+    ];
+  } catch (error) {
+    if (error instanceof SwarmError) return [unknown(error.message)];
+    throw error;
+  } finally {
+    abandon.abort();
+  }
+}

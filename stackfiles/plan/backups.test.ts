@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { makeService } from '../../proto/objects.js';
+import type { Service } from '../../proto/types.js';
+import { convert } from '../convert/convert.js';
+import { loadFiles } from '../testing/files.js';
+import { backupOutlook } from './backups.js';
+import { renderPlan } from './format.js';
+import { plan, type PlanInput } from './plan.js';
+
+const STACK = `
+services:
+  db: {image: "postgres:18", volumes: ["db:/var/lib/postgresql"]}
+  web: {image: b, volumes: ["files:/f", "/srv/media:/m"]}
+volumes: {db: {}, files: {}}`;
+
+function planned(top: string, services: Service[] = []) {
+  const wanted = convert(loadFiles({ 'a.yml': top + STACK }).project, 'shop');
+  const none = { networks: [], secrets: [], configs: [], tasks: [] };
+  const input: PlanInput = {
+    ...none,
+    stack: 'shop',
+    wanted,
+    services,
+    sameSecrets: new Set(),
+    images: new Map(),
+    prune: false,
+  };
+  const made = plan(input);
+  return {
+    text: renderPlan(made, { services: new Map(), ...backupOutlook(made, services, []) }),
+    services: made.operations.flatMap((one) =>
+      one.kind === 'service' && one.spec ? makeService({ id: one.name, spec: one.spec }) : [],
+    ),
+  };
+}
+
+test('without the key, data without a backup is only a note', () => {
+  const { text } = planned('');
+  assert.match(
+    text,
+    /^Note: data without a backup: \/srv\/media \(host folder\), shop_db, shop_files .*x-backup: {to/m,
+  );
+  assert.doesNotMatch(text, /Warning/);
+});
+
+test('a plan says once what the key covers and how it changes, and warns of the rest', () => {
+  const first = planned('x-backup: {to: vault}');
+  assert.match(
+    first.text,
+    /^Note: backups to vault \(@daily\) cover shop_db by the method postgres; shop_files by the method stop;/m,
+  );
+  assert.match(first.text, /^Warning: data without a backup: \/srv\/media \(host folder\) in/m);
+  const { text } = planned('x-backup: {to: vault, max_pause: 5s}', first.services);
+  assert.equal(text.match(/x-backup\.max_pause: .*5s/g)?.length, 1, text);
+  assert.match(text, /^~ service shop_web \(x-backup\)\n {4}restarts no task$/m);
+});
