@@ -1,6 +1,7 @@
 /** The metrics about the safety of data. */
 import { parseTime } from '../../lib/clock.js';
 import { gauge, type Reading } from '../../lib/metrics.js';
+import { setsRepositoryOf, stackPolicyOf } from '../../model/stack/backup.js';
 import { isSplit } from '../../model/volume/copies.js';
 import { MANAGERS } from '../../model/volume/repository.js';
 import type { BackupStatus } from '../../proto/types.js';
@@ -8,9 +9,14 @@ import type { StoreView } from '../store/types.js';
 
 export const BACKUP = ['volume', 'target'] as const;
 
-/** Returns all that is backed up. `id`: of the volume, or of the target for the managers' own backups. */
-export function backedUp({ volumes, backupTargets }: StoreView) {
+/** Returns all that is backed up. `id`: of the volume, of a stack's repository, or of the target for the managers' own backups. */
+export function backedUp({ services, stackBackups, volumes, backupTargets }: StoreView) {
   return [
+    ...[...stackBackups.values()].flatMap(({ id, status }) => {
+      const policy = stackPolicyOf(services.byStack(id));
+      const volume = setsRepositoryOf(id);
+      return policy ? [{ id: volume, labels: { volume, target: policy.target }, status }] : [];
+    }),
     ...[...volumes.values()].flatMap(({ id, in_use, policy: { backup }, backup_status: status }) =>
       in_use && backup ? [{ id, labels: { volume: id, target: backup.target }, status }] : [],
     ),
@@ -28,7 +34,7 @@ const ofBackups = (name: string, help: string, valueOf: (status: BackupStatus) =
 export const BACKUP_METRICS: Reading<StoreView>[] = [
   ofBackups(
     'swarm_backup_last_success_timestamp_seconds',
-    `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS}\``,
+    `When the last good backup of a volume began; 0 if there is none. The managers' own have the volume \`${MANAGERS}\`, and a stack's sets \`${setsRepositoryOf('NAME')}\``,
     ({ last_good_at: time }) => secondsOf(time),
   ),
   ofBackups('swarm_backup_failed', 'Whether the last backup of a volume has failed', ({ failure }) => failure !== ''),

@@ -1,5 +1,6 @@
 /** The counters and histograms of what has happened in the cluster. */
 import { counter, Durations, histogram, printers, type Printer, type Reading, type Series } from '../../lib/metrics.js';
+import { stackOfRepository } from '../../model/stack/backup.js';
 import type { Service } from '../../proto/types.js';
 import { isJob } from '../../model/service/job-runs.js';
 import type { StoreView } from '../store/types.js';
@@ -98,10 +99,10 @@ export class Counts {
     if (took !== undefined) this.#durations.get(topic)?.observe(took);
   }
 
-  forgetRemoved({ services, volumes, backupTargets, stackRevisions }: StoreView): void {
+  forgetRemoved({ services, volumes, backupTargets, stackRevisions, stackBackups }: StoreView): void {
     for (const id of this.#counts.keys()) {
       const stored = services.get(id) ?? volumes.get(id) ?? backupTargets.get(id) ?? stackRevisions.byStack(id)[0];
-      if (!stored) this.#counts.delete(id);
+      if (!stored && !stackBackups.get(stackOfRepository(id) ?? '')) this.#counts.delete(id);
     }
   }
 

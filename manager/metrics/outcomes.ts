@@ -1,7 +1,16 @@
 /** What a write of the store counts as. Pure. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { taskReason } from '../../model/reasons.js';
-import type { BackupTarget, Service, StackRevision, Task, UpdateStatus, Volume } from '../../proto/types.js';
+import { setsRepositoryOf } from '../../model/stack/backup.js';
+import type {
+  BackupTarget,
+  Service,
+  StackBackup,
+  StackRevision,
+  Task,
+  UpdateStatus,
+  Volume,
+} from '../../proto/types.js';
 import { managersBackup } from '../monitoring/timeline/derive/volumes.js';
 import type { StoreEvent } from '../store/types.js';
 
@@ -17,7 +26,7 @@ export const OUTCOMES = {
 export type Topic = keyof typeof OUTCOMES;
 type OutcomeOf<T extends Topic> = (typeof OUTCOMES)[T][number];
 
-/** `subject`: the id of a service, volume or backup target, or the name of a stack. */
+/** `subject`: the id of a service, volume or backup target, or the name of a stack or of its repository. */
 export type Outcome = { [T in Topic]: { topic: T; subject: string; outcome: OutcomeOf<T>; took?: Millis } }[Topic];
 
 export function outcomeOf(event: StoreEvent): Outcome | undefined {
@@ -27,6 +36,7 @@ export function outcomeOf(event: StoreEvent): Outcome | undefined {
   if (event.kind === 'task') return event.object.run ? undefined : ofTask(event.old, event.object);
   if (event.kind === 'service') return ofUpdate(event.old, event.object);
   if (event.kind === 'volume') return ofBackup(event.old, event.object);
+  if (event.kind === 'stack_backup') return ofSet(event.old, event.object);
   return event.kind === 'backup_target' ? ofManagersBackup(event.old, event.object) : undefined;
 }
 
@@ -70,6 +80,12 @@ function ofBackup({ operation }: Volume, { id: subject, history }: Volume): Outc
   if (ended?.state === 'failed') return { topic: 'backup', subject, outcome: 'failed' };
   if (ended?.state !== 'succeeded') return undefined;
   return { topic: 'backup', subject, outcome: 'succeeded', took: between(ended.requested_at, ended.ended_at) };
+}
+
+function ofSet({ operation }: StackBackup, { id: stack, history }: StackBackup): Outcome | undefined {
+  const outcome = operation?.kind === 'backup' && history.find(({ id }) => id === operation.id)?.state;
+  if (outcome !== 'succeeded' && outcome !== 'failed') return undefined;
+  return { topic: 'backup', subject: setsRepositoryOf(stack), outcome };
 }
 
 function ofManagersBackup(old: BackupTarget, now: BackupTarget): Outcome | undefined {

@@ -1,10 +1,10 @@
-/** The rules about backups of volumes, and of the managers' state. */
+/** The rules about backups of stacks, of volumes, and of the managers' state. */
 import { parseTime } from '../../lib/clock.js';
 import type { BackupProblem } from '../volume/backup-health.js';
 import type { Facts, Finding } from './problem.js';
 
 export interface BackupState {
-  /** "volume shop_data" or "the managers" */
+  /** "stack shop", "volume shop_data" or "the managers" */
   of: string;
   problems: readonly BackupProblem[];
   /** The last time at which something happened to it. */
@@ -34,5 +34,5 @@ export const backupRule =
     const title = TITLES[kind](of);
     const since = changedAt === '' ? now : parseTime(changedAt);
     const { text: detail, advice = 'Use "swarm volume backups" to see why' } = problem;
-    return { title, text: title, detail, since, advice };
+    return { title, text: title, detail, since, advice, clearsChange: true };
   };

@@ -58,7 +58,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   backup_gap: 'a part of the WAL of a database is lost, and no base backup has followed yet',
   backup_base_missing: 'a database was restored or has gone back in time, and no base backup has followed yet',
   backup_log_behind: 'the WAL of a database is not being archived',
-  backup_suspect: 'the last backup of a volume is empty, or much smaller than the last good one',
+  backup_suspect: 'the last backup of a stack or volume is empty, or much smaller than the last good one',
   backup_failed: 'a backup has failed',
   backup_overdue: 'a backup is overdue',
   restore_test_failed: 'the test of a restore has failed',

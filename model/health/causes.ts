@@ -181,7 +181,7 @@ class Tracer {
     if (problem.rule.code === 'volume_unanswered') return this.#firstWith(problem);
     if (isDoubt(problem)) return problem.rule.topic === 'split' ? this.#doubtAbout(id) : undefined;
     if (kind === 'volume') return this.#doubtAbout(id) ?? this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
-    if (kind === 'stack') return this.#lossDuringDeploy(problem);
+    if (kind === 'stack') return isOutcome(problem) ? this.#lossDuringDeploy(problem) : this.#lossOfSet(problem);
     const state = kind === 'service' ? this.#found.services.get(id) : undefined;
     if (!state) return undefined;
     const lack = problem.rule.topic === 'requests' && state.up === 0 ? this.#lackOfTasks(id) : undefined;
@@ -292,10 +292,17 @@ class Tracer {
         )[0];
   }
 
+  /** A stack gets no backup set while the node of one of its volumes is lost. */
+  #lossOfSet({ subject, rule }: Problem): Problem | undefined {
+    if (rule.topic !== 'backup') return undefined;
+    const volumes = [...this.#facts.view.volumes.values()].filter(({ stacks }) => stacks.includes(subject.id));
+    return volumes.flatMap(({ node_id }) => this.#lossOf(node_id) ?? [])[0];
+  }
+
   #ownCauseOf(problem: Problem): string {
     const { subject, key } = problem;
     if (isOfCertificate(problem)) return key;
-    if (subject.kind !== 'service') return subject.kind === 'stack' ? changeKeyOf(subject, this.#facts) : key;
+    if (subject.kind !== 'service') return isOutcome(problem) ? changeKeyOf(subject, this.#facts) : key;
     const { spec, stack_revision: madeBy = 0 } = this.#found.services.get(subject.id)?.service ?? {};
     const stack = this.#found.stacks.get(spec?.labels[STACK_LABEL] ?? '');
     const deploy = stack?.history.findLast(({ cause }) => cause !== 'found');

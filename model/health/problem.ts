@@ -12,6 +12,7 @@ import type {
   Service,
   ServiceRevision,
   Silence,
+  StackBackup,
   StackRevision,
   Task,
   Volume,
@@ -33,6 +34,7 @@ export interface HealthView extends CertificateView {
   networks: All<Network>;
   volumes: All<Volume> & { byName(name: string): Iterable<Volume> };
   backupTargets: All<BackupTarget>;
+  stackBackups: All<StackBackup>;
   serviceRevisions: { byService(serviceId: string): ServiceRevision[] };
   stackRevisions: { byStack(stack: string): StackRevision[]; values(): Iterable<StackRevision> };
   incidents: All<Incident>;

@@ -8,6 +8,7 @@ import type { AlertChannel, Silence } from '../../proto/types.js';
 import { MONITORING_LEVEL } from '../features/table.js';
 import { STACK_LABEL } from '../labels.js';
 import { isJob } from '../service/mode.js';
+import { dataOfStacks, noBackupNotes } from '../stack/backup-coverage.js';
 import { anonymousVolumeNotes } from './anonymous-volumes.js';
 import { lostRevisionNotes } from './images.js';
 import { trace, troublesOf, type Trouble } from './causes.js';
@@ -30,6 +31,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
   const told = yield* mapInSteps(all, (trouble) => reported(trouble, silences, facts));
   const troubles = told.filter((trouble) => trouble !== undefined);
   const services = [...found.services.values()].map(({ service }) => service);
+  const specs = services.map(({ spec }) => spec);
   const traffic = yield* mapInSteps(services, (service) => trafficOf(service, facts));
   const rank = ({ is_muted, severity }: Reported): number => (is_muted ? 2 : 0) + (severity === 'critical' ? 0 : 1);
   return {
@@ -50,6 +52,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
         ? [
             ...recentOutage(facts),
             ...anonymousVolumeNotes(facts),
+            ...noBackupNotes(dataOfStacks(specs, view.volumes.values())),
             ...lostRevisionNotes(facts),
             ...encryptionNotes(view.cluster(), [...view.nodes.values()]),
             ...notesOf(facts),

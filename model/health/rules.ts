@@ -7,6 +7,7 @@ import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
 import type { BackupTarget, DnsZone, Network, Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
+import { stackBackupProblems } from '../stack/backup-health.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
 import { backupRule, type BackupState } from './backups.js';
@@ -22,6 +23,7 @@ import { oomKills } from './oom-kills.js';
 import { pathBroken } from './paths.js';
 import type { Facts, Problem, Rule, Subject } from './problem.js';
 import { proxyRule } from './proxies.js';
+import { isOfRehearsal } from './rehearsals.js';
 import {
   deployFailed,
   deployFaulty,
@@ -169,6 +171,12 @@ export function* survey(facts: Facts): Steps<Survey> {
     ),
     changedAt: volume.updated_at,
   }));
+  const sets = yield* mapInSteps(view.stackBackups.values(), (record) => ({
+    subject: { kind: 'stack', id: record.id, name: record.id } as const,
+    of: `stack ${record.id}`,
+    problems: stackBackupProblems(record, members.get(record.id) ?? [], now),
+    changedAt: record.updated_at,
+  }));
   const targets = [...view.backupTargets.values()].map((target) => ({
     subject: subjectOfTarget(target),
     of: `the managers to ${target.spec.name}`,
@@ -186,6 +194,7 @@ export function* survey(facts: Facts): Steps<Survey> {
         const finding = rule.find(about, facts);
         if (!finding) return;
         const subject = subjectOf(about);
+        if (isOfRehearsal(subject, view)) return;
         const key = problemKeyOf(subject, rule, facts);
         const since = Math.min(finding.since, facts.sinceOf?.({ key, rule }) ?? now, now);
         problems.push({ ...finding, since, rule, subject, key });
@@ -196,7 +205,11 @@ export function* survey(facts: Facts): Steps<Survey> {
   yield* apply(SERVICE_RULES, services, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
   yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
   yield* apply(VOLUME_RULES, [...view.volumes.values()], ({ id }) => ({ kind: 'volume', id, name: id }));
-  yield* apply<BackupState & { subject: Subject }>(BACKUP_RULES, [...volumes, ...targets], ({ subject }) => subject);
+  yield* apply<BackupState & { subject: Subject }>(
+    BACKUP_RULES,
+    [...sets, ...volumes, ...targets],
+    ({ subject }) => subject,
+  );
   yield* apply(TARGET_RULES, [...view.backupTargets.values()], subjectOfTarget);
   const networks = yield* networkUses(view);
   yield* apply(NETWORK_RULES, networks, ({ network }) => subjectOfNetwork(network));

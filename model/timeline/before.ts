@@ -60,6 +60,7 @@ export const CAUSES: readonly EntryType[] = [
   'network.removed',
   'volume.started',
   'volume.relocated',
+  'stack_backup.started',
   'backup_target.updated',
   'backup_target.removed',
   'cluster.updated',

@@ -27,7 +27,7 @@ export const typesOf = (kind: Kind): EntryType[] =>
   ENTRY_TYPES.filter((type) => type === 'gap' || kindOf(type) === kind);
 
 /** Backups come by a schedule, and have these types in common with moves and restores. */
-const ROUTINE = /^(managers_backup\.|volume\.(?!relocated))/;
+const ROUTINE = /^((managers|stack)_backup\.|volume\.(?!relocated))/;
 
 /** The changes without what comes again and again by itself, such as backups, certificates and autoscaling. */
 export const editTypes = (): EntryType[] =>

@@ -31,6 +31,7 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'node.down',
   'manager.unreachable',
   'volume.failed',
+  'stack_backup.failed',
   'managers_backup.failed',
   'cluster.outage',
   'incident.opened',
@@ -119,6 +120,10 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'volume.failed': (e) => `${operation(e)} failed${why(e)}`,
   'volume.cancelled': (e) => did(e, 'cancelled', operation(e)),
   'volume.relocated': (e) => `the true copy of ${thing(e)} changed ${fromTo(e)}`,
+  'stack_backup.started': (e) => did(e, 'started', operation(e)),
+  'stack_backup.succeeded': (e) => `${operation(e)} succeeded${why(e)}`,
+  'stack_backup.failed': (e) => `${operation(e)} failed${why(e)}`,
+  'stack_backup.cancelled': (e) => did(e, 'cancelled', operation(e)),
   'backup_target.created': (e) => did(e, 'added'),
   'backup_target.updated': (e) => did(e, 'updated'),
   'backup_target.removed': (e) => did(e, 'removed'),
@@ -283,7 +288,8 @@ function runEnded(e: TimelineEntry): string {
 
 function operation(e: TimelineEntry): string {
   const kind = fact(e, 'operation');
-  const what = `the ${kind === 'test' ? 'test restore' : kind} of ${thing(e)}`;
+  const of = e.subject?.kind === 'stack_backup' ? `stack ${name(e)}` : thing(e);
+  const what = `the ${kind === 'test' ? 'test restore' : kind} of ${of}`;
   return kind === 'move' && fact(e, 'to') ? `${what} to ${fact(e, 'to')}` : what;
 }
 

@@ -55,6 +55,10 @@ type Change =
   | 'volume.failed'
   | 'volume.cancelled'
   | 'volume.relocated' // another copy has become the true one. from, to: names of nodes
+  | 'stack_backup.started' // operation: backup, restore or test; automatic: "true"
+  | 'stack_backup.succeeded' // the same, and message
+  | 'stack_backup.failed'
+  | 'stack_backup.cancelled'
   | 'backup_target.created'
   | 'backup_target.updated'
   | 'backup_target.removed'

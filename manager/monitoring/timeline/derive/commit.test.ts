@@ -18,6 +18,7 @@ import {
   makeTask,
   makeVolume,
 } from '../../../../proto/objects.js';
+import { makeStackBackup } from '../../../../proto/stack-backup-objects.js';
 import { tableOf } from '../../../store/kinds.js';
 import { writeNotes } from '../../../store/origin.js';
 import type { Kind, ObjectOf, Store, StoreChange } from '../../../store/types.js';
@@ -325,5 +326,22 @@ test('entries: while there may be older managers, the log gets no author and no 
   assert.deepEqual(
     all.map(({ type, author, time }) => [type, author, time]),
     [['node.joined', '', '2026-01-01T00:00:00.000Z']],
+  );
+});
+
+test('timeline: a stack tells of its operations in place of its volumes, and a test is about the original', async () => {
+  const { put, all } = await setUp();
+  const operation = { id: 'o', kind: 'test', author: 'ana', set: { stack: 'shop' } } as const;
+  const part = { id: 'o', kind: 'restore', stack: 'shop-rehearsal' } as const;
+  await put('stack_backup', makeStackBackup({ id: part.stack, operation }));
+  await put('volume', makeVolume({ id: 'v', name: 'v', operation: part }));
+  await put('volume', makeVolume({ id: 'v', name: 'v', history: [{ ...part, state: 'failed' }] }));
+  await put(
+    'stack_backup',
+    makeStackBackup({ id: part.stack, history: [{ ...operation, state: 'failed', message: 'full' }] }),
+  );
+  assert.deepEqual(
+    all.map((entry) => sentenceOf(entry)),
+    ['ana started the test restore of stack shop', 'the test restore of stack shop failed: full'],
   );
 });

@@ -17,6 +17,7 @@ import { ofNode } from './nodes.js';
 import { ofNetwork, ofPayload } from './resources.js';
 import { ofRun } from './runs.js';
 import { ofDeploy, ofService, ofTask } from './services.js';
+import { ofStackBackup } from './stack-backups.js';
 import type { Context, Told } from './told.js';
 import { ofBackupTarget, ofVolume } from './volumes.js';
 
@@ -79,8 +80,9 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
       return ofIssuer(event);
     case 'dns_zone':
       return ofDnsZone(event);
-    case 'service_revision':
     case 'stack_backup':
+      return ofStackBackup(event);
+    case 'service_revision':
     case 'notice':
       return [];
   }

@@ -34,8 +34,10 @@ function storyOf(old: Volume | undefined, now: Volume, view: StoreView): Told[] 
       facts: { from: nodeNamed(view, old.node_id), to: nodeNamed(view, now.node_id) },
     });
   const ended = now.history.find(({ id }) => id === old?.operation?.id);
-  if (ended && ended.state !== 'running') told.push({ type: `volume.${ended.state}`, facts: factsOf(ended) });
-  if (now.operation && now.operation.id !== old?.operation?.id)
+  // A stack tells of the operations that it runs on its volumes.
+  if (ended?.stack === '' && ended.state !== 'running')
+    told.push({ type: `volume.${ended.state}`, facts: factsOf(ended) });
+  if (now.operation?.stack === '' && now.operation.id !== old?.operation?.id)
     told.push({ type: 'volume.started', facts: factsOf(now.operation) });
   return told;
 }
