@@ -84,10 +84,13 @@ export class Gallery {
       configs: { settings: { file: 'settings.txt' } },
     };
     this.#write('compose.yaml', stringify(file));
+    // As on a laptop, only the command sees the project at its path. Otherwise the mounts would be folders of the host.
     return this.#lab.must(host, [
+      'unshare',
+      '--mount',
       'sh',
       '-c',
-      `cd ${this.#folder} && swarm stack deploy --build --resolve-image never shop 2>&1`,
+      `mount --bind ${this.#folder} /mnt && cd /mnt && swarm stack deploy --build --resolve-image never shop 2>&1`,
     ]);
   }
 

@@ -166,6 +166,7 @@ test("a copy reaches none of the original's data, visitors or schedules", () => 
     [spec.routes, spec.stack_backup, spec.labels['traefik.enable'], spec.task_template.ready?.port],
     [[], null, undefined, 3000],
   );
+  assert.match(plan.warnings.join(), /\/srv\/data belongs to a host, and is not in the set/);
   assert.deepEqual([job.spec.schedule, job.run_skipped], ['', true]);
   assert.deepEqual(plan.steps[0], { kind: 'network', name: 'try_isolated', action: 'create', detail: 'internal' });
 });

@@ -1,7 +1,7 @@
 /** Decides all that the restore of a set does. The user's plan and the leader's procedure both come from here. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { bytesSize } from '../../../lib/human.js';
-import { writtenFolders } from '../../../model/host-paths/binds.js';
+import { bindsOf, mayHaveData } from '../../../model/host-paths/binds.js';
 import { commandToSupply } from '../../../model/image/built.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { isReproducible } from '../../../model/project/mounts.js';
@@ -222,13 +222,14 @@ function serviceSteps(live: readonly Service[], services: readonly Service[]): R
 /** Says what the services need that the set lacks. */
 function gapsOf(manifest: SetManifest): string[] {
   const { services, images } = manifest;
-  const data = services.flatMap(({ spec }) => [
-    ...lackingVolumes(spec, manifest).map((name) => `the volume ${name}`),
-    ...writtenFolders(spec.task_template).map((path) => `the host's folder ${path}`),
-  ]);
+  const volumes = services.flatMap(({ spec }) => lackingVolumes(spec, manifest));
+  const paths = services.flatMap(({ spec }) => bindsOf(firstTaskOf(spec)).map(({ path }) => path)).filter(mayHaveData);
   const lost = unpulledImagesOf(services).filter((name) => !images.some((image) => image.name === name));
   return [
-    ...[...new Set(data)].map((what) => `${what} is not in the set. It stays as it is, or starts empty`),
+    ...[...new Set(volumes)].map((name) => `the volume ${name} is not in the set. It stays as it is, or starts empty`),
+    ...[...new Set(paths)].map(
+      (path) => `${path} belongs to a host, and is not in the set. On a new host, put it there first`,
+    ),
     ...lost.map((name) => `the image ${name} is not in the set. If no node has it, use "${commandToSupply(name)}"`),
   ];
 }
