@@ -4,7 +4,7 @@ import { commandPages } from './commands.js';
 import { DASHBOARD } from './dashboard.js';
 import { jsonSchema } from './json-schema.js';
 import { metricsPage } from './metrics.js';
-import { stackKeysPage } from './stack-keys.js';
+import { stackKeysPage, unsupportedKeysPage } from './stack-keys.js';
 
 /** Returns the text of each generated file of the docs, by its path. */
 export async function generatedDocs(): Promise<Map<string, string>> {
@@ -13,6 +13,7 @@ export async function generatedDocs(): Promise<Map<string, string>> {
     ['docs/reference/errors.md', errorsPage()],
     ['docs/reference/metrics.md', metricsPage()],
     ['docs/reference/stack-files.md', stackKeysPage(stackFileForm)],
+    ['docs/reference/unsupported-keys.md', unsupportedKeysPage(stackFileForm)],
     ['docs/reference/stack.schema.json', `${JSON.stringify(jsonSchema(stackFileForm), null, 2)}\n`],
     ...(await commandPages()),
   ]);

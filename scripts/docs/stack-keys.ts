@@ -4,8 +4,8 @@ import { code, link, page, paragraph, table } from './markdown.js';
 
 const INTRODUCTION = `# Keys of stack files
 
-Every key that a stack file can have, and those that are [ignored](#ignored-keys) or
-[refused](#refused-keys). [stack-file-syntax.md](stack-file-syntax.md) explains merging
+Every key that a stack file can have. Others are [ignored or refused](unsupported-keys.md).
+[stack-file-syntax.md](stack-file-syntax.md) explains merging
 and the differences from Docker. \`npm run docs\` makes this page from \`stackfiles/schema/\`.
 
 - In the name of a key, \`*\` stands for a name of your choice, and \`[]\` for an item of a list.
@@ -48,8 +48,6 @@ interface Section {
 
 export function stackKeysPage(file: RecordForm): string {
   const sections = sectionsOf(file);
-  const all = [...sections.values()].flatMap(({ keys }) => keys);
-  const reasons = (keys: Key[]): string[][] => keys.map(({ path, about }) => [code(path), sentence(about)]);
   return page(
     INTRODUCTION,
     ...[...sections.values()].flatMap(({ path, also, shared, keys }) => [
@@ -69,11 +67,20 @@ export function stackKeysPage(file: RecordForm): string {
           ]),
       ),
     ]),
+  );
+}
+
+export function unsupportedKeysPage(file: RecordForm): string {
+  const all = [...sectionsOf(file).values()].flatMap(({ keys }) => keys);
+  const reasons = (keys: Key[]): string[][] => keys.map(({ path, about }) => [code(path), sentence(about)]);
+  return page(
+    '# Unsupported keys of stack files',
+    '`npm run docs` makes this page from `stackfiles/schema/`.',
     '## Ignored keys',
     'These are accepted and have no effect. Most of them give a warning.',
     table(['key', 'why'], reasons(all.filter((key) => key.isIgnored))),
     '## Refused keys',
-    'A stack with one of these is not deployed. Nor is one with a key that this page does not list.',
+    'A stack with one of these is not deployed. Nor is one with an [unknown key](stack-files.md).',
     table(['key', 'why, or what to do instead'], reasons(all.filter(isRefused))),
   );
 }
