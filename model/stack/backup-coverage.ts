@@ -24,7 +24,9 @@ export interface StackData {
 export function dataOfStacks(specs: readonly ServiceSpec[], volumes: Iterable<Volume>): StackData[] {
   const records = groupBy(volumes, ({ name }) => name);
   const written = specs.flatMap((spec) =>
-    spec.task_template.container_spec.mounts.filter(mayHoldData).map((mount) => ({ spec, mount })),
+    spec.task_template.container_spec.mounts
+      .filter((mount) => mayHoldData(mount) || isNeededFromHost(spec, mount))
+      .map((mount) => ({ spec, mount })),
   );
   const methods = new Map([
     ...written.flatMap(({ spec, mount: { source } }) => (isCovered(spec, source) ? [[source, 'stop'] as const] : [])),
@@ -54,6 +56,10 @@ function mayHoldData({ type, source, read_only, volume_options }: Mount): boolea
   return type === 'volume' && volume_options?.driver_config?.options['type'] !== 'tmpfs';
 }
 
+/** Who backs up a whole stack expects it to start on a new host, which lacks its settings too. */
+const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount): boolean =>
+  stack_backup !== null && type === 'bind' && mayHaveData(source);
+
 /** Only its record tells that an external volume has a driver. */
 function obstacleOf(
   spec: ServiceSpec,
@@ -80,5 +86,8 @@ export function noBackupNotes(all: readonly StackData[], most?: number): string[
   const advice = bare.every(({ obstacle }) => obstacle)
     ? 'Only local volumes and project folders can be backed up'
     : `To back up local volumes and project folders, ${ADD_STACK_BACKUP}`;
-  return [`data without a backup: ${stacks.slice(0, STACKS_SHOWN).join('; ')}${more}. ${advice}`];
+  const folders = bare.some(({ obstacle }) => obstacle === 'host folder')
+    ? '. x-folder turns a path of the project into a volume'
+    : '';
+  return [`data without a backup: ${stacks.slice(0, STACKS_SHOWN).join('; ')}${more}. ${advice}${folders}`];
 }

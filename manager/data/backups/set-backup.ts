@@ -35,7 +35,7 @@ export const setBackupProcedure = (callNode: CallNode): Procedure => ({
 export const about = <Result>({ name }: Volume, work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {
     if (!(error instanceof SwarmError) || error.message.includes(`volume ${name}`)) throw error;
-    throw new SwarmError(error.code, `volume ${name}: ${error.message}`);
+    throw swarmError('STACK_OPERATION_FAILED', { why: `volume ${name}: ${error.message}` }, { cause: error });
   });
 
 class SetBackup {
