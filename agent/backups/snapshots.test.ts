@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupsIn, chainStarts, keepOptions, repositoriesIn, tagOptions, type Snapshot } from './snapshots.js';
+import {
+  backupsIn,
+  chainStarts,
+  isPinned,
+  keepOptions,
+  repositoriesIn,
+  tagOptions,
+  type Snapshot,
+} from './snapshots.js';
 
 const snapshot = (id: string, hostname: string, time: string, tags: Record<string, string | number>): Snapshot => ({
   ...{ id, hostname, time },
@@ -61,4 +69,14 @@ test('retention shortens the restorable time from its old end, and cuts no hole 
   );
   assert.deepEqual(chainStarts(backups, new Set(['a1', 'b1', 'b3', 'c1', 'd1'])), ['c1', 'd1']);
   assert.deepEqual(chainStarts(backups, new Set(['a1', 'b1', 'b2', 'b3', 'c1', 'd1'])), []);
+});
+
+test("a volume's part of a set stays until its own stack says that the set is gone", () => {
+  const part = { id: 'a', time: '', tags: ['kind=files', 'set.id=one', 'set.stack=shop'] };
+  assert.equal(isPinned(part, undefined), true);
+  assert.equal(isPinned(part, { stack: 'blog', ids: [] }), true);
+  assert.equal(isPinned(part, { stack: 'shop', ids: ['one'] }), true);
+  assert.equal(isPinned(part, { stack: 'shop', ids: ['two'] }), false);
+  assert.equal(isPinned({ ...part, tags: ['kind=files'] }, undefined), false);
+  assert.equal(isPinned({ ...part, tags: ['kind=set', 'set.id=one', 'set.stack=shop'] }, undefined), false);
 });

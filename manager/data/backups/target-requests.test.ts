@@ -77,3 +77,19 @@ test('targets: one that a service uses cannot be removed', async () => {
   await world.targets.remove('vault');
   assert.deepEqual(world.targets.list(), []);
 });
+
+test('a recovery key is long, differs from the password, keeps its predecessors, and is in no answer', async () => {
+  const world = await BackupWorld.open();
+  const give = (recovery_key: string, password = '') => {
+    const { spec, version } = world.targets.get('vault');
+    const changed = makeBackupTarget({ spec: { ...spec, credentials: { password } } }).spec;
+    return world.answer(
+      world.targets.update({ ref: 'vault', version: version.index, spec: changed, node: '', recovery_key }, NEVER),
+    );
+  };
+  const [first, second] = ['the first recovery key', 'the second recovery key'];
+  await assert.rejects(give('short'), /20 to 1024 characters/);
+  for (const key of [`${first}\r\n`, second, '']) assert.doesNotMatch(JSON.stringify(await give(key)), /recovery key/);
+  await assert.rejects(give('', first), /must differ/);
+  assert.deepEqual(world.cluster.view.backupTargets.byName('vault')!.recovery_keys, [second, first]);
+});

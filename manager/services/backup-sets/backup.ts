@@ -118,9 +118,8 @@ async function collectResults(run: StackRun): Promise<void> {
     suspect,
     bytes: volumes.reduce((sum, { bytes }) => sum + bytes, 0),
   };
-  const paused = Math.max(0, ...results.map((result) => result.paused));
   const warnings = [...doubts, ...message.split('. Warning: ').slice(1)];
-  await run.advance(() => ({ operation: { phase: 'storing', set, volumes, paused, suspect, warnings } }));
+  await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 
 async function store(run: StackRun): Promise<void> {

@@ -58,7 +58,8 @@ export function ending(moment: Moment, record: StackBackup, verdict: Verdict): S
   const { view, now } = moment;
   if (!record.operation) return [];
   const message = cut(verdict.message, limits.status_text_bytes_max);
-  const last = { ...withoutWork(record.operation), state: verdict.state, message, ended_at: rfc3339(now) };
+  const paused = longestPause(view, record.operation);
+  const last = { ...withoutWork(record.operation), paused, state: verdict.state, message, ended_at: rfc3339(now) };
   const history = [...record.history, last].slice(-limits.volume_history_max);
   const failure = last.kind === 'backup' && last.state === 'failed' ? message : record.status.failure;
   return [
@@ -66,6 +67,12 @@ export function ending(moment: Moment, record: StackBackup, verdict: Verdict): S
     ...cancelVolumes(moment, record.operation, message),
     ...testResult(view, last),
   ];
+}
+
+/** After a failure, it tells the schedule that another attempt would only stop the writers again. */
+function longestPause(view: StoreView, { id, kind, volumes }: StackOperation): number {
+  const results = kind === 'backup' ? volumes.flatMap((each) => view.volumes.get(each.id)?.history ?? []) : [];
+  return Math.max(0, ...results.filter((result) => result.id === id).map(({ paused }) => paused));
 }
 
 /** A test runs in the record of its copy, but its verdict is about the original. */

@@ -9,6 +9,7 @@ import { checkStackSize } from '../../../model/revision/stack-size.js';
 import { matches, parseConstraint } from '../../../model/service/constraint.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
+import { rehearsalOf } from '../../../model/stack/backup.js';
 import { lastingName, writesTo } from '../../../model/volume/names.js';
 import { firstTaskOf, namedVolumes, slotsOf } from '../../../model/volume/policy.js';
 import type { Service, ServiceSpec, SetManifest, StackOperation } from '../../../proto/types.js';
@@ -181,6 +182,13 @@ function checkServices({ view: stored, now }: Context, stack: string, services: 
 function checkVolume(view: StoreView, stack: string, { source, record }: VolumePlacement): void {
   resolveBackupTarget(view, source.backup.target);
   if (record.shared) throw impossible(stack, `the volume ${record.name} exists with a driver or options`);
+  if (
+    stack.endsWith(rehearsalOf('')) &&
+    source.id !== source.backup.volume_id &&
+    record.has_data &&
+    !record.backup_status.restored
+  )
+    throw impossible(stack, `a test removes the volume ${record.name}, but that has data which no test has put there`);
   // A backup gives way.
   if (record.operation?.kind !== 'backup') checkFree(record);
 }

@@ -163,3 +163,13 @@ test('a schedule makes sets and rehearses them. A failed test is a problem until
     [2, 2, 0, 2],
   );
 });
+
+test('a pause that is too short ends in time, and is not repeated before the next turn', async () => {
+  const world = await SetWorld.open({ schedule: '@daily', max_pause: 5e9 });
+  world.nodes.before = (_, request) => ('onCue' in request ? MINUTE : undefined);
+  while (!world.record().operation && world.record().history.length === 0) await world.cluster.clock.advance(MINUTE);
+  assert.match(await world.result(), /^failed: .*too short/);
+  await world.cluster.settle(10 * MINUTE);
+  assert.deepEqual([world.record().operation, world.record().history.length], [null, 1]);
+  assert.deepEqual(world.serving(), both('app:1 first'));
+});
