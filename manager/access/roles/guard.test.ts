@@ -19,7 +19,8 @@ import { callAs, labelsOf, PASSWORD, serviceOf, twoStacks, whole } from '../../t
 const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisionNeeds listServiceRevisions
   listStackRevisions listTasks getTask explainTask listSecrets getSecret listConfigs getConfig listNetworks getNetwork
   listAlertChannels getAlertChannel getHealth listSilences listBackups listVolumes getVolume measureVolumes watch
-  serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes`.split(/\s+/);
+  serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes
+  listStackBackups listBackupSets`.split(/\s+/);
 const FOR_DEPLOY = `createService updateService removeService promote setStopped deployStack preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
   findListeners setMaintenance prepareRun followRun endRun findImageVolumes
@@ -37,9 +38,11 @@ test('roles: every call, with every role', async () => {
     const call = { ...callAs(role), signal: AbortSignal.abort() };
     for (const method of METHODS) {
       // Most empty requests fail, but only after the check of the role.
-      const error = await ask(call, method, method === 'listBackups' ? { ref: 'data' } : {}).catch(
-        (thrown: unknown) => thrown,
-      );
+      const error = await ask(
+        call,
+        method,
+        method.startsWith('listBackup') ? { ref: 'data', stack: 'shop' } : {},
+      ).catch((thrown: unknown) => thrown);
       assert.equal(hasCode(error, 'ACCESS_REFUSED'), !allowed[role].includes(method), `${method} as ${role}`);
     }
   }

@@ -2,7 +2,6 @@
 import { parseTime } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { bytesSize } from '../../../lib/human.js';
-import { shellQuote } from '../../../lib/shell-quote.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { BackupSet } from '../../../proto/types.js';
@@ -61,6 +60,6 @@ function none({ stack, target, cluster_id, set, at }: Wish, hasOthers: boolean):
     cluster_id && `from the cluster ${cluster_id}`,
     at && `from before ${toSecond(at)}`,
   ];
-  const suggestion = `. "swarm stack backups${hasOthers ? ` ${shellQuote(stack)}` : ''}" shows what it has`;
+  const suggestion = '. "swarm stack backups" shows what it has';
   return swarmError('BACKUP_NONE', { target, what: what.filter(Boolean).join(' ') }, { suggestion });
 }
