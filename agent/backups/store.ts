@@ -1,8 +1,9 @@
 /** Stores a snapshot, which does not count before the leader has confirmed it. */
-import { finished } from 'node:stream/promises';
 import type { MountSettings } from 'dockerode';
 import { must } from '../../lib/assert.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import { inTime, unlessAborted } from '../../lib/within.js';
 import type { BackupSource } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import { isSameCopy } from '../../model/volume/marks.js';
@@ -59,7 +60,7 @@ async function store(deps: BackupDeps, request: Request, context: CallContext): 
       if (before) await runHook(deps, 'before', before, signal);
       if (onCue) {
         await context.download(CUE);
-        await finished(context.upload.resume(), { signal }).catch(() => signal.throwIfAborted());
+        await awaitCue(deps, context);
         await checkVolume(deps, source);
       }
       const summary = await backUp(restic, request, context);
@@ -80,6 +81,14 @@ async function store(deps: BackupDeps, request: Request, context: CallContext): 
 
 const CUE = Buffer.of(1);
 const SHARED = { exclusive: false };
+
+/** A leader that loses its power closes no connection. So only its heartbeats show that the cue may still come. */
+async function awaitCue({ clock }: BackupDeps, { upload, signal }: CallContext): Promise<void> {
+  const heartbeats = upload.iterator({ destroyOnReturn: false });
+  const late = (): Error => swarmError('CANCELLED', { why: 'the manager has gone' });
+  const limit = { ms: limits.node_call_silence_ms, late, signal };
+  while (!(await inTime(clock, limit, (signal) => unlessAborted(heartbeats.next(), signal))).done);
+}
 
 async function backUp(
   restic: Restic,

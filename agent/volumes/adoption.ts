@@ -12,7 +12,7 @@ import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { flush, isPlain, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { opened } from '../../engine/archives/volume-root.js';
-import { isOfTask } from '../../engine/own-containers.js';
+import { isOfTask, ownKindOf } from '../../engine/own-containers.js';
 import { rfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { inUse, PLACE, type VolumeEngine } from './engine.js';
@@ -135,6 +135,9 @@ export async function replaceable(engine: VolumeEngine, name: string): Promise<E
   const volume = await engine.named(name);
   if (!volume) return undefined;
   if (!isPlain(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
+  // A volume has one operation at a time. So such a backup was cancelled, or its leader is lost.
+  const readers = (await engine.containers({ volume: name })).filter((user) => ownKindOf(user) === 'restic');
+  await Promise.allSettled(readers.map(({ Id: id }) => engine.removePlaceholder(id)));
   await refuseUsed(engine, name);
   return volume;
 }

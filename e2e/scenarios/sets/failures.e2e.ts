@@ -121,6 +121,10 @@ test('backup sets: after a failure, the writers run again and the previous set s
     await until('the new set has replaced the first', async () => !(await sets()).includes(first[0]!), {
       everyMs: 2000,
     });
+    await until(
+      "the lost leader's calls have ended",
+      async () => !(await lab.must('h4', ['docker', 'ps'])).includes('restic'),
+    );
     await inWriters('rm /data/text');
     await lab.swarm(manager, ['stack', 'restore', '--replace', 'app']);
     assert.deepEqual(await inWriters('cat /data/text'), ['third\n', 'third\n']);

@@ -92,7 +92,7 @@ class SetBackup {
     const databases = backups.filter(({ plan }) => driverOf(plan.policy).archiver);
     const held = stopping.map((backup) => backup.run.volume);
     const passes = await Promise.all(
-      stopping.map((backup) => cued((cues) => about(backup.run.volume, backup.secondPass(signal, cues)))),
+      stopping.map((backup) => cued(run.clock, (cues) => about(backup.run.volume, backup.secondPass(signal, cues)))),
     );
     for (const volume of held) checkStoppable(run.view, volume);
     run.report({ step: 'storing what has changed, while the writers are stopped' });

@@ -128,7 +128,7 @@ export interface BackupCalls {
       set?: SetTags;
       /**
        * Keeps the start and the removal of restic's container out of a pause. The node sends one byte when that runs,
-       * waits for the end of the upload, reads the volume, and sends another byte.
+       * waits for the end of the upload, reads the volume, and sends another byte. The upload has only heartbeats.
        */
       onCue?: boolean;
       before?: ContainerCommand;
