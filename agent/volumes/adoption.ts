@@ -137,7 +137,7 @@ export async function replaceable(engine: VolumeEngine, name: string): Promise<E
   if (!isPlain(volume)) throw swarmError('VOLUME_ELSEWHERE', { name, driver: volume.Driver });
   // A volume has one operation at a time. So such a backup was cancelled, or its leader is lost.
   const readers = (await engine.containers({ volume: name })).filter((user) => ownKindOf(user) === 'restic');
-  await Promise.allSettled(readers.map(({ Id: id }) => engine.removePlaceholder(id)));
+  await Promise.allSettled(readers.map(({ Id: id }) => engine.kill(id)));
   await refuseUsed(engine, name);
   return volume;
 }
