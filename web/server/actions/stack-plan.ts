@@ -12,7 +12,7 @@ export const TASKS_NAMED_MAX = 6;
 /** Asks the scheduler for its forecast. Throws the error with which the managers would refuse the plan. */
 export async function stackPlanOf(access: RuleAccess, planned: Planned, command: string): Promise<Plan> {
   const { plan, history } = planned;
-  const { services, warnings } = await outlookOf(access, planned);
+  const { services, warnings, notes = [] } = await outlookOf(access, planned);
   const changes = plan.operations.flatMap((operation): Change[] => {
     const { action: verb, kind, name, differences } = operation;
     if (verb === 'unchanged') return [];
@@ -21,14 +21,12 @@ export async function stackPlanOf(access: RuleAccess, planned: Planned, command:
     return [{ verb, kind, name, why, differences, effects }];
   });
   const same = plan.operations.filter(({ kind, action }) => kind === 'service' && action === 'unchanged').length;
+  const others = same === 1 ? '1 other service stays as it is' : `${same} other services stay as they are`;
   const steps = plan.operations.map(({ action, kind, name, changes: fields }) => [action, kind, name, fields]);
   return {
     command,
     changes,
-    notes:
-      same === 0 || changes.length === 0
-        ? []
-        : [same === 1 ? '1 other service stays as it is' : `${same} other services stay as they are`],
+    notes: changes.length === 0 ? [] : [...(same > 0 ? [others] : []), ...notes],
     warnings: [...warnings],
     isNothing: changes.length === 0,
     basis: basisOf([plan.stack, plan.restores, lastRequested(history.revisions)?.request_id, steps]),
