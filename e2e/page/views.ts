@@ -26,6 +26,7 @@ export function viewsOf({ service, stack, node, network, volume }: Partial<Subje
     network: network && `/networks/${network}`,
     volumes: '/volumes',
     volume: volume && `/volumes/${volume}`,
+    'backup-sets': '/backup-sets',
     deploy: '/deploy',
     alerts: '/alerts',
     access: '/access',

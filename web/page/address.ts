@@ -34,6 +34,7 @@ export const to = {
   map: (params: { service?: string; stack?: string; task?: string } = {}) => at('/map', params),
   /** `q`: the words of the filter. */
   routes: (params: { q?: string } = {}) => at('/routes', params),
+  backupSets: (params: { q?: string } = {}) => at('/backup-sets', params),
   deploy: (params: { stack?: string } = {}) => at('/deploy', params),
   /** `subject`: the name of a service, stack or node. */
   timeline: (params: { subject?: string | undefined } & Range = {}) => at('/timeline', params),

@@ -19,6 +19,21 @@ export type Action =
   | { kind: 'move-volume'; volume: string; node: string }
   /** The last good backup of a volume whose data is lost. */
   | { kind: 'restore-volume'; volume: string; node: string }
+  /** `accept`: the set counts, however much the data has shrunk. */
+  | { kind: 'back-up-stack'; stack: string; accept: boolean }
+  | {
+      kind: 'restore-stack';
+      stack: string;
+      set: { id: string; cluster: string; target: string };
+      mode: 'in-place' | 'copy' | 'test';
+      /** Counts only for a copy. */
+      copyName: string;
+      /** Counts only for a copy or a test. */
+      allowEgress: boolean;
+      dropConstraints: boolean;
+    }
+  /** `operation`: its id, so that a later one is not cancelled in its place. */
+  | { kind: 'cancel-stack-operation'; stack: string; operation: string }
   /** `target` as in `swarm alert silence`; "": the cluster. `duration`: "2h". */
   | { kind: 'silence'; target: string; duration: string; comment: string }
   | { kind: 'end-silence'; target: string }

@@ -2,6 +2,7 @@
 import type { AccessCalls } from './access.js';
 import type { ActionCalls } from './actions.js';
 import type { AlertCalls } from './alerts.js';
+import type { BackupSetCalls } from './backup-sets.js';
 import type { DeployCalls } from './deploy.js';
 import type { LogCalls } from './logs.js';
 import type { NetworkCalls } from './networks.js';
@@ -20,6 +21,7 @@ export type Calls =
   & AccessCalls
   & ActionCalls
   & AlertCalls
+  & BackupSetCalls
   & DeployCalls
   & LogCalls
   & NetworkCalls

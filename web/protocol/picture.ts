@@ -33,6 +33,8 @@ export interface ServiceSummary {
   hosts: string[];
   /** The share of the requests to its routes that canaries get now. Null: there are none, or they count like other tasks. */
   canaryPercent: number | null;
+  /** Its stack file has a top-level `x-backup`. */
+  hasStackBackup: boolean;
 }
 
 /** Tasks that have ended are left out, unless they are the last word of their slot. */

@@ -2,12 +2,15 @@
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { Action } from './actions.js';
 
+/** The others, such as a restore, need an admin even on the user's own stack. */
+const OWN_STACK_ACTIONS: readonly Action['kind'][] = ['roll-back-stack', 'promote-stack'];
+
 export function mayAct(
   { role, stacks }: Pick<Holder, 'role' | 'stacks'>,
   action: Action,
   stackOf: (service: string) => string,
 ): boolean {
   if (role !== 'deploy') return role === 'admin';
-  if ('stack' in action) return stacks.includes(action.stack);
+  if ('stack' in action) return OWN_STACK_ACTIONS.includes(action.kind) && stacks.includes(action.stack);
   return 'service' in action && stacks.includes(stackOf(action.service));
 }

@@ -19,6 +19,10 @@ export type PageMethod =
   | 'explainTask'
   | 'listServiceRevisions'
   | 'listBackups'
+  | 'listBackupSets'
+  | 'listStackBackups'
+  | `${'backup' | 'restore'}Stack`
+  | 'cancelStackOperation'
   | 'listRoutes'
   | 'listGrants'
   | 'revokeGrants'

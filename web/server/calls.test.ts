@@ -34,6 +34,8 @@ const ROLES: Readonly<Record<string, Role>> = {
   'service.details': 'view',
   'service.revisions': 'view',
   'service.tasks': 'view',
+  'sets.status': 'view',
+  'sets.stored': 'view',
   'stack.changes': 'view',
   'stack.diff': 'view',
   'stack.progress': 'view',

@@ -2,6 +2,7 @@
 import type { Calls } from '../protocol/calls.js';
 import { actionRows } from './actions/rows.js';
 import { alertRows } from './alerts.js';
+import { backupSetRows } from './backup-sets.js';
 import { deployRows } from './deploy/rows.js';
 import { logRows } from './logs/rows.js';
 import { networkRows } from './networks.js';
@@ -20,6 +21,7 @@ import { volumeRows } from './volumes.js';
 export const rows: Rows<Calls> = {
   ...actionRows,
   ...alertRows,
+  ...backupSetRows,
   ...deployRows,
   ...logRows,
   ...networkRows,

@@ -19,3 +19,6 @@ export const lasting = (context: Context): Context => ({
   ...context,
   call: { ...context.call, signal: new AbortController().signal },
 });
+
+/** For a view whose answers only a manager can redact: errors of backups may quote the address of their target. */
+export const asUser = ({ call, user }: Context): Call => ({ ...call, caller: { kind: 'user', holder: user } });

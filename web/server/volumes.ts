@@ -17,12 +17,12 @@ import { retentionText } from '../../model/volume/policy.js';
 import { volumeRef } from '../../model/volume/refs.js';
 import type { Task, Volume, VolumeOperation } from '../../proto/types.js';
 import type { Operation, Place, VolumeCalls, VolumeDetail, VolumeSummary } from '../protocol/volumes.js';
-import type { Context } from './context.js';
+import { asUser, type Context } from './context.js';
 import type { State } from './mirror.js';
 import { live, name, nothing, query, type Rows } from './row.js';
 
 /** The mirror has no volumes, so it does not tell when an operation has made progress. */
-const PACE = { least: 500, most: 1_000 };
+export const OPERATION_PACE = { least: 500, most: 1_000 };
 
 export const volumeRows: Rows<VolumeCalls> = {
   volumes: live(
@@ -34,9 +34,10 @@ export const volumeRows: Rows<VolumeCalls> = {
     },
     { least: 1_000, most: 2_000 },
   ),
-  volume: live('view', v.object({ name }), (asked, context) => detailOf(asked.name, context), PACE),
-  'volume.backups': query('view', v.object({ id: name }), async (volume, { cluster, call }) => {
-    const { repositories } = await cluster.listBackups({ ref: exactRef(volume), target: '', cluster_id: '' }, call);
+  volume: live('view', v.object({ name }), (asked, context) => detailOf(asked.name, context), OPERATION_PACE),
+  'volume.backups': query('view', v.object({ id: name }), async (volume, context) => {
+    const request = { ref: exactRef(volume), target: '', cluster_id: '' };
+    const { repositories } = await context.cluster.listBackups(request, asUser(context));
     return {
       backups: repositories
         .flatMap(({ backups }) =>
@@ -89,7 +90,7 @@ function placeOf(nodeId: string, state: State): Place {
 }
 
 function operationOf(operation: VolumeOperation): Operation {
-  const { id, kind, state, automatic, requested_at, progress } = operation;
+  const { id, kind, state, automatic, requested_at } = operation;
   return {
     id,
     kind,
@@ -97,16 +98,21 @@ function operationOf(operation: VolumeOperation): Operation {
     automatic,
     requestedAt: requested_at,
     text: state === 'running' ? operationDoing(operation) : operationResult(operation),
-    share: progress && progress.total_bytes > 0 ? progress.bytes / progress.total_bytes : null,
+    share: shareOf(operation),
   };
 }
+
+export const shareOf = ({ progress }: Pick<VolumeOperation, 'progress'>): Operation['share'] =>
+  progress && progress.total_bytes > 0 ? progress.bytes / progress.total_bytes : null;
 
 /** The page shows seconds, and `--at` must take the first one. */
 const shownSpan = ({ from, until }: Span): Span => ({ from: nextSecond(from), until });
 
-const timeOf = (time: number): string => (Number.isFinite(time) ? rfc3339(time) : '');
+export const timeOf = (time: number): string => (Number.isFinite(time) ? rfc3339(time) : '');
 
-async function detailOf(ref: string, { cluster, call, clock, mirror }: Context): Promise<VolumeDetail> {
+async function detailOf(ref: string, context: Context): Promise<VolumeDetail> {
+  const { cluster, clock, mirror } = context;
+  const call = asUser(context);
   const [{ volumes }, swarm] = await Promise.all([cluster.listVolumes({}, call), cluster.getCluster({}, call)]);
   // An id comes first: as a name, it may stand for another record.
   const volume = volumes.find(({ id }) => id === ref) ?? (await cluster.getVolume({ ref }, call));

@@ -31,6 +31,20 @@ const Text = ({ onText, ...attributes }: TextProps) => (
   />
 );
 
+interface CheckProps {
+  checked: boolean;
+  autofocus?: boolean;
+  onCheck: (checked: boolean) => void;
+  children: string;
+}
+
+const Check = ({ onCheck, children, ...attributes }: CheckProps) => (
+  <label class="action-check">
+    <input type="checkbox" {...attributes} onChange={({ currentTarget }) => onCheck(currentTarget.checked)} />
+    {children}
+  </label>
+);
+
 export function ScaleFields({ action, onChange }: FieldsProps<ActionOf<'scale'>>) {
   const id = useId();
   const [text, setText] = useState(String(action.replicas));
@@ -86,15 +100,13 @@ export const ImageFields = ({ action, onChange }: FieldsProps<ActionOf<'set-imag
 
 export const AvailabilityFields = ({ action, onChange }: FieldsProps<ActionOf<'set-availability'>>) =>
   action.availability === 'drain' ? (
-    <label class="action-check">
-      <input
-        type="checkbox"
-        autofocus
-        checked={action.moveVolumes ?? false}
-        onChange={({ currentTarget }) => onChange({ ...action, moveVolumes: currentTarget.checked })}
-      />
+    <Check
+      autofocus
+      checked={action.moveVolumes ?? false}
+      onCheck={(moveVolumes) => onChange({ ...action, moveVolumes })}
+    >
       Move the local volumes of its tasks along
-    </label>
+    </Check>
   ) : null;
 
 export function DestinationFields<A extends ActionOf<'move-volume' | 'restore-volume'>>({
@@ -124,6 +136,46 @@ export function DestinationFields<A extends ActionOf<'move-volume' | 'restore-vo
     </Field>
   );
 }
+
+const RESTORE_MODES = {
+  'in-place': {
+    title: 'In place',
+    hint: 'A running stack stops only when all data is staged. Its present data is kept.',
+  },
+  copy: { title: 'As a copy', hint: 'The copy has no routes, published ports, schedules or backups.' },
+  test: { title: 'As a test', hint: 'A copy is restored, must become healthy, and is removed again.' },
+};
+
+export const RestoreFields = ({ action, onChange }: FieldsProps<ActionOf<'restore-stack'>>) => (
+  <>
+    <Field label="Restore" hint={RESTORE_MODES[action.mode].hint}>
+      <select
+        autofocus
+        value={action.mode}
+        onChange={({ currentTarget }) => onChange({ ...action, mode: currentTarget.value as typeof action.mode })}
+      >
+        {Object.entries(RESTORE_MODES).map(([mode, { title }]) => (
+          <option key={mode} value={mode}>
+            {title}
+          </option>
+        ))}
+      </select>
+    </Field>
+    {action.mode === 'copy' && (
+      <Field label="Name of the copy">
+        <Text value={action.copyName} onText={(copyName) => onChange({ ...action, copyName })} />
+      </Field>
+    )}
+    {action.mode !== 'in-place' && (
+      <Check checked={action.allowEgress} onCheck={(allowEgress) => onChange({ ...action, allowEgress })}>
+        Allow egress: the copy may open connections to the outside
+      </Check>
+    )}
+    <Check checked={action.dropConstraints} onCheck={(dropConstraints) => onChange({ ...action, dropConstraints })}>
+      Drop the placement constraints that no node meets
+    </Check>
+  </>
+);
 
 const SPANS = ['30m', '2h', '8h', '24h'].map((span) => [span, span] as const);
 

@@ -35,8 +35,8 @@ export interface Flow<Asked = Action, Result = Outcome> {
 }
 
 export const TYPING_PAUSE: Millis = 250;
-/** The plan for an image asks its registry, which may count the requests. */
-const IMAGE_PAUSE: Millis = 700;
+/** The plan for an image asks its registry, which may count the requests. That for a backup set starts restic. */
+const COSTLY_PAUSE: Millis = 700;
 export const GLANCE: Millis = 200;
 
 /** The last one is the page's own, for a connection that is lost. */
@@ -81,7 +81,8 @@ export class ActionFlow<Asked extends object = Action, Result = Outcome> {
     this.#stop();
     if (refusal !== undefined) return this.#set({ phase: 'blocked', plan: undefined, refusal });
     this.#set({ phase: 'planning' });
-    this.#cancelTimer = this.#clock.after('image' in action ? IMAGE_PAUSE : TYPING_PAUSE, () => this.#plan());
+    const pause = 'image' in action || 'set' in action ? COSTLY_PAUSE : TYPING_PAUSE;
+    this.#cancelTimer = this.#clock.after(pause, () => this.#plan());
   }
 
   submit(): void {

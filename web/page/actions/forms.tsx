@@ -8,6 +8,7 @@ import {
   ChannelFields,
   ImageFields,
   DestinationFields,
+  RestoreFields,
   ScaleFields,
   SilenceFields,
   type FieldsProps,
@@ -27,6 +28,8 @@ interface Form<Asked> {
 const service = (action: { service: string }): string => to.service(action.service);
 const stack = (action: { stack: string }): string => to.stack(action.stack);
 const alerts = (): string => '/alerts';
+/** A stack has no view of its own until its services are restored. */
+const backupSets = (): string => to.backupSets();
 /** It may be given by its id. */
 const nodeName = (ref: string): string => nodes.get(ref)?.name ?? ref;
 const subject = (target: string): string => (target === '' ? 'the whole cluster' : target.replace('/', ' '));
@@ -81,6 +84,24 @@ const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
     button: ({ node }) => (node === '' ? 'Restore the backup' : `Restore on ${nodeName(node)}`),
     watch: ({ volume }) => to.volume(volume),
     Fields: DestinationFields,
+  },
+  'back-up-stack': {
+    title: (action) => `Back up stack ${action.stack}`,
+    button: ({ accept }) => (accept ? 'Accept and back up' : 'Back up'),
+    watch: stack,
+  },
+  'restore-stack': {
+    title: (action) => `Restore stack ${action.stack}`,
+    button: ({ mode }) =>
+      ({ 'in-place': 'Restore in place', copy: 'Restore the copy', test: 'Test the restore' })[mode],
+    watch: backupSets,
+    Fields: RestoreFields,
+    refusal: ({ mode, copyName }) => (mode === 'copy' && copyName.trim() === '' ? 'The copy needs a name' : undefined),
+  },
+  'cancel-stack-operation': {
+    title: (action) => `Stop the operation on stack ${action.stack}`,
+    button: () => 'Stop the operation',
+    watch: backupSets,
   },
   silence: {
     title: () => 'Silence alerts',

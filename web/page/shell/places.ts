@@ -1,6 +1,7 @@
 /** The views, with their addresses and their entries in the navigation. */
 import {
   Activity,
+  Archive,
   Bell,
   Boxes,
   Globe,
@@ -107,6 +108,13 @@ export const PLACES: readonly Place[] = [
     group: 'objects',
     view: lazy(async () => (await import('../volumes/volumes.js')).VolumesView),
     detail: lazy(async () => (await import('../volumes/volume.js')).VolumeView),
+  },
+  {
+    path: '/backup-sets',
+    title: 'Backup sets',
+    icon: Archive,
+    group: 'objects',
+    view: lazy(async () => (await import('../backup-sets/backup-sets.js')).BackupSetsView),
   },
   {
     path: '/deploy',

@@ -4,6 +4,8 @@ import { BadgeCheck, Layers, ScrollText, Undo2, Upload } from 'lucide-preact';
 import type { ServiceSummary } from '../../protocol/picture.js';
 import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
+import { StackBackups } from '../backup-sets/of-stack.js';
+import { SetsUnderWay } from '../backup-sets/operations.js';
 import { UsageCard } from '../charts/usage.js';
 import { useAnswer } from '../link/calls.js';
 import { isLoaded, services } from '../link/cluster.js';
@@ -29,6 +31,10 @@ export function StackView({ name }: { name: string }) {
   const members = services.all().filter(({ stack }) => stack === name);
   const { revisions = [] } = history.data ?? {};
   const [last] = revisions;
+  // A restore removes all services before it creates them again.
+  const hasBackups =
+    members.length > 0 ? members.some((one) => one.hasStackBackup) : isLoaded.value && last !== undefined;
+  const backups = useAnswer('sets.status', hasBackups ? { stack: name } : null);
   if (members.length === 0 && !last) {
     const isKnown = isLoaded.value && (history.data ?? history.failure) !== undefined;
     return (
@@ -56,6 +62,7 @@ export function StackView({ name }: { name: string }) {
       actions={<Actions name={name} members={members} hasPast={revisions.length > 1} />}
     >
       <Troubles troubles={troublesOfStack(name, members)} />
+      <SetsUnderWay operations={backups.data?.underWay ?? []} />
       {last?.isUnderWay ? (
         <Card>
           <DeployProgress stack={name} revision={last.number} />
@@ -65,6 +72,7 @@ export function StackView({ name }: { name: string }) {
       )}
       <Tiers stack={name} />
       <UsageCard kind="stack" name={name} />
+      {hasBackups && <StackBackups key={name} stack={name} status={backups} />}
       <div class="columns">
         <Revisions stack={name} history={history} />
         <RecentCard title="What happened" subject={name} most={8} />
@@ -106,5 +114,6 @@ const Missing = ({ name }: { name: string }) => (
   <Empty icon={Layers} title="There is no such stack">
     <p>It was removed, or has not been deployed yet.</p>
     {hasRole('deploy') && <LinkButton href={to.deploy({ stack: name })}>Deploy it</LinkButton>}
+    <LinkButton href={to.backupSets({ q: name })}>Find its backup sets</LinkButton>
   </Empty>
 );

@@ -65,6 +65,7 @@ export function StacksView() {
             <p>A stack is a group of services, with their networks, volumes and secrets, from a Compose file.</p>
             <DeployButton />
             <Command text="swarm stack deploy -c compose.yml NAME" />
+            {hasRole('admin') && <LinkButton href={to.backupSets()}>Restore from a backup set</LinkButton>}
           </Empty>
         ) : rows.length === 0 ? (
           <Empty title="No stack matches the filter" />

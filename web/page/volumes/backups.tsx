@@ -10,6 +10,7 @@ import { Notice, Status } from '../ui/status.js';
 import { Table, type Column } from '../ui/table.js';
 import { Ago, Command, Moment, Sentence } from '../ui/text.js';
 import { bytesText } from '../ui/words.js';
+import { Tested } from './operations.js';
 
 const METHODS = {
   unset: '',
@@ -80,20 +81,6 @@ const Lag = ({ stored, received }: { stored: string; received: string }) => (
     )}
   </>
 );
-
-function Tested({ testedAt, hasFailedTest }: VolumeDetail) {
-  if (!hasFailedTest) return testedAt ? <Ago time={testedAt} /> : <>Never</>;
-  return (
-    <span class="row">
-      <Status tone="warn" word="Failed" />
-      {testedAt && (
-        <span class="soft">
-          The last good test was <Ago time={testedAt} />
-        </span>
-      )}
-    </span>
-  );
-}
 
 const COLUMNS: Column<Backup>[] = [
   {

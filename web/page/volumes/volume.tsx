@@ -1,19 +1,18 @@
 /** One volume: where its data is, who uses it, and how it is protected. */
 import { ArchiveRestore, ArrowRightLeft } from 'lucide-preact';
-import type { Operation, VolumeDetail } from '../../protocol/volumes.js';
+import type { VolumeDetail } from '../../protocol/volumes.js';
 import { ActionButton } from '../actions/act.js';
 import { to } from '../address.js';
 import { useAnswer } from '../link/calls.js';
 import { Card, Facts, View } from '../ui/layout.js';
 import { Answered } from '../ui/states.js';
-import { Meter, Notice, Status, Tag } from '../ui/status.js';
-import type { Standing } from '../ui/tone.js';
-import { Table, type Column } from '../ui/table.js';
+import { Status, Tag } from '../ui/status.js';
 import { Ago, Sentence } from '../ui/text.js';
 import { TroublesOf } from '../ui/troubles.js';
 import { Backups } from './backups.js';
 import { offerFor } from './offer.js';
-import { NodeOf, OPERATIONS, ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
+import { History, UnderWay } from './operations.js';
+import { NodeOf, ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
 
 export function VolumeView({ name }: { name: string }) {
   const answer = useAnswer('volume', { name });
@@ -29,7 +28,7 @@ export function VolumeView({ name }: { name: string }) {
         {(volume) => (
           <>
             <TroublesOf kind="volume" name={volume.id} />
-            {volume.operation && <UnderWay {...volume.operation} />}
+            {volume.operation && <UnderWay operation={volume.operation} />}
             <div class="columns">
               <div class="column">
                 <Data volume={volume} />
@@ -37,17 +36,7 @@ export function VolumeView({ name }: { name: string }) {
               </div>
               <Backups key={volume.id} volume={volume} />
             </div>
-            {volume.history.length > 0 && (
-              <Card title="Last operations" isFlush>
-                <Table
-                  label="Last operations"
-                  columns={HISTORY}
-                  rows={volume.history}
-                  keyOf={({ id }) => id}
-                  noteOf={outcomeOf}
-                />
-              </Card>
-            )}
+            <History operations={volume.history} />
           </>
         )}
       </Answered>
@@ -64,21 +53,6 @@ function Offer({ volume }: { volume: VolumeDetail }) {
   const kind = offerFor(volume);
   return kind ? <ActionButton {...OFFERS[kind]} action={{ kind, volume: volume.ref, node: '' }} /> : null;
 }
-
-const UnderWay = ({ kind, text, share, requestedAt }: Operation) => (
-  <Notice tone="busy">
-    <div class="column tight">
-      <div class="row">
-        <strong>{OPERATIONS[kind].doing}</strong>
-        <span>{text}</span>
-        <span class="push soft small">
-          begun <Ago time={requestedAt} />
-        </span>
-      </div>
-      <Meter label={text} share={share ?? 0} tone="busy" />
-    </div>
-  </Notice>
-);
 
 const ON_LOSS: Record<VolumeDetail['onLoss'], string> = {
   wait: 'Its tasks wait for the node.',
@@ -140,32 +114,3 @@ const Copies = ({ copies }: Pick<VolumeDetail, 'copies'>) => (
     </ul>
   </Card>
 );
-
-const RESULTS: Record<Operation['state'], Standing> = {
-  running: { tone: 'busy', word: 'Under way' },
-  succeeded: { tone: 'good', word: 'Succeeded' },
-  suspect: { tone: 'warn', word: 'Suspect' },
-  failed: { tone: 'warn', word: 'Failed' },
-  cancelled: { tone: 'idle', word: 'Cancelled' },
-};
-
-const outcomeOf = ({ text }: Operation) =>
-  text && (
-    <span class="soft">
-      <Sentence text={text} />
-    </span>
-  );
-
-const HISTORY: Column<Operation>[] = [
-  {
-    header: 'Operation',
-    cell: ({ kind, automatic }) => (
-      <div class="row">
-        <span class="name">{OPERATIONS[kind].noun}</span>
-        {automatic && <Tag>automatic</Tag>}
-      </div>
-    ),
-  },
-  { header: 'Result', cell: ({ state }) => <Status {...RESULTS[state]} /> },
-  { header: 'Begun', class: 'number soft', cell: ({ requestedAt }) => <Ago time={requestedAt} /> },
-];

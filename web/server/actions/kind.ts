@@ -28,6 +28,9 @@ export const revision = v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.mi
 export const swarm = (...words: readonly (string | number)[]): string =>
   ['swarm', ...words.map((word) => shellQuote(String(word)))].join(' ');
 
+/** Returns "2026-01-02 15:04:05 UTC". */
+export const utcText = (time: string): string => `${time.slice(0, 19).replace('T', ' ')} UTC`;
+
 export function change(verb: Change['verb'], kind: string, name: string, more: Partial<Change> = {}): Change {
   return { verb, kind, name, why: '', differences: [], effects: [], ...more };
 }

@@ -5,6 +5,7 @@ import { mayAct } from '../../protocol/roles.js';
 import type { Action, ActionCalls, Outcome } from '../../protocol/actions.js';
 import { lasting, type Context } from '../context.js';
 import { query, type Rows, type Shape } from '../row.js';
+import { backupSetKinds } from './backup-sets.js';
 import { checkBasis } from './basis.js';
 import { channelKinds } from './channels.js';
 import type { Kind, Kinds, Prepared } from './kind.js';
@@ -23,6 +24,7 @@ const KINDS: Kinds<Action['kind']> = {
   ...promotionKinds,
   ...nodeKinds,
   ...volumeKinds,
+  ...backupSetKinds,
   ...silenceKinds,
   ...channelKinds,
   ...signInKinds,

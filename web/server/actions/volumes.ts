@@ -6,7 +6,7 @@ import { exactRef } from '../../../model/volume/names.js';
 import { restorableOf } from '../../../model/volume/restorable.js';
 import { tasksText, type Effect } from '../../../stackfiles/plan/effects.js';
 import { name } from '../row.js';
-import { change, needless, planOf, swarm, typed, type Kinds } from './kind.js';
+import { change, needless, planOf, swarm, typed, utcText, type Kinds } from './kind.js';
 
 export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
   'move-volume': {
@@ -54,7 +54,7 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
         throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why: 'it has no backup' });
       const snapshot = status.suspect ? status.last_snapshot : '';
       const flags = [...(node ? ['--node', node] : []), ...(snapshot ? ['--snapshot', snapshot] : [])];
-      const time = `${(restorableOf(status)?.until ?? status.last_good_at).slice(0, 19).replace('T', ' ')} UTC`;
+      const time = utcText(restorableOf(status)?.until ?? status.last_good_at);
       const effects: Effect[] = [
         { kind: 'move', text: `restores the data of ${time} on ${node || 'a node that fits'}` },
       ];

@@ -50,6 +50,7 @@ export function serviceSummary(service: Service, state: State): ServiceSummary {
     ports: (endpoint?.ports ?? []).map(portText),
     hosts: [...new Set(spec.routes.map(({ host }) => host))],
     canaryPercent: canaryPercent(service) ?? null,
+    hasStackBackup: spec.stack_backup !== null,
   };
 }
 

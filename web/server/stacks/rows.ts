@@ -1,8 +1,6 @@
 /** What `swarm stack ls`, `history` and `diff` show, and how the services of a stack belong together. */
 import * as v from 'valibot';
 import { nextTurn } from '../../../lib/clock.js';
-import { naturalOrder } from '../../../lib/human.js';
-import { STACK_LABEL } from '../../../model/labels.js';
 import { isEngineNetwork, storedNetworks } from '../../../model/network/needs.js';
 import { inTiers } from '../../../model/stack/dependency-order.js';
 import { namedVolumes, whyUntracked } from '../../../model/volume/policy.js';
@@ -11,10 +9,10 @@ import { keptRevisions, readHistory, revisionNumbered } from '../../../stackfile
 import { changesOfRevision, compareStacks, type ServiceDiff } from '../../../stackfiles/plan/compare.js';
 import type { Member, ServiceChange, StackCalls } from '../../protocol/stacks.js';
 import { differencesFor } from '../../../model/access/open-keys.js';
-import type { State } from '../mirror.js';
 import { listNetworks } from '../networks.js';
 import { live, name, nothing, query, type Rows } from '../row.js';
 import { revisionOf, sendProgress } from './progress.js';
+import { servicesOf, stackOf } from './services.js';
 
 const number = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const SUMMARIES = { withServices: false };
@@ -73,11 +71,6 @@ export const stackRows: Rows<StackCalls> = {
   ),
   'stack.progress': { role: 'view', request: v.object({ stack: name, revision: number }), serve: sendProgress },
 };
-
-const stackOf = ({ spec }: Service): string | undefined => spec.labels[STACK_LABEL];
-
-const servicesOf = (stack: string, { services }: State): Service[] =>
-  [...services.values()].filter((one) => stackOf(one) === stack).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
 
 const changeOf = ({ action: verb, name: service }: ServiceDiff): ServiceChange[] =>
   verb === 'unchanged' ? [] : [{ verb, name: service }];

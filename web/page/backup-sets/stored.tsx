@@ -1,0 +1,118 @@
+/** The sets in the target. They are read only on request, since a node must start restic for that. */
+import { ArchiveRestore, List } from 'lucide-preact';
+import { useState } from 'preact/hooks';
+import type { ActionOf } from '../../protocol/actions.js';
+import type { StoredSet } from '../../protocol/backup-sets.js';
+import { ActionButton } from '../actions/act.js';
+import { param } from '../address.js';
+import { useAnswer } from '../link/calls.js';
+import { Button } from '../ui/button.js';
+import { Card } from '../ui/layout.js';
+import { Answered, Empty } from '../ui/states.js';
+import { Notice, Status } from '../ui/status.js';
+import { matches, Table, type Column } from '../ui/table.js';
+import { Moment, Sentence } from '../ui/text.js';
+import { bytesText } from '../ui/words.js';
+
+/** `stack` "": all stacks. An open list is read again when `version` changes. */
+export function StoredSets({ stack, version = '' }: { stack: string; version?: string }) {
+  const [reads, setReads] = useState(0);
+  const lister = (
+    <Button icon={List} onClick={() => setReads(reads + 1)}>
+      {reads === 0 ? 'List the sets' : 'Refresh'}
+    </Button>
+  );
+  return (
+    <Card title="Stored sets" isFlush={reads > 0} aside={lister}>
+      {reads > 0 ? (
+        <Sets key={`${reads} ${version}`} stack={stack} />
+      ) : (
+        <p class="soft">A node reads the sets of all clusters from the target. An admin can restore any of them.</p>
+      )}
+    </Card>
+  );
+}
+
+const restoreOf = ({ stack, id, cluster, target }: StoredSet): ActionOf<'restore-stack'> => ({
+  kind: 'restore-stack',
+  stack,
+  set: { id, cluster, target },
+  mode: 'in-place',
+  copyName: `${stack}-copy`,
+  allowEgress: false,
+  dropConstraints: false,
+});
+
+const STACK: Column<StoredSet> = { header: 'Stack', class: 'name', cell: ({ stack }) => stack };
+
+const COLUMNS: Column<StoredSet>[] = [
+  {
+    header: 'Made',
+    cell: ({ time, suspect }) => (
+      <span class="row">
+        <Moment time={time} />
+        {suspect && <Status tone="warn" word="Suspect" />}
+      </span>
+    ),
+  },
+  { header: 'Set', class: 'wide-only', cell: ({ id }) => <code>{id}</code> },
+  {
+    header: 'Revision',
+    class: 'soft wide-only',
+    cell: ({ revision, release }) => revision > 0 && `${revision}${release && ` (${release})`}`,
+  },
+  { header: 'Size', class: 'number', cell: ({ bytes }) => bytesText(bytes) },
+  {
+    header: 'Actions',
+    class: 'actions',
+    cell: (set) => (
+      <ActionButton look="quiet" label={`Restore the set ${set.id} of ${set.stack}`} action={restoreOf(set)}>
+        Restore
+      </ActionButton>
+    ),
+  },
+];
+
+const originOf = ({ isForeign, cluster }: StoredSet) =>
+  isForeign && (
+    <span class="soft">
+      From another cluster: <code>{cluster}</code>
+    </span>
+  );
+
+function Sets({ stack }: { stack: string }) {
+  const answer = useAnswer('sets.stored', { stack });
+  return (
+    <Answered answer={answer}>
+      {({ sets, errors }) => {
+        const rows = sets.filter((set) => matches(param('q'), set.stack));
+        return (
+          <>
+            {errors.map((text) => (
+              <Notice key={text} tone="warn">
+                <Sentence text={text} />
+              </Notice>
+            ))}
+            {rows.length > 0 ? (
+              <Table
+                label="Stored sets"
+                columns={stack === '' ? [STACK, ...COLUMNS] : COLUMNS}
+                rows={rows}
+                keyOf={({ cluster, id }) => `${cluster} ${id}`}
+                noteOf={originOf}
+                most={20}
+              />
+            ) : (
+              errors.length === 0 && (
+                <Empty
+                  icon={ArchiveRestore}
+                  title={sets.length > 0 ? 'No set matches the filter' : 'No backup set was found'}
+                />
+              )
+            )}
+          </>
+        );
+      }}
+    </Answered>
+  );
+}

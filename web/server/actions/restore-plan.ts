@@ -1,0 +1,72 @@
+/** Translates the restore of a backup set into the managers' request, and their dry run into a plan. Pure. */
+import { someOf } from '../../../lib/some-of.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
+import type { BackupSet, Service } from '../../../proto/types.js';
+import type { ActionOf, Change, Plan } from '../../protocol/actions.js';
+import { change, planOf, swarm, utcText } from './kind.js';
+
+/** Throws INVALID_FIELD, also for a copy without a name: to the managers, that would be a restore in place. */
+export function restoreRequestOf(action: ActionOf<'restore-stack'>): RestoreStackRequest {
+  const { stack, set, mode } = action;
+  return {
+    stack: checkStackName(stack),
+    set: set.id,
+    cluster_id: set.cluster,
+    target: set.target,
+    at: '',
+    copy_name: mode === 'copy' ? checkStackName(action.copyName) : '',
+    test: mode === 'test',
+    allow_egress: mode !== 'in-place' && action.allowEgress,
+    drop_constraints: action.dropConstraints,
+    replace: false,
+    dry_run: false,
+  };
+}
+
+const VERBS: Partial<Record<string, Change['verb']>> = { create: 'create', load: 'create', remove: 'remove' };
+
+/** `live`: the services that the restore replaces. */
+export function restorePlanOf(
+  request: RestoreStackRequest,
+  { set, stack, steps, warnings, replaces }: RestoreStackResponse & { set: BackupSet },
+  live: readonly Service[],
+): Plan {
+  const time = utcText(set.time);
+  const kept = steps.filter(({ action }) => action === 'keep').map(({ kind, name }) => `${kind} ${name}`);
+  // The details name nodes, whose choice follows their load.
+  const facts = [
+    steps.map(({ action, kind, name }) => [action, kind, name]),
+    warnings,
+    live.map(({ id, spec_version }) => [id, spec_version.index]),
+  ];
+  return planOf(commandOf(request), facts, {
+    changes: steps
+      .filter(({ action }) => action !== 'keep')
+      .map(({ action, kind, name, detail }) => change(VERBS[action] ?? 'update', kind, name, { why: detail })),
+    notes: [
+      `The backup set ${set.id} is from ${time}${set.revision > 0 ? `, with revision ${set.revision}` : ''}`,
+      ...(kept.length > 0 ? [`Unchanged: ${someOf(kept)}`] : []),
+    ],
+    warnings: [
+      ...(replaces && !request.test
+        ? [`this replaces the services and the data of ${stack} with those from ${time}`]
+        : []),
+      ...(request.allow_egress
+        ? [`the copy has the secrets of ${set.stack}, and can use them outside, such as to send mail`]
+        : []),
+      ...warnings,
+    ],
+  });
+}
+
+const commandOf = (request: RestoreStackRequest): string =>
+  swarm(
+    ...['stack', 'restore', '--target', request.target, '--cluster', request.cluster_id, '--set', request.set],
+    ...(request.copy_name === '' ? [] : ['--as', request.copy_name]),
+    ...(request.test ? ['--test'] : []),
+    ...(request.allow_egress ? ['--allow-egress'] : []),
+    ...(request.drop_constraints ? ['--drop-constraints'] : []),
+    request.stack,
+  );
