@@ -51,7 +51,7 @@ async function askAll<Request>(call: string, requests: Request[], ask: (request:
 }
 
 /** Without restic, these have only their errors. */
-const UNANSWERED = ['ListBackups', 'ListBackupSets', 'page: volume.backups'];
+const UNANSWERED = ['ListBackups', 'ListBackupSets', 'page: volume.backups', 'page: sets.stored'];
 
 const forView = (table: Readonly<Record<string, string>>): string[] =>
   Object.keys(table).filter((name) => table[name] === 'view');

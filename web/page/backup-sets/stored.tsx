@@ -43,18 +43,27 @@ const restoreOf = ({ stack, id, cluster, target }: StoredSet): ActionOf<'restore
   dropConstraints: false,
 });
 
-const STACK: Column<StoredSet> = { header: 'Stack', class: 'name', cell: ({ stack }) => stack };
+const timeOf = ({ time, suspect }: StoredSet) => (
+  <span class="row">
+    <Moment time={time} />
+    {suspect && <Status tone="warn" word="Suspect" />}
+  </span>
+);
+
+const TIME: Column<StoredSet> = { header: 'Made', cell: timeOf };
+
+/** A phone has no room for two columns. */
+const STACK_AND_TIME: Column<StoredSet> = {
+  header: 'Stack and time',
+  cell: (set) => (
+    <span class="row">
+      <span class="name">{set.stack}</span>
+      {timeOf(set)}
+    </span>
+  ),
+};
 
 const COLUMNS: Column<StoredSet>[] = [
-  {
-    header: 'Made',
-    cell: ({ time, suspect }) => (
-      <span class="row">
-        <Moment time={time} />
-        {suspect && <Status tone="warn" word="Suspect" />}
-      </span>
-    ),
-  },
   { header: 'Set', class: 'wide-only', cell: ({ id }) => <code>{id}</code> },
   {
     header: 'Revision',
@@ -96,7 +105,7 @@ function Sets({ stack }: { stack: string }) {
             {rows.length > 0 ? (
               <Table
                 label="Stored sets"
-                columns={stack === '' ? [STACK, ...COLUMNS] : COLUMNS}
+                columns={[stack === '' ? STACK_AND_TIME : TIME, ...COLUMNS]}
                 rows={rows}
                 keyOf={({ cluster, id }) => `${cluster} ${id}`}
                 noteOf={originOf}
