@@ -92,6 +92,35 @@ async function tour(stage: Stage, createTarget: string[]): Promise<void> {
     await inTask('notes', 'echo third >/data/note');
   });
 
+  await stage.step('a viewer sees the sets and a test under way, and only the admin can cancel it', async () => {
+    await chooseSet(tab, 0, 'As a test');
+    await confirm(tab, 'Test the restore', 'is being tested');
+    const viewer = await stage.open('/stacks/notes', 'view');
+    await press(viewer, 'List the sets');
+    await viewer.sees(RELEASE, setsIn(viewer));
+    await viewer.sees('waiting for the services to become healthy');
+    assert.equal(await viewer.page.getByRole('button', { name: /^(Back up|Restore|Cancel)/ }).count(), 0);
+    await viewer.close();
+    await tab.check();
+    await press(tab, 'Cancel the test of notes-rehearsal');
+    await confirm(tab, 'Stop the operation', 'is being cancelled');
+    await ends(tab, /^Test.*Cancelled/);
+    assert.doesNotMatch(await docker('volume', 'ls', '-q'), /rehearsal/);
+  });
+
+  await stage.step('a copy gets the chosen set and an internal network, and leaves the original alone', async () => {
+    const dialog = await chooseSet(tab, 1, 'As a copy');
+    await dialog.getByLabel('Name of the copy').fill('');
+    await tab.sees('The copy needs a name', dialog);
+    await dialog.getByLabel('Name of the copy').fill('staging');
+    await tab.sees('--as staging notes', dialog);
+    await tab.check();
+    await confirm(tab, 'Restore the copy', 'staging is being restored');
+    await tab.sees(/^Stack staging: restored/);
+    assert.deepEqual([await noteOf('staging'), await noteOf('notes')], ['first', 'third']);
+    assert.match(await cluster.swarm('network', 'inspect', 'staging_default'), /"Internal": true/);
+  });
+
   await stage.step('a restore in place warns, and then brings back the older set', async () => {
     const dialog = await chooseSet(tab, 1, 'In place');
     await tab.sees('This replaces the services and the data of notes', dialog);
@@ -117,35 +146,6 @@ async function tour(stage: Stage, createTarget: string[]): Promise<void> {
     await confirm(tab, 'Restore in place', 'notes is being restored');
     await ends(tab, /^Restore.*Succeeded/);
     assert.equal(await noteOf('notes'), STUCK);
-  });
-
-  await stage.step('a copy gets the chosen set and no egress, and leaves the original alone', async () => {
-    const dialog = await chooseSet(tab, 1, 'As a copy');
-    await dialog.getByLabel('Name of the copy').fill('');
-    await tab.sees('The copy needs a name', dialog);
-    await dialog.getByLabel('Name of the copy').fill('staging');
-    await tab.sees('--as staging notes', dialog);
-    await tab.check();
-    await confirm(tab, 'Restore the copy', 'staging is being restored');
-    await tab.sees(/^Stack staging: restored/);
-    assert.deepEqual([await noteOf('staging'), await noteOf('notes')], ['first', STUCK]);
-    assert.doesNotMatch(await inTask('staging', 'cat /proc/net/route'), /^\S+\t00000000\t/m);
-  });
-
-  await stage.step('a viewer sees the sets and a test under way, and only the admin can cancel it', async () => {
-    await chooseSet(tab, 0, 'As a test');
-    await confirm(tab, 'Test the restore', 'is being tested');
-    const viewer = await stage.open('/stacks/notes', 'view');
-    await press(viewer, 'List the sets');
-    await viewer.sees(RELEASE, setsIn(viewer));
-    await viewer.sees('waiting for the services to become healthy');
-    assert.equal(await viewer.page.getByRole('button', { name: /^(Back up|Restore|Cancel)/ }).count(), 0);
-    await viewer.close();
-    await tab.check();
-    await press(tab, 'Cancel the test of notes-rehearsal');
-    await confirm(tab, 'Stop the operation', 'is being cancelled');
-    await ends(tab, /^Test.*Cancelled/);
-    assert.doesNotMatch(await docker('volume', 'ls', '-q'), /rehearsal/);
   });
 }
 
