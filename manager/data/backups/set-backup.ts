@@ -1,7 +1,7 @@
 /** The procedure that backs up the volumes of a stack as of one moment. Each operation ends with its result. */
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339, sleep } from '../../../lib/clock.js';
-import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { hasCode, messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { inTime } from '../../../lib/within.js';
@@ -31,10 +31,12 @@ export const setBackupProcedure = (callNode: CallNode): Procedure => ({
   },
 });
 
+const NAMING_ERRORS = ['BACKUP_IMPOSSIBLE', 'RESTORE_IMPOSSIBLE', 'RESTORE_NO_MOMENT', 'VOLUME_MISSING'] as const;
+
 /** Adds the name of the volume to a failure, since all volumes of a set share the message. */
 export const about = <Result>({ name }: Volume, work: Promise<Result>): Promise<Result> =>
   work.catch((error: unknown) => {
-    if (!(error instanceof SwarmError) || error.message.includes(`volume ${name}`)) throw error;
+    if (!(error instanceof SwarmError) || NAMING_ERRORS.some((code) => hasCode(error, code))) throw error;
     throw swarmError('STACK_OPERATION_FAILED', { why: `volume ${name}: ${error.message}` }, { cause: error });
   });
 

@@ -7,8 +7,10 @@ import { copiesOf } from '../../../model/volume/refs.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { Table } from '../../store/types.js';
 import { NetworkApi } from '../../routes/networks/requests.js';
+import { servicesOf } from '../deploys/stack.js';
 import { configApi, secretApi } from '../requests/payload-api.js';
 import { mountedNames } from './restore-plan.js';
+import { stopServices } from './restore.js';
 import type { StackRun } from './stack-run.js';
 
 type Labelled = { id: string; spec: { name: string; labels: Record<string, string> } };
@@ -19,6 +21,8 @@ export async function removeCopy(run: StackRun): Promise<void> {
     [...table.values()].filter(
       ({ spec: { name, labels } }) => name !== '' && labels[STACK_LABEL] === stack && COPY_LABEL in labels,
     );
+  // A node that still prepares a task would create its volumes again.
+  if (own(view.services).length === servicesOf(view, stack).length) await stopServices(run);
   const { services, volumes } = run.operation;
   const names = [
     ...new Set([...services.flatMap(({ spec }) => mountedNames(spec)), ...volumes.map(({ name }) => name)]),
@@ -58,7 +62,7 @@ export async function removeCopy(run: StackRun): Promise<void> {
   }));
 }
 
-/** A node removes a container some time after its task. */
+/** The node may be removing a task's container at the same time. */
 async function removeVolume(
   { options: { callNode, clock }, signal }: StackRun,
   { name, nodeId }: { name: string; nodeId: string },
@@ -67,7 +71,8 @@ async function removeVolume(
     try {
       return void (await callNode(nodeId, 'volume-remove', { name }, { signal }));
     } catch (error) {
-      if (!hasCode(error, 'IN_USE') || clock.monotonic() > deadline) throw error;
+      const isBusy = hasCode(error, 'IN_USE') || hasCode(error, 'ENGINE_REFUSED');
+      if (!isBusy || clock.monotonic() > deadline) throw error;
     }
   }
 }

@@ -128,8 +128,8 @@ async function replace(run: StackRun): Promise<void> {
   }));
 }
 
-/** A task without a volume could otherwise still write to the restored database. */
-async function stopServices(run: StackRun): Promise<void> {
+/** Waits for all tasks, since even one without a volume could write to a restored database. */
+export async function stopServices(run: StackRun): Promise<void> {
   const { view } = run;
   const live = servicesOf(view, run.stack);
   await setStopped(run.options, { refs: live.map(({ id }) => id), stopped: true });
