@@ -25,6 +25,9 @@ export const mayHaveData = (path: string): boolean =>
   !SYSTEM_FOLDERS.includes(withoutEnd(path)) &&
   !SYSTEM_TREES.some((tree) => isWithin(path, tree));
 
+/** Whether a new host lacks what is there. That includes a project which was checked out in a temporary folder. */
+export const isUsersPath = (path: string): boolean => mayHaveData(path.replace(/^(\/var)?\/tmp\/(?=[^.])/, '/home/'));
+
 /** Returns the sources of the writable bind mounts that may have data. They may be templates. */
 export function writtenFolders({ container_spec: { mounts } }: TaskSpec): string[] {
   const written = mounts.filter(({ type, source, read_only }) => type === 'bind' && !read_only && mayHaveData(source));

@@ -2,7 +2,7 @@
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Mount, ServiceSpec, Volume } from '../../proto/types.js';
-import { mayHaveData } from '../host-paths/binds.js';
+import { isUsersPath, mayHaveData } from '../host-paths/binds.js';
 import { COPY_LABEL, STACK_LABEL } from '../labels.js';
 import { isReproducible } from '../project/mounts.js';
 import { isCache } from '../volume/anonymous.js';
@@ -58,7 +58,7 @@ function mayHoldData({ type, source, read_only, volume_options }: Mount): boolea
 
 /** Who backs up a whole stack expects it to start on a new host, which lacks its settings too. */
 const isNeededFromHost = ({ stack_backup }: ServiceSpec, { type, source }: Mount): boolean =>
-  stack_backup !== null && type === 'bind' && mayHaveData(source);
+  stack_backup !== null && type === 'bind' && isUsersPath(source);
 
 /** Only its record tells that an external volume has a driver. */
 function obstacleOf(
@@ -84,10 +84,10 @@ export function noBackupNotes(all: readonly StackData[], most?: number): string[
   );
   const more = stacks.length > STACKS_SHOWN ? '; and more, which "swarm stack plan" names' : '';
   const advice = bare.every(({ obstacle }) => obstacle)
-    ? 'Only local volumes and project folders can be backed up'
+    ? 'Only local volumes can be backed up'
     : `To back up local volumes and project folders, ${ADD_STACK_BACKUP}`;
   const folders = bare.some(({ obstacle }) => obstacle === 'host folder')
-    ? '. x-folder turns a path of the project into a volume'
+    ? '. Give each such folder of the project a volume with x-folder'
     : '';
   return [`data without a backup: ${stacks.slice(0, STACKS_SHOWN).join('; ')}${more}. ${advice}${folders}`];
 }

@@ -28,6 +28,8 @@ export const addCommand: AddCommand = (command, app) => {
         if (format === '') io.err(asLines(await stateLines(app, stack)));
         const { sets, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
         io.out(exact(renderSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now())));
+        if (format === '' && stack !== '' && sets.length + warnings.length === 0)
+          io.err(`There is no backup set of a stack named ${stack}.\n`);
         io.err(asLines(warnings.map((warning) => `Error: ${warning}`)));
         return warnings.length > 0 ? exitCodes.failed : exitCodes.done;
       }),

@@ -43,7 +43,7 @@ export function checkTargets(view: StoreView, { volumes, stack_backup: whole }: 
   if (target.recovery_keys.length === 0)
     throw problem(
       `x-backup: the target ${whole.target} needs a recovery key, which seals the secrets of a stack. ` +
-        `Make one with "head -c 24 /dev/urandom | base64 > recovery.key", keep it outside the cluster, ` +
+        `Make one with "(umask 077; head -c 24 /dev/urandom | base64 > recovery.key)", keep it outside the cluster, ` +
         `and use "swarm volume target update --recovery-key-file recovery.key ${whole.target}"`,
     );
 }

@@ -1,5 +1,5 @@
 /** Turns a set into that of a copy, which shares nothing with the original but its images. Pure. */
-import { mayHaveData } from '../../../model/host-paths/binds.js';
+import { isUsersPath } from '../../../model/host-paths/binds.js';
 import { COPY_LABEL, PRE_DEPLOY_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { portsOf, storedNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
@@ -177,7 +177,7 @@ class Copier {
       ];
     }
     if (type !== 'bind') return [mount];
-    if (!mayHaveData(source) && !/^\/(etc|usr)\//.test(source)) {
+    if (!isUsersPath(source) && !/^\/(etc|usr)\//.test(source)) {
       warn(`does not get ${source} of its host`);
       return [];
     }

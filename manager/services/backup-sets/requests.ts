@@ -15,6 +15,7 @@ import { isGone, nodeForTarget } from '../../data/backups/nodes.js';
 import { clusterIdOf, type Caller } from '../../data/backups/repository.js';
 import { invalid, isServiceName } from '../../rules/validate/problem.js';
 import type { Store } from '../../store/types.js';
+import { checkBindSources } from './bind-sources.js';
 import { listSets, targetsFor } from './catalog.js';
 import { chooseSet } from './choice.js';
 import { checkVolumes, policyOf, volumesOf } from './contents.js';
@@ -73,6 +74,7 @@ export class BackupSetApi {
     const { steps, replaces, ...plan } = await readSet(view, this.#caller(signal), set, (manifest) =>
       planRestore({ view, now: clock.now(), newId: () => newId(random) }, manifest, { ...request, stack }),
     );
+    await checkBindSources(this.#options, { stack, services: plan.services }, signal);
     const answer = { set, stack, steps, replaces, warnings: [...warnings, ...plan.warnings], operation_id: '' };
     if (request.dry_run || (replaces && !request.replace && !test)) return answer;
     await store.update((view) => {

@@ -1,7 +1,7 @@
 /** Decides all that the restore of a set does. The user's plan and the leader's procedure both come from here. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { bytesSize } from '../../../lib/human.js';
-import { bindsOf, mayHaveData } from '../../../model/host-paths/binds.js';
+import { bindsOf, isUsersPath } from '../../../model/host-paths/binds.js';
 import { commandToSupply } from '../../../model/image/built.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { isReproducible } from '../../../model/project/mounts.js';
@@ -203,7 +203,7 @@ function volumeStep(view: StoreView, { source, record, nodeId }: VolumePlacement
     kind: 'volume',
     name: record.name,
     action: 'replace',
-    detail: `${place}. Its present data is kept on ${shownNode(view, record.node_id)}`,
+    detail: `${place}. Any data that it has is kept on ${shownNode(view, record.node_id)}`,
   };
 }
 
@@ -231,13 +231,11 @@ function serviceSteps(live: readonly Service[], services: readonly Service[]): R
 function gapsOf(manifest: SetManifest): string[] {
   const { services, images } = manifest;
   const volumes = services.flatMap(({ spec }) => lackingVolumes(spec, manifest));
-  const paths = services.flatMap(({ spec }) => bindsOf(firstTaskOf(spec)).map(({ path }) => path)).filter(mayHaveData);
+  const paths = services.flatMap(({ spec }) => bindsOf(firstTaskOf(spec)).map(({ path }) => path)).filter(isUsersPath);
   const lost = unpulledImagesOf(services).filter((name) => !images.some((image) => image.name === name));
   return [
     ...[...new Set(volumes)].map((name) => `the volume ${name} is not in the set. It stays as it is, or starts empty`),
-    ...[...new Set(paths)].map(
-      (path) => `${path} belongs to a host, and is not in the set. On a new host, put it there first`,
-    ),
+    ...[...new Set(paths)].map((path) => `${path} belongs to a host, and is not in the set. It stays as it is`),
     ...lost.map((name) => `the image ${name} is not in the set. If no node has it, use "${commandToSupply(name)}"`),
   ];
 }

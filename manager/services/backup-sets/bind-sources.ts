@@ -1,0 +1,28 @@
+/** Asks the nodes for the bind mounts of a set, so that no running stack is replaced by one that cannot start. */
+import { swarmError } from '../../../lib/errors.js';
+import { someOf } from '../../../lib/some-of.js';
+import { bindsOf, isUsersPath } from '../../../model/host-paths/binds.js';
+import { wantsNoTasks } from '../../../model/service/stopped.js';
+import { firstTaskOf } from '../../../model/volume/policy.js';
+import type { Service } from '../../../proto/types.js';
+import { isUp } from '../../data/backups/nodes.js';
+import { findHostPaths } from '../../data/host-paths/find.js';
+
+/** Throws STACK_RESTORE_IMPOSSIBLE. If a node that is up cannot tell, the tasks may try. */
+export async function checkBindSources(
+  options: Parameters<typeof findHostPaths>[0],
+  { stack, services }: { stack: string; services: readonly Service[] },
+  signal: AbortSignal,
+): Promise<void> {
+  const binds = services
+    .filter((service) => !wantsNoTasks(service) && !service.run_skipped)
+    .flatMap(({ spec }) => bindsOf(firstTaskOf(spec)));
+  const paths = [...new Set(binds.flatMap(({ path, creates }) => (creates ? [] : path)))].filter(isUsersPath);
+  if (paths.length === 0) return;
+  const found = await findHostPaths(options, { paths }, signal);
+  const hasOneUp = (nodeIds: string[]): boolean => nodeIds.some((id) => isUp(options.store.view, id));
+  const missing = found.paths.filter(({ node_ids }) => !hasOneUp(node_ids)).map(({ path }) => path);
+  if (missing.length === 0 || hasOneUp(found.unanswered_node_ids)) return;
+  const why = `its services mount ${someOf(missing)} from their host, which neither the set nor a node has. Copy or create that first`;
+  throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
+}
