@@ -1,6 +1,7 @@
 import { parseTime, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
+import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import type { Call } from '../../../model/cluster-api.js';
 import { rehearsalOf } from '../../../model/stack/backup.js';
@@ -26,6 +27,7 @@ interface Options {
   clock: Clock;
   random: Random;
   callNode: CallNode;
+  log: Log;
 }
 
 type Asker = Pick<Call, 'author' | 'signal'>;
