@@ -1,7 +1,7 @@
 /** Takes the WAL from a receiver's volume to the target, as parts. */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
-import { PART_PATH, SPOOL } from '../../model/volume/archive.js';
+import { lastFingerprint, PART_PATH, reachOf, SPOOL } from '../../model/volume/archive.js';
 import type { ArchivePart } from '../../model/volume/calls/archive.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import { repositoryFolder } from '../../model/volume/repository.js';
@@ -65,7 +65,7 @@ async function storeChains(restic: Restic, spool: Spool, request: Shipment): Pro
     const { segments, awaited } = gathered;
     const stored = parts.filter((part) => part.chain === chain);
     const fits = await continues(spool, gathered, stored);
-    if (fits) await storePart(restic, spool, { ...gathered, chain, fingerprint });
+    if (fits) await storePart(restic, spool, { ...gathered, chain, fingerprint }, stored);
     if (chain !== present) await spool.removeChain(chain);
     else if (!fits) shipped = { next: '', lacksArchived: true };
     else {
@@ -81,9 +81,7 @@ async function storeChains(restic: Restic, spool: Spool, request: Shipment): Pro
  * back, the database, the receiver and the leader all agree with each other, and only the target knows better.
  */
 async function continues(spool: Spool, gathered: GatheredSegments, parts: readonly ArchivePart[]): Promise<boolean> {
-  const end = parseFingerprint(
-    parts.reduce((last, { fingerprint = '' }) => (fingerprint > last ? fingerprint : last), ''),
-  );
+  const end = parseFingerprint(lastFingerprint(parts));
   const [first] = gathered.segments;
   return !end || first === undefined || end.segment < first || spool.contains(gathered, end);
 }
@@ -92,13 +90,15 @@ async function storePart(
   restic: Restic,
   spool: Spool,
   part: GatheredSegments & { chain: string; fingerprint: string },
+  stored: readonly ArchivePart[],
 ): Promise<void> {
   const { segments, chain, until, position, fingerprint } = part;
   const [first, last] = [segments[0], segments.at(-1)];
   if (first === undefined || last === undefined) return;
   const claimed = parseFingerprint(fingerprint);
   const isReached = claimed && (await spool.contains(part, claimed));
-  const tags = tagOptions({ chain, first, last, until, position, ...(isReached && { fingerprint }) });
+  const reach = reachOf({ first, until, position, fingerprint: isReached ? fingerprint : '' }, stored);
+  const tags = tagOptions({ chain, first, last, ...reach });
   // Each new link changes the ctime of a file.
   const options = ['--json', '--host', HOST, '--ignore-ctime', ...tags, ...restic.container.layout.exclusion];
   await pastLocks(restic, { exclusive: false }, () => restic.run(['backup', ...options, PART_PATH]));

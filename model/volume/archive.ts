@@ -3,6 +3,7 @@ import { ARCHIVE_LABEL, STACK_LABEL } from '../labels.js';
 import type { ArchivePart } from './calls/archive.js';
 import type { Base } from './calls/backup.js';
 import type { RepositoryName } from './repository.js';
+import { furtherOf, parseFingerprint } from './wal.js';
 
 /** No name of a volume begins with "_". */
 const PREFIX = '_archive.';
@@ -47,4 +48,24 @@ export function partsFor(base: Pick<Base, 'chain' | 'first'>, parts: readonly Ar
   const all = partsSince(base, parts);
   const hole = all.findIndex(({ first }, at) => first > (all[at - 1]?.last ?? base.first));
   return hole < 0 ? all : all.slice(0, hole);
+}
+
+export const lastFingerprint = (parts: readonly Pick<ArchivePart, 'fingerprint'>[]): string =>
+  parts.reduce((last, { fingerprint = '' }) => (fingerprint > last ? fingerprint : last), '');
+
+type Reach = Pick<Required<ArchivePart>, 'until' | 'position' | 'fingerprint'>;
+
+/**
+ * Returns the tags that say how far a new part reaches. It continues the `stored` ones of its chain, whose tags may be
+ * ahead of what the leader has recorded. With lower ones, a restore would prefer an earlier part with less WAL.
+ */
+export function reachOf(part: Reach & Pick<ArchivePart, 'first'>, stored: readonly ArchivePart[]): Reach {
+  const end = lastFingerprint(stored);
+  const isContained = (parseFingerprint(end)?.segment ?? '') >= part.first;
+  const all = [part, ...stored.filter(({ fingerprint }) => isContained && fingerprint === end)];
+  return {
+    until: all.reduce((last, { until }) => (until > last ? until : last), ''),
+    position: all.map(({ position = '' }) => position).reduce(furtherOf),
+    fingerprint: lastFingerprint(all),
+  };
 }

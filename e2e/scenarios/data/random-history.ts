@@ -108,6 +108,13 @@ export class RandomHistory {
     await this.#replaceHost(() => rmSync(gate));
   }
 
+  /** The copy has stored WAL between two turns of the archive, and one more row is only with the receiver. */
+  async copyAndLoseHost(): Promise<void> {
+    await this.copyLatest();
+    await this.write();
+    await this.loseHost();
+  }
+
   async loseHost(): Promise<void> {
     await this.#endUnannounced();
     await this.#replaceHost();
