@@ -24,7 +24,7 @@ const FIRST: Step[] = [
   ['a snapshot is put back, and overtakes the archive', (history) => history.putSnapshotBack(true)],
   ['the database goes back to a moment', (history) => history.goBack()],
   ['the host is lost just after a restore', (history) => history.goBackAndLoseHost()],
-  ['the host is lost just after a copy', (history) => history.copyAndLoseHost()],
+  ['the host is lost just after a flush of the WAL', (history) => history.flushAndLoseHost()],
 ];
 const ALL: Step[] = [
   ...FIRST,

@@ -108,9 +108,12 @@ export class RandomHistory {
     await this.#replaceHost(() => rmSync(gate));
   }
 
-  /** The copy has stored WAL between two turns of the archive, and one more row is only with the receiver. */
-  async copyAndLoseHost(): Promise<void> {
-    await this.copyLatest();
+  /** All of it happens between two turns of the archive. A restore flushes before it asks, and the user declines. */
+  async flushAndLoseHost(): Promise<void> {
+    const shop = this.#shop;
+    await shop.isStored();
+    const { stderr } = await shop.cluster.trySwarm('volume', 'restore', '--at', new Date().toISOString(), 'shop_db');
+    assert.match(stderr, /nothing was restored/);
     await this.write();
     await this.loseHost();
   }
