@@ -35,6 +35,13 @@ test('level tables: a table written by LevelDB is intact, even if it is compress
   assert.equal(await damagedTable(join(dir, 'nowhere')), undefined);
 });
 
+test('level tables: the unfinished table of an interrupted compaction is no damage', async () => {
+  const unfinished = join(dir, '000099.ldb');
+  await writeFile(unfinished, table.subarray(0, 4096));
+  assert.equal(await damagedTable(dir), undefined);
+  await rm(unfinished);
+});
+
 test('level tables: a changed bit is found at any position', () => {
   for (let at = 0; at < table.length; at += 997) {
     const copy = Buffer.from(table);

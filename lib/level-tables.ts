@@ -7,6 +7,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { assert, must } from './assert.js';
 
 const FOOTER_BYTES = 48;
 const MAGIC = 0xdb4775248b80fb57n;
@@ -20,8 +21,62 @@ export async function damagedTable(dir: string): Promise<string | undefined> {
     throw error;
   });
   for (const name of names.filter((each) => /\.(ldb|sst)$/.test(each)))
-    if (!isWhole(await readFile(join(dir, name)))) return `the file ${name} is damaged`;
+    if (!isWhole(await readFile(join(dir, name))) && !(await isAbandoned(dir, name)))
+      return `the file ${name} is damaged`;
   return undefined;
+}
+
+/**
+ * A stop or a crash during a compaction leaves an unfinished table. The manifest does not name it, and LevelDB removes
+ * it. Without a readable manifest, each table counts.
+ */
+async function isAbandoned(dir: string, table: string): Promise<boolean> {
+  const [named] = await Promise.allSettled([
+    readFile(join(dir, 'CURRENT'), 'utf8')
+      .then((name) => readFile(join(dir, name.trimEnd())))
+      .then(tablesIn),
+  ]);
+  return named.status === 'fulfilled' && !named.value.includes(parseInt(table, 10));
+}
+
+const LOG_BLOCK_BYTES = 32 * 1024;
+const LOG_HEADER_BYTES = 7;
+const NEW_TABLE = 7;
+/** How many numbers and then strings follow each tag in a manifest (LevelDB, db/version_edit.cc). */
+const EDIT_FIELDS: Partial<Record<number, [numbers: number, strings: number]>> = {
+  1: [0, 1], // comparator
+  2: [1, 0], // log
+  3: [1, 0], // next file
+  4: [1, 0], // last sequence
+  5: [1, 1], // compaction pointer
+  6: [2, 0], // deleted table
+  [NEW_TABLE]: [3, 2], // level, number and size, first and last key
+  9: [1, 0], // previous log
+};
+
+/** Returns the numbers of all tables that a manifest has added. It has the format of a log. Throws if it is damaged. */
+function tablesIn(manifest: Buffer): number[] {
+  const records: Buffer[] = [];
+  for (let at = 0; at < manifest.length;) {
+    const end = at + LOG_HEADER_BYTES + manifest.readUInt16LE(at + 4);
+    assert(maskedCrc32c(manifest.subarray(at + 6, end)) === manifest.readUInt32LE(at), 'the checksum of a record');
+    records.push(manifest.subarray(at + LOG_HEADER_BYTES, end));
+    const left = LOG_BLOCK_BYTES - (end % LOG_BLOCK_BYTES);
+    at = left < LOG_HEADER_BYTES ? end + left : end;
+  }
+  const edits = Buffer.concat(records);
+  const tables: number[] = [];
+  for (const reader = new Reader(edits); reader.at < edits.length;) {
+    const tag = reader.number();
+    const [numbers, strings] = must(EDIT_FIELDS[tag], 'a known tag');
+    const [, table = 0] = Array.from({ length: numbers }, () => reader.number());
+    if (tag === NEW_TABLE) tables.push(table);
+    for (let left = strings; left > 0; left--) {
+      const length = reader.number();
+      reader.at += length;
+    }
+  }
+  return tables;
 }
 
 export function isWhole(table: Buffer): boolean {
