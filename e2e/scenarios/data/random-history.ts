@@ -58,12 +58,13 @@ export class RandomHistory {
   }
 
   /** Adds a row, and sometimes deletes one or fills the segment. */
-  async write(): Promise<void> {
+  async write({ mayFillSegment = true } = {}): Promise<void> {
     const row = ++this.#written;
     const deleted = this.#random.int(3) === 0 ? this.#pick([0, ...this.#ledger.rows]) : 0;
     const rows = [...this.#ledger.rows.filter((other) => other !== deleted), row];
     const change = `INSERT INTO ledger VALUES (${row}); DELETE FROM ledger WHERE n = ${deleted}`;
-    await this.#ledger.record(rows, () => this.#shop.sql(...(this.#random.int(4) === 0 ? NEXT_SEGMENT : []), change));
+    const filler = mayFillSegment && this.#random.int(4) === 0 ? NEXT_SEGMENT : [];
+    await this.#ledger.record(rows, () => this.#shop.sql(...filler, change));
     const moment = { at: new Date().toISOString(), rows };
     this.#moments.push(moment);
     this.#recent.push(moment);
@@ -114,7 +115,7 @@ export class RandomHistory {
     await shop.isStored();
     const { stderr } = await shop.cluster.trySwarm('volume', 'restore', '--at', new Date().toISOString(), 'shop_db');
     assert.match(stderr, /nothing was restored/);
-    await this.write();
+    await this.write({ mayFillSegment: false });
     await this.loseHost();
   }
 
