@@ -179,7 +179,7 @@ function withRecoveryKey(target: BackupTarget, given = ''): BackupTarget {
       `a recovery key has ${least} to ${most} characters. Make one with "head -c 24 /dev/urandom | base64"`,
     );
   const recovery_keys = [...new Set([key, ...target.recovery_keys])].filter(Boolean).slice(0, limits.recovery_keys_max);
-  if (Object.values(target.spec.credentials ?? {}).some((secret) => recovery_keys.includes(secret.trim())))
+  if (Object.values<string>({ ...target.spec.credentials }).some((secret) => recovery_keys.includes(secret.trim())))
     throw problem("the recovery key must differ from the target's password and keys, since workers get those");
   return { ...target, recovery_keys };
 }
