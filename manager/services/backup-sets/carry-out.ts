@@ -2,7 +2,7 @@
 import { messageOf, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { backUp } from './backup.js';
-import { cancelVolumes, ending, type Verdict } from './record.js';
+import { cancelVolumes, ending, type OperationResult } from './record.js';
 import { removeCopy } from './remove-copy.js';
 import { restore } from './restore.js';
 import { StackRun, type SetOptions, type StackAssignment } from './stack-run.js';
@@ -33,7 +33,7 @@ export async function carryOut(options: SetOptions, assignment: StackAssignment)
   }
 }
 
-async function verdictOf(run: StackRun): Promise<Verdict> {
+async function verdictOf(run: StackRun): Promise<OperationResult> {
   const { kind, cancelled } = run.operation;
   if (cancelled) return { state: 'cancelled', message: `a user has cancelled it${aftermathOf(run)}` };
   try {

@@ -13,7 +13,7 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import { ended, updated } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
-export type Verdict = Pick<StackOperation, 'state' | 'message'>;
+export type OperationResult = Pick<StackOperation, 'state' | 'message'>;
 
 /** Short, since users type the id of a set. */
 export const newOperationId = (random: Random): string => randomBase36(random, 10);
@@ -54,7 +54,7 @@ export const withoutWork = (operation: StackOperation): StackOperation => ({
 });
 
 /** Ends the record's operation, and frees its volumes. */
-export function ending(moment: Moment, record: StackBackup, verdict: Verdict): StoreChange[] {
+export function ending(moment: Moment, record: StackBackup, verdict: OperationResult): StoreChange[] {
   const { view, now } = moment;
   if (!record.operation) return [];
   const message = cut(verdict.message, limits.status_text_bytes_max);
