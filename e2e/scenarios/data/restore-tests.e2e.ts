@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import test from 'node:test';
+import { RECEIVERS_LABEL } from '../../../model/labels.js';
 import { nextSecond } from '../../../model/volume/spans.js';
 import { loadImage } from '../../images/load.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
@@ -138,6 +139,8 @@ test('restore-tests', { skip }, async (t) => {
   if (!images) return;
   const cluster = await Cluster.up(t, 3);
   await Promise.all(images.map((image) => loadImage(cluster.lab, image)));
+  // Its small disk will hide all volumes that it has by then.
+  await cluster.swarm('node', 'update', '--label-add', `${RECEIVERS_LABEL}=off`, 'h3');
   const password = folder(t)('password', 'a long password');
   await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
   await inVenue(cluster, STEP_PATIENCE, (venue) => Stage.run(t, venue, tour));
