@@ -7,6 +7,7 @@ import { sweepClusters, type Tally } from './cluster/sweep.js';
 import { simulateCluster } from './cluster/world.js';
 import { renderFailure, renderSummary, SECONDS } from './report.js';
 import { spread } from './failover.js';
+import { simulateStandby } from './standby/world.js';
 import { sweep, type Sweep } from './sweep.js';
 import { simulate } from './world.js';
 
@@ -14,6 +15,7 @@ const USAGE = `npm run sim -- [--seeds N] [--first K] [--jobs J] [--failures F] 
 npm run sim -- --seed N [--seconds S] [--trace]
 npm run sim -- --failover N
 npm run sim -- --clusters …
+npm run sim -- --standby …
 
 --seeds N     how many seeds (1000; of clusters, 100)
 --first K     the first of them (1)
@@ -24,6 +26,7 @@ npm run sim -- --clusters …
 --failover N  how long N groups of three are without a leader when it is lost
 --trace       print what happens in it
 --clusters    whole clusters, with agents and engines, instead of raft groups; with the options of the first two lines
+--standby     the model of a database with a standby; with the same options, on one thread
 `;
 const PROGRESS_EVERY = 1000; // seeds
 const CLUSTERS_PROGRESS_EVERY = 100;
@@ -39,7 +42,7 @@ function readOptions(): Map<string, string | boolean | undefined> {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean' } as const;
   const options = { seed: text, seeds: text, failover: text, first: text, jobs: text, failures: text, seconds: text };
-  const { values } = parseArgs({ options: { ...options, trace: flag, help: flag, clusters: flag } });
+  const { values } = parseArgs({ options: { ...options, trace: flag, help: flag, clusters: flag, standby: flag } });
   return new Map(Object.entries(values));
 }
 
@@ -104,6 +107,21 @@ async function manyClusters(): Promise<void> {
   if (tally.failed.length > 0) process.exitCode = 1;
 }
 
+function standbys({ first, seeds, failuresMax }: Sweep): void {
+  const sum = { seeds: 0, confirmed: 0, failovers: 0, failures: 0 };
+  for (; sum.seeds < seeds && sum.failures < failuresMax; sum.seeds++) {
+    const seed = first + sum.seeds;
+    const { confirmed, failovers, failure } = simulateStandby(seed, seconds, options.get('trace') ? print : undefined);
+    sum.confirmed += confirmed;
+    sum.failovers += failovers;
+    if (failure === undefined) continue;
+    sum.failures++;
+    print(`seed ${seed}: ${failure}`);
+  }
+  print(`${sum.seeds} seeds, ${sum.failures} failed: ${sum.confirmed} confirmed commits, ${sum.failovers} failovers`);
+  if (sum.failures > 0) process.exitCode = 1;
+}
+
 function failover(seeds: number): void {
   for (const loss of ['machine', 'process'] as const) {
     const { p50, p99, max } = spread(seeds, loss);
@@ -113,6 +131,8 @@ function failover(seeds: number): void {
 
 if (options.get('help')) print(USAGE);
 else if (options.get('clusters')) await (options.has('seed') ? oneCluster(number('seed', 1)) : manyClusters());
+else if (options.get('standby'))
+  standbys(options.has('seed') ? { ...range(1), first: number('seed', 1) } : range(1000));
 else if (options.has('failover')) failover(number('failover', 1));
 else if (options.has('seed')) one(number('seed', 1));
 else await many();

@@ -1,0 +1,130 @@
+/** Raft as one register with a version check, and leaders that run the real decision on it. */
+import type { Millis } from '../../lib/clock.js';
+import type { Call, Facts, Pair } from '../../manager/data/standby/pair.js';
+import { afterAnswer, afterRestore, nextStep } from '../../manager/data/standby/step.js';
+import type { EventQueue } from '../event-queue.js';
+import type { Host, Surroundings } from './host.js';
+
+export interface Setting extends Surroundings {
+  events: EventQueue;
+  trace?: ((what: string, details?: object) => void) | undefined;
+}
+
+const DOWN_AFTER: Millis = 600;
+const UNFIT_AFTER: Millis = 4000;
+const LAG_MAX = 10;
+export const DELAY_MAX: Millis = 15_000;
+
+export class Managers {
+  pair: Pair;
+  wish: Facts['wish'] = 'standby';
+  hasQuorum = true;
+  /** Of a thousand calls and answers, so many are lost, and so many are delayed for long. */
+  unreliability = 0;
+  readonly #backups: Pair[] = [];
+  readonly #heardAt = new Map<Host, Millis>();
+  readonly #setting: Setting;
+  #term = 0;
+
+  constructor(pair: Pair, setting: Setting) {
+    this.pair = pair;
+    this.#setting = setting;
+    this.#store(pair);
+    this.elect();
+  }
+
+  heartbeat(host: Host): void {
+    if (!this.hasQuorum || !host.answersManagers) return;
+    this.#heardAt.set(host, this.#setting.events.now);
+    host.obey(this.pair);
+  }
+
+  /** The former leader goes on for a while with the record that it has last seen. */
+  elect(): void {
+    const { events, dice } = this.#setting;
+    const term = ++this.#term;
+    let seen = this.pair;
+    const turn = (): void => {
+      if (term === this.#term) seen = this.pair;
+      else if (dice.chance(50)) return;
+      this.#act(seen, term);
+      events.after(dice.span(50, 400), turn);
+    };
+    events.after(dice.span(0, 500), turn);
+  }
+
+  restore(): void {
+    const { dice } = this.#setting;
+    this.#store(afterRestore(dice.pick(this.#backups.slice(dice.pick([0, -10, -3])))));
+    this.elect();
+  }
+
+  #act(seen: Pair, term: number): void {
+    const { events, dice } = this.#setting;
+    const propose = (next: Pair): void =>
+      events.after(dice.span(1, 150), () => {
+        if (this.hasQuorum && term === this.#term && this.pair === seen) this.#store(next);
+      });
+    const step = nextStep(seen, this.#observe(seen));
+    if ('record' in step) propose(step.record);
+    if ('call' in step) this.#send(() => this.#deliver(step.call, seen, propose));
+  }
+
+  #deliver(call: Call, seen: Pair, propose: (next: Pair) => void): void {
+    const { events, dice, trace } = this.#setting;
+    const host = this.#host(call.node);
+    if (host?.faults.has('frozen')) return events.after(dice.span(50, 500), () => this.#deliver(call, seen, propose));
+    const answer = host?.answersManagers ? host.serve(call) : undefined;
+    trace?.('call', { ...call, answer });
+    if (answer) this.#send(() => propose(afterAnswer(seen, answer)));
+  }
+  #send(arrive: () => void): void {
+    const { events, dice } = this.#setting;
+    if (!dice.chance(this.unreliability))
+      events.after(dice.span(1, dice.chance(this.unreliability) ? DELAY_MAX : 100), arrive);
+  }
+
+  #store(pair: Pair): void {
+    if (pair.primary !== this.pair.primary && this.wish === 'switchover') this.wish = 'standby';
+    this.pair = pair;
+    this.#backups.push(pair);
+    this.#setting.trace?.('record', pair);
+  }
+
+  #observe(pair: Pair): Facts {
+    const { hosts, dice } = this.#setting;
+    const silence = this.#silenceOf(this.#host(pair.standby?.node));
+    const free = hosts.filter((host) => host.name !== pair.primary && this.#silenceOf(host) < DOWN_AFTER);
+    return {
+      wish: this.wish,
+      primary: this.#askPrimary(pair),
+      standby: silence < DOWN_AFTER ? 'up' : silence < UNFIT_AFTER ? 'down' : 'unfit',
+      freeNode: dice.shuffled(free)[0]?.name,
+      copies: hosts.every((host) => host.answersManagers) ? this.#survey() : undefined,
+      unusedId: `id-${this.#setting.unique()}`,
+    };
+  }
+  #survey(): Facts['copies'] {
+    return this.#setting.hosts.flatMap(({ name, copy, answersManagers }) =>
+      copy && answersManagers ? { node: name, epoch: copy.epoch } : [],
+    );
+  }
+  #askPrimary({ primary, standby }: Pair): Facts['primary'] {
+    const [host, other] = [this.#host(primary), this.#host(standby?.node)];
+    if (this.#silenceOf(host) >= DOWN_AFTER) return 'lost';
+    if (!host?.answersManagers) return 'silent';
+    const { server } = host;
+    if (!server) return 'stopped';
+    const clone = other?.isStreaming ? other.clone : undefined;
+    if (clone?.source !== server || clone.standbyId !== standby?.id) return { rule: server.rule, replica: undefined };
+    const isCaughtUp = server.wal.length - clone.wal.length <= LAG_MAX;
+    return { rule: server.rule, replica: { clone: clone.name, flushed: BigInt(clone.wal.length), isCaughtUp } };
+  }
+
+  #silenceOf(host: Host | undefined): Millis {
+    return this.#setting.events.now - ((host && this.#heardAt.get(host)) ?? 0);
+  }
+  #host(name: string | undefined): Host | undefined {
+    return this.#setting.hosts.find((host) => host.name === name);
+  }
+}
