@@ -10,6 +10,8 @@ export const COPY_LABEL = 'swarm-ts.stack.copy-of';
 export const ROUTE_LABEL = 'swarm-ts.route';
 /** Marks the receiver of a database's log, and its secret. The value is the id of the database's volume. */
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
+/** Of the service that runs a database's standby, and of its secret: the id of the volume. */
+export const STANDBY_LABEL = 'swarm-ts.standby';
 /** A node with this label and the value "off" runs no receiver for the database of another node. */
 export const RECEIVERS_LABEL = 'swarm.archive';
 

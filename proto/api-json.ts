@@ -69,6 +69,8 @@ const OMITTED_AT_ZERO = new Set([
   'data_path_mtu',
   'on_loss',
   'shared_by_tasks',
+  'standby',
+  'promotion',
   'former_id',
   'alert_delay',
   'max_pause',

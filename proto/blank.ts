@@ -21,6 +21,7 @@ import type { Resources, ResourcesInput } from './gen/swarm/v1/Resources.js';
 import type { RestartPolicy, RestartPolicyInput } from './gen/swarm/v1/RestartPolicy.js';
 import type { SeLinuxContext, SeLinuxContextInput } from './gen/swarm/v1/SeLinuxContext.js';
 import type { SecretReference, SecretReferenceInput } from './gen/swarm/v1/SecretReference.js';
+import type { StandbyStatus, StandbyStatusInput } from './gen/swarm/v1/StandbyStatus.js';
 import type { TmpfsOptions, TmpfsOptionsInput } from './gen/swarm/v1/TmpfsOptions.js';
 import type { UpdateConfig, UpdateConfigInput } from './gen/swarm/v1/UpdateConfig.js';
 import type { VolumeOptions, VolumeOptionsInput } from './gen/swarm/v1/VolumeOptions.js';
@@ -59,6 +60,7 @@ export const makeSecretReference = maker<SecretReferenceInput, SecretReference>(
 export const makeTmpfsOptions = maker<TmpfsOptionsInput, TmpfsOptions>('TmpfsOptions');
 export const makeUpdateConfig = maker<UpdateConfigInput, UpdateConfig>('UpdateConfig');
 export const makeVolumeOptions = maker<VolumeOptionsInput, VolumeOptions>('VolumeOptions');
+export const makeStandbyStatus = maker<StandbyStatusInput, StandbyStatus>('StandbyStatus');
 export const makeVolumeCopy = maker<VolumeCopyInput, VolumeCopy>('VolumeCopy');
 export const makeVolumeOperation = maker<VolumeOperationInput, VolumeOperation>('VolumeOperation');
 export const makeVolumePolicy = maker<VolumePolicyInput, VolumePolicy>('VolumePolicy');

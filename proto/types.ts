@@ -133,6 +133,7 @@ export type { UpdateStatus } from './gen/swarm/v1/UpdateStatus.js';
 export type { BackupChoice } from './gen/swarm/v1/BackupChoice.js';
 export type { BackupCredentials } from './gen/swarm/v1/BackupCredentials.js';
 export type { BackupPolicy } from './gen/swarm/v1/BackupPolicy.js';
+export type { StandbyStatus } from './gen/swarm/v1/StandbyStatus.js';
 export type { ArchiveStatus } from './gen/swarm/v1/ArchiveStatus.js';
 export type { BackupRetention } from './gen/swarm/v1/BackupRetention.js';
 export type { BackupStatus } from './gen/swarm/v1/BackupStatus.js';

@@ -140,6 +140,11 @@ export const FEATURES: readonly Feature[] = [
       ],
     ],
   },
+  {
+    name: 'x-standby',
+    level: 14,
+    indicators: ['VolumePolicy.standby', 'Volume.standby', 'VolumeOperation.promotion', 'VolumeCopy.cause=failed_over'],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -198,3 +203,5 @@ export const UNAPPROVED_HOSTS_LEVEL = 13;
 export const PURPOSES_LEVEL = 13;
 /** From this level on, a node keeps the backups that a stack's backup set names. */
 export const BACKUP_SETS_LEVEL = 13;
+/** From this level on, a node can promote the standby of a database. */
+export const STANDBY_LEVEL = 14;

@@ -88,7 +88,7 @@ export function volumesUsedBy(task: Task, view: Pick<VolumeLookup, 'volumes'>): 
  * left a shared volume would no longer see what the others write.
  */
 export function onLossOf({ policy }: Pick<Volume, 'policy'>, cluster: Cluster | undefined): Exclude<OnLoss, 'inherit'> {
-  if (policy.shared_by_tasks && policy.on_loss !== 'restore') return 'wait';
+  if ((policy.shared_by_tasks || policy.standby) && policy.on_loss !== 'restore') return 'wait';
   if (policy.on_loss !== 'inherit') return policy.on_loss;
   return policy.backup || cluster?.spec.on_loss === 'wait' ? 'wait' : 'empty';
 }

@@ -58,6 +58,7 @@ export const doubtLines = (volumes: readonly Volume[], view: DoubtView): string[
 export const waysWithout = (volume: Volume, view: DoubtView): string[] => new Phrases(volume, view).waysWithout();
 
 const CAUSES: Record<VolumeCopy['cause'], string> = {
+  failed_over: 'it is the former primary, whose confirmed commits are all in the true copy',
   forked: 'tasks went on without it',
   guessed: 'the other copy had changed later',
   lost: 'a backup was restored in place of newer data',

@@ -10,8 +10,8 @@ export function namedVolumes({ container_spec: { mounts } }: TaskSpec): string[]
 }
 
 /** Whether the policy asks for anything. Otherwise the cluster's setting applies. */
-export const isChosen = ({ on_loss, backup, shared_by_tasks }: VolumePolicy): boolean =>
-  on_loss !== 'inherit' || backup !== null || shared_by_tasks;
+export const isChosen = ({ on_loss, backup, shared_by_tasks, standby }: VolumePolicy): boolean =>
+  on_loss !== 'inherit' || backup !== null || shared_by_tasks || standby;
 
 /** Drops the policies of volumes that the tasks do not mount. */
 export function mountedOnly(policies: readonly VolumePolicy[], task: TaskSpec): VolumePolicy[] {

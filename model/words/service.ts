@@ -148,6 +148,7 @@ const policy = message<VolumePolicy>({
   on_loss: at('x-on-loss', withDefault('inherit', word)),
   backup: at('x-backup', backup),
   shared_by_tasks: at('x-shared'),
+  standby: at('x-standby'),
 });
 
 const canary = message<Canary>({

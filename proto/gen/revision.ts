@@ -148,6 +148,7 @@ import type { SiteUserInput as _swarm_v1_SiteUserInput, SiteUser as _swarm_v1_Si
 import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm_v1_SpreadOver } from './swarm/v1/SpreadOver.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from './swarm/v1/StackBackupPolicy.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
+import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from './swarm/v1/StandbyStatus.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { TaskInput as _swarm_v1_TaskInput, Task as _swarm_v1_Task } from './swarm/v1/Task.js';
@@ -330,6 +331,7 @@ export interface ProtoGrpcType {
       SpreadOver: MessageTypeDefinition<_swarm_v1_SpreadOverInput, _swarm_v1_SpreadOver>
       StackBackupPolicy: MessageTypeDefinition<_swarm_v1_StackBackupPolicyInput, _swarm_v1_StackBackupPolicy>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
+      StandbyStatus: MessageTypeDefinition<_swarm_v1_StandbyStatusInput, _swarm_v1_StandbyStatus>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
       SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       Task: MessageTypeDefinition<_swarm_v1_TaskInput, _swarm_v1_Task>

@@ -2711,6 +2711,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 25
+        },
+        "standby": {
+         "type": "StandbyStatus",
+         "id": 26
         }
        },
        "nested": {
@@ -2726,6 +2730,85 @@ export const schema: object = {
           "present": 0,
           "gone": 1,
           "replaced": 2
+         }
+        }
+       }
+      },
+      "StandbyStatus": {
+       "fields": {
+        "generation": {
+         "type": "uint64",
+         "id": 1
+        },
+        "epoch": {
+         "type": "uint64",
+         "id": 2
+        },
+        "id": {
+         "type": "string",
+         "id": 3
+        },
+        "node_id": {
+         "type": "string",
+         "id": 4
+        },
+        "phase": {
+         "type": "Phase",
+         "id": 5
+        },
+        "clone": {
+         "type": "string",
+         "id": 6
+        },
+        "token": {
+         "type": "string",
+         "id": 7
+        },
+        "barrier": {
+         "type": "string",
+         "id": 8
+        },
+        "found_epoch": {
+         "type": "uint64",
+         "id": 9
+        },
+        "service": {
+         "type": "string",
+         "id": 10
+        },
+        "left": {
+         "keyType": "string",
+         "type": "string",
+         "id": 11
+        },
+        "waits_for": {
+         "type": "string",
+         "id": 12
+        },
+        "lag_bytes": {
+         "type": "uint64",
+         "id": 13
+        },
+        "failovers": {
+         "type": "uint64",
+         "id": 14
+        },
+        "switchovers": {
+         "type": "uint64",
+         "id": 15
+        }
+       },
+       "nested": {
+        "Phase": {
+         "values": {
+          "async": 0,
+          "joining": 1,
+          "in_sync": 2,
+          "stopping": 3,
+          "promoting": 4,
+          "leaving": 5,
+          "in_doubt": 6,
+          "reclaiming": 7
          }
         }
        }
@@ -2747,6 +2830,10 @@ export const schema: object = {
         "shared_by_tasks": {
          "type": "bool",
          "id": 4
+        },
+        "standby": {
+         "type": "bool",
+         "id": 5
         }
        },
        "nested": {
@@ -2951,7 +3038,8 @@ export const schema: object = {
           "lost": 2,
           "written": 3,
           "replica": 4,
-          "found": 5
+          "found": 5,
+          "failed_over": 6
          }
         }
        }
@@ -3050,6 +3138,10 @@ export const schema: object = {
         "bytes": {
          "type": "uint64",
          "id": 20
+        },
+        "promotion": {
+         "type": "Promotion",
+         "id": 21
         }
        },
        "nested": {
@@ -3067,6 +3159,13 @@ export const schema: object = {
           "succeeded": 1,
           "failed": 2,
           "cancelled": 3
+         }
+        },
+        "Promotion": {
+         "values": {
+          "none": 0,
+          "switchover": 1,
+          "failover": 2
          }
         }
        }

@@ -1,4 +1,4 @@
-/** Gives each service the `x-on-loss`, `x-backup` and `x-shared` of the volumes that it mounts. */
+/** Gives each service the `x-on-loss`, `x-backup`, `x-shared` and `x-standby` of the volumes that it mounts. */
 import { methodOf } from '../../model/volume/methods/table.js';
 import { lastingName } from '../../model/volume/names.js';
 import { firstTaskOf, UNTRACKED } from '../../model/volume/policy.js';
@@ -17,7 +17,8 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
   const policies = new Map<string, VolumePolicyInput>();
   for (const volumeKey of volumeKeysOf(project.services[key] ?? {}).sort()) {
     const { 'x-on-loss': on_loss, 'x-backup': backup, 'x-shared': isShared = false } = project.volumes[volumeKey] ?? {};
-    if (!on_loss && !backup && !isShared) continue;
+    const standby = project.volumes[volumeKey]?.['x-standby'] === true && runnersOf(volumeKey, project).includes(key);
+    if (!on_loss && !backup && !isShared && !standby) continue;
     const source = volumeName(volumeKey, project, stack);
     const runner = backup && hasCommands(backup) ? (backup.service ?? runnersOf(volumeKey, project)[0] ?? key) : key;
     policies.set(source, {
@@ -25,6 +26,7 @@ export function convertVolumePolicies(key: string, project: Project, stack: stri
       on_loss: on_loss ?? 'inherit',
       backup: backup ? convertBackup(backup, runner === key ? '' : `${stack}_${runner}`) : null,
       shared_by_tasks: isShared,
+      standby,
     });
   }
   return [...policies.values()];

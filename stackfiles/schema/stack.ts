@@ -67,11 +67,15 @@ const volumeKeys = extensible({
     flag,
     'Keeps all tasks that mount the volume on the node with its data, where they use one copy together. Otherwise replicas on different nodes each have their own.',
   ),
+  'x-standby': field(
+    flag,
+    'Keeps a synchronous standby of the PostgreSQL in this volume on another node, and fails over to it by itself.',
+  ),
   'x-cluster-spec': unsupported('cluster volumes are not available'),
 });
 type VolumeKeys = NonNullable<ReturnType<typeof volumeKeys>>;
 export type VolumeConfig = Omit<VolumeKeys, 'external'> &
-  Pick<VolumeKeys, 'x-backup' | 'x-folder' | 'x-on-loss' | 'x-shared'> & { external?: true };
+  Pick<VolumeKeys, 'x-backup' | 'x-folder' | 'x-on-loss' | 'x-shared' | 'x-standby'> & { external?: true };
 
 const volume: Reader<VolumeConfig> = accepting(either(volumeKeys.form, empty), (node, context) => {
   if (isEmptyScalar(node)) return {};

@@ -41,7 +41,8 @@ function isStrict({ name, volume }: Binding, task: Mounter, { spec }: Service, v
   const [asked] = namedVolumes(spec.task_template)
     .filter((source) => lastingName(source, task) === name)
     .flatMap((source) => effectivePolicy(spec, source) ?? []);
-  const own = asked && (!volume || asked.on_loss !== 'inherit' || asked.shared_by_tasks) ? [asked] : [];
+  const own =
+    asked && (!volume || asked.on_loss !== 'inherit' || asked.shared_by_tasks || asked.standby) ? [asked] : [];
   const policies = [volume?.policy ?? asked ?? makeVolumePolicy({}), ...own];
   return policies.some((policy) => onLossOf({ policy }, view.cluster()) !== 'empty');
 }

@@ -23,7 +23,8 @@ export function policyOf(users: readonly VolumeUser[], name: string): VolumePoli
   const asked = ordered.flatMap(({ service: { spec }, sample }) =>
     spec.volumes
       .filter(({ source }) => localVolumes(spec.task_template).includes(source) && lastingName(source, sample) === name)
-      .map(({ source, on_loss, backup }) => ({
+      .map(({ source, on_loss, backup, standby }) => ({
+        standby,
         on_loss,
         isShared: isSharedBy(spec, source),
         backup: backup && { ...backup, service: backup.service || spec.name },
@@ -36,6 +37,7 @@ export function policyOf(users: readonly VolumeUser[], name: string): VolumePoli
     on_loss: ON_LOSS.find((choice) => asked.some(({ on_loss }) => on_loss === choice)) ?? 'inherit',
     backup: asked.find(({ backup }) => backup)?.backup ?? inherited,
     shared_by_tasks: asked.some(({ isShared }) => isShared),
+    standby: asked.some(({ standby }) => standby),
   });
 }
 

@@ -115,6 +115,7 @@ class Copier {
       shared_by_tasks,
       on_loss: 'wait',
       backup: null,
+      standby: false,
     });
     return {
       ...service,

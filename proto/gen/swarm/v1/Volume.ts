@@ -6,6 +6,7 @@ import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as 
 import type { VolumeHoldInput as _swarm_v1_VolumeHoldInput, VolumeHold as _swarm_v1_VolumeHold } from '../../swarm/v1/VolumeHold.js';
 import type { VolumeOperationInput as _swarm_v1_VolumeOperationInput, VolumeOperation as _swarm_v1_VolumeOperation } from '../../swarm/v1/VolumeOperation.js';
 import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as _swarm_v1_BackupStatus } from '../../swarm/v1/BackupStatus.js';
+import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from '../../swarm/v1/StandbyStatus.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
@@ -70,6 +71,7 @@ export interface VolumeInput {
   'bypassed'?: (boolean);
   'purposes'?: (string)[];
   'stacks'?: (string)[];
+  'standby'?: (_swarm_v1_StandbyStatusInput | null);
 }
 
 export interface Volume {
@@ -98,4 +100,5 @@ export interface Volume {
   'bypassed': (boolean);
   'purposes': (string)[];
   'stacks': (string)[];
+  'standby': (_swarm_v1_StandbyStatus | null);
 }

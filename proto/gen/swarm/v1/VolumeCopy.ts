@@ -10,6 +10,7 @@ export const _swarm_v1_VolumeCopy_Cause = {
   written: 'written',
   replica: 'replica',
   found: 'found',
+  failed_over: 'failed_over',
 } as const;
 
 export type _swarm_v1_VolumeCopy_CauseInput =
@@ -25,6 +26,8 @@ export type _swarm_v1_VolumeCopy_CauseInput =
   | 4
   | 'found'
   | 5
+  | 'failed_over'
+  | 6
 
 export type _swarm_v1_VolumeCopy_Cause = typeof _swarm_v1_VolumeCopy_Cause[keyof typeof _swarm_v1_VolumeCopy_Cause]
 

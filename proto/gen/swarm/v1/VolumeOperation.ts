@@ -27,6 +27,24 @@ export type _swarm_v1_VolumeOperation_Kind = typeof _swarm_v1_VolumeOperation_Ki
 
 // Original file: proto/volume.proto
 
+export const _swarm_v1_VolumeOperation_Promotion = {
+  none: 'none',
+  switchover: 'switchover',
+  failover: 'failover',
+} as const;
+
+export type _swarm_v1_VolumeOperation_PromotionInput =
+  | 'none'
+  | 0
+  | 'switchover'
+  | 1
+  | 'failover'
+  | 2
+
+export type _swarm_v1_VolumeOperation_Promotion = typeof _swarm_v1_VolumeOperation_Promotion[keyof typeof _swarm_v1_VolumeOperation_Promotion]
+
+// Original file: proto/volume.proto
+
 export const _swarm_v1_VolumeOperation_State = {
   running: 'running',
   succeeded: 'succeeded',
@@ -67,6 +85,7 @@ export interface VolumeOperationInput {
   'stack'?: (string);
   'moment'?: (string);
   'bytes'?: (number | string | Long);
+  'promotion'?: (_swarm_v1_VolumeOperation_PromotionInput);
 }
 
 export interface VolumeOperation {
@@ -90,4 +109,5 @@ export interface VolumeOperation {
   'stack': (string);
   'moment': (string);
   'bytes': (number);
+  'promotion': (_swarm_v1_VolumeOperation_Promotion);
 }

@@ -28,6 +28,7 @@ export interface VolumePolicyInput {
   'on_loss'?: (_swarm_v1_VolumePolicy_OnLossInput);
   'backup'?: (_swarm_v1_BackupPolicyInput | null);
   'shared_by_tasks'?: (boolean);
+  'standby'?: (boolean);
 }
 
 export interface VolumePolicy {
@@ -35,4 +36,5 @@ export interface VolumePolicy {
   'on_loss': (_swarm_v1_VolumePolicy_OnLoss);
   'backup': (_swarm_v1_BackupPolicy | null);
   'shared_by_tasks': (boolean);
+  'standby': (boolean);
 }

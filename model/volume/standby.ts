@@ -1,0 +1,19 @@
+/** What the record of a volume says about the standby of its database. */
+import type { Volume } from '../../proto/types.js';
+import { STACK_LABEL, STANDBY_LABEL } from '../labels.js';
+
+/** The standby's role in the database. The name of its replication slot begins with it. */
+export const STANDBY_ROLE = 'swarm_standby';
+
+export const wantsStandby = ({ in_use, policy }: Volume): boolean => in_use && policy.standby;
+
+/** Whether the standby has every confirmed commit of the true copy, and waits to take over. */
+export const isInSync = ({ standby, generation }: Volume): boolean =>
+  standby?.phase === 'in_sync' && standby.generation === generation;
+
+/** Whether its operation is a switchover or a failover. */
+export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
+
+/** Whether these labels are those of a standby's service or its secret. They belong to no stack. */
+export const isStandby = (labels: Record<string, string>): boolean =>
+  labels[STANDBY_LABEL] !== undefined && labels[STACK_LABEL] === undefined;

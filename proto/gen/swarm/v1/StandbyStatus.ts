@@ -1,0 +1,72 @@
+// Original file: proto/volume.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+// Original file: proto/volume.proto
+
+export const _swarm_v1_StandbyStatus_Phase = {
+  async: 'async',
+  joining: 'joining',
+  in_sync: 'in_sync',
+  stopping: 'stopping',
+  promoting: 'promoting',
+  leaving: 'leaving',
+  in_doubt: 'in_doubt',
+  reclaiming: 'reclaiming',
+} as const;
+
+export type _swarm_v1_StandbyStatus_PhaseInput =
+  | 'async'
+  | 0
+  | 'joining'
+  | 1
+  | 'in_sync'
+  | 2
+  | 'stopping'
+  | 3
+  | 'promoting'
+  | 4
+  | 'leaving'
+  | 5
+  | 'in_doubt'
+  | 6
+  | 'reclaiming'
+  | 7
+
+export type _swarm_v1_StandbyStatus_Phase = typeof _swarm_v1_StandbyStatus_Phase[keyof typeof _swarm_v1_StandbyStatus_Phase]
+
+export interface StandbyStatusInput {
+  'generation'?: (number | string | Long);
+  'epoch'?: (number | string | Long);
+  'id'?: (string);
+  'node_id'?: (string);
+  'phase'?: (_swarm_v1_StandbyStatus_PhaseInput);
+  'clone'?: (string);
+  'token'?: (string);
+  'barrier'?: (string);
+  'found_epoch'?: (number | string | Long);
+  'service'?: (string);
+  'left'?: ({[key: string]: string});
+  'waits_for'?: (string);
+  'lag_bytes'?: (number | string | Long);
+  'failovers'?: (number | string | Long);
+  'switchovers'?: (number | string | Long);
+}
+
+export interface StandbyStatus {
+  'generation': (number);
+  'epoch': (number);
+  'id': (string);
+  'node_id': (string);
+  'phase': (_swarm_v1_StandbyStatus_Phase);
+  'clone': (string);
+  'token': (string);
+  'barrier': (string);
+  'found_epoch': (number);
+  'service': (string);
+  'left': ({[key: string]: string});
+  'waits_for': (string);
+  'lag_bytes': (number);
+  'failovers': (number);
+  'switchovers': (number);
+}
