@@ -9,6 +9,7 @@ import { testProcedure } from './data/backups/restore-test.js';
 import { restoreProcedure } from './data/backups/restore.js';
 import { setBackupProcedure } from './data/backups/set-backup.js';
 import { setRestoreProcedure } from './data/backups/set-restore.js';
+import { StandbyLoop } from './data/standby/standby-loop.js';
 import { askNode } from './data/volumes/ask-node.js';
 import { moveProcedure } from './data/volumes/move.js';
 import { NodeSurveyor } from './data/volumes/node-surveyor.js';
@@ -39,6 +40,7 @@ export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     new VolumeOperations({ ...options, procedures }),
     new BackupScheduler(options),
     new ArchiveLoop(options),
+    new StandbyLoop(options),
     new LossRestorer(options),
     new ManagersBackup(options),
   ];

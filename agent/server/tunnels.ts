@@ -15,6 +15,7 @@ import { hostPathCalls } from '../host-paths/calls.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMounts } from '../project/project-mounts.js';
 import { SeededVolumes } from '../project/seeded-volumes.js';
+import { promotionCalls } from '../volumes/promotion.js';
 import { receiverCalls } from '../volumes/receiver.js';
 import { Sender } from '../volumes/sender.js';
 import { imageCalls } from './prepare-image.js';
@@ -103,6 +104,7 @@ export class NodeTunnels {
       ...layerCalls(this.#engine.client, builtImages),
       ...hostPathCalls(this.#engine.client, clock),
       ...this.#backups.calls,
+      ...promotionCalls(work, clock, this.#backups.calls),
       ...options.calls,
     };
     const calls = new CallServer(handlers, options);

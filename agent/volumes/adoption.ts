@@ -48,8 +48,7 @@ export class Adoption {
   /** Returns the old data to the volume `name` if the adoption of `staging` has not happened. */
   async revert(staging: EngineVolume, name: string): Promise<void> {
     if (!existsSync(staging.Mountpoint)) return;
-    const asides = await this.#engine.local({ label: REPLACED_BY_LABEL });
-    const aside = asides.find(({ Labels: labels }) => labels?.[REPLACED_BY_LABEL] === staging.Name);
+    const aside = await this.#asideFor(staging.Name);
     if (!aside) return;
     const place = (await this.#engine.named(name))?.Mountpoint;
     if (place !== undefined && !hasFiles(place) && hasFiles(aside.Mountpoint)) {
@@ -57,6 +56,16 @@ export class Adoption {
       await persist(place, aside.Mountpoint);
     }
     if (!hasFiles(aside.Mountpoint)) await this.#engine.remove(aside.Name);
+  }
+
+  /** Returns what an earlier `adopt` of this staging volume has returned. */
+  async setAsideFor(staging: string): Promise<string> {
+    return (await this.#asideFor(staging))?.Name ?? '';
+  }
+
+  async #asideFor(staging: string): Promise<EngineVolume | undefined> {
+    const asides = await this.#engine.local({ label: REPLACED_BY_LABEL });
+    return asides.find(({ Labels: labels }) => labels?.[REPLACED_BY_LABEL] === staging);
   }
 
   async #rename(

@@ -37,6 +37,7 @@ export const backupRuns = {
     'FAILED_PRECONDITION',
   ),
   ARCHIVE_FAILED: row('{why}', 'FAILED_PRECONDITION'),
+  STANDBY_FAILED: row('{why}', 'FAILED_PRECONDITION'),
   BACKUP_OVERTIME: row('the {work} has not ended within {limit}', 'DEADLINE_EXCEEDED'),
   TARGET_NO_NODE: row(
     'no manager can reach the backup target: none is ready and runs this version of swarm-ts',

@@ -68,4 +68,13 @@ export const backupRuns = {
   archive_turns_max: 16,
   /** A receiver pauses if its disk has less room. */
   archive_free_bytes_min: 256 * 2 ** 20,
+  /** How often the leader asks a primary about its standby: at rest, and while that catches up. */
+  standby_turn_ms: 5_000,
+  standby_look_ms: 1_000,
+  /** After this silence, a primary and its standby give up their connection. */
+  standby_silence_ms: 5_000,
+  /** Commits begin to wait for a standby only when it lacks no more WAL than this. */
+  standby_join_lag_bytes: 16 * 2 ** 20,
+  /** For a checkpoint or a promotion. It is then tried again. */
+  standby_call_ms: 10 * 60_000,
 } as const;

@@ -15,3 +15,11 @@ export interface Expected {
 /** Whether the node's volume is the copy with this mark. Without a mark to compare, any volume of the name is. */
 export const isSameCopy = (found: Pick<VolumeFinding, 'mark'> | undefined, mark = ''): boolean =>
   found !== undefined && (mark === '' || found.mark === undefined || found.mark === mark);
+
+const EPOCH = /\.epoch-(\d{1,15})$/;
+
+/** A database with a standby numbers its primaries. Of two copies, that with the higher epoch has replaced the other. */
+export const epochOf = (mark = ''): number => Number(EPOCH.exec(mark)?.[1] ?? 0);
+
+export const withEpoch = (mark: string, epoch: number): string =>
+  mark.replace(EPOCH, '') + (epoch === 0 ? '' : `.epoch-${epoch}`);

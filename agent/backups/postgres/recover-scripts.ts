@@ -1,4 +1,6 @@
 /** The scripts of a recovery, for any `sh` with GNU's tools or with BusyBox. Each runs in the folder of the data. */
+import { CLEAR_RECOVERY } from '../../../model/volume/methods/postgres.js';
+import { STANDBY_ROLE } from '../../../model/volume/standby.js';
 
 /** Takes a base backup as its input, and prints the owner of the data. The server demands that mode of its folder. */
 export const UNPACK = `
@@ -79,22 +81,18 @@ start() {
 }
 stop() { kill -INT $server && wait $server; }`;
 
-/** A running database ignores these, so an earlier recovery by another tool may have left any of them set. */
-const LEFT_OVER = [
-  ...['recovery_target', 'recovery_target_name', 'recovery_target_time', 'recovery_target_xid', 'recovery_target_lsn'],
-  ...['recovery_end_command', 'archive_cleanup_command'],
-];
-
 /**
  * Replays pg_wal, with its arguments as further settings, and leaves a database that was promoted and shut down. Prints
  * the position at which the replay has ended, which is where the new timeline begins.
  */
 export const RECOVER = `${SERVER}
 rm -f backup_manifest standby.signal
+# Its commits would wait for the standby of the original.
+[ ! -e postgresql.auto.conf ] || sed -i '/^synchronous_standby_names.*${STANDBY_ROLE}_/d' postgresql.auto.conf
 : >recovery.signal
 start -c hot_standby=off -c restore_command=false -c recovery_target_timeline=current \\
   -c recovery_target_action=promote -c recovery_target_inclusive=on -c recovery_min_apply_delay=0 \\
-  ${LEFT_OVER.map((name) => `-c ${name}=`).join(' ')} "$@" >&2
+  ${CLEAR_RECOVERY} "$@" >&2
 stop >&2
 timeline=$(pg_controldata . | sed -n "s/^Latest checkpoint's TimeLineID: *//p")
 awk 'NF { end = $2 } END { print end }' "pg_wal/$(printf %08X "$timeline").history"`;

@@ -2,7 +2,8 @@
 import type { Millis } from '../../../lib/clock.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import { tracksVolumes, volumesUsedBy } from '../../../model/volume/binding.js';
-import type { Cluster, Task } from '../../../proto/types.js';
+import { epochOf } from '../../../model/volume/marks.js';
+import type { Cluster, Task, Volume } from '../../../proto/types.js';
 import { ended, updated } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
@@ -15,7 +16,7 @@ export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
   const volumes = [...view.volumes.values()]
     .filter(({ survey, operation }) => operation !== null || survey !== 'after_recovery')
     .sort((a, b) => Number(b.operation !== null) - Number(a.operation !== null))
-    .map((volume) => updated({ ...ended(volume, end, now), survey: 'after_recovery' }));
+    .map((volume) => updated({ ...ended(volume, end, now), survey: 'after_recovery', standby: inDoubt(volume) }));
   const isAboutToStart = (task: Task): boolean =>
     isWanted(task) && isAtLeast(task.status.state, 'assigned') && !isAtLeast(task.status.state, 'running');
   const tasks = [...view.tasks.values()]
@@ -27,3 +28,7 @@ export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
 /** Returns the cluster with all its nodes as those that may have volumes without a record. */
 export const withUnsurveyedNodes = (cluster: Cluster, view: StoreView): Cluster =>
   tracksVolumes(cluster) ? { ...cluster, unsurveyed_nodes: [...view.nodes.values()].map(({ id }) => id) } : cluster;
+
+/** The standby may have left, or have been promoted. An epoch counts only once a disk has it. */
+const inDoubt = ({ standby, mark }: Volume): Volume['standby'] =>
+  standby && { ...standby, phase: 'in_doubt', epoch: epochOf(mark) };

@@ -14,7 +14,7 @@ import {
   withCopy,
   withoutTrueCopy,
 } from '../../../model/volume/copies.js';
-import { isSameCopy } from '../../../model/volume/marks.js';
+import { epochOf, isSameCopy } from '../../../model/volume/marks.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import { boundServices, tasksOn } from '../../rules/volumes/find.js';
@@ -79,7 +79,9 @@ function checkedCopy(
 }
 
 function withOwnFinding(view: StoreView, volume: Volume, finding: VolumeFinding | undefined, now: string): Volume {
-  const { has_data, mark, missing } = volume;
+  const { has_data, missing } = volume;
+  // The node gets a new epoch before the record does.
+  const mark = finding?.mark && epochOf(finding.mark) > epochOf(volume.mark) ? finding.mark : volume.mark;
   if (finding?.shared && missing === 'present' && mark === '') return { ...volume, shared: true };
   // Without marks, nothing shows that a volume which has come back is the one that was missing.
   const isProven = mark !== '' && finding?.mark === mark;

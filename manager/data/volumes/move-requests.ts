@@ -3,12 +3,13 @@ import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { taskName } from '../../../model/task/name.js';
+import { isInSync } from '../../../model/volume/standby.js';
 import { moveWarnings } from '../../../model/warnings/volume-move.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
-import { resolveVolume, shownNode } from '../../rules/volumes/find.js';
+import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { checkFree, updated, withOperation } from '../../rules/volumes/operation.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { planMove } from './move-plan.js';
@@ -26,6 +27,12 @@ export async function moveVolume(
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
     if (isMovingTo(answer, nodeId)) return [];
     checkFree(answer);
+    const standby = standbyFor(answer, nodeId);
+    if (standby) {
+      const wish = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: standby } as const;
+      answer = withOperation(answer, wish, clock.now());
+      return [updated(answer)];
+    }
     const { volumes, nodeId: node_id } = planMove(view, answer, nodeId);
     const wish = { id: newId(random), kind: 'move' as const, node_id, max_pause, volumes: volumes.map(({ id }) => id) };
     const moving = volumes.map((volume) => withOperation(volume, wish, clock.now()));
@@ -41,6 +48,14 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
   if (!isUnderWay) checkFree(volume);
+  const standby = standbyFor(volume, asked);
+  if (standby)
+    return {
+      to_node: shownNode(view, standby),
+      volumes: [volume.name],
+      tasks: tasksOn(view, volume).map(taskName),
+      warnings: [],
+    };
   const { nodeId, volumes, followers } = planMove(view, volume, (isUnderWay && volume.operation?.node_id) || asked);
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
   const tasks = followers.map(({ task }) => task);
@@ -56,3 +71,9 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
 /** `nodeId` "": to any node. */
 const isMovingTo = ({ operation }: Volume, nodeId: string): boolean =>
   operation?.kind === 'move' && [operation.node_id, ''].includes(nodeId);
+
+/** Returns the node of the standby, if the move is a switchover. */
+function standbyFor(volume: Volume, nodeId: string): string | undefined {
+  const standby = isInSync(volume) ? volume.standby?.node_id : undefined;
+  return [standby, ''].includes(nodeId) ? standby : undefined;
+}

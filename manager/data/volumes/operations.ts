@@ -9,6 +9,7 @@
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { unlessAborted } from '../../../lib/within.js';
+import { isPromoting } from '../../../model/volume/standby.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { released, sharingOperation, updated } from '../../rules/volumes/operation.js';
@@ -40,6 +41,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
       return;
     }
     const procedure = operation && this.options.procedures[`${operation.stack === '' ? '' : 'set '}${operation.kind}`];
+    if (stored && isPromoting(stored)) return; // the standby's loop carries it out
     // One run serves all records of an operation.
     if (!procedure || sharingOperation(store.view, stored)[0]?.id !== id) return;
     if (!this.#hasRoomFor(operation)) return void this.#queued.add(id);

@@ -2,6 +2,7 @@
 import { onLossOf } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import { isFollowed, split, withTrueCopy } from '../../../model/volume/copies.js';
+import { epochOf } from '../../../model/volume/marks.js';
 import type { Node, Volume, VolumeCopy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isUnclaimed, suits, withAnswer, type Answer } from './answer.js';
@@ -53,9 +54,11 @@ export function surveyed(view: StoreView, stored: Volume, round: Round): Volume 
   }
   const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
   if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
-  // A copy loses its mark when it is replaced. Of those that have one, the true one has changed last.
+  // A copy loses its mark when it is replaced. Of those that have one, the true one has the highest epoch, or has
+  // changed last.
   const ownTime = (volume.missing === 'present' ? findingOn(volume.node_id)?.modified : undefined) ?? -1;
-  const isLater = ({ mark, modified }: Rival): boolean => (mark !== '' || volume.mark === '') && modified > ownTime;
+  const isLater = ({ mark, modified }: Rival): boolean =>
+    (mark !== '' || volume.mark === '') && (epochOf(mark) - epochOf(volume.mark) || modified - ownTime) > 0;
   return withNewest(done, rivals.filter(isLater), now);
 }
 
@@ -86,6 +89,7 @@ type Rival = VolumeFinding & { nodeId: string };
 
 /** Makes the copy that has changed last the true one. That is a guess, so the others stay split. */
 function withNewest(volume: Volume, rivals: readonly Rival[], now: string): Volume {
-  const [newest] = rivals.toSorted((a, b) => b.modified - a.modified);
-  return newest ? withTrueCopy(volume, { nodeId: newest.nodeId, leaves: split('guessed'), now }) : volume;
+  const [newest] = rivals.toSorted((a, b) => epochOf(b.mark) - epochOf(a.mark) || b.modified - a.modified);
+  const leaves = split(epochOf(newest?.mark) > epochOf(volume.mark) ? 'failed_over' : 'guessed');
+  return newest ? withTrueCopy(volume, { nodeId: newest.nodeId, leaves, now }) : volume;
 }

@@ -4,6 +4,7 @@ import { plural } from '../../../lib/format.js';
 import { holdsAddresses, usesMesh } from '../../../model/network/needs.js';
 import { taskName } from '../../../model/task/name.js';
 import { isReceiver } from '../../../model/volume/archive.js';
+import { isStandby } from '../../../model/volume/standby.js';
 import type { AttachedContainer, Network, Node, Service, Task } from '../../../proto/types.js';
 import { extensionsOf, isUser } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
@@ -22,10 +23,12 @@ export function servicesIn(view: StoreView, { id, spec }: Network): Service[] {
 
 /**
  * Returns the services that need the network. None needs an extension: new tasks get their addresses elsewhere. The
- * receiver of a database's log leaves after that database, so only its task counts.
+ * WAL receiver and the standby of a database leave after that database, so only their tasks count.
  */
 const dependentsOf = (view: StoreView, network: Network): Service[] =>
-  network.spec.extension ? [] : servicesIn(view, network).filter(({ spec }) => !isReceiver(spec.labels));
+  network.spec.extension
+    ? []
+    : servicesIn(view, network).filter(({ spec }) => !isReceiver(spec.labels) && !isStandby(spec.labels));
 
 /** Returns the ids of the networks that `network rm` would refuse: see checkNetworkUnused. */
 export function networksInUse(view: StoreView): Set<string> {

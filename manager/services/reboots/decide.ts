@@ -6,10 +6,12 @@ import { someOf } from '../../../lib/some-of.js';
 import { dnsWait } from '../../../model/dns/withdrawal.js';
 import { wantedReplicas, wantsNoTasks } from '../../../model/service/stopped.js';
 import { isWanted } from '../../../model/task/state.js';
+import { isInSync } from '../../../model/volume/standby.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { isAlive } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
+import { tasksOn } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { hasOtherPlace, onlyOn, servingTasks } from './services.js';
 
@@ -40,7 +42,13 @@ function waitBefore(view: StoreView, node: Node): string | undefined {
   for (const { name, node_id, operation } of view.volumes.values())
     if (operation && [node_id, operation.node_id].includes(node.id))
       return `a ${operation.kind} of volume ${name} runs`;
-  return undefined;
+  const paired = [...view.volumes.values()].find(
+    (volume) =>
+      isInSync(volume) &&
+      [volume.node_id, volume.standby?.node_id].includes(node.id) &&
+      tasksOn(view, volume).length > 0,
+  );
+  return paired && `the database in volume ${paired.name} still needs the node for its commits`;
 }
 
 /** While the host is up, a service that fails on other nodes can return to it. */

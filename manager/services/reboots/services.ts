@@ -1,12 +1,15 @@
 /** What the reboot of a node means for the services that have tasks there. Pure. */
 import { someOf } from '../../../lib/some-of.js';
 import { isKept } from '../../../model/dns/names.js';
+import { STANDBY_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import { isUp } from '../../../model/service/canary.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isWanted } from '../../../model/task/state.js';
 import { isReceiver } from '../../../model/volume/archive.js';
+import { volumesUsedBy } from '../../../model/volume/binding.js';
+import { isInSync, isStandby } from '../../../model/volume/standby.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { fitsOn } from '../../rules/placement/place.js';
 import { isLost, movesInTurn } from '../../rules/tasks/task.js';
@@ -52,6 +55,10 @@ export function interruptions(view: StoreView, node: Node): string[] {
   return onlyOn(view, node).flatMap(({ service, tasks }) => {
     const { name, labels } = service.spec;
     if (isReceiver(labels)) return []; // the leader gives it another node
+    if (isStandby(labels))
+      return `The database in volume ${labels[STANDBY_LABEL]} has no standby while ${nodeName(node)} reboots.`;
+    if (tasks.some((task) => volumesUsedBy(task, view).some(isInSync)))
+      return `${name} switches over to its standby, which closes its connections.`;
     const moving = tasks.find((task) => hasOtherPlace(view, task));
     if (!moving) {
       const hasData = localVolumes(service.spec.task_template).length > 0;

@@ -14,6 +14,7 @@ import type { BackupCalls } from './backup.js';
 import type { ComposeCalls } from './compose.js';
 import type { DiskCalls } from './disk.js';
 import type { StagingCalls } from './staging.js';
+import type { StandbyCalls } from './standby.js';
 import type { SurveyCalls } from './survey.js';
 import type { TransferCalls } from './transfer.js';
 
@@ -24,6 +25,7 @@ export type NodeCalls = DiskCalls &
   ComposeCalls &
   ProjectCalls &
   StagingCalls &
+  StandbyCalls &
   TransferCalls &
   BackupCalls &
   ArchiveCalls &

@@ -35,3 +35,11 @@ export const postgres: BackupMethod = {
     );
   },
 };
+
+/** A running database ignores these, so an earlier recovery by another tool may have left any of them set. */
+const LEFT_OVER = [
+  ...['recovery_target', 'recovery_target_name', 'recovery_target_time', 'recovery_target_xid', 'recovery_target_lsn'],
+  ...['recovery_end_command', 'archive_cleanup_command'],
+];
+/** Options of the server that clear them. */
+export const CLEAR_RECOVERY = LEFT_OVER.map((name) => `-c ${name}=`).join(' ');

@@ -50,6 +50,7 @@ export class NodeCalls {
       },
       ...logCalls,
       ...previewCalls,
+      'standby-promote': () => ({ refused: true }), // no host has a clone: sim/standby/ has its own
       'image-clean': () => ({}),
       'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
       ...routeCalls,

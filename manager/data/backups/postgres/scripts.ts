@@ -6,6 +6,14 @@ import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
 /** The exit code of a script whose database does not take connections yet. */
 export const NOT_YET = 75;
 
+export const shell = (script: string, ...args: (string | number)[]): string[] => [
+  'sh',
+  '-c',
+  script,
+  'sh',
+  ...args.map(String),
+];
+
 /** Connects as the superuser of the official image, to the server that runs in PGDATA. */
 const CONNECT = `
 fail() { echo "$1" >&2; exit "\${2:-1}"; }
@@ -43,30 +51,30 @@ case $hba in
 esac
 # A full disk must not leave half a file.
 rewrite() {
-  { cp -p "$hba" "$hba.new" && printf '%s\\n' "$@" >"$hba.new" && mv "$hba.new" "$hba"; } 2>/dev/null && return
-  rm -f "$hba.new" 2>/dev/null
+  { cp -p "$hba" "$hba.new$$" && printf '%s\\n' "$@" >"$hba.new$$" && mv "$hba.new$$" "$hba"; } 2>/dev/null && return
+  rm -f "$hba.new$$" 2>/dev/null
   return 1
 }
 finish() { printf '%s\\n' "$statements" | sql "$@"; }
 `;
 
-const ADMIT = `host replication ${RECEIVER} all scram-sha-256`;
-const REJECT = `host all ${RECEIVER} all reject`;
+const admit = (role: string): string => `host replication ${role} all scram-sha-256`;
+const reject = (role: string): string => `host all ${role} all reject`;
 
 export const QUERY = `${SESSION}finish`;
 
-export const PREPARE = `${SESSION}
+export const admitting = (role: string): string => `${SESSION}
 edited=false
-if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${RECEIVER}[[:space:]]' "$hba"; then
-  rules=$(cat "$hba") && rewrite '${ADMIT}' '${REJECT}' "$rules" ||
-    fail "cannot change $hba. Begin it with the lines \\"${ADMIT}\\" and \\"${REJECT}\\". Base backups also need a line such as \\"local replication all scram-sha-256\\""
+if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${role}[[:space:]]' "$hba"; then
+  rules=$(cat "$hba") && rewrite '${admit(role)}' '${reject(role)}' "$rules" ||
+    fail "cannot change $hba. Begin it with the lines \\"${admit(role)}\\" and \\"${reject(role)}\\". Base backups also need a line such as \\"local replication all scram-sha-256\\""
   edited=true
 fi
 set -- $(df -Pk "\${PGDATA:-/}" | tail -n 1)
 finish --set edited=$edited --set free_kb="\${4:-0}"`;
 
-export const RELEASE = `${SESSION}
-if rules=$(grep -vxF -e '${ADMIT}' -e '${REJECT}' "$hba"); then rewrite "$rules"; fi
+export const dismissing = (role: string): string => `${SESSION}
+if rules=$(grep -vxF -e '${admit(role)}' -e '${reject(role)}' "$hba"); then rewrite "$rules"; fi
 finish`;
 
 /** With the log of its own time, it can be restored even without the archive. */

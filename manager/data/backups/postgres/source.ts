@@ -1,19 +1,12 @@
 /** The method `postgres` on the leader: the side that writes. */
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
+import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
 import { lastingName } from '../../../../model/volume/names.js';
 import { fingerprintText, isPosition, offsetOf, parseFingerprint } from '../../../../model/volume/wal.js';
 import type { Archiver, Database, MethodDriver, Report } from '../driver.js';
-import { BASE_BACKUP, NOT_YET, PREPARE, QUERY, RECEIVE, RELEASE } from './scripts.js';
+import { admitting, BASE_BACKUP, dismissing, NOT_YET, QUERY, RECEIVE, shell } from './scripts.js';
 import { examination, preparation, REMOVAL, type Examined } from './statements.js';
-
-const shell = (script: string, ...args: (string | number)[]): string[] => [
-  'sh',
-  '-c',
-  script,
-  'sh',
-  ...args.map(String),
-];
 
 const failed = (why: string): SwarmError => swarmError('ARCHIVE_FAILED', { why });
 
@@ -29,14 +22,14 @@ const archiver: Archiver = {
   async examine(database, wish) {
     const statements =
       (wish ? preparation(wish) : '') + examination(database.receiver, parseFingerprint(database.fingerprint));
-    const answer = await database.run(shell(wish ? PREPARE : QUERY), statements);
+    const answer = await database.run(shell(wish ? admitting(RECEIVER) : QUERY), statements);
     if (answer.code === NOT_YET) return { awaits: answer.output };
     if (answer.code !== 0) throw failure(answer);
     return reportOf(database, parsed(answer.output));
   },
 
   async release(database) {
-    const answer = await database.run(shell(RELEASE), REMOVAL);
+    const answer = await database.run(shell(dismissing(RECEIVER)), REMOVAL);
     if (answer.code !== 0) throw failure(answer);
   },
 

@@ -6,10 +6,9 @@ import { FINGERPRINT_BYTES_MAX, rangeOf, type Fingerprint } from '../../../../mo
 import type { Wish } from '../driver.js';
 
 const MIB = 2 ** 20;
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 const SLOT = `pg_replication_slots WHERE slot_name = '${RECEIVER}'`;
-const ROLE = `pg_authid WHERE rolname = '${RECEIVER}'`;
 const LIMIT = `pg_settings WHERE name = 'max_slot_wal_keep_size'`;
 const SEGMENT_BYTES = `pg_size_bytes(current_setting('wal_segment_size'))`;
 
@@ -23,25 +22,30 @@ export function verifierOf(password: string): string {
   return `SCRAM-SHA-256$${rounds}:${salt.toString('base64')}$${stored}:${key('Server Key').toString('base64')}`;
 }
 
-/** The limit comes before the slot, so that there is never a slot without one. */
-export function preparation({ password, logBytes, keepFrom }: Wish): string {
+/** Also limits all slots, so it must come before the role's slot. */
+export function replicationRole(name: string, { password, logBytes }: Omit<Wish, 'keepFrom'>): string {
+  const role = `pg_authid WHERE rolname = '${name}'`;
   const verifier = literal(verifierOf(password));
   const byDisk = `greatest(${limits.archive_log_bytes_min / MIB}, least(${limits.archive_log_default_bytes / MIB}, :free_kb / 4096))`;
   const wanted =
     logBytes > 0 ? Math.ceil(logBytes / MIB) : `CASE setting WHEN '-1' THEN ${byDisk} ELSE setting::int END`;
-  return `
-\\o /dev/null
-SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${wanted} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
+  return `SELECT CASE source WHEN 'command line' THEN setting::int ELSE ${wanted} END AS limit_mb, setting AS old_mb FROM ${LIMIT} \\gset
 SELECT :limit_mb < 0 AS unlimited, :limit_mb <> :old_mb AS differs \\gset
 \\if :unlimited
   DO $$ BEGIN RAISE 'the command of its service sets max_slot_wal_keep_size to -1, so the WAL could fill the disk'; END $$;
 \\elif :differs
   ALTER SYSTEM SET max_slot_wal_keep_size = :limit_mb;
 \\endif
-SELECT pg_reload_conf() WHERE :'differs' OR :edited OR NOT EXISTS (SELECT FROM ${ROLE});
-SELECT 'CREATE ROLE ${RECEIVER}' WHERE NOT EXISTS (SELECT FROM ${ROLE}) \\gexec
-SELECT format('ALTER ROLE ${RECEIVER} LOGIN REPLICATION PASSWORD %L', ${verifier}) FROM ${ROLE}
-  AND NOT (rolcanlogin AND rolreplication AND rolpassword IS NOT DISTINCT FROM ${verifier}) \\gexec
+SELECT pg_reload_conf() WHERE :'differs' OR :edited OR NOT EXISTS (SELECT FROM ${role});
+SELECT 'CREATE ROLE ${name}' WHERE NOT EXISTS (SELECT FROM ${role}) \\gexec
+SELECT format('ALTER ROLE ${name} LOGIN REPLICATION PASSWORD %L', ${verifier}) FROM ${role}
+  AND NOT (rolcanlogin AND rolreplication AND rolpassword IS NOT DISTINCT FROM ${verifier}) \\gexec`;
+}
+
+export function preparation({ keepFrom, ...wish }: Wish): string {
+  return `
+\\o /dev/null
+${replicationRole(RECEIVER, wish)}
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT} AND (wal_status = 'lost' OR restart_lsn IS NULL);
 SELECT pg_create_physical_replication_slot('${RECEIVER}', true) WHERE NOT EXISTS (SELECT FROM ${SLOT});
 ${/^[\dA-F]{24}$/.test(keepFrom) ? advance(keepFrom) : ''}

@@ -1,0 +1,37 @@
+/** Makes the volume of a standby the node's copy of its database (model/volume/calls/standby.ts). */
+import { existsSync } from 'node:fs';
+import type { Clock } from '../../lib/clock.js';
+import { swarmError } from '../../lib/errors.js';
+import { Turns } from '../../lib/turns.js';
+import { REFUSED } from '../../model/volume/calls/standby.js';
+import { epochOf } from '../../model/volume/marks.js';
+import type { CallHandlers } from '../server/calls.js';
+import { Adoption, replaceable } from './adoption.js';
+import { readMark } from './marks.js';
+import type { VolumeWork } from './work.js';
+
+type Handlers = CallHandlers<'standby-promote'>;
+
+export function promotionCalls(work: VolumeWork, clock: Clock, commands: CallHandlers<'archive-command'>): Handlers {
+  const adoption = new Adoption(work, clock);
+  const turns = new Turns();
+  const promote: Handlers['standby-promote'] = async ({ volume: name, labels, clone, mark, promotion }, context) => {
+    const [old, source] = await Promise.all([work.engine.named(name), work.engine.named(clone)]);
+    const present = (old && readMark(old).mark) ?? '';
+    if (present === mark) return { setAside: await adoption.setAsideFor(clone) };
+    if (!source || epochOf(present) >= epochOf(mark)) return { refused: true };
+    // The mark on the clone tells a repeated call that only the renames are left.
+    if (readMark(source).mark !== mark) {
+      await replaceable(work.engine, name);
+      const { code, output } = await commands['archive-command']({ ...promotion, input: '' }, context);
+      if (code === REFUSED) return { refused: true };
+      if (code !== 0) throw swarmError('STANDBY_FAILED', { why: output });
+      if ((await work.mark(clone, mark))?.mark !== mark)
+        throw swarmError('STANDBY_FAILED', { why: "swarmd cannot reach the folders of its engine's volumes" });
+    }
+    if (existsSync(source.Mountpoint)) await adoption.adopt(source, { name, labels }, context.signal);
+    await work.mark(name, mark);
+    return { setAside: await adoption.setAsideFor(clone) };
+  };
+  return { 'standby-promote': (...call) => turns.take(() => promote(...call)) };
+}

@@ -1,0 +1,133 @@
+/**
+ * A database with a standby on three managers. It runs on h2 or h3, and commands go to h1. Each host has a client, which
+ * notes its confirmed rows in a file outside the cluster.
+ */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { must } from '../../../lib/assert.js';
+import { isInSync } from '../../../model/volume/standby.js';
+import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
+import { until } from '../../lab/run.js';
+import { Cluster } from '../cluster.js';
+import { clusterWith, PostgresStack, psql } from '../data/postgres-stack.js';
+import { folder } from '../folder.js';
+import { hostOf } from '../probe.js';
+
+const USER = 'shop';
+const CONNECTION = 'host=db connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1';
+/** psql prints a row only after its commit. */
+const ORDER = 'INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id, extract(epoch FROM now()) \\watch 0.1';
+const CLIENT = `while sleep 0.2; do printf '%s\\n' '${ORDER}' | ${psql(USER).join(' ')} '${CONNECTION}' >>/ledger/$$HOST; done`;
+
+export interface Roles {
+  primary: string;
+  standby: string;
+}
+
+export class Bank extends PostgresStack {
+  readonly #version: PostgresVersion;
+  readonly #ledger: string;
+
+  private constructor(t: TestContext, cluster: Cluster, version: PostgresVersion) {
+    super(t, cluster);
+    this.#version = version;
+    this.#ledger = dirname(folder(t)('h1'));
+  }
+
+  /** The database has rows before it gets its standby. Returns undefined if the test is skipped. */
+  static async open(t: TestContext, version: PostgresVersion): Promise<Bank | undefined> {
+    const cluster = await clusterWith(t, [postgresImage(version)], () => Cluster.up(t, 3, 3, 3));
+    if (!cluster) return undefined;
+    await cluster.agreed(['h1', 'h2', 'h3']);
+    const bank = new Bank(t, cluster, version);
+    await bank.deploy({});
+    await bank.sql('CREATE TABLE IF NOT EXISTS orders (id uuid)');
+    await bank.confirms();
+    await bank.deploy({ 'x-standby': true });
+    return bank;
+  }
+
+  async deploy(volume: object, settings: string[] = []): Promise<void> {
+    const image = `postgres:${this.#version}`;
+    const update_config = { monitor: '1s' };
+    const db = {
+      image,
+      environment: { POSTGRES_USER: USER, POSTGRES_PASSWORD: 'open' },
+      command: ['postgres', '-c', 'max_connections=150', ...settings],
+      volumes: [`db:${postgresFolders(this.#version).volume}`],
+      deploy: { placement: { constraints: ['node.hostname != h1'] }, update_config },
+    };
+    const client = {
+      image,
+      init: true,
+      environment: { PGPASSWORD: 'open', HOST: '{{.Node.Hostname}}' },
+      command: ['sh', '-c', CLIENT],
+      stop_signal: 'SIGKILL',
+      volumes: [`${this.#ledger}:/ledger`],
+      deploy: { mode: 'global', update_config },
+    };
+    const file = this.write('shop.yml', JSON.stringify({ services: { db, client }, volumes: { db: volume } }));
+    await this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', file, 'shop');
+  }
+
+  /** Waits until the standby is in sync, and the clients of all hosts write. */
+  async isProtected(): Promise<Roles> {
+    for (const host of ['h1', 'h2', 'h3']) await this.confirms(host);
+    await this.cluster.agreed(['h1', 'h2', 'h3']);
+    await until('the standby is in sync', async () => isInSync(await this.volume()), { everyMs: 200 });
+    const volume = await this.volume();
+    return { primary: hostOf(this.cluster, volume), standby: hostOf(this.cluster, must(volume.standby, 'a standby')) };
+  }
+
+  /** Returns the confirmed rows, each with the time at which its statement began. */
+  confirmed(hosts = readdirSync(this.#ledger)): { id: string; ms: number }[] {
+    const text = hosts
+      .map((host) => readFileSync(join(this.#ledger, host), { encoding: 'utf8', flag: 'a+' }))
+      .join('\n');
+    return [...text.matchAll(/^(\S{36})\|([\d.]+)$/gm)].map(([, id = '', time]) => ({ id, ms: Number(time) * 1000 }));
+  }
+  /** Waits until the host's client has more rows confirmed than one that may be on its way. */
+  async confirms(host = 'h1'): Promise<void> {
+    const before = this.confirmed([host]).length;
+    await until(`the client on ${host} writes`, () => this.confirmed([host]).length > before + 2, { everyMs: 200 });
+  }
+  async hasAllRows(): Promise<void> {
+    await this.confirms();
+    const confirmed = this.confirmed();
+    const stored = new Set((await this.sql('SELECT id FROM orders')).split('\n'));
+    assert.deepEqual(
+      confirmed.filter(({ id }) => !stored.has(id)),
+      [],
+    );
+  }
+
+  /** Asks the engine. */
+  async serves(host: string): Promise<boolean> {
+    return (await this.cluster.containers(host, 'shop_db')).some(({ running }) => running);
+  }
+
+  /** Runs a statement as an app would, by the service's name, until it succeeds. */
+  async sql(statement: string): Promise<string> {
+    let output = '';
+    await until(`the database answers "${statement}"`, async () => {
+      const { id = 'none' } = (await this.cluster.containers('h1', 'shop_client')).find(({ running }) => running) ?? {};
+      const { code, stdout } = await this.cluster.lab.exec('h1', [
+        'docker',
+        'exec',
+        id,
+        ...psql(USER, [statement]),
+        CONNECTION,
+      ]);
+      output = stdout.trim();
+      return code === 0;
+    });
+    return output;
+  }
+
+  async boot(host: string): Promise<void> {
+    await this.cluster.lab.boot(host);
+    await this.cluster.lab.startSwarmd(host);
+  }
+}

@@ -1,0 +1,108 @@
+/** The service that runs a standby, its volume and its password. Pure. */
+import { createHash } from 'node:crypto';
+import { newId, newTokenSecret } from '../../../lib/id.js';
+import type { Millis } from '../../../lib/clock.js';
+import type { Random } from '../../../lib/random.js';
+import { STANDBY_LABEL } from '../../../model/labels.js';
+import { storedNetworks } from '../../../model/network/needs.js';
+import { lastingName } from '../../../model/volume/names.js';
+import { isStandby } from '../../../model/volume/standby.js';
+import { makeSecret } from '../../../proto/objects.js';
+import type { Mount, Secret, Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
+import { creation, readSpec } from '../../rules/specs/service-writes.js';
+import { hasEnded } from '../../rules/tasks/task.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import { followerOf } from './postgres/server.js';
+import { standbyOf } from './record.js';
+
+/** Has a digest of all that the service was made from. With another one, it is made again. */
+const PLAN_LABEL = `${STANDBY_LABEL}.plan`;
+const PASSWORD_FILE = 'password';
+
+/** Of the service and of the secret. `id`: that of the standby. */
+export const followerName = (id: string): string => `swarm-standby-${id}`;
+
+/** With the node in its name, the volume gets no record. */
+export const cloneVolume = (id: string, nodeId: string): string => `${followerName(id)}-${nodeId}`;
+
+/** Returns the id of the volume for which the leader has made it. */
+export const ownerOf = ({ spec: { name, labels } }: Service | Secret): string | undefined =>
+  isStandby(labels) && name.startsWith(followerName('')) ? labels[STANDBY_LABEL] : undefined;
+
+/** Also those of a service that was removed. */
+export const followerTasks = (view: StoreView, id: string, nodeId: string): Task[] =>
+  [...view.tasks.byNode(nodeId)].filter(({ service_name }) => service_name === followerName(id));
+
+export const dataMountOf = (task: Task, { name }: Volume): Mount | undefined =>
+  task.spec.container_spec.mounts.find(({ type, source }) => type === 'volume' && lastingName(source, task) === name);
+
+export function passwordOf(view: StoreView, id: string): string | undefined {
+  const secret = view.secrets.byName(followerName(id));
+  return secret && Buffer.from(secret.spec.data).toString();
+}
+
+/** Returns the next step of removing those that are not needed: a service goes first, and then its password. */
+export function followerRemoval(view: StoreView, volumeId: string): StoreChange[] {
+  const volume = view.volumes.get(volumeId);
+  const needed = followerName(volume?.standby?.id ?? '');
+  const isNeedless = (object: Service | Secret): boolean => ownerOf(object) === volumeId && object.spec.name !== needed;
+  const service = [...view.services.values()].find(isNeedless);
+  if (service) return [{ action: 'remove', kind: 'service', object: service }];
+  return [...view.secrets.values()].filter(isNeedless).map((object) => ({ action: 'remove', kind: 'secret', object }));
+}
+
+interface Source {
+  volume: Volume;
+  primary: Task;
+  port: number;
+}
+
+/** Returns the next step to a service that suits the primary. It is never updated, so no two tasks share the clone. */
+export function followerUpkeep(view: StoreView, source: Source, now: Millis, random: Random): StoreChange[] {
+  const { id, node_id } = standbyOf(source.volume);
+  if (id === '') return [];
+  const name = followerName(id);
+  const [service, secret] = [view.services.byName(name), view.secrets.byName(name)];
+  if (!secret) {
+    const spec = { name, labels: { [STANDBY_LABEL]: source.volume.id }, data: Buffer.from(newTokenSecret(random)) };
+    return [{ action: 'create', kind: 'secret', object: makeSecret({ id: newId(random), spec }) }];
+  }
+  const spec = followerSpec(source, secret);
+  if (service?.spec.labels[PLAN_LABEL] === spec.labels[PLAN_LABEL]) return [];
+  if (service) return [{ action: 'remove', kind: 'service', object: service }];
+  if (!followerTasks(view, id, node_id).every(hasEnded)) return [];
+  return creation({ view, now }, newId(random), spec, { author: '', confinement: source.primary.confinement });
+}
+
+function followerSpec({ volume, primary, port }: Source, secret: Secret): ServiceSpec {
+  const { id, node_id } = standbyOf(volume);
+  const { container_spec: container, resources } = primary.spec;
+  const { image, pull_options, never_pull, user, groups, shm_size, ulimits, configs } = container;
+  const plan = { id, host: `tasks.${primary.service_name}`, port, passwordFile: `/run/secrets/${PASSWORD_FILE}` };
+  const file = { name: PASSWORD_FILE, uid: '0', gid: '0', mode: 0o444 };
+  const target = dataMountOf(primary, volume)?.target ?? '';
+  const spec = readSpec({
+    name: followerName(id),
+    mode: { replicated: { replicas: 1 } },
+    endpoint_spec: { mode: 'dnsrr' },
+    task_template: {
+      container_spec: {
+        ...{ image, pull_options, never_pull, user, groups, shm_size, ulimits, configs },
+        ...followerOf(container, plan),
+        stop_signal: 'SIGTERM',
+        healthcheck: { test: ['NONE'] },
+        mounts: [
+          { type: 'volume', source: cloneVolume(id, '{{.Node.ID}}'), target },
+          ...container.mounts.filter(({ type, read_only }) => type === 'tmpfs' || (type === 'bind' && read_only)),
+        ],
+        secrets: [{ secret_id: secret.id, secret_name: secret.spec.name, file }],
+      },
+      // Its reservations keep the room that the primary will need.
+      resources,
+      networks: storedNetworks(primary.spec).map(({ target }) => ({ target })),
+      placement: { constraints: [`node.id==${node_id}`] },
+    },
+  });
+  const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 12);
+  return { ...spec, labels: { [STANDBY_LABEL]: volume.id, [PLAN_LABEL]: digest } };
+}

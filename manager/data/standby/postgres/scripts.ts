@@ -1,0 +1,60 @@
+/** What runs in the standby's container. The scripts need only a POSIX shell, and the tools of busybox. */
+import { REFUSED } from '../../../../model/volume/calls/standby.js';
+import { CLEAR_RECOVERY } from '../../../../model/volume/methods/postgres.js';
+import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
+
+/** In PGDATA, followed by the standby's id. It has the clone's name, and is written last. */
+const CLONE_FILE = 'swarm_clone.';
+
+/**
+ * Clones the primary if necessary, and follows it. After a promotion it leaves the data alone, which is about to get
+ * another owner. Without `hot_standby`, it also replays the WAL of a primary with higher limits than its own.
+ */
+export const FOLLOW = `
+set -e
+id=$1 host=$2 port=$3 timeout=$4 slot=${STANDBY_ROLE}_$1
+export PGPASSWORD="$(cat "$5")"
+shift 5
+connection="host=$host port=$port user=${STANDBY_ROLE} connect_timeout=5 keepalives_idle=10 keepalives_interval=5 keepalives_count=3"
+signal=TERM child=
+trap 'kill -$signal $child 2>/dev/null || :; wait; exit 0' TERM INT
+run() { "$@" & child=$!; wait $child; }
+mkdir -p "\${PGDATA:?}"
+cd "$PGDATA"
+if [ ! -s ${CLONE_FILE}$id ]; then
+  echo "cloning $host" >&2
+  rm -rf ./* ./.[!.]*
+  run pg_basebackup --no-password --dbname "$connection application_name=$id" --pgdata . --slot $slot --checkpoint fast --no-manifest
+  rm -f ${CLONE_FILE}* promote
+  sed -i '/^synchronous_standby_names/d' postgresql.auto.conf
+  : >standby.signal
+  sync -f .
+  echo "\${id}_$(tr -d - </proc/sys/kernel/random/uuid)" >${CLONE_FILE}$id
+  sync -f .
+fi
+rm -f postmaster.pid
+signal=INT
+[ ! -e standby.signal ] || run docker-entrypoint.sh "$@" \\
+  -c "primary_conninfo=$connection application_name=$(cat ${CLONE_FILE}$id) options='-c wal_sender_timeout=$timeout'" \\
+  -c primary_slot_name=$slot -c wal_receiver_timeout=$timeout -c wal_retrieve_retry_interval=200ms \\
+  -c hot_standby=off -c listen_addresses= -c ssl=off -c archive_mode=off -c fsync=on -c restore_command= \\
+  -c recovery_target_timeline=current -c recovery_min_apply_delay=0 \\
+  ${CLEAR_RECOVERY}
+[ ! -e standby.signal ]
+signal=TERM
+run sleep 2147483647`;
+
+/** Detaches the clone $2 of the standby $1, lets it replay all of its WAL, and shuts it down as a primary. */
+export const PROMOTE = `
+[ "$(cat "$PGDATA/${CLONE_FILE}$1" 2>/dev/null)" = "$2" ] || exit ${REFUSED}
+cd "$PGDATA" || exit 1
+signal() { read -r server <postmaster.pid && kill -$1 "$server"; } 2>/dev/null
+while [ -e standby.signal ]; do
+  ! grep -qs '^standby' postmaster.pid || { : >promote; signal USR1; }
+  sleep 0.05
+done
+while [ -e postmaster.pid ]; do
+  ! grep -qs '^ready' postmaster.pid || signal INT
+  sleep 0.05
+done
+rm -f promote`;

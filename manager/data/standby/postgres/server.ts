@@ -1,0 +1,101 @@
+/** All that a standby needs to know of PostgreSQL. The functions throw STANDBY_FAILED. */
+import { swarmError, type SwarmError } from '../../../../lib/errors.js';
+import { limits } from '../../../../lib/limits.js';
+import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
+import { isPosition, offsetOf } from '../../../../model/volume/wal.js';
+import type { ContainerSpec } from '../../../../proto/types.js';
+import type { Database } from '../../backups/driver.js';
+import { admitting, dismissing, QUERY, shell } from '../../backups/postgres/scripts.js';
+import type { Answer, PrimaryReport, SyncRule } from '../pair.js';
+import { FOLLOW, PROMOTE } from './scripts.js';
+import * as sql from './statements.js';
+
+/** Runs a command in the primary's task. */
+export type Exec = Database['run'];
+
+export interface Examination extends PrimaryReport {
+  port: number;
+  folder: string;
+  lagBytes: number;
+  /** The primary has removed WAL that the standby needs. */
+  hasGap: boolean;
+  /** Why no standby could have all confirmed commits, or "". */
+  obstacle: string;
+}
+
+/** The values of synchronous_commit with which a commit waits for the standby's disk. */
+const DURABLE = ['on', 'remote_apply'];
+
+const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
+
+async function query(exec: Exec, script: string, statements: string): Promise<string> {
+  const { code, output } = await exec(shell(script), statements);
+  if (code !== 0) throw failed(output || `psql has ended with exit code ${code}`);
+  return output.trim();
+}
+
+/** With `password`, it first admits the standby. */
+export async function examine(exec: Exec, id: string, password?: string): Promise<Examination> {
+  const statements = (password ? sql.admission(id, password) : '') + sql.READ_COMMIT_MODE + sql.examination(id);
+  const found = parsed(await query(exec, password ? admitting(STANDBY_ROLE) : QUERY, statements));
+  const { clone, port, folder } = found;
+  const flushed = offsetOf(found.flushed ?? found.position);
+  const lagBytes = Math.max(0, Number(offsetOf(found.position) - flushed));
+  const isCaughtUp = lagBytes <= limits.standby_join_lag_bytes;
+  const replica = clone && /^\w{1,63}$/.test(clone) ? { clone, flushed, isCaughtUp } : undefined;
+  const rule = sql.parseRule(found.setting);
+  return { rule, replica, port, folder, lagBytes, hasGap: found.is_slot_lost, obstacle: obstacleIn(found) };
+}
+
+function obstacleIn({ setting, commit_mode: mode }: sql.Examined): string {
+  if (setting !== '' && !sql.parseRule(setting)) return 'PostgreSQL has its own synchronous_standby_names';
+  return DURABLE.includes(mode) ? '' : `PostgreSQL has synchronous_commit=${mode}, so commits would not wait for it`;
+}
+
+/** The image is the user's, so its psql may print anything. */
+function parsed(output: string): sql.Examined {
+  try {
+    const found = JSON.parse(output) as sql.Examined;
+    const texts = [
+      found.setting,
+      found.commit_mode,
+      found.folder,
+      found.position,
+      found.clone ?? '',
+      found.flushed ?? '',
+    ];
+    if (Number.isSafeInteger(found.port) && texts.every((text) => typeof text === 'string')) return found;
+    throw new Error('a value is missing');
+  } catch (cause) {
+    throw swarmError('STANDBY_FAILED', { why: `psql has printed something else than was asked: ${output}` }, { cause });
+  }
+}
+
+export async function requireStandby(exec: Exec, rule: SyncRule): Promise<Answer> {
+  const position = await query(exec, QUERY, sql.requirement(rule));
+  return isPosition(position) ? { barrier: offsetOf(position) } : 'refused';
+}
+
+export async function releaseStandby(exec: Exec, rule: SyncRule): Promise<Answer> {
+  await query(exec, QUERY, sql.release(rule));
+  return 'done';
+}
+
+/** Removes the standby's role, its slot and its lines in pg_hba.conf. */
+export async function dismissStandby(exec: Exec): Promise<void> {
+  await query(exec, dismissing(STANDBY_ROLE), sql.REMOVAL);
+}
+
+export const promotionCommand = (id: string, clone: string): string[] => shell(PROMOTE, id, clone);
+
+/** Returns what the standby's container has in the place of the primary's. It creates no database, so it needs no login. */
+export function followerOf(
+  { args, env }: ContainerSpec,
+  { id, host, port, passwordFile }: { id: string; host: string; port: number; passwordFile: string },
+): Pick<ContainerSpec, 'command' | 'args' | 'env'> {
+  return {
+    command: shell(FOLLOW, id, host, port, limits.standby_silence_ms, passwordFile),
+    args: args.length > 0 ? args : ['postgres'],
+    env: env.filter((variable) => !variable.startsWith('POSTGRES_')),
+  };
+}

@@ -1,0 +1,109 @@
+/** A `Pair` as a part of its volume's record, and what else changes with it. Pure. */
+import { millisToNanos, rfc3339, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { split, stale, withFilledCopy } from '../../../model/volume/copies.js';
+import { epochOf, withEpoch } from '../../../model/volume/marks.js';
+import { isPromoting } from '../../../model/volume/standby.js';
+import { makeStandbyStatus } from '../../../proto/blank.js';
+import type { StandbyStatus, Volume, VolumeOperation } from '../../../proto/types.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { ended, withOperation } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
+import { isUp } from '../backups/nodes.js';
+import type { Pair, Phase } from './pair.js';
+import { orderFor } from './step.js';
+
+export const standbyOf = ({ standby, generation, mark }: Volume): StandbyStatus =>
+  standby ?? makeStandbyStatus({ generation, epoch: epochOf(mark) });
+
+export const withStandby = (volume: Volume, change: Partial<StandbyStatus>): Volume => ({
+  ...volume,
+  standby: { ...standbyOf(volume), ...change },
+});
+
+export function pairOf(volume: Volume): Pair {
+  const status = standbyOf(volume);
+  const { epoch, id, node_id: node } = status;
+  return { epoch, primary: volume.node_id, standby: id === '' ? undefined : { id, node }, phase: phaseOf(status) };
+}
+
+function phaseOf({ phase: is, clone, token, barrier, found_epoch: found }: StandbyStatus): Phase {
+  if (is === 'async' || is === 'in_doubt') return { is };
+  if (is === 'reclaiming') return { is, found };
+  const rule = { clone, token };
+  return is === 'joining' && barrier !== '' ? { is, rule, barrier: BigInt(barrier) } : { is, rule };
+}
+
+function withFields(volume: Volume, { epoch, standby, phase }: Pair): Volume {
+  const { id, node_id, left } = standbyOf(volume);
+  return withStandby(volume, {
+    generation: volume.generation,
+    epoch,
+    id: standby?.id ?? '',
+    node_id: standby?.node ?? '',
+    phase: phase.is,
+    ...('rule' in phase ? phase.rule : { clone: '', token: '' }),
+    barrier: 'barrier' in phase ? String(phase.barrier) : '',
+    found_epoch: 'found' in phase ? phase.found : 0,
+    left: id === '' || id === standby?.id ? left : { ...left, [id]: node_id },
+    waits_for: '',
+  });
+}
+
+/** After a restore, a move or a user's choice. The new true copy must outrank all that the pair has had. */
+export function withNewData(volume: Volume): Volume {
+  const found = epochOf(volume.mark);
+  const epoch = Math.max(found, standbyOf(volume).epoch) + 2;
+  return withFields(volume, { epoch, primary: volume.node_id, standby: undefined, phase: { is: 'reclaiming', found } });
+}
+
+/** Returns the mark of the copy that the record's standby becomes. */
+export const promotedMark = (volume: Volume, epoch: number): string => withEpoch(standbyOf(volume).id, epoch);
+
+export interface Context {
+  view: StoreView;
+  now: Millis;
+  unusedId: string;
+}
+
+/** Any other operation has lost its node, or gives way. */
+export function withPromotion(
+  volume: Volume,
+  promotion: VolumeOperation['promotion'],
+  { now, unusedId }: Context,
+): Volume {
+  const free = ended(volume, { state: 'cancelled', message: `it has given way to a ${promotion}` }, now);
+  const { node_id } = standbyOf(volume);
+  return withOperation(free, { id: unusedId, kind: 'move', promotion, node_id, automatic: true }, now);
+}
+
+/** Returns the record with the pair. An operation shows a promotion to users, and its hold stops the primary. */
+export function withPair(stored: Volume, pair: Pair, context: Context, setAside = ''): Volume {
+  if (pair.primary !== stored.node_id) return withFields(promoted(stored, pair, context, setAside), pair);
+  const isReclaimed = standbyOf(stored).phase === 'reclaiming' && pair.phase.is === 'async';
+  const volume = withFields(isReclaimed ? { ...stored, mark: withEpoch(stored.mark, pair.epoch) } : stored, pair);
+  if (orderFor(pair, pair.primary) === 'stop') return held(volume, context);
+  const end = { state: 'failed', message: 'its standby is no longer in sync, so the primary stays' } as const;
+  return isPromoting(volume) ? ended(volume, end, context.now) : volume;
+}
+
+function held(stored: Volume, context: Context): Volume {
+  const { operation, hold, ...volume } = isPromoting(stored) ? stored : withPromotion(stored, 'failover', context);
+  const step = standbyOf(stored).phase === 'stopping' ? 'stopping the primary' : 'promoting the standby';
+  return {
+    ...volume,
+    hold: hold ?? { since: rfc3339(context.now), max: millisToNanos(limits.standby_call_ms) },
+    operation: operation && { ...operation, progress: { step, bytes: 0, total_bytes: 0, expected_pause: 0 } },
+  };
+}
+
+function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Context, setAside: string): Volume {
+  const isPlanned = stored.operation?.promotion === 'switchover' && isUp(view, stored.node_id);
+  const leaves = isPlanned ? stale(rfc3339(now)) : split('failed_over');
+  const succession = { nodeId: primary, mark: promotedMark(stored, epoch), leaves, setAside, now: rfc3339(now) };
+  const [from, to] = [shownNode(view, stored.node_id), shownNode(view, primary)];
+  const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}. The copy on ${from} is ${leaves.state}`;
+  const counter = isPlanned ? 'switchovers' : 'failovers';
+  const volume = withStandby(withFilledCopy(stored, succession), { [counter]: standbyOf(stored)[counter] + 1 });
+  return isPromoting(volume) ? ended(volume, { state: 'succeeded', message }, now) : volume;
+}

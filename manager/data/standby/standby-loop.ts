@@ -1,0 +1,77 @@
+/**
+ * Keeps the synchronous standbys of databases, and promotes them.
+ *
+ * - Owns: `standby` of a volume; an operation with `promotion`, and its hold; the service and the secret of a standby.
+ * - Watches: volumes with a standby; their tasks; nodes.
+ * - Writes: these, and the true copy after a promotion.
+ * - Never: has a timer for a volume without a standby; starts or stops a task, which the orchestrator does.
+ */
+import { swarmError } from '../../../lib/errors.js';
+import { STANDBY_LABEL } from '../../../model/labels.js';
+import { volumesUsedBy } from '../../../model/volume/binding.js';
+import { wantsStandby } from '../../../model/volume/standby.js';
+import type { Secret, Service, Volume } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import type { Watches } from '../../store/watches.js';
+import { isVacated } from './facts.js';
+import { followerRemoval, ownerOf } from './follower.js';
+import { Turn, type TurnOptions } from './turn.js';
+
+const isConcerned = (volume: Volume): boolean => volume.standby !== null || (wantsStandby(volume) && volume.has_data);
+
+/** Its keys are ids of volumes. */
+export class StandbyLoop extends KeyedLoop<TurnOptions> {
+  readonly name = 'standby';
+  /** No failover may wait for the call to another database. */
+  protected override readonly concurrency = Infinity;
+  /** Of the last turn of each volume. */
+  readonly #turns = new Map<string, AbortController>();
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store } = this.options;
+    while (followerRemoval(store.view, id).length > 0) await store.update((view) => followerRemoval(view, id));
+    const volume = store.view.volumes.get(id);
+    if (!volume || !isConcerned(volume)) return void this.#turns.delete(id);
+    const controller = new AbortController();
+    this.#turns.set(id, controller);
+    const next = await this.jobs.run((signal) => new Turn(this.options, volume, signal).take(), controller);
+    if (next !== 'on change') this.enqueueAfter(id, next);
+  }
+  protected enqueueAll(): void {
+    const { volumes, services, secrets } = this.options.store.view;
+    for (const volume of volumes.values()) if (isConcerned(volume)) this.enqueue(volume.id);
+    this.enqueueEach([...services.values(), ...secrets.values()], (object) => this.#enqueueOwner(object));
+  }
+  protected readonly watches: Watches = {
+    volume: (event) => {
+      // The loop's own notes for users call for no turn.
+      const isNote = event.action === 'update' && noteOf(event.old) !== noteOf(event.object);
+      if (isConcerned(event.object) && !isNote) this.enqueue(event.object.id);
+    },
+    service: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object),
+    node: (event) => {
+      const { object: node } = event;
+      const old = event.action === 'update' ? event.old : undefined;
+      if (old?.status.state === node.status.state && isVacated(old) === isVacated(node)) return;
+      for (const [id, turn] of this.#turns) {
+        const volume = this.options.store.view.volumes.get(id);
+        // A call to a host without power would take until its time limit.
+        if (node.status.state === 'down' && [volume?.node_id, volume?.standby?.node_id].includes(node.id))
+          turn.abort(swarmError('CANCELLED', { why: 'a node is down' }));
+        this.enqueue(id);
+      }
+    },
+    task: ({ object: task }) => {
+      if (this.#turns.size === 0) return;
+      const used = volumesUsedBy(task, this.options.store.view).map(({ id }) => id);
+      for (const id of [...used, task.service_labels[STANDBY_LABEL] ?? '']) if (this.#turns.has(id)) this.enqueue(id);
+    },
+  };
+
+  #enqueueOwner(object: Service | Secret): void {
+    const id = ownerOf(object);
+    if (id !== undefined) this.enqueue(id);
+  }
+}
+
+const noteOf = ({ standby }: Volume): string => `${standby?.waits_for} ${standby?.lag_bytes}`;

@@ -1,0 +1,213 @@
+/** One turn for a database with a standby: asks the primary, and takes the step that step.ts decides. */
+import type { Millis } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { randomBase36 } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import { inTime } from '../../../lib/within.js';
+import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
+import { withEpoch } from '../../../model/volume/marks.js';
+import { isInSync, isPromoting, wantsStandby } from '../../../model/volume/standby.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Volume } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { LoopOptions } from '../../loops/keyed-loop.js';
+import { whyVolumeClosed } from '../../rules/objects/containers.js';
+import { hasEnded } from '../../rules/tasks/task.js';
+import { updated } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/types.js';
+import { containerOf } from '../backups/backup-plan.js';
+import { isUp } from '../backups/nodes.js';
+import { factsOf, isVacated, obstacleOf, primaryService, primaryTask, standbyTask, waitText } from './facts.js';
+import { cloneVolume, followerTasks, followerUpkeep, passwordOf } from './follower.js';
+import type { Answer, Call, Wait } from './pair.js';
+import * as server from './postgres/server.js';
+import {
+  pairOf,
+  promotedMark,
+  standbyOf,
+  withNewData,
+  withPair,
+  withPromotion,
+  withStandby,
+  type Context,
+} from './record.js';
+import { afterAnswer, nextStep } from './step.js';
+
+export type TurnOptions = LoopOptions & { callNode: CallNode };
+
+/** When the next turn is due. */
+type Next = Millis | 'on change';
+
+const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
+
+/** What a decision rests on. */
+const basisOf = ({ generation, standby, survey, operation }: Volume) => ({
+  generation,
+  standby,
+  survey,
+  operation: operation?.id,
+});
+
+export class Turn {
+  readonly #options: TurnOptions;
+  readonly #volume: Volume;
+  readonly #view: StoreView;
+  readonly #signal: AbortSignal;
+
+  constructor(options: TurnOptions, volume: Volume, signal: AbortSignal) {
+    this.#options = options;
+    this.#volume = volume;
+    this.#view = options.store.view;
+    this.#signal = signal;
+  }
+
+  async take(): Promise<Next> {
+    try {
+      return await this.#step();
+    } catch (error) {
+      if (this.#signal.aborted) return 0;
+      if (!(error instanceof SwarmError)) throw error;
+      await this.#commit((volume) =>
+        withStandby(volume, { waits_for: cut(error.message, limits.status_text_bytes_max) }),
+      );
+      return limits.standby_look_ms;
+    }
+  }
+
+  async #step(): Promise<Next> {
+    const [volume, view] = [this.#volume, this.#view];
+    const [status, pair, task] = [standbyOf(volume), pairOf(volume), primaryTask(view, volume)];
+    // Its service and its networks are being removed. The next primary is released as after any lost standby.
+    if (!volume.in_use && pair.standby && !isPromoting(volume))
+      return this.#commit((stored, context) =>
+        withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
+      );
+    if (!volume.in_use && !isPromoting(volume)) return (await this.#removeClone()) ?? 'on change';
+    // A task that is about to start expects the present mark.
+    if (status.generation !== volume.generation)
+      return task && volume.survey === 'done' ? this.#commit(withNewData) : 'on change';
+    if (task && wantsStandby(volume) && status.service !== task.service_name)
+      return this.#commit((stored) => withStandby(stored, { service: task.service_name }));
+
+    const password = status.phase === 'async' ? passwordOf(view, status.id) : undefined;
+    const isAsked = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
+    const found = isAsked
+      ? await server.examine(this.#exec(limits.archive_command_ms), status.id, password)
+      : undefined;
+    const step = nextStep(pair, factsOf(volume, found, this.#context()));
+    if ('record' in step) return this.#commit((stored, context) => withPair(stored, step.record, context));
+    if ('wait' in step) return (await this.#upkeep(found)) ?? (await this.#rest(step.wait, found));
+    const { answer, setAside } = await this.#perform(step.call);
+    return this.#commit((stored, context) => withPair(stored, afterAnswer(pair, answer), context, setAside));
+  }
+
+  /** The work on which no commit depends. Undefined: there is none. */
+  async #upkeep(found: server.Examination | undefined): Promise<Next | undefined> {
+    const [volume, view, { store, clock, random }] = [this.#volume, this.#view, this.#options];
+    const primary = primaryTask(view, volume);
+    if (!found || !primary) return undefined;
+    if (isInSync(volume) && !volume.operation && isVacated(view.nodes.get(volume.node_id)))
+      return this.#commit((stored, context) => withPromotion(stored, 'switchover', context));
+    const changes = (view: StoreView) =>
+      followerUpkeep(view, { volume, primary, port: found.port }, clock.now(), random);
+    if (changes(view).length > 0) return store.update(changes).then(() => 0);
+    if (wantsStandby(volume)) return undefined;
+    await server.dismissStandby(this.#exec(limits.archive_command_ms));
+    return this.#commit((stored) => withStandby(stored, { service: '', waits_for: '' }));
+  }
+
+  async #rest(wait: Wait, found: server.Examination | undefined): Promise<Next> {
+    const [volume, view] = [this.#volume, this.#view];
+    const removed = isPromoting(volume) ? undefined : await this.#removeClone();
+    if (removed !== undefined) return removed;
+    const waits_for = wantsStandby(volume) ? obstacleOf(view, volume, found) || waitText(wait, volume) : '';
+    // An exact figure would write to raft in each turn.
+    const lag_bytes = Math.floor((found?.lagBytes ?? 0) / 2 ** 20) * 2 ** 20;
+    await this.#commit((stored) => withStandby(stored, { waits_for, lag_bytes }));
+    if (!found) return 'on change';
+    return wait === 'standby catches up' ? limits.standby_look_ms : limits.standby_turn_ms;
+  }
+
+  async #removeClone(): Promise<Next | undefined> {
+    const { left } = standbyOf(this.#volume);
+    // Without the true copy, a former standby may be the best data that is left.
+    if (!isUp(this.#view, this.#volume.node_id) || this.#volume.missing !== 'present') return undefined;
+    for (const [id, nodeId] of Object.entries(left)) {
+      if (this.#view.nodes.get(nodeId)) {
+        if (!isUp(this.#view, nodeId) || !followerTasks(this.#view, id, nodeId).every(hasEnded)) continue;
+        await this.#call(nodeId, 'volume-remove', { name: cloneVolume(id, nodeId) }, limits.standby_turn_ms);
+      }
+      const { [id]: _, ...others } = left;
+      return this.#commit((stored) => withStandby(stored, { left: others }));
+    }
+    return undefined;
+  }
+
+  async #perform(call: Call): Promise<{ answer: Answer; setAside?: string }> {
+    const { name, mark } = this.#volume;
+    switch (call.kind) {
+      case 'require':
+        return { answer: await server.requireStandby(this.#exec(limits.standby_call_ms), call.rule) };
+      case 'release':
+        return { answer: await server.releaseStandby(this.#exec(limits.archive_command_ms), call.rule) };
+      case 'promote':
+        return this.#promote(call);
+      case 'reclaim': {
+        const request = { name, mark: withEpoch(mark, call.epoch), replaces: withEpoch(mark, call.found) };
+        const result = await this.#call(call.node, 'volume-mark', request, limits.archive_command_ms);
+        return { answer: result.mark === request.mark ? 'done' : 'refused' };
+      }
+    }
+  }
+
+  async #promote({ node, clone, epoch }: Call & { kind: 'promote' }): Promise<{ answer: Answer; setAside?: string }> {
+    const [volume, view] = [this.#volume, this.#view];
+    const [{ id }, task] = [standbyOf(volume), standbyTask(view, volume)];
+    const { mounts = [] } = primaryService(view, volume)?.spec.task_template.container_spec ?? {};
+    const request = {
+      volume: volume.name,
+      labels: mounts.find(({ source }) => source === volume.name)?.volume_options?.labels ?? {},
+      clone: cloneVolume(id, node),
+      mark: promotedMark(volume, epoch),
+      promotion: { containerId: task ? containerOf(task) : '', command: server.promotionCommand(id, clone) },
+    };
+    const result = await this.#call(node, 'standby-promote', request, limits.standby_call_ms);
+    return 'refused' in result ? { answer: 'refused' } : { answer: 'done', setAside: String(result.setAside) };
+  }
+
+  #exec(ms: Millis): server.Exec {
+    const [task, closed] = [primaryTask(this.#view, this.#volume), whyVolumeClosed(this.#view, this.#volume.name)];
+    if (closed) throw failed(`a standby needs commands in a container, but ${closed}`);
+    if (!task) throw failed('its primary does not run');
+    return (command, input) =>
+      this.#call(task.node_id, 'archive-command', { containerId: containerOf(task), command, input }, ms);
+  }
+
+  #call<Name extends CallName>(
+    nodeId: string,
+    name: Name,
+    request: RequestOf<Name>,
+    ms: Millis,
+  ): Promise<ResultOf<Name>> {
+    const { clock, callNode } = this.#options;
+    const late = (): SwarmError => failed('a node has not answered in time');
+    return inTime(clock, { ms, late, signal: this.#signal }, (signal) => callNode(nodeId, name, request, { signal }));
+  }
+
+  /** Writes nothing if the record has changed since the turn began. The next turn then decides again. */
+  async #commit(change: (stored: Volume, context: Context) => Volume): Promise<Next> {
+    await this.#options.store.update((view) => {
+      const stored = view.volumes.get(this.#volume.id);
+      if (!stored || !sameMessage(basisOf(stored), basisOf(this.#volume))) return [];
+      const next = change(stored, { ...this.#context(), view });
+      return sameMessage(stored, next) ? [] : [updated(next)];
+    });
+    return 0;
+  }
+
+  #context(): Context {
+    const { clock, random } = this.#options;
+    return { view: this.#view, now: clock.now(), unusedId: randomBase36(random, 12) };
+  }
+}
