@@ -7,7 +7,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { isInSync, isPromoting } from '../../../model/volume/standby.js';
+import type { Volume } from '../../../proto/types.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
 import { Cluster } from '../cluster.js';
@@ -15,6 +16,7 @@ import { clusterWith, PostgresStack, psql } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
 
+export const HOSTS = ['h1', 'h2', 'h3'];
 const USER = 'shop';
 const CONNECTION = 'host=db connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1';
 /** psql prints a row only after its commit. */
@@ -40,7 +42,7 @@ export class Bank extends PostgresStack {
   static async open(t: TestContext, version: PostgresVersion): Promise<Bank | undefined> {
     const cluster = await clusterWith(t, [postgresImage(version)], () => Cluster.up(t, 3, 3, 3));
     if (!cluster) return undefined;
-    await cluster.agreed(['h1', 'h2', 'h3']);
+    await cluster.agreed(HOSTS);
     const bank = new Bank(t, cluster, version);
     await bank.deploy({});
     await bank.sql('CREATE TABLE IF NOT EXISTS orders (id uuid)');
@@ -74,11 +76,25 @@ export class Bank extends PostgresStack {
 
   /** Waits until the standby is in sync, and the clients of all hosts write. */
   async isProtected(): Promise<Roles> {
-    for (const host of ['h1', 'h2', 'h3']) await this.confirms(host);
-    await this.cluster.agreed(['h1', 'h2', 'h3']);
-    await until('the standby is in sync', async () => isInSync(await this.volume()), { everyMs: 200 });
-    const volume = await this.volume();
+    for (const host of HOSTS) await this.confirms(host);
+    await this.cluster.agreed(HOSTS);
+    const volume = await this.until('the standby is in sync', (volume) => isInSync(volume) && !isPromoting(volume));
     return { primary: hostOf(this.cluster, volume), standby: hostOf(this.cluster, must(volume.standby, 'a standby')) };
+  }
+
+  /** Waits until the record meets the condition, also through elections. */
+  async until(what: string, isMet: (volume: Volume) => boolean, everyMs = 200): Promise<Volume> {
+    let volume: Volume | undefined;
+    const look = async (): Promise<boolean> => {
+      const [asked] = await Promise.allSettled([this.volume()]);
+      volume = asked.status === 'fulfilled' ? asked.value : undefined;
+      return volume !== undefined && isMet(volume);
+    };
+    await until(what, look, { everyMs });
+    return must(volume, 'the record');
+  }
+  async waitsFor(reason: RegExp): Promise<void> {
+    await this.until(`it waits, since ${reason.source}`, ({ standby }) => reason.test(standby?.waits_for ?? ''));
   }
 
   /** Returns the confirmed rows, each with the time at which its statement began. */

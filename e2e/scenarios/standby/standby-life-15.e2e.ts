@@ -1,0 +1,5 @@
+// Tier: rest
+import test from 'node:test';
+import { livesWithStandby } from './life.js';
+
+test('standby of PostgreSQL 15: updates, restores and its removal', (t) => livesWithStandby(t, 15));
