@@ -1,7 +1,9 @@
-/** What runs in the standby's container. The scripts need only a POSIX shell, and the tools of busybox. */
+/** What runs in the containers of a standby and its primary. The scripts need only a POSIX shell, and the tools of busybox. */
+import { limits } from '../../../../lib/limits.js';
 import { REFUSED } from '../../../../model/volume/calls/standby.js';
 import { CLEAR_RECOVERY } from '../../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
+import { QUERY } from '../../backups/postgres/scripts.js';
 
 /** In PGDATA, followed by the standby's id. It has the clone's name, and is written last. */
 const CLONE_FILE = 'swarm_clone.';
@@ -58,3 +60,31 @@ while [ -e postmaster.pid ]; do
   sleep 0.05
 done
 rm -f promote`;
+
+const IS_ISOLATED = `SELECT NOT EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${STANDBY_ROLE}')
+  WHERE strpos(current_setting('synchronous_standby_names'), '${STANDBY_ROLE}_') > 0`;
+const DISCONNECT = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+  WHERE backend_type = 'client backend' AND application_name <> 'swarm'`;
+
+/**
+ * Runs a query, and feeds a watchdog in the primary's container, which needs no swarmd. A primary that hears neither the
+ * leader nor its standby may have been replaced, and its clients would wait for their commits for ever. So the watchdog
+ * closes their connections. It does not stop the server, which no manager might be there to start again.
+ */
+export const GUARDED_QUERY = `${QUERY} || exit
+guard=/dev/shm/${STANDBY_ROLE}
+if mkdir $guard 2>/dev/null; then (
+  # As the container's first process, the server would take a child that fails for a crash.
+  trap 'exit 0' HUP INT TERM
+  silence=0
+  while sleep 2; do
+    silence=$((silence + 2000))
+    [ ! -s $guard/fed ] || { : >$guard/fed; silence=0; }
+    [ $silence -gt ${2 * limits.standby_turn_ms} ] && isolated=$(sql --command "${IS_ISOLATED}") || continue
+    [ -n "$isolated" ] || break
+    [ "$isolated" = f ] || sql --command "${DISCONNECT}"
+  done
+  rm -r $guard
+  exit 0
+) </dev/null >/dev/null 2>&1 & fi
+echo 2>/dev/null >$guard/fed || :`;

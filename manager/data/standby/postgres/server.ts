@@ -7,7 +7,7 @@ import type { ContainerSpec } from '../../../../proto/types.js';
 import type { Database } from '../../backups/driver.js';
 import { admitting, dismissing, QUERY, shell } from '../../backups/postgres/scripts.js';
 import type { Answer, PrimaryReport, SyncRule } from '../pair.js';
-import { FOLLOW, PROMOTE } from './scripts.js';
+import { FOLLOW, GUARDED_QUERY, PROMOTE } from './scripts.js';
 import * as sql from './statements.js';
 
 /** Runs a command in the primary's task. */
@@ -37,7 +37,7 @@ async function query(exec: Exec, script: string, statements: string): Promise<st
 /** With `password`, it first admits the standby. */
 export async function examine(exec: Exec, id: string, password?: string): Promise<Examination> {
   const statements = (password ? sql.admission(id, password) : '') + sql.READ_COMMIT_MODE + sql.examination(id);
-  const found = parsed(await query(exec, password ? admitting(STANDBY_ROLE) : QUERY, statements));
+  const found = parsed(await query(exec, password ? admitting(STANDBY_ROLE) : GUARDED_QUERY, statements));
   const { clone, port, folder } = found;
   const flushed = offsetOf(found.flushed ?? found.position);
   const lagBytes = Math.max(0, Number(offsetOf(found.position) - flushed));
