@@ -148,3 +148,13 @@ test('a plan shows the changed key, and that no task restarts', () => {
     /volumes\.st_data\.x-on-loss: empty -> wait\n {4}restarts no task\n$/,
   );
 });
+
+test('x-standby is checked with its line, and is reported where it has no effect', () => {
+  const key = 'x-standby: true';
+  assert.deepEqual(policies([stack(key, JOB)]), [makeVolumePolicy({ source: 'st_data', standby: true })]);
+  assert.match(refused(stack(key, '', 'deploy: {replicas: 2}')), /a\.yml:2:.*at most one replica/);
+  assert.match(refused(stack(key, OTHER)), /db and other mount it/);
+  assert.match(refused(stack('x-stand-by: true')), /misspelled: write "x-standby"/);
+  assert.match(JSON.stringify(load(stack('', '', key)).warnings), /x-standby has no effect here/);
+  assert.deepEqual(load(`x-standby: &standby {image: b}\n${stack('', ' replica: *standby')}`).warnings, []);
+});

@@ -22,7 +22,7 @@ const OPEN_KEYS = [
   // What it is connected to
   'ports', 'network_mode', 'networks', 'networks.*.aliases', 'depends_on.*', 'depends_on.*.required',
   '(secrets|configs).*', '(secrets|configs).*.(uid|gid|mode)',
-  'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared)', 'volumes.*.(bind|tmpfs).*',
+  'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared|x-standby)', 'volumes.*.(bind|tmpfs).*',
   'volumes.*.volume.(nocopy|subpath|driver)',
   'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
   'x-backup.(to|schedule|test_schedule|max_pause|timeout|excluded)', 'x-backup.keep.*',

@@ -7,6 +7,7 @@ import { hasCommands, runnersOf, volumeKeysOf, whyUntracked } from '../convert/v
 import type { ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
 import { NEEDS_TARGET, type BackupConfig } from '../schema/volume-policy.js';
+import { standbyFault } from './standby.js';
 
 /** Each message follows the path of its key. */
 interface Report {
@@ -15,9 +16,15 @@ interface Report {
   warn: (path: string, message: string) => void;
 }
 
+const UNMOUNTED = 'it has no effect, since no service mounts the volume';
+
+const isMounted = ({ services }: Project, key: string): boolean =>
+  Object.values(services).some((service) => volumeKeysOf(service).includes(key));
+
 export function checkVolumePolicies(project: Project, report: Report): void {
   for (const [key, volume] of Object.entries(project.volumes)) {
     const { 'x-on-loss': onLoss, 'x-backup': backup, 'x-shared': isShared } = volume;
+    if (volume['x-standby']) checkStandby(project, key, report);
     if (!onLoss && !backup && !isShared) continue;
     const [lossPath, backupPath] = [`volumes.${key}.x-on-loss`, `volumes.${key}.x-backup`];
     const why = whyUntracked(volume);
@@ -28,13 +35,17 @@ export function checkVolumePolicies(project: Project, report: Report): void {
       report.problem('MISSING', backupPath, NEEDS_TARGET);
     if (onLoss === 'empty' && isShared) report.problem('VALUE', lossPath, SHARED_NEVER_EMPTY);
     if (backup && why !== undefined) report.problem('VALUE', backupPath, `the volume cannot be backed up: ${why}`);
-    if (!Object.values(project.services).some((service) => volumeKeysOf(service).includes(key)))
-      report.warn(
-        backup ? backupPath : onLoss ? lossPath : `volumes.${key}.x-shared`,
-        'it has no effect, since no service mounts the volume',
-      );
+    if (!isMounted(project, key))
+      report.warn(backup ? backupPath : onLoss ? lossPath : `volumes.${key}.x-shared`, UNMOUNTED);
     else if (backup) checkRunner(project, key, backup, report);
   }
+}
+
+function checkStandby(project: Project, key: string, { problem, warn }: Report): void {
+  const path = `volumes.${key}.x-standby`;
+  if (!isMounted(project, key)) return warn(path, UNMOUNTED);
+  const why = project.source.isTemplate ? undefined : standbyFault(project, key);
+  if (why !== undefined) problem('VALUE', path, `the volume cannot have a standby: ${why}`);
 }
 
 function whyUncovered({ backup, volumes }: Project, key: string): string | undefined {

@@ -227,7 +227,9 @@ const mergeDefinition: Rule = (base, override, path) => {
     return value !== undefined && !isEmptyScalar(value);
   };
   if (isExternal(base) && !says('external') && makings.some(says)) {
-    const policies = [...base.entries].filter(([key]) => ['x-backup', 'x-on-loss', 'x-shared'].includes(key));
+    const policies = [...base.entries].filter(([key]) =>
+      ['x-backup', 'x-on-loss', 'x-shared', 'x-standby'].includes(key),
+    );
     return mergeMaps({ ...override, entries: new Map(policies) }, override, path);
   }
   const entries = new Map(base.entries);

@@ -46,17 +46,22 @@ function holdsOnlyDatabase(mount: MountConfig, { services }: Project): boolean {
 }
 
 /** A script in place of the image's command may start a standby, or only a client. */
-function runsOneServer({ deploy = {}, scale, entrypoint, command }: ServiceConfig): boolean {
+const runsOneServer = (service: ServiceConfig): boolean =>
+  !service.entrypoint && /^(postgres$|-)/.test(service.command?.[0] ?? 'postgres') && isSingle(service);
+
+export function isSingle({ deploy = {}, scale }: ServiceConfig): boolean {
   const { mode = 'replicated', replicas = scale ?? 1 } = deploy;
-  const isPlain = !entrypoint && /^(postgres$|-)/.test(command?.[0] ?? 'postgres');
-  return isPlain && mode === 'replicated' && replicas <= 1 && !deploy['x-autoscale'];
+  return mode === 'replicated' && replicas <= 1 && !deploy['x-autoscale'];
 }
 
 /** The method runs commands in the task, and its WAL receiver connects from another node. */
-function isReachable(service: ServiceConfig, { networks }: Project): boolean {
+const isReachable = (service: ServiceConfig, project: Project): boolean =>
+  !isExecOff(service.deploy?.labels ?? {}) && hasOverlay(service, project);
+
+export function hasOverlay(service: ServiceConfig, { networks }: Project): boolean {
   const isOverlay = (key: string): boolean => {
     const { external, name = key, driver = 'overlay' } = networks[key] ?? {};
     return external ? !isEngineNetwork(name) : driver === 'overlay' || driver === 'bridge';
   };
-  return !isExecOff(service.deploy?.labels ?? {}) && !service.network_mode && networkKeysOf(service).some(isOverlay);
+  return !service.network_mode && networkKeysOf(service).some(isOverlay);
 }

@@ -14,8 +14,8 @@ services:
   web: {image: b, volumes: ["files:/f", "/srv/media:/m"]}
 volumes: {db: {}, files: {}}`;
 
-function planned(top: string, services: Service[] = []) {
-  const wanted = convert(loadFiles({ 'a.yml': top + STACK }).project, 'shop');
+function planned(top: string, services: Service[] = [], stack = STACK) {
+  const wanted = convert(loadFiles({ 'a.yml': top + stack }).project, 'shop');
   const none = { networks: [], secrets: [], configs: [], tasks: [] };
   const input: PlanInput = {
     ...none,
@@ -54,4 +54,11 @@ test('a plan says once what the key covers and how it changes, and warns of the 
   const { text } = planned('x-backup: {to: vault, max_pause: 5s}', first.services);
   assert.equal(text.match(/x-backup\.max_pause: .*5s/g)?.length, 1, text);
   assert.match(text, /^~ service shop_web \(x-backup\)\n {4}restarts no task$/m);
+});
+
+test('the plan says once what x-standby changes and costs', () => {
+  const stack = STACK.replace('db: {},', 'db: {x-standby: true},');
+  const { text, services } = planned('', planned('').services, stack);
+  assert.match(text, /restarts no task.*role swarm_standby.*Each commit then waits/s);
+  assert.doesNotMatch(planned('', services, stack).text, /swarm_standby/);
 });

@@ -3,6 +3,7 @@ import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import { isJob, isOneOffJob } from '../../model/service/mode.js';
 import { methodOf } from '../../model/volume/methods/table.js';
+import { STANDBY_EFFECTS } from '../../model/volume/standby-words.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { Operation, Plan } from './operations.js';
 
@@ -58,7 +59,7 @@ export function effectsOfOperation(
   const isBesideTasks =
     action === 'update' && changes.every(({ field }) => /^(Volumes|Routes|StackBackup)/.test(field));
   if (isBesideTasks && effects.length === 0) effects.push({ kind: 'note', text: 'restarts no task' });
-  return spec ? [...effects, ...backupEffects(spec, operation.current?.spec)] : effects;
+  return spec ? [...effects, ...policyEffects(spec, operation.current?.spec)] : effects;
 }
 
 /** A service that shares the network of another one restarts with it, even if it has not changed itself. */
@@ -68,10 +69,12 @@ function podEffects({ task_template }: ServiceSpec, outlooks: ReadonlyMap<string
   return restarts > 0 ? [{ kind: 'replace', text: `restarts with ${owner}, whose network it shares` }] : [];
 }
 
-/** Says what a method of backups changes in the service, when it begins to. */
-function backupEffects(spec: ServiceSpec, before: ServiceSpec | undefined): Effect[] {
+/** Says what a standby or a method of backups changes in the service, when it begins to. */
+function policyEffects(spec: ServiceSpec, before: ServiceSpec | undefined): Effect[] {
   const textsOf = ({ volumes }: Pick<ServiceSpec, 'volumes'>): string[] =>
-    volumes.flatMap(({ backup }) => (backup?.service === '' ? (methodOf(backup).effects?.(backup) ?? []) : []));
+    volumes.flatMap(({ backup, standby }) =>
+      [backup?.service === '' ? (methodOf(backup).effects?.(backup) ?? []) : [], standby ? STANDBY_EFFECTS : []].flat(),
+    );
   const known = textsOf(before ?? { volumes: [] });
   return textsOf(spec).flatMap((text) => (known.includes(text) ? [] : [{ kind: 'note', text } as const]));
 }

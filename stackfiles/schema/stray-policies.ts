@@ -1,7 +1,7 @@
 /**
- * Finds `x-on-loss`, `x-backup` and `x-shared` where they are misplaced or misspelled. Any other key that starts with
- * "x-" is ignored, but here the user would rely on backups that are never made. Files may use these names for their own
- * purposes too, so only values that look like ours count.
+ * Finds `x-on-loss`, `x-backup`, `x-shared` and `x-standby` where they are misplaced or misspelled. Any other key that
+ * starts with "x-" is ignored, but here the user would rely on protection that does not exist. Files may use these
+ * names for their own purposes too, so only values that look like ours count.
  */
 import { nearest } from '../../lib/suggestion.js';
 import type { MapEntry, StackNode } from '../yaml/parse.js';
@@ -9,6 +9,7 @@ import { entry, isYes, type ReadContext, warnAt } from './read.js';
 import { isAnchored, isStackPolicy, whyNoStackPolicy } from './stack-backup.js';
 import { ON_LOSS } from './volume-policy.js';
 
+const FLAGS = ['x-shared', 'x-standby'];
 const WHERE = 'write it in the definition of the volume, under the top-level key "volumes"';
 const AT_TOP = 'write it at the top level of the file, where it covers the whole stack';
 
@@ -22,8 +23,11 @@ export function checkStrayPolicies(root: StackNode, context: ReadContext): void 
     ...mounts.flatMap((mount) => [mount, entry(mount, 'volume')]),
     ...volumes.flatMap((volume) => [entry(volume, 'x-backup'), entry(volume, 'driver_opts')]),
   ];
-  // A service may have its own `x-shared: true`, which says nothing about a volume.
-  const ofServices = inServices.flatMap(policiesIn).filter(({ meant }) => meant !== 'x-shared');
+  // A service may have its own flag of such a name, so that is no error.
+  const strays = inServices.flatMap(policiesIn);
+  const ofServices = strays.filter(({ meant }) => !FLAGS.includes(meant));
+  for (const { keyAt, value } of strays.filter(({ meant }) => meant === 'x-standby'))
+    warnAt(keyAt, context, `${value.path} has no effect here: ${WHERE}`);
   for (const { keyAt, value } of [...ofServices, ...atVolumes.flatMap(policiesIn)])
     problems.add('UNKNOWN_KEY', keyAt, `${value.path} is in the wrong place: ${isStackPolicy(value) ? AT_TOP : WHERE}`);
   const placed = volumes.flatMap(policiesIn);
@@ -57,14 +61,13 @@ function policiesIn(node: StackNode | undefined): (MapEntry & { meant: string })
 }
 
 function meantKey(key: string, value: StackNode): string | undefined {
-  const meant = /^x-/i.test(key) ? keyFor(value) : undefined;
-  return meant !== undefined && nearest(key, [meant]).length > 0 ? meant : undefined;
+  return /^x-/i.test(key) ? nearest(key, keysFor(value))[0] : undefined;
 }
 
-/** Returns the key that takes such a value. */
-function keyFor(value: StackNode): string | undefined {
-  if (entry(value, 'to') ?? entry(value, 'method')) return 'x-backup';
-  if (value.kind !== 'scalar') return undefined;
-  if (isYes(String(value.value))) return 'x-shared';
-  return ON_LOSS.some((word) => word === value.value) ? 'x-on-loss' : undefined;
+/** Returns the keys that take such a value. */
+function keysFor(value: StackNode): string[] {
+  if (entry(value, 'to') ?? entry(value, 'method')) return ['x-backup'];
+  if (value.kind !== 'scalar') return [];
+  if (isYes(String(value.value))) return FLAGS;
+  return ON_LOSS.some((word) => word === value.value) ? ['x-on-loss'] : [];
 }

@@ -1,11 +1,13 @@
 /** Checks services that share a network namespace. A missing owner is no error: tasks wait for it. */
 import { portsOf } from '../../../model/network/needs.js';
 import { NOT_IN_PODS } from '../../../model/task/pod.js';
+import { NO_STANDBY_IN_PODS } from '../../../model/volume/standby-requirements.js';
 import { makeService } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { peersOf } from '../tasks/pods.js';
 import { invalid, isServiceName, problem } from './problem.js';
+import { asksForStandby } from './standby.js';
 
 /** Checks the specification alone. The engine refuses these settings, since they belong to the namespace. */
 export function checkNetworkOwner(spec: ServiceSpec): void {
@@ -31,6 +33,8 @@ export function checkPod(view: StoreView, { id, spec }: { id: string; spec: Serv
   const peers = peersOf({ ...makeService({ id }), spec }, view).map((peer) => peer.spec);
   if (peers.length === 0) return;
   const all = [spec, ...peers];
+  const database = all.find(asksForStandby);
+  if (database) throw problem(`${database.name} has a volume with x-standby: ${NO_STANDBY_IN_PODS}`);
   const user = all.find(({ canary, autoscale }) => canary ?? autoscale);
   if (!user) return;
   const key = user.canary ? 'x-canary' : 'x-autoscale';

@@ -20,6 +20,7 @@ import { checkReady } from './ready.js';
 import { checkReferences } from './references.js';
 import { checkRequirements } from './resources.js';
 import { checkRoutes } from './routes.js';
+import { checkStandby } from './standby.js';
 import { checkVolumePolicies } from './volumes.js';
 
 const specCodec = codec<ServiceSpecInput, ServiceSpec>('ServiceSpec');
@@ -54,6 +55,7 @@ export function validateSelf(spec: ServiceSpec): void {
   checkReady(spec);
   checkDependencies(spec);
   checkVolumePolicies(spec);
+  checkStandby(spec);
   knownWord('rebalance', spec.rebalance);
   checkSize(spec);
 }

@@ -1,0 +1,48 @@
+/** Checks services whose volume has `x-standby`. */
+import { storedNetworks } from '../../../model/network/needs.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import { isJob } from '../../../model/service/mode.js';
+import { effectivePolicy } from '../../../model/stack/backup.js';
+import { whyUntracked } from '../../../model/volume/policy.js';
+import { whyNoStandby } from '../../../model/volume/standby-requirements.js';
+import type { ServiceSpec } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { roleOf } from '../objects/role.js';
+import { problem } from './problem.js';
+
+/** With fewer, the lost host may take the quorum with it, and no manager could record a failover. */
+const MANAGERS_MIN = 3;
+
+export const asksForStandby = ({ volumes }: ServiceSpec): boolean => volumes.some(({ standby }) => standby);
+
+export function checkStandby(spec: ServiceSpec): void {
+  const { mode, autoscale, task_template: task } = spec;
+  const { command, args, mounts } = task.container_spec;
+  for (const { source, shared_by_tasks, on_loss } of spec.volumes.filter(({ standby }) => standby)) {
+    const why = whyNoStandby({
+      isSingle: !mode.global && !isJob(spec) && !autoscale && (mode.replicated?.replicas ?? 1) <= 1,
+      isInPod: task.network_owner !== '',
+      hasOverlay: storedNetworks(task).length > 0,
+      entrypoint: command,
+      args,
+      written: localVolumes(task).filter((name) => mounts.some((mount) => mount.source === name && !mount.read_only)),
+      volume: source,
+      whyUntracked: whyUntracked(spec, source),
+      isShared: shared_by_tasks,
+      mayStartEmpty: on_loss === 'empty',
+      backupMethod: effectivePolicy(spec, source)?.backup?.method,
+    });
+    if (why !== undefined) throw problem(`volume ${source} cannot have x-standby: ${why}`);
+  }
+}
+
+/** Refuses only a new key, so that a swarm that has lost a manager can still deploy. */
+export function checkManagersForStandby(view: StoreView, spec: ServiceSpec, before?: ServiceSpec): void {
+  if (!asksForStandby(spec) || (before && asksForStandby(before))) return;
+  const managers = [...view.nodes.values()].filter((node) => roleOf(node) === 'manager').length;
+  if (managers < MANAGERS_MIN)
+    throw problem(
+      `x-standby needs ${MANAGERS_MIN} managers to fail over after the loss of any host, but the swarm has ${managers}. ` +
+        'Add more with "swarm node promote NODE"',
+    );
+}

@@ -1,0 +1,55 @@
+/** What `x-standby` requires. Stack files and the managers both check it, each from its own form of a service. Pure. */
+import type { BackupPolicy } from '../../proto/types.js';
+
+export interface StandbyCandidate {
+  /** Replicated, with at most one replica and no autoscaling. */
+  isSingle: boolean;
+  isInPod: boolean;
+  hasOverlay: boolean;
+  entrypoint: readonly string[];
+  args: readonly string[];
+  /** The named local volumes that the service writes to. */
+  written: readonly string[];
+  volume: string;
+  whyUntracked: string | undefined;
+  isShared: boolean;
+  mayStartEmpty: boolean;
+  backupMethod: BackupPolicy['method'] | undefined;
+}
+
+export const NO_STANDBY_IN_PODS = 'the service must not share a network namespace with another one';
+
+export const whyNoStandby = (candidate: StandbyCandidate): string | undefined =>
+  serviceFault(candidate) ?? volumeFault(candidate);
+
+function serviceFault({ isSingle, isInPod, hasOverlay, entrypoint, args }: StandbyCandidate): string | undefined {
+  if (!isSingle) return 'the service must be replicated, with at most one replica and no x-autoscale';
+  if (isInPod) return NO_STANDBY_IN_PODS;
+  if (!hasOverlay) return 'the standby must reach the service: give that an overlay network';
+  if (entrypoint.length > 0) return 'the standby cannot run a custom entrypoint: remove it';
+  if (!/^(postgres$|-)/.test(args[0] ?? 'postgres'))
+    return 'the command must be "postgres" with options, or only options, since the standby runs it too';
+  // PostgreSQL ignores the case of a setting's name, and takes dashes for underscores.
+  if (args.some((arg) => /^(--|-c\s*)?synchronous[_-]standby[_-]names=/i.test(arg)))
+    return 'the managers set synchronous_standby_names: remove it from the command';
+  return undefined;
+}
+
+function volumeFault({
+  volume,
+  written,
+  whyUntracked,
+  isShared,
+  mayStartEmpty,
+  backupMethod,
+}: StandbyCandidate): string | undefined {
+  if (whyUntracked !== undefined) return whyUntracked;
+  if (isShared) return 'only one task may write to a database: remove x-shared';
+  if (mayStartEmpty) return 'on-loss "empty" would start an empty database beside the standby';
+  if (!written.includes(volume)) return 'the service mounts it read-only';
+  const other = written.find((name) => name !== volume);
+  if (other !== undefined) return `the service also writes to the volume ${other}, which a failover would leave behind`;
+  if (backupMethod !== undefined && backupMethod !== 'postgres' && backupMethod !== 'dump')
+    return `its backups have the method "${backupMethod}": give the volume an x-backup with the method "postgres" or "dump"`;
+  return undefined;
+}

@@ -1,0 +1,23 @@
+/** The words for the standby of a database, which the plan, the CLI and the web UI share. Pure. */
+import { bytesSize } from '../../lib/human.js';
+import type { Volume } from '../../proto/types.js';
+import { isInSync, isPromoting, STANDBY_ROLE } from './standby.js';
+
+export const STANDBY_EFFECTS = [
+  `PostgreSQL gets the role ${STANDBY_ROLE}, a replication slot and two lines in pg_hba.conf. ` +
+    'The managers set synchronous_standby_names, and max_slot_wal_keep_size if it is unlimited. It needs no restart',
+  'a standby on another node gets a full copy of the database. Each commit then waits for a round trip to that node, and an fsync there',
+];
+
+export function standbyState(volume: Volume): string {
+  if (isPromoting(volume)) return 'taking over';
+  const state = isInSync(volume) ? 'in sync' : 'not in sync';
+  return volume.standby?.waits_for ? `${state}: ${volume.standby.waits_for}` : state;
+}
+
+/** The leader records whole MiB. "": the standby may not be connected, so its lag is not known. */
+export function standbyLag(volume: Volume): string {
+  const bytes = volume.standby?.lag_bytes ?? 0;
+  if (bytes > 0) return `${bytesSize(bytes)} of WAL`;
+  return isInSync(volume) ? `under ${bytesSize(2 ** 20)} of WAL` : '';
+}

@@ -1,0 +1,31 @@
+import { whyNoStandby } from '../../model/volume/standby-requirements.js';
+import { hasOverlay, isSingle } from '../convert/postgres-volumes.js';
+import { runnersOf, volumeKeysOf, whyUntracked } from '../convert/volume-policies.js';
+import type { Project } from '../project.js';
+
+/** Returns why a mounted volume cannot have `x-standby`. The managers check the backups that it inherits. */
+export function standbyFault(project: Project, key: string): string | undefined {
+  const { services, volumes } = project;
+  const runners = runnersOf(key, project);
+  if (runners.length > 1) return `${runners.join(' and ')} mount it, but only the database may`;
+  const [name = ''] = runners;
+  const service = services[name];
+  if (!service) return 'only jobs mount it';
+  const volume = volumes[key] ?? {};
+  const written = volumeKeysOf({ volumes: service.volumes?.filter(({ read_only }) => !read_only) ?? [] });
+  return whyNoStandby({
+    isSingle: isSingle(service),
+    isInPod:
+      service.network_mode?.startsWith('service:') === true ||
+      Object.values(services).some(({ network_mode }) => network_mode === `service:${name}`),
+    hasOverlay: hasOverlay(service, project),
+    entrypoint: service.entrypoint ?? [],
+    args: service.command ?? [],
+    written: written.filter((other) => whyUntracked(volumes[other] ?? {}) === undefined),
+    volume: key,
+    whyUntracked: whyUntracked(volume),
+    isShared: volume['x-shared'] === true,
+    mayStartEmpty: volume['x-on-loss'] === 'empty',
+    backupMethod: volume['x-backup'] ? volume['x-backup'].method : undefined,
+  });
+}
