@@ -2,7 +2,7 @@
 import { parseTime } from '../../lib/clock.js';
 import { gauge, type Reading } from '../../lib/metrics.js';
 import { setsRepositoryOf, stackPolicyOf } from '../../model/stack/backup.js';
-import { isSplit } from '../../model/volume/copies.js';
+import { isSplit, mayLackData } from '../../model/volume/copies.js';
 import { MANAGERS } from '../../model/volume/repository.js';
 import type { BackupStatus } from '../../proto/types.js';
 import type { StoreView } from '../store/types.js';
@@ -56,10 +56,10 @@ export const BACKUP_METRICS: Reading<StoreView>[] = [
   gauge(
     'swarm_volume_split',
     ['volume'],
-    'Whether another copy of a volume may have data that the true one lacks',
+    'Whether another copy of a volume may have data that the true one lacks. A former primary does not count',
     ({ volumes }) =>
       [...volumes.values()]
         .filter((volume) => volume.services.length > 0 || isSplit(volume))
-        .map((volume) => [{ volume: volume.id }, isSplit(volume)]),
+        .map((volume) => [{ volume: volume.id }, mayLackData(volume)]),
   ),
 ];

@@ -17,6 +17,7 @@ import { outcomeOf } from './outcomes.js';
 import type { Probe } from './probe.js';
 import { PROPOSAL_DURATION, RAFT_METRICS } from './raft.js';
 import { requestPrinters } from './requests.js';
+import { STANDBY_METRICS } from './standby.js';
 import { STATE_METRICS } from './state.js';
 
 export class ManagerMetrics {
@@ -54,7 +55,7 @@ export class ManagerMetrics {
     return [
       ...printers(RAFT_METRICS, { ...raft.status(), compaction: raft.compaction, ...this.#raft }),
       this.#proposals.print,
-      ...printers([...STATE_METRICS, ...BACKUP_METRICS], store.view),
+      ...printers([...STATE_METRICS, ...BACKUP_METRICS, ...STANDBY_METRICS], store.view),
       ...printers(CERTIFICATE_METRICS, { view: store.view, now: this.#clock.now() }),
       ...this.#counts.printers(store.view),
       ...(this.#isLeading ? leaderPrinters(this.#probe, this.#runs) : []),

@@ -180,6 +180,8 @@ class Tracer {
     // The same nodes are missing for all volumes. Any other doubt has its own remedy, which must not be hidden.
     if (problem.rule.code === 'volume_unanswered') return this.#firstWith(problem);
     if (isDoubt(problem)) return problem.rule.topic === 'split' ? this.#doubtAbout(id) : undefined;
+    if (problem.rule.code === 'failover_blocked') return this.#doubtAbout(id);
+    if (problem.rule.topic === 'standby') return this.#lossOf(this.#facts.view.volumes.get(id)?.standby?.node_id ?? '');
     if (kind === 'volume') return this.#doubtAbout(id) ?? this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
     if (kind === 'stack') return isOutcome(problem) ? this.#lossDuringDeploy(problem) : this.#lossOfSet(problem);
     const state = kind === 'service' ? this.#found.services.get(id) : undefined;

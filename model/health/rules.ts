@@ -10,6 +10,7 @@ import { nodeName } from '../node/name.js';
 import { stackBackupProblems } from '../stack/backup-health.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
+import { isStandby } from '../volume/standby.js';
 import { backupRule, type BackupState } from './backups.js';
 import { clockWrong } from './clocks.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
@@ -37,6 +38,7 @@ import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
 import { sharedPassword } from './shared-password.js';
 import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
+import { databaseUnprotected, failoverBlocked } from './standby.js';
 import { networkOverlap, subnetOverlaps, type Overlap } from './subnet-overlaps.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
 import { doubtRule, preciousSplit, shadowedVolume } from './volumes.js';
@@ -89,6 +91,8 @@ const VOLUME_RULES = [
   { code: 'volume_missing', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('missing') },
   { code: 'volume_bypassed', topic: 'data', severity: 'critical', waits: 1, find: doubtRule('bypassed') },
   { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: preciousSplit },
+  { code: 'failover_blocked', topic: 'standby', severity: 'critical', waits: 1, find: failoverBlocked },
+  { code: 'database_unprotected', topic: 'standby', severity: 'warning', waits: 10, find: databaseUnprotected },
   { code: 'volume_shadowed', topic: 'mount', severity: 'warning', waits: 1, find: shadowedVolume },
   { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: doubtRule('split') },
 ] as const satisfies readonly Rule<Volume>[];
@@ -202,7 +206,9 @@ export function* survey(facts: Facts): Steps<Survey> {
     }
   }
   yield* apply(NODE_RULES, [...view.nodes.values()], (node) => ({ kind: 'node', id: node.id, name: nodeName(node) }));
-  yield* apply(SERVICE_RULES, services, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
+  // A standby that does not run is no outage. Its volume reports it.
+  const judged = services.filter(({ service }) => !isStandby(service.spec.labels));
+  yield* apply(SERVICE_RULES, judged, ({ service: { id, spec } }) => ({ kind: 'service', id, name: spec.name }));
   yield* apply(STACK_RULES, stacks, ({ name }) => ({ kind: 'stack', id: name, name }));
   yield* apply(VOLUME_RULES, [...view.volumes.values()], ({ id }) => ({ kind: 'volume', id, name: id }));
   yield* apply<BackupState & { subject: Subject }>(

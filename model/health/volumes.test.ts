@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { metricsText, printers } from '../../lib/metrics.js';
+import { STANDBY_METRICS } from '../../manager/metrics/standby.js';
 import { AlertWorld } from '../../manager/testing/alerts.js';
 import { shop } from '../../manager/testing/deploys.js';
 import type { VolumeInput } from '../../proto/gen/swarm/v1/Volume.js';
@@ -25,6 +27,12 @@ test('volume health: each doubt is in the status at once, and has an alert that 
   const cases: [VolumeInput, string, string, RegExp][] = [
     [SPLIT, 'critical', 'volume db is split', /"swarm volume use db n1"/],
     [{ ...SPLIT, policy: { on_loss: 'empty' } }, 'warning', 'volume db is split', /"swarm volume use db n1"/],
+    [
+      { copies: [{ node_id: 'n2', state: 'split', cause: 'failed_over' }] },
+      'warning',
+      'volume db has failed over',
+      /every confirmed commit/,
+    ],
     [{ missing: 'gone' }, 'critical', 'volume db has lost its data', /"swarm volume use --empty db"/],
     [{ awaited_nodes: ['n3'] }, 'critical', 'volume db waits for nodes that may have its data', /node rm --force n3/],
     [
@@ -67,4 +75,24 @@ test('volume health: a problem names the stack that uses the volume, whose silen
       [{ volume: 'other' }, false],
     ],
   );
+});
+
+test('volume health: a database without a standby in sync is unprotected, and then does not fail over', async () => {
+  for (const phase of ['joining', 'in_sync'] as const) {
+    const world = await AlertWorld.start();
+    await world.deploy([shop('db', 'db:1')]);
+    await world.clock.advance(60_000);
+    const { node_id, service_name } = [...world.store.view.tasks.values()][0]!;
+    const [isSafe, usual] = [phase === 'in_sync', { id: 'db', name: 'db', has_data: true, in_use: true }];
+    const standby = { phase, waits_for: isSafe ? '' : 'it is slow' };
+    const object = makeVolume({ ...usual, node_id, services: [service_name], policy: { standby: true }, standby });
+    await world.write({ action: 'create', kind: 'volume', object });
+    const told = async () =>
+      JSON.stringify((await troublesIn(world)).filter(({ title }) => title.startsWith('database')));
+    assert.match(await told(), isSafe ? /^\[]$/ : /is unprotected.*it is slow/);
+    const metrics = await metricsText(printers(STANDBY_METRICS, world.store.view));
+    assert.ok(metrics.includes(`swarm_standby_in_sync{volume="db"} ${Number(isSafe)}`));
+    await world.lose(node_id);
+    assert.match(await told(), isSafe ? /^\[]$/ : /does not fail over.*Bring n\d back/);
+  }
 });

@@ -3,6 +3,7 @@ import { parseTime } from '../../lib/clock.js';
 import type { Volume } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { onLossOf } from '../volume/binding.js';
+import { mayLackData } from '../volume/copies.js';
 import { doubtsOf, type DoubtKind } from '../volume/doubts.js';
 import { strayAdvice, strayData, strayText } from '../volume/shadows.js';
 import type { Facts, Finding } from './problem.js';
@@ -22,12 +23,15 @@ export const doubtRule =
     const splits = volume.copies.flatMap(({ state, since }) => (kind === 'split' && state === 'split' && since) || []);
     const since = splits.sort()[0] ?? volume.updated_at;
     const { text, advice } = doubt;
-    return { title: `volume ${volume.id} ${TITLES[kind]}`, text, advice, since: since ? parseTime(since) : now };
+    const what = kind === 'split' && !mayLackData(volume) ? 'has failed over' : TITLES[kind];
+    return { title: `volume ${volume.id} ${what}`, text, advice, since: since ? parseTime(since) : now };
   };
 
 /** A volume that may do without its data, or that no service uses, need not wake anybody. */
 export const preciousSplit = (volume: Volume, facts: Facts): Finding | undefined =>
-  volume.in_use && onLossOf(volume, facts.view.cluster()) !== 'empty' ? doubtRule('split')(volume, facts) : undefined;
+  volume.in_use && mayLackData(volume) && onLossOf(volume, facts.view.cluster()) !== 'empty'
+    ? doubtRule('split')(volume, facts)
+    : undefined;
 
 export function shadowedVolume({ id, name, node_id }: Volume, { view, measured, now }: Facts): Finding | undefined {
   const node = view.nodes.get(node_id);

@@ -10,6 +10,10 @@ export const copyOn = ({ copies }: Volume, nodeId: string): VolumeCopy | undefin
 /** Whether another copy may have data that the true one lacks. */
 export const isSplit = ({ copies }: Volume): boolean => copies.some(({ state }) => state === 'split');
 
+/** The same without former primaries, which can only have more by writes that no client was promised. */
+export const mayLackData = ({ copies }: Volume): boolean =>
+  copies.some(({ state, cause }) => state === 'split' && cause !== 'failed_over');
+
 /** Whether tasks of some service go to the true copy, or will when it has only one again. */
 export const isFollowed = ({ services, spread_services }: Volume): boolean =>
   services.length + spread_services.length > 0;

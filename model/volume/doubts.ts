@@ -7,7 +7,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeArgument } from '../node/name.js';
-import { isReturned, isSplit } from './copies.js';
+import { isReturned, isSplit, mayLackData } from './copies.js';
 import { namesIn, volumeRef } from './refs.js';
 
 /** The parts of the store that the words depend on. */
@@ -58,7 +58,7 @@ export const doubtLines = (volumes: readonly Volume[], view: DoubtView): string[
 export const waysWithout = (volume: Volume, view: DoubtView): string[] => new Phrases(volume, view).waysWithout();
 
 const CAUSES: Record<VolumeCopy['cause'], string> = {
-  failed_over: 'it is the former primary, whose confirmed commits are all in the true copy',
+  failed_over: 'it was the primary until a failover',
   forked: 'tasks went on without it',
   guessed: 'the other copy had changed later',
   lost: 'a backup was restored in place of newer data',
@@ -107,6 +107,11 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
     const hasHome = say.has(volume.node_id);
     const lacking = hasHome ? `the copy in use on ${say.node(volume.node_id)} lacks` : 'its tasks lack';
     const keep = hasHome && volume.missing === 'present' ? ` with ${say.use(volume.node_id)}` : '';
+    if (keep && !mayLackData(volume))
+      return {
+        text: `volume ${volume.name} has failed over, and the data of its former primary is kept in ${copies.map((copy) => say.copy(copy)).join(' and ')}`,
+        advice: `The copy in use has every confirmed commit, unless a session had turned synchronous_commit off. Accept it${keep}. Nothing is deleted`,
+      };
     return {
       text: `volume ${volume.name} is split: ${told.join(' and ')} may have data that ${lacking}`,
       advice: returned

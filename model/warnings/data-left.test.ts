@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeNode } from '../../proto/objects.js';
 import { HOST_PATHS_LEVEL as level } from '../features/table.js';
-import { ARCHIVE_LABEL } from '../labels.js';
+import { ARCHIVE_LABEL, STANDBY_LABEL } from '../labels.js';
 import { boundTo, dataLeftBehind } from './data-left.js';
 import { forgottenFolderWarnings } from './host-folders.js';
 import { accessTo, bound, db, h1, h2, named, record, withFolder, type Setting } from './testing/cluster.js';
@@ -58,4 +58,11 @@ test('the tasks of a service that was scaled up neither wait for their first cop
 
 test('a drain says nothing about the volume of a WAL receiver', async () => {
   assert.equal(await drain({ before: db([named('spool')], { labels: { [ARCHIVE_LABEL]: 'shop_db' } }) }), '');
+});
+
+test('a drain warns of a database only if its standby is not in sync, and never of the standby', async () => {
+  const before = db([named('data')]);
+  assert.equal(await drain({ before, volumes: [record('data', { standby: { phase: 'in_sync' } })] }), '');
+  assert.match(await drain({ before, volumes: [record('data', { standby: { phase: 'joining' } })] }), /cannot move/);
+  assert.equal(await drain({ before: db([named('clone')], { labels: { [STANDBY_LABEL]: 'data' } }) }), '');
 });

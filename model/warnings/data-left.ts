@@ -11,6 +11,7 @@ import { isTerminal } from '../task/state.js';
 import { isReceiver } from '../volume/archive.js';
 import { onLossOf, tracksVolumes } from '../volume/binding.js';
 import type { Cluster, Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
+import { isInSync, isStandby } from '../volume/standby.js';
 import { awaitedFolderWarning, awaitedPaths, forgottenFolderWarnings, leftFolderWarnings } from './host-folders.js';
 import { nodesFor } from './volume-facts.js';
 
@@ -54,15 +55,20 @@ export async function dataLeftBehind(
 ): Promise<string[]> {
   const { cluster, call } = access;
   const { tasks } = await cluster.listTasks({ filters: { node: { values: [node.id] } } }, call);
-  const withData = (await collect(tasks)).filter(
-    (task) => volumesOn(node, task).some((name) => !moving.includes(name)) || writtenFolders(task.spec).length > 0,
-  );
+  const withData = (await collect(tasks))
+    .filter(({ service_labels }) => !isStandby(service_labels))
+    .filter(
+      (task) => volumesOn(node, task).some((name) => !moving.includes(name)) || writtenFolders(task.spec).length > 0,
+    );
   const isDrain = spec.availability === 'drain';
   // A paused node keeps its tasks.
   if (withData.length === 0 || spec.availability === 'pause' || (isDrain && node.spec.availability === 'drain'))
     return [];
   const named = { name: nodeName(node), node };
-  const records = { ...(await volumeRecords(access)), moving };
+  const known = await volumeRecords(access);
+  // A drain starts a switchover.
+  const switching = isDrain ? boundTo(node, known.volumes).filter(isInSync) : [];
+  const records = { ...known, moving: [...moving, ...switching.map(({ name }) => name)] };
   const leaving = isDrain ? withData : unfitTasks(node, { ...node, spec }, withData, await servicesOf(access));
   return [
     ...(isDrain ? drainWarnings : unfitWarnings)(named, leaving, records),

@@ -7,6 +7,7 @@ import { COUNT_METRICS, DURATION_METRICS } from '../../manager/metrics/counts.js
 import { LEADER_METRICS, NODE_USE_METRICS, SERVICE_USE_METRICS } from '../../manager/metrics/leader.js';
 import { PROPOSAL_DURATION, RAFT_METRICS } from '../../manager/metrics/raft.js';
 import { REQUEST_METRICS } from '../../manager/metrics/requests.js';
+import { STANDBY_METRICS } from '../../manager/metrics/standby.js';
 import { STATE_METRICS } from '../../manager/metrics/state.js';
 import { DAEMON_METRICS, LOOP_DELAY } from '../../node/metrics/exporter.js';
 
@@ -16,7 +17,7 @@ const SECTIONS: readonly { title: string; text: string; metrics: readonly Metric
     text: `**Every manager** serves the same values, from its own copy of the state, also without a majority.
 Combine them with \`max without (instance)\`, never with \`sum\`. The four gauges for objects and
 \`swarm_manager_tasks_total\` end in \`_total\` because Docker Swarm names them so.`,
-    metrics: [...STATE_METRICS, ...BACKUP_METRICS, ...CERTIFICATE_METRICS],
+    metrics: [...STATE_METRICS, ...BACKUP_METRICS, ...STANDBY_METRICS, ...CERTIFICATE_METRICS],
   },
   {
     title: 'What has happened',

@@ -49,6 +49,8 @@ export const WORDS_OF_RULES: Record<string, string> = {
   deploy_rolled_back: 'Rolled back',
   volume_unanswered: 'Waits for nodes',
   volume_missing: 'Data missing',
+  failover_blocked: 'Cannot fail over',
+  database_unprotected: 'Unprotected',
   volume_shadowed: 'Wrong mount path',
   volume_bypassed: 'Data not in use',
   volume_split: 'Split',
