@@ -4,7 +4,7 @@ import { inheritedPolicy } from '../../model/stack/backup.js';
 import { retentionText } from '../../model/volume/policy.js';
 import type { BackupPolicy, ServiceSpec, StackBackupPolicy, VolumePolicy } from '../../proto/types.js';
 
-/** Returns the lines of `service inspect --pretty` about `x-shared`, `x-on-loss` and `x-backup`. */
+/** Returns the lines of `service inspect --pretty` about `x-shared`, `x-standby`, `x-on-loss` and `x-backup`. */
 export function policyLines({ volumes, stack_backup: whole }: ServiceSpec): string[] {
   const linesOf = (policy: VolumePolicy): string[] => [`${policy.source}:`, ...settingLines(policy, Boolean(whole))];
   const own = volumes.flatMap(linesOf).map((line) => ` ${line}`);
@@ -20,8 +20,12 @@ function stackLines(policy: StackBackupPolicy): string[] {
   ];
 }
 
-export const settingLines = ({ shared_by_tasks, on_loss, backup }: VolumePolicy, isInSets: boolean): string[] => [
+export const settingLines = (
+  { shared_by_tasks, standby, on_loss, backup }: VolumePolicy,
+  isInSets: boolean,
+): string[] => [
   ...(shared_by_tasks ? [' Shared:	by all tasks, on one node'] : []),
+  ...(standby ? [' Standby:	synchronous, on another node'] : []),
   ...(on_loss === 'inherit' ? [] : [` On Loss:	${on_loss}`]),
   ...(backup ? backupLines(backup, isInSets) : []),
 ];

@@ -1,7 +1,10 @@
 /** The managers' records of volumes, for people. Pure. */
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
+import { operationName } from '../../model/volume/operation-words.js';
 import type { Names } from '../../model/volume/refs.js';
+import { standbyLag, standbyState } from '../../model/volume/standby-words.js';
+import { wantsStandby } from '../../model/volume/standby.js';
 import type { Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import { bytesSize, humanDuration } from '../../lib/human.js';
 import { asLines } from './visible.js';
@@ -27,6 +30,7 @@ export function renderVolumePretty(volume: Volume, names: Names, now: Millis): s
     `Services:	${services.join(', ') || 'none is bound to it'}`,
     `True Copy:	${node_id === '' ? 'none yet' : node(node_id)}`,
     `Generation:	${generation}`,
+    ...section('Standby', wantsStandby(volume) ? standbyLines(volume, node) : []),
     ...section('Other Copies', copies.map(copyLine)),
     ...section('Policy', settingLines(volume.policy, volume.stacks.length > 0)),
     ...section('Backups', [
@@ -43,7 +47,20 @@ export function renderVolumePretty(volume: Volume, names: Names, now: Millis): s
   ]);
 }
 
-function operationLine({ requested_at, kind, state, progress, message }: VolumeOperation): string {
+function standbyLines(volume: Volume, node: (id: string) => string): string[] {
+  const { node_id = '', failovers = 0, switchovers = 0 } = volume.standby ?? {};
+  const lag = standbyLag(volume);
+  return [
+    ` Node:		${node_id === '' ? 'none' : node(node_id)}`,
+    ` State:		${standbyState(volume)}`,
+    ...(lag ? [` Lag:		${lag}`] : []),
+    ` Failovers:	${failovers}`,
+    ` Switchovers:	${switchovers}`,
+  ];
+}
+
+function operationLine(operation: VolumeOperation): string {
+  const { requested_at, state, progress, message } = operation;
   const detail = state === 'running' ? progress?.step : message;
-  return ` ${requested_at}	${kind} ${state}${detail ? `: ${detail}` : ''}`;
+  return ` ${requested_at}	${operationName(operation)} ${state}${detail ? `: ${detail}` : ''}`;
 }

@@ -31,6 +31,7 @@ const BAD: ReadonlySet<string> = new Set<EntryType>([
   'node.down',
   'manager.unreachable',
   'volume.failed',
+  'volume.standby_lost',
   'stack_backup.failed',
   'managers_backup.failed',
   'cluster.outage',
@@ -120,6 +121,8 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'volume.failed': (e) => `${operation(e)} failed${why(e)}`,
   'volume.cancelled': (e) => did(e, 'cancelled', operation(e)),
   'volume.relocated': (e) => `the true copy of ${thing(e)} changed ${fromTo(e)}`,
+  'volume.standby_in_sync': (e) => `the standby of ${thing(e)} on ${fact(e, 'standby')} is in sync`,
+  'volume.standby_lost': (e) => `${thing(e)} lost its standby on ${fact(e, 'standby')}`,
   'stack_backup.started': (e) => did(e, 'started', operation(e)),
   'stack_backup.succeeded': (e) => `${operation(e)} succeeded${why(e)}`,
   'stack_backup.failed': (e) => `${operation(e)} failed${why(e)}`,
@@ -290,7 +293,7 @@ function operation(e: TimelineEntry): string {
   const kind = fact(e, 'operation');
   const of = e.subject?.kind === 'stack_backup' ? `stack ${name(e)}` : thing(e);
   const what = `the ${kind === 'test' ? 'test restore' : kind} of ${of}`;
-  return kind === 'move' && fact(e, 'to') ? `${what} to ${fact(e, 'to')}` : what;
+  return ['move', 'switchover', 'failover'].includes(kind) && fact(e, 'to') ? `${what} to ${fact(e, 'to')}` : what;
 }
 
 function gap(e: TimelineEntry): string {

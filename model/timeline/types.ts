@@ -50,11 +50,13 @@ type Change =
   | 'config.removed'
   | 'network.created'
   | 'network.removed'
-  | 'volume.started' // operation: move, backup, restore or test; automatic: "true"; to: the name of a node
+  | 'volume.started' // operation: an `OperationName`; automatic: "true"; to: the name of a node
   | 'volume.succeeded' // the same, and message
   | 'volume.failed'
   | 'volume.cancelled'
   | 'volume.relocated' // another copy has become the true one. from, to: names of nodes
+  | 'volume.standby_in_sync' // standby: the name of its node
+  | 'volume.standby_lost'
   | 'stack_backup.started' // operation: backup, restore or test; automatic: "true"
   | 'stack_backup.succeeded' // the same, and message
   | 'stack_backup.failed'

@@ -3,6 +3,11 @@ import { nanosToMillis, type Nanos } from '../../lib/clock.js';
 import type { VolumeOperation, VolumeProgress } from '../../proto/types.js';
 import { bytesSize } from '../../lib/human.js';
 
+export type OperationName = VolumeOperation['kind'] | Exclude<VolumeOperation['promotion'], 'none'>;
+
+export const operationName = ({ kind, promotion }: VolumeOperation): OperationName =>
+  promotion === 'none' ? kind : promotion;
+
 /** A file or a pipe gets each new line, so there the amount changes only at each tenth. */
 export const operationLine = (
   ref: string,
@@ -26,9 +31,9 @@ export const operationResult = ({ message, paused }: VolumeOperation): string =>
   message + (paused > 0 ? `. Its tasks were stopped for ${duration(paused)}` : '');
 
 export function operationEnding(ref: string, operation: VolumeOperation): string {
-  const { kind, state } = operation;
+  const { state } = operation;
   if (state === 'succeeded') return `${ref}: ${operationResult(operation)}`;
-  return `the ${kind} of ${ref} has ${state === 'failed' ? 'failed' : 'not finished'}: ${operationResult(operation)}`;
+  return `the ${operationName(operation)} of ${ref} has ${state === 'failed' ? 'failed' : 'not finished'}: ${operationResult(operation)}`;
 }
 
 export function amountOf({ bytes, total_bytes: total }: VolumeProgress): string {

@@ -28,7 +28,8 @@ export interface Place {
   standing: 'up' | 'down' | 'removed';
 }
 
-export interface Operation extends Pick<VolumeOperation, 'id' | 'kind' | 'automatic'> {
+export interface Operation extends Pick<VolumeOperation, 'id' | 'automatic'> {
+  kind: VolumeOperation['kind'] | 'switchover' | 'failover';
   /** `suspect`: it has stored a backup that does not count. */
   state: VolumeOperation['state'] | 'suspect';
   requestedAt: string;
@@ -61,8 +62,20 @@ export interface VolumeDetail extends VolumeSummary {
   tests: { schedule: string; nextAt: string } | null;
   /** Null: its method keeps no log. `span` is null until the log has a base backup. */
   log: { span: Span | null; receivedUntil: string } | null;
+  /** Null: it has no `x-standby`. */
+  standby: Standby | null;
   /** The operations that have ended, the newest first. */
   history: Operation[];
+}
+
+export interface Standby {
+  /** Null: there is none at present. */
+  place: Place | null;
+  state: string;
+  /** "": not known. */
+  lag: string;
+  failovers: number;
+  switchovers: number;
 }
 
 export interface Backup {

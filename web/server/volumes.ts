@@ -9,14 +9,16 @@ import { taskName } from '../../model/task/name.js';
 import { isTerminal, isWanted } from '../../model/task/state.js';
 import { onLossOf, volumesUsedBy } from '../../model/volume/binding.js';
 import { exactRef } from '../../model/volume/names.js';
-import { operationDoing, operationResult } from '../../model/volume/operation-words.js';
+import { operationDoing, operationName, operationResult } from '../../model/volume/operation-words.js';
 import { restorableOf } from '../../model/volume/restorable.js';
 import { nextTestAt } from '../../model/volume/restore-tests.js';
 import { nextSecond, type Span } from '../../model/volume/spans.js';
 import { retentionText } from '../../model/volume/policy.js';
 import { volumeRef } from '../../model/volume/refs.js';
+import { standbyLag, standbyState } from '../../model/volume/standby-words.js';
+import { wantsStandby } from '../../model/volume/standby.js';
 import type { Task, Volume, VolumeOperation } from '../../proto/types.js';
-import type { Operation, Place, VolumeCalls, VolumeDetail, VolumeSummary } from '../protocol/volumes.js';
+import type { Operation, Place, Standby, VolumeCalls, VolumeDetail, VolumeSummary } from '../protocol/volumes.js';
 import { asUser, type Context } from './context.js';
 import type { State } from './mirror.js';
 import { live, name, nothing, query, type Rows } from './row.js';
@@ -89,11 +91,17 @@ function placeOf(nodeId: string, state: State): Place {
   return { node: state.nameOfNode(nodeId), standing: !node ? 'removed' : node.status.state === 'down' ? 'down' : 'up' };
 }
 
+function standbyOf(volume: Volume, state: State): Standby {
+  const { node_id = '', failovers = 0, switchovers = 0 } = volume.standby ?? {};
+  const place = node_id === '' ? null : placeOf(node_id, state);
+  return { place, state: standbyState(volume), lag: standbyLag(volume), failovers, switchovers };
+}
+
 function operationOf(operation: VolumeOperation): Operation {
-  const { id, kind, state, automatic, requested_at } = operation;
+  const { id, state, automatic, requested_at } = operation;
   return {
     id,
-    kind,
+    kind: operationName(operation),
     state: operation.suspect ? 'suspect' : state,
     automatic,
     requestedAt: requested_at,
@@ -144,6 +152,7 @@ async function detailOf(ref: string, context: Context): Promise<VolumeDetail> {
     hasFailedTest: status.test_failure !== '',
     tests: backup?.test_schedule ? { schedule: backup.test_schedule, nextAt: timeOf(nextTestAt(volume)) } : null,
     log: status.archive && { span: span ? shownSpan(span) : null, receivedUntil: status.archive.received_until },
+    standby: wantsStandby(volume) ? standbyOf(volume, state) : null,
     history: volume.history.map(operationOf).reverse(),
   };
 }

@@ -21,6 +21,9 @@ export const addVolumeMove: AddCommand = (command, app) => {
 Copies the data while its tasks run, stops them for a last pass, and starts them on the new node. Other volumes of
 these tasks move too. After a failure, the tasks run where they were. The old copy stays until "swarm volume rm".
 
+A database with x-standby whose standby is in sync switches over to it: nothing is copied, and no commit is lost.
+For that, name no node, or the standby's.
+
 Example:
   swarm volume move shop_db host-2`,
     );

@@ -7,6 +7,8 @@ import type { Standing } from '../ui/tone.js';
 
 export const OPERATIONS: Record<Operation['kind'], { noun: string; doing: string }> = {
   move: { noun: 'Move', doing: 'Moving' },
+  switchover: { noun: 'Switchover', doing: 'Switching over' },
+  failover: { noun: 'Failover', doing: 'Failing over' },
   backup: { noun: 'Backup', doing: 'Backing up' },
   restore: { noun: 'Restore', doing: 'Restoring' },
   test: { noun: 'Test of a restore', doing: 'Testing a restore' },

@@ -32,6 +32,7 @@ export function VolumeView({ name }: { name: string }) {
             <div class="columns">
               <div class="column">
                 <Data volume={volume} />
+                <Replication {...volume} />
                 {volume.copies.length > 0 && <Copies copies={volume.copies} />}
               </div>
               <Backups key={volume.id} volume={volume} />
@@ -60,8 +61,9 @@ const ON_LOSS: Record<VolumeDetail['onLoss'], string> = {
   empty: 'Its tasks start on another node, without this data.',
 };
 
-function Data({ volume: { home, isMissing, isShared, services, tasks, onLoss } }: { volume: VolumeDetail }) {
+function Data({ volume: { home, isMissing, isShared, services, tasks, onLoss, standby } }: { volume: VolumeDetail }) {
   const place = home ? <TrueCopy home={home} isMissing={isMissing} /> : 'None yet. The next task chooses a node.';
+  const failover = standby ? 'A standby that is in sync takes over. Without one: ' : '';
   return (
     <Card title="Data">
       <Facts
@@ -80,12 +82,28 @@ function Data({ volume: { home, isMissing, isShared, services, tasks, onLoss } }
               </span>
             ),
           ],
-          ['If the node is lost', !isShared && ON_LOSS[onLoss]],
+          ['If the node is lost', !isShared && failover + ON_LOSS[onLoss]],
         ]}
       />
     </Card>
   );
 }
+
+const Replication = ({ home, standby }: Pick<VolumeDetail, 'home' | 'standby'>) =>
+  standby && (
+    <Card title="Replication">
+      <Facts
+        facts={[
+          ['Primary', home ? <NodeOf place={home} /> : 'None yet'],
+          ['Standby', standby.place ? <NodeOf place={standby.place} /> : 'None'],
+          ['State', <Sentence key="state" text={standby.state} />],
+          ['Lag', standby.lag !== '' && standby.lag],
+          ['Failovers', String(standby.failovers)],
+          ['Switchovers', String(standby.switchovers)],
+        ]}
+      />
+    </Card>
+  );
 
 const COPY_STATES = {
   stale: 'Another copy has replaced it. "swarm volume rm" can remove it',

@@ -4,6 +4,7 @@ import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { exactRef } from '../../../model/volume/names.js';
 import { restorableOf } from '../../../model/volume/restorable.js';
+import { isInSync } from '../../../model/volume/standby.js';
 import { tasksText, type Effect } from '../../../stackfiles/plan/effects.js';
 import { name } from '../row.js';
 import { change, needless, planOf, swarm, typed, utcText, type Kinds } from './kind.js';
@@ -25,7 +26,9 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
       const differences = [{ key: 'node', old: mirror.state.nameOfNode(volume.node_id), new: to }];
       const others = volumes.slice(1);
       const stops = `stops ${tasksText(tasks.length)} for a last pass, then continues on ${to}: ${someOf(tasks)}`;
-      const effects: Effect[] = [
+      const isSwitchover = isInSync(volume) && mirror.state.nameOfNode(volume.standby?.node_id ?? '') === to;
+      const switching: Effect[] = [{ kind: 'replace', text: `stops the primary, and promotes its standby on ${to}` }];
+      const copying: Effect[] = [
         { kind: 'move', text: tasks.length > 0 ? 'copies the data while its tasks run' : 'copies the data' },
         ...(others.length > 0
           ? [{ kind: 'move', text: `takes along what its tasks also need: ${someOf(others)}` } as const]
@@ -34,7 +37,9 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
       ];
       return {
         plan: planOf(command, [volume.id, volume.node_id, to, volumes], {
-          changes: [change('update', 'volume', volume.name, { differences, effects })],
+          changes: [
+            change('update', 'volume', volume.name, { differences, effects: isSwitchover ? switching : copying }),
+          ],
           notes: ['After a failure, the tasks run where they were. The old copy stays until "swarm volume rm"'],
           warnings,
         }),

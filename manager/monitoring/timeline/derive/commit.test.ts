@@ -295,6 +295,17 @@ test('entries: of the cluster, backups and alerts, without their secrets', async
     'volume.relocated data from=n1 to=n2',
     'volume.succeeded data operation=move to=n2',
   ]);
+  const pair = (phase: string, more = {}) =>
+    put(
+      'volume',
+      volume({ node_id: 'n2', in_use: true, policy: { standby: true }, standby: { phase, node_id: 'n1' }, ...more }),
+    );
+  assert.deepEqual(await pair('in_sync'), ['volume.standby_in_sync data standby=n1']);
+  assert.deepEqual(await pair('leaving'), ['volume.standby_lost data standby=n1']);
+  await pair('in_sync');
+  assert.deepEqual(await pair('promoting', { operation: { id: 'f', promotion: 'failover', node_id: 'n1' } }), [
+    'volume.started data operation=failover to=n1',
+  ]);
 
   assert.deepEqual(await put('alert_channel', makeAlertChannel({ id: 'a', spec: { name: 'phone' } })), [
     'alert_channel.created phone',

@@ -1,5 +1,7 @@
 /** Operations on volumes, and the targets of backups. */
 import { STACK_LABEL } from '../../../../model/labels.js';
+import { operationName } from '../../../../model/volume/operation-words.js';
+import { isInSync, isPromoting, wantsStandby } from '../../../../model/volume/standby.js';
 import { differences } from '../../../../model/words/differences.js';
 import { hidden, message } from '../../../../model/words/rows.js';
 import { sameMessage } from '../../../../proto/objects.js';
@@ -21,11 +23,11 @@ export function ofVolume(event: EventOf<'volume'>, { view }: Context): Told[] {
 }
 
 function storyOf(old: Volume | undefined, now: Volume, view: StoreView): Told[] {
-  const factsOf = ({ kind, automatic, node_id, message }: VolumeOperation): NonNullable<Told['facts']> => ({
-    operation: kind,
-    automatic,
-    to: nodeNamed(view, node_id),
-    message,
+  const factsOf = (operation: VolumeOperation): NonNullable<Told['facts']> => ({
+    operation: operationName(operation),
+    automatic: operation.automatic,
+    to: nodeNamed(view, operation.node_id),
+    message: operation.message,
   });
   const told: Told[] = [];
   if (old?.has_data && old.node_id !== '' && now.node_id !== '' && old.node_id !== now.node_id)
@@ -39,7 +41,14 @@ function storyOf(old: Volume | undefined, now: Volume, view: StoreView): Told[] 
     told.push({ type: `volume.${ended.state}`, facts: factsOf(ended) });
   if (now.operation?.stack === '' && now.operation.id !== old?.operation?.id)
     told.push({ type: 'volume.started', facts: factsOf(now.operation) });
-  return told;
+  return old ? [...told, ...standbyStory(old, now, view)] : told;
+}
+
+function standbyStory(old: Volume, now: Volume, view: StoreView): Told[] {
+  const factsOf = ({ standby }: Volume) => ({ standby: nodeNamed(view, standby?.node_id ?? '') });
+  if (isInSync(old) === isInSync(now)) return [];
+  if (isInSync(now)) return [{ type: 'volume.standby_in_sync', facts: factsOf(now) }];
+  return wantsStandby(now) && !isPromoting(now) ? [{ type: 'volume.standby_lost', facts: factsOf(old) }] : [];
 }
 
 const target = message<BackupTargetSpec>({
