@@ -11,7 +11,6 @@ import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { Moment } from '../tasks/plan.js';
 import { previousRecord, type TrackRecord } from '../tasks/record.js';
 import { checkAgainstStored } from '../validate/against-stored.js';
-import { checkManagersForStandby } from '../validate/standby.js';
 import { lastOutcomeOf } from './outcome.js';
 
 /** Returns how the present version has done so far. */
@@ -88,7 +87,6 @@ export function awaitsTrial(moment: Moment, service: Service): boolean {
 function isPossible({ view }: Moment, service: Pick<Service, 'id' | 'spec'>): boolean {
   try {
     checkAgainstStored(view, service);
-    checkManagersForStandby(view, service.spec, view.services.get(service.id)?.spec);
     return true;
   } catch (error) {
     if (error instanceof SwarmError) return false;

@@ -19,7 +19,6 @@ import { withEveryAddress } from '../validate/endpoint.js';
 import { checkNameFree } from '../validate/names.js';
 import { checkCapabilityNames } from '../validate/security.js';
 import { validateServiceSpec } from '../validate/service-spec.js';
-import { checkManagersForStandby } from '../validate/standby.js';
 import { autoUpdateStatusAfter, changeOf, returnTo, rollbackOf } from './service-changes.js';
 import { withRevision, type Origin } from './service-history.js';
 
@@ -56,8 +55,6 @@ export function creation(
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update,
   // and show the reason of this second refusal.
   checkAgainstStored(view, { ...service, id: view.services.byName(spec.name)?.id ?? id });
-  // A restore creates its services stopped, and must also work on the one host that is left.
-  if (by.isStopped !== true) checkManagersForStandby(view, spec);
   checkNameFree('service', view.services.byCaselessName(spec.name), spec.name);
   return withRevision(moment, undefined, service, { ...by, cause: 'created' });
 }
@@ -110,6 +107,5 @@ function write(
   const run_skipped = stored.run_skipped && !isNewRun(change.spec, stored.spec);
   const next = makeService({ ...stored, auto_update_status, run_skipped, ...change, ...noVersions, reapplied: false });
   checkAgainstStored(moment.view, next);
-  checkManagersForStandby(moment.view, next.spec, stored.spec);
   return withRevision(moment, stored, next, origin);
 }

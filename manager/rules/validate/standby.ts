@@ -36,7 +36,10 @@ export function checkStandby(spec: ServiceSpec): void {
   }
 }
 
-/** Refuses only a new key, so that a swarm that has lost a manager can still deploy. */
+/**
+ * Only for a user who adds the key. Later deploys, automatic rollbacks and restores must also work in a swarm that has
+ * lost managers.
+ */
 export function checkManagersForStandby(view: StoreView, spec: ServiceSpec, before?: ServiceSpec): void {
   if (!asksForStandby(spec) || (before && asksForStandby(before))) return;
   const managers = [...view.nodes.values()].filter((node) => roleOf(node) === 'manager').length;

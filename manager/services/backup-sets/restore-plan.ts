@@ -174,7 +174,7 @@ function checkServices({ view: stored, now }: Context, stack: string, services: 
         stack,
         `${spec.name} names a volume by its id, and would get a new one. Use "swarm volume restore"`,
       );
-    ofService(spec.name, () => creation({ view, now }, id, readSpec(spec), { isStopped: true }));
+    ofService(spec.name, () => creation({ view, now }, id, readSpec(spec), {}));
     view.services.put(service);
   }
 }
