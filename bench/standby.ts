@@ -44,7 +44,7 @@ async function pairByHand(bank: Bank): Promise<void> {
     bank.cluster.swarm(
       ...['service', 'create', '--no-resolve-image', '--name', name, '--network', 'shop_default'],
       ...['--constraint', `node.hostname==${host}`, '--env', 'POSTGRES_USER=shop', '--env', 'POSTGRES_PASSWORD=open'],
-      ...['postgres:15', 'sh', '-ec', `${script}; exec docker-entrypoint.sh postgres -c max_connections=150`],
+      ...['postgres:15', 'sh', '-ec', `${script}; exec docker-entrypoint.sh postgres -c max_connections=40`],
     );
   await create(
     'plain',

@@ -19,15 +19,14 @@ export function promotionCalls(work: VolumeWork, clock: Clock, commands: CallHan
     const [old, source] = await Promise.all([work.engine.named(name), work.engine.named(clone)]);
     const present = (old && readMark(old).mark) ?? '';
     if (present === mark) return { setAside: await adoption.setAsideFor(clone) };
-    if (!source || epochOf(present) >= epochOf(mark)) return { refused: true };
+    if (!source || readMark(source).mark === undefined || epochOf(present) >= epochOf(mark)) return { refused: true };
     // The mark on the clone tells a repeated call that only the renames are left.
     if (readMark(source).mark !== mark) {
       await replaceable(work.engine, name);
       const { code, output } = await commands['archive-command']({ ...promotion, input: '' }, context);
       if (code === REFUSED) return { refused: true };
       if (code !== 0) throw swarmError('STANDBY_FAILED', { why: output });
-      if ((await work.mark(clone, mark))?.mark !== mark)
-        throw swarmError('STANDBY_FAILED', { why: "swarmd cannot reach the folders of its engine's volumes" });
+      await work.mark(clone, mark);
     }
     if (existsSync(source.Mountpoint)) await adoption.adopt(source, { name, labels }, context.signal);
     await work.mark(name, mark);

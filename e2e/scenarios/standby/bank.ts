@@ -57,7 +57,7 @@ export class Bank extends PostgresStack {
     const db = {
       image,
       environment: { POSTGRES_USER: USER, POSTGRES_PASSWORD: 'open' },
-      command: ['postgres', '-c', 'max_connections=150', ...settings],
+      command: ['postgres', '-c', 'max_connections=40', ...settings],
       volumes: [`db:${postgresFolders(this.#version).volume}`],
       deploy: { placement: { constraints: ['node.hostname != h1'] }, update_config },
     };

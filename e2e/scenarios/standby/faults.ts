@@ -1,6 +1,7 @@
 /** The faults after which a standby must not take over, or must take over only once. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { must } from '../../../lib/assert.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import type { PostgresVersion } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
@@ -8,6 +9,7 @@ import { chapters } from '../chapters.js';
 import { Bank, HOSTS } from './bank.js';
 import { failOver } from './failovers.js';
 
+const CROWD = `for n in $(seq 40); do until psql -U shop -c 'SELECT pg_sleep(600)'; do sleep 3; done & done; wait`;
 const BACKUP = '/var/lib/managers.backup';
 
 export async function suffersFaults(t: TestContext, version: PostgresVersion): Promise<void> {
@@ -27,6 +29,11 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
 
   await chapter('a standby that has missed commits is not promoted', async () => {
     const { primary, standby } = await bank.isProtected();
+    // The leader must get commits going again without a connection of its own.
+    const { id } = must((await cluster.containers(primary, 'shop_db')).find(({ running }) => running), 'the primary');
+    await lab.must(primary, ['docker', 'exec', '--detach', id, 'sh', '-c', CROWD]);
+    const login = () => lab.exec(primary, ['docker', 'exec', id, 'psql', '-U', 'shop', '-c', '']);
+    await until('no connection is free', async () => (await login()).stderr.includes('too many clients'));
     await lab.powerOff(standby);
     await bank.confirms();
     await lab.powerOff(primary);

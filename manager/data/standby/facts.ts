@@ -1,6 +1,7 @@
 /** What the store and the primary's answer mean for the decision. Pure. */
 import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isLeaving } from '../../../model/node/reboot.js';
+import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { copyOn } from '../../../model/volume/copies.js';
 import { epochOf } from '../../../model/volume/marks.js';
@@ -19,9 +20,13 @@ import type { Facts, Wait } from './pair.js';
 import type { Examination } from './postgres/server.js';
 import { standbyOf, type Context } from './record.js';
 
-export const primaryService = (view: StoreView, volume: Volume): Service | undefined =>
-  boundServices(view, volume).find(({ spec }) => spec.volumes.some(({ standby }) => standby)) ??
-  view.services.byName(standbyOf(volume).service);
+/** Without the key, it is needed only until the database is rid of its standby. It may have been renamed meanwhile. */
+export function primaryService(view: StoreView, volume: Volume): Service | undefined {
+  const services = boundServices(view, volume).filter(({ spec }) => !isJob(spec));
+  const { service: former } = standbyOf(volume);
+  const keyed = services.find(({ spec }) => spec.volumes.some(({ standby }) => standby));
+  return keyed ?? (former === '' ? undefined : (view.services.byName(former) ?? services[0]));
+}
 
 export const primaryTask = (view: StoreView, volume: Volume): Task | undefined =>
   servingTask(view, volume, primaryService(view, volume)?.spec.name ?? '');

@@ -4,6 +4,7 @@ import { cut } from '../../../lib/cut.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { randomBase36 } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import { inTime } from '../../../lib/within.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import { withEpoch } from '../../../model/volume/marks.js';
@@ -13,7 +14,8 @@ import type { Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
-import { hasEnded } from '../../rules/tasks/task.js';
+import { hasEnded, serves } from '../../rules/tasks/task.js';
+import { shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { updated } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import { containerOf } from '../backups/backup-plan.js';
@@ -86,14 +88,13 @@ export class Turn {
     if (!volume.in_use && !isPromoting(volume)) return (await this.#removeClone()) ?? 'on change';
     // A task that is about to start expects the present mark.
     if (status.generation !== volume.generation)
-      return task && volume.survey === 'done' ? this.#commit(withNewData) : 'on change';
+      return tasksOn(view, volume).some((each) => serves(each, view)) && volume.survey === 'done' ? this.#commit(withNewData) : 'on change';
     if (task && wantsStandby(volume) && status.service !== task.service_name)
       return this.#commit((stored) => withStandby(stored, { service: task.service_name }));
 
-    const password = status.phase === 'async' ? passwordOf(view, status.id) : undefined;
     const isAsked = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
     const found = isAsked
-      ? await server.examine(this.#exec(limits.archive_command_ms), status.id, password)
+      ? await server.examine(this.#exec(limits.archive_command_ms), status.id)
       : undefined;
     const step = nextStep(pair, factsOf(volume, found, this.#context()));
     if ('record' in step) return this.#commit((stored, context) => withPair(stored, step.record, context));
@@ -109,6 +110,9 @@ export class Turn {
     if (!found || !primary) return undefined;
     if (isInSync(volume) && !volume.operation && isVacated(view.nodes.get(volume.node_id)))
       return this.#commit((stored, context) => withPromotion(stored, 'switchover', context));
+    const { id } = standbyOf(volume);
+    const password = found.replica ? undefined : passwordOf(view, id);
+    if (password) await server.admitStandby(this.#exec(limits.archive_command_ms), id, password);
     const changes = (view: StoreView) =>
       followerUpkeep(view, { volume, primary, port: found.port }, clock.now(), random);
     if (changes(view).length > 0) return store.update(changes).then(() => 0);
@@ -148,6 +152,7 @@ export class Turn {
     const { name, mark } = this.#volume;
     switch (call.kind) {
       case 'require':
+        await this.#checkMarks();
         return { answer: await server.requireStandby(this.#exec(limits.standby_call_ms), call.rule) };
       case 'release':
         return { answer: await server.releaseStandby(this.#exec(limits.archive_command_ms), call.rule) };
@@ -156,13 +161,27 @@ export class Turn {
       case 'reclaim': {
         const request = { name, mark: withEpoch(mark, call.epoch), replaces: withEpoch(mark, call.found) };
         const result = await this.#call(call.node, 'volume-mark', request, limits.archive_command_ms);
-        return { answer: result.mark === request.mark ? 'done' : 'refused' };
+        return { answer: (result.mark ?? request.mark) === request.mark ? 'done' : 'refused' };
       }
     }
   }
 
+  /** Without marks, no epoch could be stored, and no folder renamed. */
+  async #checkMarks(): Promise<void> {
+    const { id, node_id: nodeId } = standbyOf(this.#volume);
+    const names = [cloneVolume(id, nodeId)];
+    const { found } = await this.#call(nodeId, 'volume-survey', { names, unread: names }, limits.standby_turn_ms);
+    if (found[0]?.[1].mark === undefined)
+      throw failed(`swarmd on ${shownNode(this.#view, nodeId)} cannot reach the folder of the standby's volume`);
+  }
+
   async #promote({ node, clone, epoch }: Call & { kind: 'promote' }): Promise<{ answer: Answer; setAside?: string }> {
     const [volume, view] = [this.#volume, this.#view];
+    // No task has run on its copy, and none will.
+    if (!view.nodes.get(node)) return { answer: 'refused' };
+    const name = shellQuote(shownNode(view, node));
+    if (!isUp(view, node))
+      throw failed(`the standby's node went down during its promotion. Bring it back, or keep the former primary with "swarm node rm --force ${name}"`);
     const [{ id }, task] = [standbyOf(volume), standbyTask(view, volume)];
     const { mounts = [] } = primaryService(view, volume)?.spec.task_template.container_spec ?? {};
     const request = {

@@ -114,7 +114,9 @@ function chosen(view: StoreView, volume: Volume, choice: Choice, now: Millis): V
       ? { ...volume, mark, missing: 'present' }
       : { ...withTrueCopy({ ...volume, has_data: volume.has_data && isLeft }, succession), has_data: nodeId !== '' };
   const copies = next.copies.map((copy) => (copy.state === 'stale' ? copy : { ...copy, ...givenUp(copy.node_id) }));
-  return decided({ ...next, copies });
+  // A standby has followed the data that was missing, not what the user has accepted in its place.
+  const standby = next.standby && volume.missing !== 'present' ? { ...next.standby, generation: 0 } : next.standby;
+  return decided({ ...next, copies, standby });
 }
 
 /**

@@ -61,8 +61,30 @@ while [ -e postmaster.pid ]; do
 done
 rm -f promote`;
 
-const IS_ISOLATED = `SELECT NOT EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${STANDBY_ROLE}')
-  WHERE strpos(current_setting('synchronous_standby_names'), '${STANDBY_ROLE}_') > 0`;
+/** These need no connection, since commits that wait for a lost standby may have taken all. */
+const OFFLINE = `
+settings=$PGDATA/postgresql.auto.conf
+titled() { grep -ls "^postgres: .*$1" /proc/[0-9]*/cmdline | cut -d / -f 3; }
+has_standby() { [ -n "$(titled 'walsender ${STANDBY_ROLE} ')" ]; }
+rule() { sed -n "s/^synchronous_standby_names = '\\(.*${STANDBY_ROLE}_.*\\)'$/\\1/p" "$settings"; }
+`;
+
+/** Prints the folder, the port and the rule of a primary that runs without its standby. Otherwise it fails. */
+export const EXAMINE_OFFLINE = `${OFFLINE}
+grep -q '^ready' "$PGDATA/postmaster.pid" && ! has_standby &&
+  { sed -n '2p;4p' "$PGDATA/postmaster.pid"; rule; } | tr '\\n' '|'`;
+
+/** Removes the rule with the token $1. It looks again just before the rename, since the disk may have taken long. */
+export const RELEASE_OFFLINE = `${OFFLINE}
+set -e
+draft=$settings.$$
+trap 'rm -f "$draft"' EXIT
+cp -p "$settings" "$draft"
+sed "/${STANDBY_ROLE}_$1/d" "$settings" >"$draft"
+sync "$draft"
+! grep -q "${STANDBY_ROLE}_$1" "$settings" || mv "$draft" "$settings"
+kill -HUP "$(head -n 1 "$PGDATA/postmaster.pid")"`;
+
 const DISCONNECT = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
   WHERE backend_type = 'client backend' AND application_name <> 'swarm'`;
 
@@ -72,6 +94,7 @@ const DISCONNECT = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
  * closes their connections. It does not stop the server, which no manager might be there to start again.
  */
 export const GUARDED_QUERY = `${QUERY} || exit
+${OFFLINE}
 guard=/dev/shm/${STANDBY_ROLE}
 if mkdir $guard 2>/dev/null; then (
   # As the container's first process, the server would take a child that fails for a crash.
@@ -80,9 +103,9 @@ if mkdir $guard 2>/dev/null; then (
   while sleep 2; do
     silence=$((silence + 2000))
     [ ! -s $guard/fed ] || { : >$guard/fed; silence=0; }
-    [ $silence -gt ${2 * limits.standby_turn_ms} ] && isolated=$(sql --command "${IS_ISOLATED}") || continue
-    [ -n "$isolated" ] || break
-    [ "$isolated" = f ] || sql --command "${DISCONNECT}"
+    [ $silence -gt ${2 * limits.standby_turn_ms} ] || continue
+    [ -n "$(rule)" ] || break
+    has_standby || sql --command "${DISCONNECT}" || kill -TERM $(titled ' waiting for ')
   done
   rm -r $guard
   exit 0

@@ -7,7 +7,7 @@ import type { ContainerSpec } from '../../../../proto/types.js';
 import type { Database } from '../../backups/driver.js';
 import { admitting, dismissing, QUERY, shell } from '../../backups/postgres/scripts.js';
 import type { Answer, PrimaryReport, SyncRule } from '../pair.js';
-import { FOLLOW, GUARDED_QUERY, PROMOTE } from './scripts.js';
+import { EXAMINE_OFFLINE, FOLLOW, GUARDED_QUERY, PROMOTE, RELEASE_OFFLINE } from './scripts.js';
 import * as sql from './statements.js';
 
 /** Runs a command in the primary's task. */
@@ -23,21 +23,32 @@ export interface Examination extends PrimaryReport {
   obstacle: string;
 }
 
-/** The values of synchronous_commit with which a commit waits for the standby's disk. */
-const DURABLE = ['on', 'remote_apply'];
-
 const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
 
-async function query(exec: Exec, script: string, statements: string): Promise<string> {
-  const { code, output } = await exec(shell(script), statements);
+const query = (exec: Exec, script: string, statements: string): Promise<string> => exec(shell(script), statements).then(outputOf);
+
+function outputOf({ code, output }: Awaited<ReturnType<Exec>>): string {
   if (code !== 0) throw failed(output || `psql has ended with exit code ${code}`);
   return output.trim();
 }
 
-/** With `password`, it first admits the standby. */
-export async function examine(exec: Exec, id: string, password?: string): Promise<Examination> {
-  const statements = (password ? sql.admission(id, password) : '') + sql.READ_COMMIT_MODE + sql.examination(id);
-  const found = parsed(await query(exec, password ? admitting(STANDBY_ROLE) : GUARDED_QUERY, statements));
+/** Gives the standby its role, its slot and its lines in pg_hba.conf. */
+export async function admitStandby(exec: Exec, id: string, password: string): Promise<void> {
+  await query(exec, admitting(STANDBY_ROLE), sql.admission(id, password));
+}
+
+export async function examine(exec: Exec, id: string): Promise<Examination> {
+  const answer = await exec(shell(GUARDED_QUERY), sql.READ_COMMIT_MODE + sql.examination(id));
+  return (answer.code === 0 ? undefined : await examineOffline(exec)) ?? examinationOf(parsed(outputOf(answer)));
+}
+
+async function examineOffline(exec: Exec): Promise<Examination | undefined> {
+  const [folder = '', port, setting = ''] = (await exec(shell(EXAMINE_OFFLINE), '')).output.split('|');
+  const rule = sql.parseRule(setting);
+  return rule && { rule, replica: undefined, port: Number(port), folder, lagBytes: 0, hasGap: false, obstacle: '' };
+}
+
+function examinationOf(found: sql.Examined): Examination {
   const { clone, port, folder } = found;
   const flushed = offsetOf(found.flushed ?? found.position);
   const lagBytes = Math.max(0, Number(offsetOf(found.position) - flushed));
@@ -47,9 +58,9 @@ export async function examine(exec: Exec, id: string, password?: string): Promis
   return { rule, replica, port, folder, lagBytes, hasGap: found.is_slot_lost, obstacle: obstacleIn(found) };
 }
 
-function obstacleIn({ setting, commit_mode: mode }: sql.Examined): string {
+function obstacleIn({ setting, weak_mode: mode }: sql.Examined): string {
   if (setting !== '' && !sql.parseRule(setting)) return 'PostgreSQL has its own synchronous_standby_names';
-  return DURABLE.includes(mode) ? '' : `PostgreSQL has synchronous_commit=${mode}, so commits would not wait for it`;
+  return mode && `the server, a database or a role has synchronous_commit=${mode}, so commits would not wait for a standby`;
 }
 
 /** The image is the user's, so its psql may print anything. */
@@ -58,7 +69,7 @@ function parsed(output: string): sql.Examined {
     const found = JSON.parse(output) as sql.Examined;
     const texts = [
       found.setting,
-      found.commit_mode,
+      found.weak_mode,
       found.folder,
       found.position,
       found.clone ?? '',
@@ -77,7 +88,8 @@ export async function requireStandby(exec: Exec, rule: SyncRule): Promise<Answer
 }
 
 export async function releaseStandby(exec: Exec, rule: SyncRule): Promise<Answer> {
-  await query(exec, QUERY, sql.release(rule));
+  const { code } = await exec(shell(QUERY), sql.release(rule));
+  if (code !== 0) outputOf(await exec(shell(RELEASE_OFFLINE, rule.token), ''));
   return 'done';
 }
 

@@ -33,7 +33,7 @@ SELECT pg_create_physical_replication_slot(${slot}, true) WHERE NOT EXISTS (SELE
 /** What `examination` prints. */
 export interface Examined {
   setting: string;
-  commit_mode: string;
+  weak_mode: string;
   folder: string;
   port: number;
   position: string;
@@ -52,7 +52,7 @@ SELECT pg_sleep(1) WHERE ${isYoung} AND NOT EXISTS (SELECT FROM ${session});
 \\o
 SELECT json_build_object(
   'setting', coalesce(nullif(${STORED}, ''), current_setting('${SETTING}')),
-  'commit_mode', :'commit_mode',
+  'weak_mode', :'weak_mode',
   'folder', current_setting('data_directory'),
   'port', current_setting('port')::int,
   'position', pg_current_wal_flush_lsn(),
@@ -62,10 +62,13 @@ SELECT json_build_object(
 FROM (SELECT) AS one LEFT JOIN (SELECT * FROM ${session} ORDER BY backend_start DESC LIMIT 1) AS latest ON true;`;
 }
 
-/** The session overrides this setting for itself, so it must be read on a connection without options. */
+/** Reads a value with which commits do not wait for the standby's disk, or "". The session has overridden its own. */
 export const READ_COMMIT_MODE = `
 \\connect -reuse-previous=on "options='-c search_path=pg_catalog'"
-SELECT current_setting('synchronous_commit') AS commit_mode \\gset`;
+SELECT coalesce(min(mode), '') AS weak_mode FROM (
+  SELECT current_setting('synchronous_commit') UNION
+  SELECT lower(split_part(entry, '=', 2)) FROM pg_db_role_setting, unnest(setconfig) AS entry WHERE starts_with(entry, 'synchronous_commit=')
+) AS modes (mode) WHERE mode NOT IN ('on', 'true', 'yes', '1', 'remote_apply') \\gset`;
 
 /**
  * Prints the barrier, or nothing if there is another rule. Commits begin to wait only when the checkpointer has read
@@ -80,11 +83,15 @@ SELECT ${STORED} IN ('', ${settingOf(rule)}) AS is_free \\gset
   SELECT pg_reload_conf();
   \\connect
   SELECT current_setting('${SETTING}') = ${settingOf(rule)} AS is_read \\gset
+  \\if :is_read
+  \\else
+    DO $$ BEGIN RAISE 'PostgreSQL has not applied the new ${SETTING}'; END $$;
+  \\endif
   SET statement_timeout = 0;
   CHECKPOINT;
   CHECKPOINT;
   \\o
-  SELECT pg_current_wal_flush_lsn() WHERE :'is_read';
+  SELECT pg_current_wal_flush_lsn();
 \\endif`;
 
 export const release = (rule: SyncRule): string => `
