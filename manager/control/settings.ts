@@ -24,6 +24,7 @@ import { checkWireguardPort } from '../rules/validate/network-spec.js';
 import { knownWord } from '../rules/validate/problem.js';
 import { checkRouteSettings, nextRouteSettings } from '../rules/validate/route-settings.js';
 import type { Store, StoreView } from '../store/types.js';
+import { checkExecForStandby } from '../rules/validate/standby.js';
 
 const CERT_EXPIRY_MIN_NANOS = 3600e9; // Docker: an hour
 const HEARTBEAT_MIN_NANOS = 100e6;
@@ -86,6 +87,7 @@ export class SettingsApi {
         ...nextRouteSettings(asked, cluster.spec),
       };
       if (encryptionOf(cluster) === 'off' && encryptionOf({ spec }) !== 'off') checkWireguardPort(view);
+      if (spec.exec_off && !cluster.spec.exec_off) checkExecForStandby(view);
       const rotate = request.rotate_unlock_key;
       const unlock_key = nextUnlockKey(cluster.unlock_key, { spec, rotate, random: this.#random });
       // Anyone who had the old root's key may also have the key of the Docker API's CA.

@@ -34,6 +34,9 @@ export function writtenFolders({ container_spec: { mounts } }: TaskSpec): string
   return [...new Set(written.map(({ source }) => withoutEnd(source)))].sort();
 }
 
+export const unsharedFolders = (spec: ServiceSpec): string[] =>
+  writtenFolders(spec.task_template).filter((folder) => !isDeclaredShared(spec, cleanPath(folder)));
+
 export interface Bind {
   path: string;
   /** As in the specification. It may be a template. */

@@ -1,5 +1,6 @@
 /** What `x-standby` requires. Stack files and the managers both check it, each from its own form of a service. Pure. */
 import type { BackupPolicy } from '../../proto/types.js';
+import { EXEC_LABEL, isExecOff } from '../labels.js';
 
 export interface StandbyCandidate {
   /** Replicated, with at most one replica and no autoscaling. */
@@ -8,9 +9,10 @@ export interface StandbyCandidate {
   hasOverlay: boolean;
   entrypoint: readonly string[];
   args: readonly string[];
-  /** The named local volumes that the service writes to. */
-  written: readonly string[];
-  volume: string;
+  labels: Record<string, string>;
+  isReadOnly: boolean;
+  /** Local volumes, which bind the task to their node. */
+  otherVolumes: readonly string[];
   whyUntracked: string | undefined;
   isShared: boolean;
   mayStartEmpty: boolean;
@@ -19,13 +21,24 @@ export interface StandbyCandidate {
 
 export const NO_STANDBY_IN_PODS = 'the service must not share a network namespace with another one';
 
+export const boundByVolume = (name: string): string =>
+  `the service also needs the volume ${name}, which a failover would leave behind`;
+
 export const whyNoStandby = (candidate: StandbyCandidate): string | undefined =>
   serviceFault(candidate) ?? volumeFault(candidate);
 
-function serviceFault({ isSingle, isInPod, hasOverlay, entrypoint, args }: StandbyCandidate): string | undefined {
+function serviceFault({
+  isSingle,
+  isInPod,
+  hasOverlay,
+  entrypoint,
+  args,
+  labels,
+}: StandbyCandidate): string | undefined {
   if (!isSingle) return 'the service must be replicated, with at most one replica and no x-autoscale';
   if (isInPod) return NO_STANDBY_IN_PODS;
   if (!hasOverlay) return 'the standby must reach the service: give that an overlay network';
+  if (isExecOff(labels)) return `the managers run commands in its container: remove the label ${EXEC_LABEL}=off`;
   if (entrypoint.length > 0) return 'the standby cannot run a custom entrypoint: remove it';
   if (!/^(postgres$|-)/.test(args[0] ?? 'postgres'))
     return 'the command must be "postgres" with options, or only options, since the standby runs it too';
@@ -36,8 +49,8 @@ function serviceFault({ isSingle, isInPod, hasOverlay, entrypoint, args }: Stand
 }
 
 function volumeFault({
-  volume,
-  written,
+  isReadOnly,
+  otherVolumes: [other],
   whyUntracked,
   isShared,
   mayStartEmpty,
@@ -46,9 +59,8 @@ function volumeFault({
   if (whyUntracked !== undefined) return whyUntracked;
   if (isShared) return 'only one task may write to a database: remove x-shared';
   if (mayStartEmpty) return 'on-loss "empty" would start an empty database beside the standby';
-  if (!written.includes(volume)) return 'the service mounts it read-only';
-  const other = written.find((name) => name !== volume);
-  if (other !== undefined) return `the service also writes to the volume ${other}, which a failover would leave behind`;
+  if (isReadOnly) return 'the service mounts it read-only';
+  if (other !== undefined) return boundByVolume(other);
   if (backupMethod !== undefined && backupMethod !== 'postgres' && backupMethod !== 'dump')
     return `its backups have the method "${backupMethod}": give the volume an x-backup with the method "postgres" or "dump"`;
   return undefined;

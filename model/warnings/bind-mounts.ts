@@ -5,7 +5,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Node, ServiceSpec } from '../../proto/types.js';
-import { isDeclaredShared, writtenFolders } from '../host-paths/binds.js';
+import { unsharedFolders } from '../host-paths/binds.js';
 import { cleanPath, entryOf, findingOn, tracksHostPaths } from '../host-paths/entries.js';
 import { SHARED_PATHS_LABEL, STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
@@ -37,7 +37,7 @@ export async function bindMountWarnings(proposal: Proposal, access: RuleAccess):
 /** The task of a global service never changes its node. */
 function foldersOf(spec: ServiceSpec): string[] {
   if (spec.mode.global || spec.mode.global_job) return [];
-  return writtenFolders(spec.task_template).filter((folder) => !isDeclaredShared(spec, cleanPath(folder)));
+  return unsharedFolders(spec);
 }
 
 function mayBringRisk({ spec, before }: Change): boolean {

@@ -3,7 +3,7 @@ import { hasOverlay, isSingle } from '../convert/postgres-volumes.js';
 import { runnersOf, volumeKeysOf, whyUntracked } from '../convert/volume-policies.js';
 import type { Project } from '../project.js';
 
-/** Returns why a mounted volume cannot have `x-standby`. The managers check the backups that it inherits. */
+/** Returns why a mounted volume cannot have `x-standby`. The managers check inherited backups and bind mounts. */
 export function standbyFault(project: Project, key: string): string | undefined {
   const { services, volumes } = project;
   const runners = runnersOf(key, project);
@@ -21,8 +21,9 @@ export function standbyFault(project: Project, key: string): string | undefined 
     hasOverlay: hasOverlay(service, project),
     entrypoint: service.entrypoint ?? [],
     args: service.command ?? [],
-    written: written.filter((other) => whyUntracked(volumes[other] ?? {}) === undefined),
-    volume: key,
+    labels: service.deploy?.labels ?? {},
+    isReadOnly: !written.includes(key),
+    otherVolumes: volumeKeysOf(service).filter((other) => other !== key && !whyUntracked(volumes[other] ?? {})),
     whyUntracked: whyUntracked(volume),
     isShared: volume['x-shared'] === true,
     mayStartEmpty: volume['x-on-loss'] === 'empty',

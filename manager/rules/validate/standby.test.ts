@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { EXEC_LABEL } from '../../../model/labels.js';
 import type { ContainerSpecInput } from '../../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { draftOf } from '../../store/draft.js';
 import { AlertWorld } from '../../testing/alerts.js';
-import { checkManagersForStandby, checkStandby } from './standby.js';
+import { checkClusterForStandby, checkStandby } from './standby.js';
 
 const data = { type: 'volume', source: 'data', target: '/data' } as const;
 const policy = { source: 'data', standby: true };
@@ -24,7 +25,9 @@ const db = (spec: ServiceSpecInput = {}, container: ContainerSpecInput = {}): Se
 
 test('x-standby is refused for a service that could not fail over', () => {
   checkStandby(db({ mode: { replicated: { replicas: 0 } } }, { args: ['-c', 'work_mem=8MB'] }));
-  checkStandby(db({}, { mounts: [data, { ...data, source: 'certs', read_only: true }] }));
+  checkStandby(db({}, { mounts: [data, { ...data, source: 'init' }], project_mounts: [{ volume: 'init' }] }));
+  const dumps = { type: 'bind', source: '/srv/dumps', target: '/dumps' } as const;
+  checkStandby(db({ labels: { 'swarm.shared-paths': '/srv' } }, { mounts: [data, dumps] }));
   checkStandby(db({ stack_backup: { target: 't' }, volumes: [{ ...policy, backup: { method: 'postgres' } }] }));
   const cases: [ServiceSpec, RegExp][] = [
     [db({ mode: { replicated: { replicas: 2 } } }), /at most one replica/],
@@ -39,6 +42,9 @@ test('x-standby is refused for a service that could not fail over', () => {
     [db({}, { mounts: [{ ...data, volume_options: { driver_config: { name: 'nfs' } } }] }), /a driver/],
     [db({}, { mounts: [{ ...data, read_only: true }] }), /read-only/],
     [db({}, { mounts: [data, { ...data, source: 'wal' }] }), /the volume wal/],
+    [db({}, { mounts: [data, { ...data, source: 'certs', read_only: true }] }), /the volume certs/],
+    [db({}, { mounts: [data, dumps] }), /may write to \/srv\/dumps/],
+    [db({ labels: { [EXEC_LABEL]: 'off' } }), /remove the label/],
     [db({}, { command: ['run.sh'] }), /entrypoint/],
     [db({}, { args: ['sh', '-c', 'postgres'] }), /must be "postgres"/],
     [db({}, { args: ['postgres', '-c', 'synchronous_standby_names=*'] }), /the managers set/],
@@ -51,8 +57,8 @@ test('only adding x-standby needs three managers', async () => {
   const view = draftOf((await AlertWorld.start()).store.view);
   const setRole = (id: string, role: 'manager' | 'worker') => view.nodes.put(makeNode({ id, spec: { role } }));
   for (const id of ['n1', 'n2', 'n3']) setRole(id, 'manager');
-  checkManagersForStandby(view, db());
+  checkClusterForStandby(view, db());
   setRole('n3', 'worker');
-  assert.throws(() => checkManagersForStandby(view, db(), db({ volumes: [] })), /needs 3 managers.* has 2/);
-  checkManagersForStandby(view, db(), db());
+  assert.throws(() => checkClusterForStandby(view, db(), db({ volumes: [] })), /needs 3 managers.* has 2/);
+  checkClusterForStandby(view, db(), db());
 });

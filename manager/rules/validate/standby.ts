@@ -1,10 +1,14 @@
 /** Checks services whose volume has `x-standby`. */
+import { unsharedFolders } from '../../../model/host-paths/binds.js';
+import { SHARED_PATHS_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
+import { isReproducible } from '../../../model/project/mounts.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { effectivePolicy } from '../../../model/stack/backup.js';
 import { whyUntracked } from '../../../model/volume/policy.js';
 import { whyNoStandby } from '../../../model/volume/standby-requirements.js';
+import { wantsStandby } from '../../../model/volume/standby.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { roleOf } from '../objects/role.js';
@@ -19,29 +23,52 @@ export function checkStandby(spec: ServiceSpec): void {
   const { mode, autoscale, task_template: task } = spec;
   const { command, args, mounts } = task.container_spec;
   for (const { source, shared_by_tasks, on_loss } of spec.volumes.filter(({ standby }) => standby)) {
-    const why = whyNoStandby({
-      isSingle: !mode.global && !isJob(spec) && !autoscale && (mode.replicated?.replicas ?? 1) <= 1,
-      isInPod: task.network_owner !== '',
-      hasOverlay: storedNetworks(task).length > 0,
-      entrypoint: command,
-      args,
-      written: localVolumes(task).filter((name) => mounts.some((mount) => mount.source === name && !mount.read_only)),
-      volume: source,
-      whyUntracked: whyUntracked(spec, source),
-      isShared: shared_by_tasks,
-      mayStartEmpty: on_loss === 'empty',
-      backupMethod: effectivePolicy(spec, source)?.backup?.method,
-    });
+    const why =
+      whyNoStandby({
+        isSingle: !mode.global && !isJob(spec) && !autoscale && (mode.replicated?.replicas ?? 1) <= 1,
+        isInPod: task.network_owner !== '',
+        hasOverlay: storedNetworks(task).length > 0,
+        entrypoint: command,
+        args,
+        labels: spec.labels,
+        isReadOnly: mounts.every((mount) => mount.source !== source || mount.read_only),
+        otherVolumes: localVolumes(task).filter(
+          (name) => name !== source && !isReproducible({ spec: task }, spec, name),
+        ),
+        whyUntracked: whyUntracked(spec, source),
+        isShared: shared_by_tasks,
+        mayStartEmpty: on_loss === 'empty',
+        backupMethod: effectivePolicy(spec, source)?.backup?.method,
+      }) ?? folderFault(spec);
     if (why !== undefined) throw problem(`volume ${source} cannot have x-standby: ${why}`);
   }
+}
+
+function folderFault(spec: ServiceSpec): string | undefined {
+  const [folder] = unsharedFolders(spec);
+  return (
+    folder &&
+    `the service may write to ${folder} on its host, so it would wait for that node. Mount the path read-only, ` +
+      `or add the label ${SHARED_PATHS_LABEL}=${folder} if any node's will do`
+  );
+}
+
+/** Without commands in its container, a primary would wait for a lost standby for ever. */
+export function checkExecForStandby(view: StoreView): void {
+  const volume = [...view.volumes.values()].find(
+    (each) => wantsStandby(each) || (each.in_use && each.standby?.service),
+  );
+  if (volume) throw problem(`exec must stay on for the standby of volume ${volume.name}. Remove its x-standby first`);
 }
 
 /**
  * Only for a user who adds the key. Later deploys, automatic rollbacks and restores must also work in a swarm that has
  * lost managers.
  */
-export function checkManagersForStandby(view: StoreView, spec: ServiceSpec, before?: ServiceSpec): void {
+export function checkClusterForStandby(view: StoreView, spec: ServiceSpec, before?: ServiceSpec): void {
   if (!asksForStandby(spec) || (before && asksForStandby(before))) return;
+  if (view.cluster()?.spec.exec_off)
+    throw problem('x-standby runs commands in the database\'s container. Allow that with "swarm update --exec=on"');
   const managers = [...view.nodes.values()].filter((node) => roleOf(node) === 'manager').length;
   if (managers < MANAGERS_MIN)
     throw problem(

@@ -20,7 +20,7 @@ import { checkPorts } from '../../rules/validate/ports.js';
 import { ofService, problem } from '../../rules/validate/problem.js';
 import { checkSites } from '../../rules/validate/routes.js';
 import { validateSelf } from '../../rules/validate/service-spec.js';
-import { checkManagersForStandby } from '../../rules/validate/standby.js';
+import { checkClusterForStandby } from '../../rules/validate/standby.js';
 import { checkTargets } from '../../rules/validate/volumes.js';
 import { draftOf } from '../../store/draft.js';
 import { portConflict } from '../../store/ports.js';
@@ -53,7 +53,7 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
       const spec = withAllRoutes(asked);
       validateSelf(spec);
       checkTargets(view, spec);
-      checkManagersForStandby(view, spec, view.services.byName(spec.name)?.spec);
+      checkClusterForStandby(view, spec, view.services.byName(spec.name)?.spec);
       const withIds = withStoredIds(view, spec);
       checkAttachable(view, withIds);
       return withIds;

@@ -20,7 +20,7 @@ import { withCredentials } from '../../rules/specs/registry-auth.js';
 import { creation, readSpec, rollback, rollbackTo, update } from '../../rules/specs/service-writes.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { checkSites } from '../../rules/validate/routes.js';
-import { checkManagersForStandby } from '../../rules/validate/standby.js';
+import { checkClusterForStandby } from '../../rules/validate/standby.js';
 import type { Store, StoreChange } from '../../store/types.js';
 import { promotion } from './promotion.js';
 
@@ -48,7 +48,7 @@ export class ServiceApi {
     const id = newId(this.#random);
     await this.#store.update((view) => {
       const moment = { view, now: this.#clock.now() };
-      checkManagersForStandby(view, spec);
+      checkClusterForStandby(view, spec);
       return withSitesChecked(moment, creation(moment, id, spec, { author }));
     });
     return this.get(id);
@@ -68,7 +68,7 @@ export class ServiceApi {
       const { to_revision: number } = request;
       if (!asked) return number ? rollbackTo(moment, stored, number, { author }) : rollback(moment, stored, { author });
       const wanted = withCredentials(current(asked), stored, request.registry_auth_from);
-      checkManagersForStandby(view, wanted, stored.spec);
+      checkClusterForStandby(view, wanted, stored.spec);
       const changes = update(moment, stored, wanted, { author });
       return changes.length > 0 ? withSitesChecked(moment, changes) : reapplied(stored, request);
     });
