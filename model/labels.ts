@@ -12,6 +12,8 @@ export const ROUTE_LABEL = 'swarm-ts.route';
 export const ARCHIVE_LABEL = 'swarm-ts.archive';
 /** Of the service that runs a database's standby, and of its secret: the id of the volume. */
 export const STANDBY_LABEL = 'swarm-ts.standby';
+/** Of that service, which belongs to no stack: the stack of its primary. */
+export const STANDBY_STACK_LABEL = 'swarm-ts.standby.stack';
 /** A node with this label and the value "off" runs no receiver for the database of another node. */
 export const RECEIVERS_LABEL = 'swarm.archive';
 

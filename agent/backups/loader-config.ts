@@ -3,9 +3,9 @@ import { posix } from 'node:path';
 import type { MountSettings } from 'dockerode';
 import { isDockersSocket } from '../../engine/docker-socket.js';
 import { swarmError } from '../../lib/errors.js';
+import { withCopiesOnly } from '../../model/project/mounts.js';
 import { makeTask } from '../../proto/objects.js';
-import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
-import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
+import type { Mount, Task } from '../../proto/types.js';
 import type { ContainerConfig } from '../engine/engine.js';
 import { BACKUP_LABEL } from './deps.js';
 
@@ -28,28 +28,6 @@ export function isolatedTask(model: Task, id: string, volume = ''): Task {
     privileges: privileges && { ...privileges, seccomp },
   };
   return { ...task, spec: { ...task.spec, container_spec } };
-}
-
-/** A database may need its settings from the project. It gets copies, so that nothing is merged into a real volume. */
-function withCopiesOnly(spec: ContainerSpec, restored: string): ContainerSpec {
-  const projectOf = ({ type, source }: Mount): ProjectMount | undefined =>
-    type === 'volume' && source !== restored ? spec.project_mounts.find(({ volume }) => volume === source) : undefined;
-  const copyOf = (mount: Mount): ProjectMount | undefined => {
-    const project = projectOf(mount);
-    const isWhole = project && !project.is_data && (mount.volume_options?.subpath ?? '') === project.file;
-    return isWhole ? { ...project, volume: '', target: mount.target } : undefined;
-  };
-  return {
-    ...spec,
-    mounts: spec.mounts.flatMap((mount) => {
-      if (copyOf(mount)) return [];
-      return projectOf(mount) ? { ...mount, volume_options: null } : mount;
-    }),
-    project_mounts: [
-      ...spec.project_mounts.filter(({ volume }) => volume === ''),
-      ...spec.mounts.flatMap((mount) => copyOf(mount) ?? []),
-    ],
-  };
 }
 
 export interface LoaderNames {

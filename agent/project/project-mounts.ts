@@ -11,8 +11,7 @@ import { isAtLeast } from '../../engine/versions.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
-import { STACK_LABEL } from '../../model/labels.js';
-import { mayBeReproducible } from '../../model/project/mounts.js';
+import { filesetStackOf, mayBeReproducible } from '../../model/project/mounts.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import type { FileMount } from '../engine/config/mounts.js';
@@ -201,7 +200,7 @@ export class ProjectMounts {
     throw failed(project, `swarmd cannot reach the folder of the volume ${volume.Name}. Mount it read-only`);
   }
   #seedOf(task: Task, { digest, is_data: isData }: ProjectMount): Seed {
-    const fileset = { stack: task.service_labels[STACK_LABEL] ?? '', digest };
+    const fileset = { stack: filesetStackOf(task.service_labels), digest };
     return { digest, isData, read: (use) => this.#cache.read(fileset, this.#folderOf(task), use) };
   }
   #folderOf({ id }: Pick<Task, 'id'>): string {

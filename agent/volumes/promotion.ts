@@ -28,6 +28,7 @@ export function promotionCalls(work: VolumeWork, clock: Clock, commands: CallHan
       if (code !== 0) throw swarmError('STANDBY_FAILED', { why: output });
       await work.mark(clone, mark);
     }
+    await adoption.revert(source, name);
     if (existsSync(source.Mountpoint)) await adoption.adopt(source, { name, labels }, context.signal);
     await work.mark(name, mark);
     return { setAside: await adoption.setAsideFor(clone) };

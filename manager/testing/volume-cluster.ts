@@ -5,7 +5,7 @@ import { isAfter, isTerminal, isWanted } from '../../model/task/state.js';
 import { stale, withFilledCopy } from '../../model/volume/copies.js';
 import type { NodeSpecInput } from '../../proto/gen/swarm/v1/NodeSpec.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
+import { makeNode, makeService, makeServiceSpec, makeTask } from '../../proto/objects.js';
 import type { OnLoss, ServiceSpec, Task, TaskState, VolumeOperation } from '../../proto/types.js';
 import type { AskNode } from '../data/volumes/ask-node.js';
 import { VolumeSurveyor } from '../data/volumes/surveyor.js';
@@ -166,7 +166,8 @@ export class VolumeCluster extends VolumeStore {
     const state = this.#nextState(task);
     if (!state) return [];
     const status = { ...task.status, state, unheard: false, ...(isWanted(task) && NO_ERROR) };
-    return [{ action: 'update', kind: 'task', object: { ...task, status } }];
+    const container = state === 'running' && { container_status: { container_id: task.id } };
+    return [{ action: 'update', kind: 'task', object: makeTask({ ...task, status: { ...status, ...container } }) }];
   }
   #nextState(task: Task): TaskState | undefined {
     const { state, unheard } = task.status;

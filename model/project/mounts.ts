@@ -1,12 +1,16 @@
 /** The project files that a specification mounts. docs/internals/project-files.md has the design. Pure. */
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
-import type { ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
-import { STACK_LABEL } from '../labels.js';
+import type { ContainerSpec, Mount, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
+import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
+
+/** Returns the stack whose files a service or a task with these labels mounts. */
+export const filesetStackOf = (labels: Readonly<Record<string, string>>): string =>
+  labels[STACK_LABEL] ?? labels[STANDBY_STACK_LABEL] ?? '';
 
 /** Returns the filesets that a service or a task with these labels needs. */
 export function filesetsOf(labels: Readonly<Record<string, string>>, { container_spec }: TaskSpec): FilesetRef[] {
-  const stack = labels[STACK_LABEL] ?? '';
+  const stack = filesetStackOf(labels);
   return container_spec.project_mounts.flatMap(({ digest }) => (digest === '' ? [] : { stack, digest }));
 }
 
@@ -34,4 +38,29 @@ export function staleFolders(current: ServiceSpec, restored: ServiceSpec): strin
       return [];
     return `its data is in the volume ${now.source} now, and ${source} lacks what was written since`;
   });
+}
+
+/**
+ * For a second container of a database, which may need its settings from the project. It gets read-only copies, so that
+ * nothing is merged into a real volume. The volume `kept` stays.
+ */
+export function withCopiesOnly(spec: ContainerSpec, kept: string): ContainerSpec {
+  const projectOf = ({ type, source }: Mount): ProjectMount | undefined =>
+    type === 'volume' && source !== kept ? spec.project_mounts.find(({ volume }) => volume === source) : undefined;
+  const copyOf = (mount: Mount): ProjectMount | undefined => {
+    const project = projectOf(mount);
+    const isWhole = project && !project.is_data && (mount.volume_options?.subpath ?? '') === project.file;
+    return isWhole ? { ...project, volume: '', target: mount.target } : undefined;
+  };
+  return {
+    ...spec,
+    mounts: spec.mounts.flatMap((mount) => {
+      if (copyOf(mount)) return [];
+      return projectOf(mount) ? { ...mount, volume_options: null } : mount;
+    }),
+    project_mounts: [
+      ...spec.project_mounts.filter(({ volume }) => volume === ''),
+      ...spec.mounts.flatMap((mount) => copyOf(mount) ?? []),
+    ],
+  };
 }

@@ -3,9 +3,11 @@ import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isLeaving } from '../../../model/node/reboot.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
+import { volumesUsedBy } from '../../../model/volume/binding.js';
 import { copyOn } from '../../../model/volume/copies.js';
 import { epochOf } from '../../../model/volume/marks.js';
-import { isPromoting, wantsStandby } from '../../../model/volume/standby.js';
+import { boundByVolume } from '../../../model/volume/standby-requirements.js';
+import { isInSync, isPromoting, wantsStandby } from '../../../model/volume/standby.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import { fitsOn } from '../../rules/placement/place.js';
@@ -40,10 +42,17 @@ export function standbyTask(view: StoreView, volume: Volume): Task | undefined {
 export const isVacated = (node: Node | undefined): boolean =>
   node?.status.state === 'ready' && (node.spec.availability === 'drain' || isLeaving(node));
 
+/** Also if the primary has stopped already, as at the deadline of a drain. */
+export const needsSwitchover = (view: StoreView, volume: Volume, { standby }: Facts): boolean =>
+  isInSync(volume) && standby === 'up' && !volume.operation && isVacated(view.nodes.get(volume.node_id));
+
 /** Returns why the database cannot have a standby, or "". */
 export function obstacleOf(view: StoreView, volume: Volume, found: Examination | undefined): string {
   const task = primaryTask(view, volume);
   if (!found || !task) return '';
+  // The task has written to files of its project, so they count as data now.
+  const other = volumesUsedBy(task, view).find(({ id, shared }) => id !== volume.id && !shared);
+  if (other) return boundByVolume(other.name);
   const isInVolume = `${found.folder}/`.startsWith(dataMountOf(task, volume)?.target.replace(/\/*$/, '/') ?? '//');
   return isInVolume ? found.obstacle : `the database has its data in ${found.folder}, which is not in this volume`;
 }

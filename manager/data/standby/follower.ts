@@ -3,8 +3,10 @@ import { createHash } from 'node:crypto';
 import { newId, newTokenSecret } from '../../../lib/id.js';
 import type { Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
-import { STANDBY_LABEL } from '../../../model/labels.js';
+import { mayHaveData } from '../../../model/host-paths/binds.js';
+import { STANDBY_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
+import { filesetStackOf, withCopiesOnly } from '../../../model/project/mounts.js';
 import { lastingName } from '../../../model/volume/names.js';
 import { isStandby } from '../../../model/volume/standby.js';
 import { makeSecret } from '../../../proto/objects.js';
@@ -80,7 +82,7 @@ function followerSpec({ volume, primary, port }: Source, secret: Secret): Servic
   const { image, pull_options, never_pull, user, groups, shm_size, ulimits, configs } = container;
   const plan = { id, host: `tasks.${primary.service_name}`, port, passwordFile: `/run/secrets/${PASSWORD_FILE}` };
   const file = { name: PASSWORD_FILE, uid: '0', gid: '0', mode: 0o444 };
-  const target = dataMountOf(primary, volume)?.target ?? '';
+  const { source = '', target = '' } = dataMountOf(primary, volume) ?? {};
   const spec = readSpec({
     name: followerName(id),
     mode: { replicated: { replicas: 1 } },
@@ -91,10 +93,8 @@ function followerSpec({ volume, primary, port }: Source, secret: Secret): Servic
         ...followerOf(container, plan),
         stop_signal: 'SIGTERM',
         healthcheck: { test: ['NONE'] },
-        mounts: [
-          { type: 'volume', source: cloneVolume(id, '{{.Node.ID}}'), target },
-          ...container.mounts.filter(({ type, read_only }) => type === 'tmpfs' || (type === 'bind' && read_only)),
-        ],
+        mounts: [{ type: 'volume', source: cloneVolume(id, '{{.Node.ID}}'), target }, ...harmlessMounts(primary)],
+        project_mounts: withCopiesOnly(container, source).project_mounts,
         secrets: [{ secret_id: secret.id, secret_name: secret.spec.name, file }],
       },
       // Its reservations keep the room that the primary will need.
@@ -104,5 +104,14 @@ function followerSpec({ volume, primary, port }: Source, secret: Secret): Servic
     },
   });
   const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 12);
-  return { ...spec, labels: { [STANDBY_LABEL]: volume.id, [PLAN_LABEL]: digest } };
+  const stack = filesetStackOf(primary.service_labels);
+  return { ...spec, labels: { [STANDBY_LABEL]: volume.id, [STANDBY_STACK_LABEL]: stack, [PLAN_LABEL]: digest } };
+}
+
+/** A path of the host may have the server's settings. Only the primary may write to it. */
+function harmlessMounts({ spec }: Task): Mount[] {
+  return spec.container_spec.mounts.flatMap((mount) => {
+    if (mount.type !== 'bind') return mount.type === 'tmpfs' ? mount : [];
+    return mount.read_only || mayHaveData(mount.source) ? { ...mount, read_only: true } : [];
+  });
 }

@@ -8,7 +8,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { inTime } from '../../../lib/within.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import { withEpoch } from '../../../model/volume/marks.js';
-import { isInSync, isPromoting, wantsStandby } from '../../../model/volume/standby.js';
+import { isPromoting, wantsStandby } from '../../../model/volume/standby.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -20,7 +20,7 @@ import { updated } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import { containerOf } from '../backups/backup-plan.js';
 import { isUp } from '../backups/nodes.js';
-import { factsOf, isVacated, obstacleOf, primaryService, primaryTask, standbyTask, waitText } from './facts.js';
+import { factsOf, needsSwitchover, obstacleOf, primaryService, primaryTask, standbyTask, waitText } from './facts.js';
 import { cloneVolume, followerTasks, followerUpkeep, passwordOf } from './follower.js';
 import type { Answer, Call, Wait } from './pair.js';
 import * as server from './postgres/server.js';
@@ -88,16 +88,19 @@ export class Turn {
     if (!volume.in_use && !isPromoting(volume)) return (await this.#removeClone()) ?? 'on change';
     // A task that is about to start expects the present mark.
     if (status.generation !== volume.generation)
-      return tasksOn(view, volume).some((each) => serves(each, view)) && volume.survey === 'done' ? this.#commit(withNewData) : 'on change';
+      return tasksOn(view, volume).some((each) => serves(each, view)) && volume.survey === 'done'
+        ? this.#commit(withNewData)
+        : 'on change';
     if (task && wantsStandby(volume) && status.service !== task.service_name)
       return this.#commit((stored) => withStandby(stored, { service: task.service_name }));
 
     const isAsked = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
-    const found = isAsked
-      ? await server.examine(this.#exec(limits.archive_command_ms), status.id)
-      : undefined;
-    const step = nextStep(pair, factsOf(volume, found, this.#context()));
+    const found = isAsked ? await server.examine(this.#exec(limits.archive_command_ms), status.id) : undefined;
+    const facts = factsOf(volume, found, this.#context());
+    const step = nextStep(pair, facts);
     if ('record' in step) return this.#commit((stored, context) => withPair(stored, step.record, context));
+    if (needsSwitchover(view, volume, facts))
+      return this.#commit((stored, context) => withPromotion(stored, 'switchover', context));
     if ('wait' in step) return (await this.#upkeep(found)) ?? (await this.#rest(step.wait, found));
     const { answer, setAside } = await this.#perform(step.call);
     return this.#commit((stored, context) => withPair(stored, afterAnswer(pair, answer), context, setAside));
@@ -108,8 +111,6 @@ export class Turn {
     const [volume, view, { store, clock, random }] = [this.#volume, this.#view, this.#options];
     const primary = primaryTask(view, volume);
     if (!found || !primary) return undefined;
-    if (isInSync(volume) && !volume.operation && isVacated(view.nodes.get(volume.node_id)))
-      return this.#commit((stored, context) => withPromotion(stored, 'switchover', context));
     const { id } = standbyOf(volume);
     const password = found.replica ? undefined : passwordOf(view, id);
     if (password) await server.admitStandby(this.#exec(limits.archive_command_ms), id, password);
@@ -181,7 +182,9 @@ export class Turn {
     if (!view.nodes.get(node)) return { answer: 'refused' };
     const name = shellQuote(shownNode(view, node));
     if (!isUp(view, node))
-      throw failed(`the standby's node went down during its promotion. Bring it back, or keep the former primary with "swarm node rm --force ${name}"`);
+      throw failed(
+        `the standby's node went down during its promotion. Bring it back, or keep the former primary with "swarm node rm --force ${name}"`,
+      );
     const [{ id }, task] = [standbyOf(volume), standbyTask(view, volume)];
     const { mounts = [] } = primaryService(view, volume)?.spec.task_template.container_spec ?? {};
     const request = {

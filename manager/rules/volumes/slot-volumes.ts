@@ -13,6 +13,7 @@ import { rulesOf } from '../tasks/update-rules.js';
 import { whyWithFolder } from './host-path-waits.js';
 import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from './needs.js';
 import { awaitsVolume, leftCopy, stoppedForHold } from './waits.js';
+import { isInSync } from '../../../model/volume/standby.js';
 
 /** Returns why a volume stops the task at once. Undefined: none does. */
 export function whyOffVolume(task: Task, service: Service, view: StoreView): TaskError | undefined {
@@ -91,10 +92,10 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
   return records.some((volume) => (isOwn ? volume.has_data && isKept(volume) : hasData(volume))) ? slot : Infinity;
 }
 
-/** Whether a volume of the task, or of its pod, is being moved, which takes the task along. */
+/** Whether a volume of the task, or of its pod, is being moved or can switch over, which takes the task along. */
 export const movesWithVolume = (task: Task, view: StoreView): boolean =>
   [task, ...peerTasksOf(task, view)]
     .flatMap((each) => volumesUsedBy(each, view))
-    .some(({ operation }) => operation?.kind === 'move');
+    .some((volume) => volume.operation?.kind === 'move' || isInSync(volume));
 
 const nextOf = (task: Task, { spec }: Service): Mounter => ({ ...task, spec: spec.task_template });

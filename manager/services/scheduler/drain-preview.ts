@@ -6,8 +6,7 @@ import { nodeName } from '../../../model/node/name.js';
 import { taskReason } from '../../../model/reasons.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
 import { taskName } from '../../../model/task/name.js';
-import { volumesUsedBy } from '../../../model/volume/binding.js';
-import { isInSync, isStandby } from '../../../model/volume/standby.js';
+import { isStandby } from '../../../model/volume/standby.js';
 import type { DrainPreview } from '../../../proto/gen/swarm/v1/DrainPreview.js';
 import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
@@ -25,14 +24,13 @@ export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<D
   const draft = draftOf(view);
   draft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
   const state = yield* ClusterState.of(draft, { now: () => now });
-  // The leader replaces a standby, and switches over to one that is in sync.
+  // The leader replaces a standby by itself.
   const live = [...view.tasks.byNode(node.id)].filter((task) => isLive(task) && !isStandby(task.service_labels));
-  const follows = (task: Task): boolean => movesWithVolume(task, view) || volumesUsedBy(task, view).some(isInSync);
   const successors = new Map<Task, Task>();
   const changes = [...groupBy(live, ({ service_id }) => service_id)].flatMap(([id, tasks]) => {
     const service = view.services.get(id);
     if (!service || isGlobal(service)) return [];
-    const leaving = tasks.filter((task) => !task.owner_task && !follows(task));
+    const leaving = tasks.filter((task) => !task.owner_task && !movesWithVolume(task, view));
     for (const [at, task] of leaving.entries()) successors.set(task, successorOf(task, service, view, now, at));
     const coming = leaving.flatMap((task) => successors.get(task) ?? []);
     return [{ service, succession: { restarted: leaving, stopped: [], leaving, coming, created: coming.length } }];
@@ -46,7 +44,7 @@ export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<D
     if (owner && task.slot > 0) return fateOf(owner);
     const next = successors.get(task);
     if (next) return placed(decisions.get(next.id));
-    return { fate: task.slot > 0 && follows(task) ? 'follows_volume' : 'stops' };
+    return { fate: task.slot > 0 && movesWithVolume(task, view) ? 'follows_volume' : 'stops' };
   };
   return {
     tasks: live
