@@ -53,12 +53,13 @@ export class Bank extends PostgresStack {
 
   async deploy(volume: object, settings: string[] = []): Promise<void> {
     const image = `postgres:${this.#version}`;
+    this.write('postgresql.conf', "listen_addresses = '*'\nmax_connections = 40\n");
     const update_config = { monitor: '1s' };
     const db = {
       image,
       environment: { POSTGRES_USER: USER, POSTGRES_PASSWORD: 'open' },
-      command: ['postgres', '-c', 'max_connections=40', ...settings],
-      volumes: [`db:${postgresFolders(this.#version).volume}`],
+      command: ['postgres', '-c', 'config_file=/etc/postgresql.conf', ...settings],
+      volumes: [`db:${postgresFolders(this.#version).volume}`, './postgresql.conf:/etc/postgresql.conf'],
       deploy: { placement: { constraints: ['node.hostname != h1'] }, update_config },
     };
     const client = {

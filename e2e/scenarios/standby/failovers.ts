@@ -1,4 +1,8 @@
 /** The ways in which a standby takes over. */
+import assert from 'node:assert/strict';
+import { millisToNanos, MINUTE } from '../../../lib/clock.js';
+import { unary } from '../../../proto/rpc/client.js';
+import { withControl } from '../../fleet/large-cluster.js';
 import { until } from '../../lab/run.js';
 import type { Bank } from './bank.js';
 
@@ -23,8 +27,21 @@ export const STRIKES = {
     return () => bank.boot(host);
   },
   'a drain': async ({ cluster }, host) => {
-    await cluster.swarm('node', 'update', '--availability', 'drain', host);
+    await cluster.swarm('node', 'update', '--availability', 'drain', '--wait', host);
     return () => cluster.swarm('node', 'update', '--availability', 'active', host);
+  },
+  // The calls of `swarm node reboot`, since these hosts have no sshd.
+  'a planned reboot': async (bank, host) => {
+    const { cluster } = bank;
+    const plan = (action: 'begin' | 'cancel') =>
+      withControl(cluster.lab, (control) =>
+        unary(control, 'PlanReboot', { ref: host, action, time: millisToNanos(15 * MINUTE) }),
+      );
+    await plan('begin');
+    await cluster.until(`${host} may reboot`, () => cluster.node(host).reboot?.state === 'prepared');
+    assert.equal(await bank.serves(host), false);
+    await cluster.lab.powerOff(host);
+    return () => bank.boot(host).then(() => plan('cancel'));
   },
 } satisfies Record<string, Strike>;
 

@@ -6,7 +6,7 @@ import { isInSync } from '../../../model/volume/standby.js';
 import type { PostgresVersion } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
-import { Bank, HOSTS } from './bank.js';
+import { Bank } from './bank.js';
 import { failOver } from './failovers.js';
 
 const CROWD = `for n in $(seq 40); do until psql -U shop -c 'SELECT pg_sleep(600)'; do sleep 3; done & done; wait`;
@@ -30,7 +30,10 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
   await chapter('a standby that has missed commits is not promoted', async () => {
     const { primary, standby } = await bank.isProtected();
     // The leader must get commits going again without a connection of its own.
-    const { id } = must((await cluster.containers(primary, 'shop_db')).find(({ running }) => running), 'the primary');
+    const { id } = must(
+      (await cluster.containers(primary, 'shop_db')).find(({ running }) => running),
+      'the primary',
+    );
     await lab.must(primary, ['docker', 'exec', '--detach', id, 'sh', '-c', CROWD]);
     const login = () => lab.exec(primary, ['docker', 'exec', id, 'psql', '-U', 'shop', '-c', '']);
     await until('no connection is free', async () => (await login()).stderr.includes('too many clients'));
@@ -88,10 +91,10 @@ export async function suffersFaults(t: TestContext, version: PostgresVersion): P
     await lab.cut(primary);
     await until('the standby has taken over', () => bank.serves(standby), { everyMs: 200 });
     await bank.hasAllRows();
-    await Promise.all(HOSTS.map((host) => lab.kill(host, 'swarmd')));
-    for (const host of HOSTS) await lab.must(host, ['rm', '-r', '/var/lib/swarm/raft']);
+    await Promise.all([primary, standby].map((host) => lab.kill(host, 'swarmd')));
+    for (const host of [primary, standby]) await lab.must(host, ['rm', '-r', '/var/lib/swarm/raft']);
     await lab.heal(primary);
-    await lab.startSwarmd('h1');
+    await lab.swarm('h1', ['leave', '--force']);
     await lab.swarm('h1', ['restore', '--advertise-addr', cluster.address('h1'), BACKUP]);
     await lab.startSwarmd(primary);
     const states = () => lab.swarm('h1', ['node', 'ls', '--format', '{{.Hostname}} {{.Status}}']);

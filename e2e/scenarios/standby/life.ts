@@ -54,12 +54,13 @@ export async function livesWithStandby(t: TestContext, version: PostgresVersion)
     const before = await momentAfter('a');
     await failOver(bank, STRIKES['a power loss']);
     const after = await momentAfter('b');
-    for (const [moment, notes] of [
+    for (const [moment, notes, ...flags] of [
       [after, 'a a+ b'],
-      [before, 'a'],
+      // The primary was lost before the next turn could ask whether the archive has all up to this moment.
+      [before, 'a', '--allow-partial'],
     ] as const) {
       await hasBase();
-      await cluster.swarm('volume', 'restore', '--replace', '--at', moment, 'shop_db');
+      await cluster.swarm('volume', 'restore', '--replace', ...flags, '--at', moment, 'shop_db');
       await bank.isProtected();
       assert.equal(await bank.sql(`SELECT string_agg(DISTINCT note, ' ' ORDER BY note) FROM notes`), notes);
     }
