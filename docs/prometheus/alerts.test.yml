@@ -487,6 +487,20 @@ tests:
     alert_rule_test:
       - { alertname: SwarmVolumeSplit, eval_time: 30m, exp_alerts: [] }
 
+  - interval: 1m
+    input_series:
+      - { series: 'swarm_standby_in_sync{job="swarm",instance="a",volume="db"}', values: 1x10 0x50 }
+      - { series: 'swarm_manager_quorum{job="swarm",instance="a"}', values: 1x60 }
+    alert_rule_test:
+      - { alertname: SwarmDatabaseUnprotected, eval_time: 15m, exp_alerts: [] }
+      - alertname: SwarmDatabaseUnprotected
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: swarm, volume: db }
+            exp_annotations:
+              summary: 'The database in db has no standby in sync'
+              description: 'It cannot fail over. "swarm status" says why.'
+
   # The test begins at the time 0. So this backup is 8 days old after 5 minutes.
   - interval: 1m
     input_series:

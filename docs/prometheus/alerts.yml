@@ -208,3 +208,10 @@ groups:
         annotations:
           summary: 'Two copies of {{ $labels.volume }} may have different data'
           description: 'Run "swarm volume ls", and choose the true one.'
+      - alert: SwarmDatabaseUnprotected
+        expr: max without (instance) (swarm_standby_in_sync and on (job, instance) swarm_manager_quorum == 1) == 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The database in {{ $labels.volume }} has no standby in sync'
+          description: 'It cannot fail over. "swarm status" says why.'
