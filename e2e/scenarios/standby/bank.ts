@@ -17,6 +17,8 @@ import { folder } from '../folder.js';
 import { hostOf } from '../probe.js';
 
 export const HOSTS = ['h1', 'h2', 'h3'];
+/** Only h1 has it, so both servers get their settings as a project file. */
+const PROJECT = '/var/lib/shop';
 const USER = 'shop';
 const CONNECTION = 'host=db connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1';
 /** psql prints a row only after its commit. */
@@ -53,13 +55,12 @@ export class Bank extends PostgresStack {
 
   async deploy(volume: object, settings: string[] = []): Promise<void> {
     const image = `postgres:${this.#version}`;
-    this.write('postgresql.conf', "listen_addresses = '*'\nmax_connections = 40\n");
     const update_config = { monitor: '1s' };
     const db = {
       image,
       environment: { POSTGRES_USER: USER, POSTGRES_PASSWORD: 'open' },
       command: ['postgres', '-c', 'config_file=/etc/postgresql.conf', ...settings],
-      volumes: [`db:${postgresFolders(this.#version).volume}`, './postgresql.conf:/etc/postgresql.conf'],
+      volumes: [`db:${postgresFolders(this.#version).volume}`, './postgresql.conf:/etc/postgresql.conf:ro'],
       deploy: { placement: { constraints: ['node.hostname != h1'] }, update_config },
     };
     const client = {
@@ -72,7 +73,9 @@ export class Bank extends PostgresStack {
       deploy: { mode: 'global', update_config },
     };
     const file = this.write('shop.yml', JSON.stringify({ services: { db, client }, volumes: { db: volume } }));
-    await this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', file, 'shop');
+    const config = this.write('postgresql.conf', "listen_addresses = '*'", 'max_connections = 40');
+    await this.cluster.lab.must('h1', ['install', '-D', '-t', PROJECT, file, config]);
+    await this.cluster.swarm('stack', 'deploy', '--resolve-image', 'never', '-c', `${PROJECT}/shop.yml`, 'shop');
   }
 
   /** Waits until the standby is in sync, and the clients of all hosts write. */

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { newId, newTokenSecret } from '../../../lib/id.js';
 import type { Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
-import { mayHaveData } from '../../../model/host-paths/binds.js';
+import { isUsersPath } from '../../../model/host-paths/binds.js';
 import { STANDBY_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
 import { filesetStackOf, withCopiesOnly } from '../../../model/project/mounts.js';
@@ -112,6 +112,6 @@ function followerSpec({ volume, primary, port }: Source, secret: Secret): Servic
 function harmlessMounts({ spec }: Task): Mount[] {
   return spec.container_spec.mounts.flatMap((mount) => {
     if (mount.type !== 'bind') return mount.type === 'tmpfs' ? mount : [];
-    return mount.read_only || mayHaveData(mount.source) ? { ...mount, read_only: true } : [];
+    return mount.read_only || isUsersPath(mount.source) ? { ...mount, read_only: true } : [];
   });
 }
