@@ -4,7 +4,7 @@ import { foldersOf, INSTALLED, NEWEST, useSoftware, usualSoftware, type Software
 import { messageOf } from '../lib/errors.js';
 import { e2e } from './e2e.js';
 import type { Tally } from './run-tests.js';
-import type { Journal } from './test-record.js';
+import type { Selection } from './unit.js';
 
 /**
  * Scenarios that depend on the engine and on the versions of system tools. They run on other versions than this
@@ -35,10 +35,10 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
   },
 ];
 
-export async function e2eMatrix(journal?: Journal): Promise<Tally> {
+export async function e2eMatrix(selection: Selection): Promise<Tally> {
   const total: Tally = { passed: 0, failed: 0, skipped: 0 };
   for (const { software, scenarios } of MATRIX) {
-    const { passed, failed, skipped } = await on(software, scenarios, journal);
+    const { passed, failed, skipped } = await on(software, scenarios, selection);
     total.passed += passed;
     total.failed += failed;
     total.skipped += skipped;
@@ -46,14 +46,14 @@ export async function e2eMatrix(journal?: Journal): Promise<Tally> {
   return total;
 }
 
-async function on(software: Software, scenarios: readonly string[], journal?: Journal): Promise<Tally> {
+async function on(software: Software, scenarios: readonly string[], { journal, shard }: Selection): Promise<Tally> {
   const names = `engine: ${software.engine}, tools: ${software.tools}, Node.js: ${software.node}`;
   console.log(`\n${names}`);
   const usual = usualSoftware();
   try {
     if (labProblem() === undefined) await foldersOf(software);
     useSoftware(software);
-    return await e2e({ words: scenarios, journal: journal?.part(names) });
+    return await e2e({ words: scenarios, shard, journal: journal?.part(names) });
   } catch (error) {
     // Also in CI: a mirror that does not answer says nothing about the project. Software that was fetched but does not
     // run is a failure.

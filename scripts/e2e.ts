@@ -30,6 +30,7 @@ interface Options extends Selection {
 
 export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> {
   const files = compiledFiles('.e2e.js', selection);
+  if (files.length === 0 && selection.shard) return { passed: 0, failed: 0, skipped: 0 };
   if (files.length === 0) throw new Error(`no end-to-end test matches ${selection.words?.join(' ')}`);
   const inCi = process.env['CI'] === 'true';
   const problem = labProblem();

@@ -7,6 +7,7 @@ import { CHECKOUT } from '../e2e/lab/programs.js';
 import { e2e } from './e2e.js';
 import { e2eMatrix } from './e2e-matrix.js';
 import type { Tally } from './run-tests.js';
+import { parseShard, type Shard } from './shards.js';
 import { Journal } from './test-record.js';
 import { TIERS, type Tier } from './tiers.js';
 import { unit } from './unit.js';
@@ -16,7 +17,7 @@ import { unit } from './unit.js';
  * how many tests passed, failed and were skipped. If a part without tests fails, it counts as one failure. `npm run
  * test:promises` runs only the tests of the second tier (tiers.ts). `npm run test:all` runs all tiers, and end-to-end
  * tests on other engines and tools. With `--continue`, each leaves out the files that have passed since its last start
- * without that flag.
+ * without that flag. With `--shard K/N`, it runs one of N parts of the files.
  */
 
 type Part = [name: string, run: () => Promise<Tally>];
@@ -39,10 +40,10 @@ async function lint(): Promise<{ output: string; tally: Tally }> {
   return { output, tally: tallyOf(child.exitCode) };
 }
 
-function partsOf(command: 'main' | 'promises' | 'all', journal: Journal): Part[] {
+function partsOf(command: 'main' | 'promises' | 'all', journal: Journal, shard?: Shard): Part[] {
   const tiers: readonly Tier[] = command === 'all' ? TIERS : [command];
-  const unitTests = (): Promise<Tally> => unit({ tiers, journal });
-  const scenarios: Part = ['end-to-end tests', () => e2e({ tiers, journal })];
+  const unitTests = (): Promise<Tally> => unit({ tiers, journal, shard });
+  const scenarios: Part = ['end-to-end tests', () => e2e({ tiers, journal, shard })];
   if (command === 'promises') return [['unit tests', unitTests], scenarios];
   let linting: ReturnType<typeof lint> | undefined;
   const parts: Part[] = [
@@ -64,20 +65,23 @@ function partsOf(command: 'main' | 'promises' | 'all', journal: Journal): Part[]
       },
     ],
   ];
-  if (command === 'all') parts.push(['end-to-end tests on other engines and tools', () => e2eMatrix(journal)]);
+  if (command === 'all')
+    parts.push(['end-to-end tests on other engines and tools', () => e2eMatrix({ journal, shard })]);
   return parts;
 }
 
 const flag = { type: 'boolean' } as const;
-const { values } = parseArgs({ options: { all: flag, promises: flag, continue: flag } });
+const { values } = parseArgs({ options: { all: flag, promises: flag, continue: flag, shard: { type: 'string' } } });
+const shard = values.shard === undefined ? undefined : parseShard(values.shard);
 const command = values.all ? 'all' : values.promises ? 'promises' : 'main';
-const journalPath = join(CHECKOUT, `dist/passed-${command}.txt`);
+const journalPath = join(CHECKOUT, `dist/passed-${command}${shard ? `-${shard.number}` : ''}.txt`);
 
 const begin = performance.now();
 const total = { ...NOTHING };
 for (const [name, part] of partsOf(
   command,
   values.continue ? Journal.resume(journalPath) : Journal.begin(journalPath),
+  shard,
 )) {
   const start = performance.now();
   console.log(`\n== ${name}`);

@@ -5,8 +5,9 @@ import { CHECKOUT } from '../e2e/lab/programs.js';
 import { messageOf } from '../lib/errors.js';
 import type { Tally } from './run-tests.js';
 import { runTests } from './run-tests.js';
+import { inShard, type Shard } from './shards.js';
 import { inBatches } from './test-batches.js';
-import { TimeRecord, type Journal } from './test-record.js';
+import { committedTimes, TimeRecord, type Journal } from './test-record.js';
 import { tierOf, TIERS, type Tier } from './tiers.js';
 
 /*
@@ -20,12 +21,13 @@ export interface Selection {
   words?: readonly string[];
   /** Default: all. */
   tiers?: readonly Tier[];
+  shard?: Shard | undefined;
   /** Files that have passed in it are left out. */
   journal?: Journal | undefined;
 }
 
 /** Returns the selected compiled files that end with `suffix`. Removes compiled files whose source no longer exists. */
-export function compiledFiles(suffix: string, { words: wanted = [], tiers = TIERS }: Selection): string[] {
+export function compiledFiles(suffix: string, { words: wanted = [], tiers = TIERS, shard }: Selection): string[] {
   const dist = join(CHECKOUT, 'dist');
   const all = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith(suffix));
   const current = all.filter((path) => {
@@ -37,7 +39,13 @@ export function compiledFiles(suffix: string, { words: wanted = [], tiers = TIER
   const chosen = current
     .filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
     .filter((path) => tiers.includes(tierOf(readFileSync(sourceOf(path), 'utf8'))));
-  return chosen.sort().map((path) => join(dist, path));
+  return (shard ? inShard(chosen, shard, expectedSeconds()) : chosen).sort().map((path) => join(dist, path));
+}
+
+/** Not by the times of this checkout, which another machine lacks. */
+function expectedSeconds(): (compiled: string) => number {
+  const times = committedTimes(CHECKOUT);
+  return (path) => times.get(path.replace(/\.js$/, '.ts'))?.wall ?? (path.endsWith('.e2e.js') ? 120 : 1);
 }
 
 const sourceOf = (compiled: string): string => join(CHECKOUT, compiled.replace(/\.js$/, '.ts'));
