@@ -41,8 +41,16 @@ export async function nextPackage(code?: string): Promise<{ build: string; archi
 }
 
 /** Runs the script of `npm run release` with the Node.js of this process. Returns the name of its archive in `out`. */
-export async function releaseInto(out: string): Promise<string> {
+export async function releaseInto(out: string, repository = ''): Promise<string> {
   const runtime = join(out, await nodeArchiveOf(process.execPath, process.versions.node, out));
-  await must([process.execPath, join(CHECKOUT, 'dist/scripts/release/main.js'), '--out', out, runtime]);
+  await must([
+    process.execPath,
+    join(CHECKOUT, 'dist/scripts/release/main.js'),
+    '--repository',
+    repository,
+    '--out',
+    out,
+    runtime,
+  ]);
   return `swarm-ts-${VERSION}-linux-${process.arch}.tar.gz`;
 }

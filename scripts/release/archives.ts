@@ -1,20 +1,28 @@
-/** The files of a release: the package for npm, an archive with Node.js for each platform, and their checksums. */
+/** The files of a release: the package for npm, an archive with Node.js for each platform, an installer, an SBOM, and checksums. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { archiveOf, type Files } from '../../cli/hosts/archive.js';
 import { newestFor, PLATFORMS, readFrom, sha256, type NodeArchive } from '../../cli/hosts/runtime/archives.js';
 import { LAUNCHERS } from '../../cli/hosts/runtime/layout.js';
 import { RUNTIME_FILE } from '../../host/runtime-file.js';
+import { installerWith } from './installer.js';
+import { downloadsOf } from './notes.js';
+import { sbomOf, type BundledPackage } from './sbom.js';
 
 export interface Contents {
   version: string;
+  /** Its URL. "": users must tell the installer where the files are. */
+  repository: string;
   /** Those of the package. */
   files: Files;
+  packages: readonly BundledPackage[];
   runtimes: readonly NodeArchive[];
 }
 
 /** Returns the names of the files that it has written. The same contents give the same bytes. */
-export async function writeRelease(folder: string, { version, files, runtimes }: Contents): Promise<string[]> {
+export async function writeRelease(folder: string, contents: Contents): Promise<string[]> {
+  const { version, repository, files, packages } = contents;
+  const runtimes = PLATFORMS.flatMap((platform) => newestFor(platform, contents.runtimes) ?? []);
   const sums = new Map<string, string>();
   const write = (name: string, data: Buffer): void => {
     writeFileSync(join(folder, name), data);
@@ -22,7 +30,7 @@ export async function writeRelease(folder: string, { version, files, runtimes }:
   };
   mkdirSync(folder, { recursive: true });
   write(`swarm-ts-${version}.tgz`, await archiveOf(files));
-  for (const runtime of PLATFORMS.flatMap((platform) => newestFor(platform, runtimes) ?? [])) {
+  for (const runtime of runtimes) {
     const top = `swarm-ts-${version}-${runtime.platform}`;
     const whole = new Map([
       ...files,
@@ -32,6 +40,10 @@ export async function writeRelease(folder: string, { version, files, runtimes }:
     ]);
     write(`${top}.tar.gz`, await archiveOf(whole, top));
   }
-  writeFileSync(join(folder, 'SHA256SUMS'), [...sums].map(([name, sum]) => `${sum}  ${name}\n`).join(''));
+  const checksums = (): string => [...sums].map(([name, sum]) => `${sum}  ${name}\n`).join('');
+  const URL = repository && downloadsOf(repository, version);
+  write('install.sh', Buffer.from(installerWith({ VERSION: version, URL, CHECKSUMS: checksums() })));
+  write('sbom.cdx.json', Buffer.from(sbomOf(version, packages, runtimes)));
+  writeFileSync(join(folder, 'SHA256SUMS'), checksums());
   return [...sums.keys(), 'SHA256SUMS'];
 }

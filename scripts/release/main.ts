@@ -1,5 +1,8 @@
-/** `npm run release -- [--out FOLDER] [PATH...]`: PATH is an archive of nodejs.org, or a folder with some. */
-import { rmSync } from 'node:fs';
+/**
+ * `npm run release -- [--repository URL] [--tag TAG] [--out FOLDER] [PATH...]`: PATH is an archive of nodejs.org, or a
+ * folder with some.
+ */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { filesOf } from '../../cli/hosts/archive.js';
@@ -10,15 +13,33 @@ import { PINNED } from '../../cli/hosts/runtime/pinned.js';
 import { VERSION } from '../../lib/version.js';
 import { ROOT } from '../tidy/project.js';
 import { writeRelease } from './archives.js';
+import { notesOf, tagOf } from './notes.js';
+import type { BundledPackage } from './sbom.js';
 import { CWD, IO, runScript } from './script.js';
 
 const USUAL_OUT = join(ROOT, 'dist/release');
 
+const read = (...path: string[]): string => readFileSync(join(ROOT, ...path), 'utf8');
+
+const bundledPackages = (): BundledPackage[] =>
+  read('dist/bundled-packages.txt')
+    .trim()
+    .split('\n')
+    .map((folder) => JSON.parse(read(folder, 'package.json')) as BundledPackage);
+
 await runScript(async () => {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { out: { type: 'string' }, mirror: { type: 'string', default: nodejsOrigin(process.env) } },
+    options: {
+      repository: { type: 'string', default: '' },
+      tag: { type: 'string', default: tagOf(VERSION) },
+      out: { type: 'string' },
+      mirror: { type: 'string', default: nodejsOrigin(process.env) },
+    },
   });
+  if (values.tag !== tagOf(VERSION)) throw new Error(`the tag is ${values.tag}, but this commit is ${tagOf(VERSION)}`);
+  const repository = values.repository.replace(/(\.git)?\/*$/, '');
+  const notes = repository && notesOf(read('CHANGELOG.md'), VERSION, repository);
   const runtimes =
     positionals.length > 0
       ? positionals.flatMap((path) => archivesAt(resolve(CWD, path), PINNED))
@@ -29,6 +50,7 @@ await runScript(async () => {
 
   if (values.out === undefined) rmSync(USUAL_OUT, { recursive: true, force: true });
   const out = resolve(CWD, values.out ?? USUAL_OUT);
-  for (const name of await writeRelease(out, { version: VERSION, files: filesOf(ROOT), runtimes }))
-    console.log(join(out, name));
+  const contents = { version: VERSION, repository, files: filesOf(ROOT), packages: bundledPackages(), runtimes };
+  for (const name of await writeRelease(out, contents)) console.log(join(out, name));
+  if (notes) writeFileSync(join(out, 'notes.md'), notes);
 });

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Mirror, NEWEST_LIST } from '../../cli/hosts/runtime/mirror.js';
+import { Mirror } from '../../cli/hosts/runtime/mirror.js';
 import { nodejsOrigin } from '../../cli/hosts/runtime/origin.js';
 import { ROOT } from '../tidy/project.js';
 import { signedChecksums, withPins } from './pins.js';
@@ -16,8 +16,8 @@ await runScript(async () => {
     options: { keyring: { type: 'string' }, mirror: { type: 'string', default: nodejsOrigin(process.env) } },
   });
   if (values.keyring === undefined) throw new Error('name the release keys of Node.js with --keyring FILE');
-  const [version] = positionals;
-  const list = version === undefined ? NEWEST_LIST : `v${version.replace(/^v/, '')}/SHASUMS256.txt`;
+  const [version = readFileSync(join(ROOT, '.node-version'), 'utf8').trim()] = positionals;
+  const list = `v${version.replace(/^v/, '')}/SHASUMS256.txt`;
   const checksums = await signedChecksums(new Mirror(values.mirror, IO), list, resolve(CWD, values.keyring));
   writeFileSync(FILE, withPins(readFileSync(FILE, 'utf8'), checksums));
   console.log(`${FILE} now pins:\n${Object.keys(checksums).join('\n')}`);

@@ -7,8 +7,10 @@ import { PROGRAMS } from '../../cli/hosts/release.js';
 import { archivesAt } from '../../cli/hosts/runtime/archives.js';
 import { Mirror, NEWEST_LIST } from '../../cli/hosts/runtime/mirror.js';
 import { folderFor, listOf, publish, serveMirror } from '../../cli/hosts/testing/fake-nodejs.js';
+import { VERSION } from '../../lib/version.js';
 import { ROOT } from '../tidy/project.js';
 import { writeRelease } from './archives.js';
+import { notesOf } from './notes.js';
 import { signedChecksums, withPins } from './pins.js';
 import { IO } from './script.js';
 
@@ -19,21 +21,42 @@ test('a release has an archive for each platform that it is given, which runs an
     writeFileSync(join(cwd, name), data);
   const contents = {
     version: '1.2.3',
+    repository: '',
+    packages: [{ name: '@grpc/grpc-js', version: '1.0.0', license: 'MIT' }],
     files: new Map([[PROGRAMS.swarm, Buffer.from('')]]),
     runtimes: archivesAt(cwd, {}),
   };
   const top = 'swarm-ts-1.2.3-linux-x64';
-  const names = ['swarm-ts-1.2.3.tgz', `${top}.tar.gz`, 'swarm-ts-1.2.3-darwin-arm64.tar.gz'];
+  const names = [
+    'swarm-ts-1.2.3.tgz',
+    `${top}.tar.gz`,
+    'swarm-ts-1.2.3-darwin-arm64.tar.gz',
+    'install.sh',
+    'sbom.cdx.json',
+  ];
   assert.deepEqual(await writeRelease(cwd, contents), [...names, 'SHA256SUMS']);
   const run = (program: string, ...args: string[]): string => execFileSync(program, args, { cwd, encoding: 'utf8' });
   assert.equal(run('sha256sum', '--check', 'SHA256SUMS'), names.map((name) => `${name}: OK\n`).join(''));
   await writeRelease(join(cwd, 'again'), contents);
   assert.equal(run('cat', 'again/SHA256SUMS'), run('cat', 'SHA256SUMS'));
+  assert.deepEqual(run('cat', 'sbom.cdx.json').match(/pkg:[^"]+/g), [
+    'pkg:npm/%40grpc/grpc-js@1.0.0',
+    'pkg:generic/node@24.1.0',
+  ]);
 
   run('tar', '-xf', `${top}.tar.gz`);
   symlinkSync(`${top}/bin/swarm`, join(cwd, 'link'));
   assert.equal(run('./link', 'a b', '*'), `--\n${join(cwd, top, PROGRAMS.swarm)}\na b\n*\n`);
   assert.equal(run('cat', `${top}/runtime/LICENSE`), 'the licence of Node.js');
+});
+
+test('the notes are those of this version, with links into its tag', () => {
+  const changelog =
+    '# Changelog\n\n## 2.0.0\n\n- A [guide](docs/a.md), and\n  [more](https://b.test).\n\n## 1.0.0\n\n- Old.\n';
+  const last = notesOf(changelog, '2.0.0', 'https://a.test/us').split('\n').at(-2);
+  assert.equal(last, '- A [guide](https://a.test/us/blob/v2.0.0/docs/a.md), and [more](https://b.test).');
+  assert.throws(() => notesOf(changelog, '2.0.1', ''), /has no section "2.0.1"/);
+  assert.match(notesOf(readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8'), VERSION, ''), /^- /m);
 });
 
 const skip = spawnSync('gpg', ['--version']).status !== 0 && 'gpg is not installed';

@@ -70,9 +70,9 @@ test('rented: the README leads from bare servers to a site, which outlasts an up
     assert.deepEqual(await onServers('command -v dockerd || command -v node || command -v nft || :'), ['', '', '']);
     await user.type('cat >Dockerfile; echo shop >index.html; echo "*.tgz" >.dockerignore', DOCKERFILE);
     await user.type('cat >compose.yaml', COMPOSE);
-    // An install from git needs npm's registry, which the lab does not reach.
+    // An archive would bring a Node.js for the servers along, as in published.e2e.ts.
     const block = printedIn('../../README.md', '`URL` is that of this repository:')
-      .replace('git+URL', './swarm-ts.tgz')
+      .replace(/curl .*/, 'npm install -g ./swarm-ts.tgz')
       .replace(/host-(\d)/g, 'h$1');
     const terminal = user.atTerminal(`${online}\n${block}`);
     await terminal.shows(/Install with apt: docker.io/, /h3 has joined/, /http:\/\/127\.0\.0\.1:\d+\//);
