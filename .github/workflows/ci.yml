@@ -1,0 +1,27 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ci-${{ github.head_ref && github.ref || github.sha }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    uses: ./.github/workflows/lab.yml
+    with: { command: .ci/run }
+
+  site:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version-file: .node-version }
+      - run: npm run site

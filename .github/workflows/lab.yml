@@ -1,0 +1,30 @@
+# Runs a test command on Debian, as root, since the lab takes its programs from Debian's archive.
+name: Lab
+
+on:
+  workflow_call:
+    inputs:
+      command: { type: string, required: true }
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --cgroupns host
+      # The engines' overlay file systems cannot be on that of the container.
+      volumes: ['/var/lib/swarm-lab', '/lib/modules:/lib/modules:ro']
+    steps:
+      - uses: actions/checkout@v7
+        # Scenarios build earlier releases.
+        with: { fetch-depth: 0, persist-credentials: false }
+      - uses: mamba-org/setup-micromamba@v2
+        with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
+      - run: git config --system safe.directory '*'
+      - run: sh -c "$COMMAND"
+        env:
+          COMMAND: ${{ inputs.command }}

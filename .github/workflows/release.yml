@@ -1,0 +1,48 @@
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    uses: ./.github/workflows/lab.yml
+    with: { command: .ci/run }
+
+  build:
+    runs-on: ubuntu-24.04
+    env:
+      REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - uses: actions/checkout@v7
+        with: { repository: nodejs/release-keys, path: .nodejs-keys, persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version-file: .node-version }
+      - run: npm ci --ignore-scripts
+      - run: npm run release:pin -- --keyring .nodejs-keys/gpg/pubring.kbx
+      - run: npm run release -- --repository "$REPOSITORY" --tag "$GITHUB_REF_NAME"
+      - run: npm run release:reproduce -- --repository "$REPOSITORY"
+      - uses: actions/upload-artifact@v7
+        with: { name: release, path: dist/release }
+
+  # The only job that may write or sign runs no code of the repository or of its packages.
+  publish:
+    needs: [test, build]
+    runs-on: ubuntu-24.04
+    permissions: { contents: write, id-token: write, attestations: write, artifact-metadata: write }
+    steps:
+      - uses: actions/download-artifact@v7
+        with: { name: release }
+      - uses: actions/attest@v4
+        with: { subject-checksums: SHA256SUMS }
+      - uses: actions/attest@v4
+        with: { subject-path: 'swarm-ts-*', sbom-path: sbom.cdx.json }
+      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md swarm-ts-* sbom.cdx.json install.sh SHA256SUMS
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
