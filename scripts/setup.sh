@@ -15,7 +15,8 @@ fail() {
   exit 1
 }
 cannot_have_lab() {
-  [ -n "$lenient" ] || fail "$@"
+  [ -n "$lenient" ] ||
+    fail "$*. To try swarm-ts without the lab, run \"npm ci\" and \"npx swarm -H ssh://root@HOST init\" with any Linux server or virtual machine."
   say "$@ (going on without the lab)"
 }
 
@@ -48,8 +49,8 @@ bundle() {
   [ dist/bundle/cli/main.js -nt dist/.built ] || node dist/scripts/bundle.js
 }
 
-# command:package, in Debian 12's names
-needed=(dockerd:docker.io docker:docker.io iptables:iptables ip:iproute2 busybox:busybox-static
+# command:package. Debian 13 has the docker command in a package of its own: a pattern for apt may match nothing.
+needed=(dockerd:docker.io docker:docker.io 'docker:?exact-name(docker-cli)' iptables:iptables ip:iproute2 busybox:busybox-static
   unshare:util-linux nsenter:util-linux mount:mount hostname:hostname nft:nftables conntrack:conntrack curl:curl tar:tar docker-registry:docker-registry systemctl:systemd
   wg:wireguard-tools wireguard-go:wireguard-go)
 # for scenarios only
@@ -62,10 +63,6 @@ debian_packages() {
     if ! PATH=$PATH:/usr/sbin:/sbin command -v "${pair%%:*}" >/dev/null; then packages+=("${pair#*:}"); fi
   done
   [ -d /usr/share/zoneinfo/Europe ] || packages+=(tzdata)
-  if [ "$(id -u)" -ne 0 ]; then
-    cannot_have_lab "the lab makes network namespaces and runs container engines: run this as root"
-    return
-  fi
   [ ${#packages[@]} -gt 0 ] || return 0
   readarray -t packages < <(printf '%s\n' "${packages[@]}" | sort -u)
   if ! command -v apt-get >/dev/null; then
@@ -107,8 +104,13 @@ restore_policy() {
 
 command -v node >/dev/null || fail "Node.js 20.19 or newer is needed: none is on the path"
 node_is_new_enough || fail "Node.js 20.19 or newer is needed: this is $(node --version)"
-debian_packages & # beside the rest, because each of them leaves a core unused
-installing=$!
+installing=
+if [ "$(uname -s)" = Linux ] && [ "$(id -u)" -eq 0 ]; then
+  debian_packages & # beside the rest, because each of them leaves a core unused
+  installing=$!
+else
+  cannot_have_lab "the lab makes network namespaces and runs container engines, so it needs root on Linux"
+fi
 trap wait EXIT
 npm_packages
 mkdir -p dist

@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHECKOUT } from '../lab/programs.js';
+import { run } from '../lab/run.js';
 import { condaPackage } from './conda.js';
 import { unpacked } from './debian.js';
 import type { Image } from './image.js';
@@ -20,21 +21,21 @@ const IS_PROGRAM = /^(postgres|initdb|psql|pgbench|pg_.*|(create|drop|vacuum|rei
 /** Libraries are found by the programs that need them. Queries are not compiled, which needs a library of 100 MB. */
 const IS_MODULE = /^(?!llvmjit|lib(?!pqwalreceiver)).*\.so$/;
 
-const prefixOf = (version: PostgresVersion): string => `usr/lib/postgresql/${version}`;
+const prefixOf = (version: number): string => `usr/lib/postgresql/${version}`;
 
 /** Returns where users mount their volume, and the database's folder. Both have changed with version 18. */
-export function postgresFolders(version: PostgresVersion): { volume: string; data: string } {
+export function postgresFolders(version: number): { volume: string; data: string } {
   return version < 18
     ? { volume: `/${HOME}/data`, data: `/${HOME}/data` }
     : { volume: `/${HOME}`, data: `/${HOME}/${version}/docker` };
 }
 
 /** Returns `postgres:15` from Debian, or `postgres:18` from conda-forge, which can throw SoftwareUnavailable. */
-export async function postgresImage(version: PostgresVersion = 15): Promise<Image> {
+export async function postgresImage(version = 15): Promise<Image> {
   const { volume, data } = postgresFolders(version);
   const path = `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/${prefixOf(version)}/bin`;
   const entries = [
-    ...(await (version === 15 ? fromDebian() : fromConda(version))),
+    ...(await (version < 18 ? fromDebian(version) : fromConda(version))),
     ...(await tree('usr/lib/locale/C.utf8', '/usr/lib/locale/C.utf8')),
     file('usr/local/bin/gosu', join(await unpacked(['gosu']), 'usr/sbin/gosu'), 0o755),
     file('usr/local/bin/docker-entrypoint.sh', join(CHECKOUT, 'e2e/images/postgres-entrypoint.sh'), 0o755),
@@ -53,6 +54,12 @@ export async function postgresImage(version: PostgresVersion = 15): Promise<Imag
     },
     layers: [await layerOf(lastOfEach(entries))],
   };
+}
+
+/** Returns the major version that this machine's distribution has. */
+export async function packagedPostgres(): Promise<number> {
+  const { stdout } = await run(['apt-cache', 'depends', 'postgresql']);
+  return Number(/postgresql-(\d+)/.exec(stdout)?.[1] ?? 15);
 }
 
 const POSTGIS_EXTENSIONS = ['postgis', 'postgis_topology', 'postgis_tiger_geocoder'];
@@ -76,20 +83,20 @@ export async function postgisImage(): Promise<Image> {
   return { name: 'postgis/postgis:15', config, layers: [...layers, layer] };
 }
 
-async function fromDebian(): Promise<Entry[]> {
-  const root = await unpacked(['postgresql-15', 'postgresql-client-15', 'libc-bin', 'tzdata']);
-  const share = 'usr/share/postgresql/15';
+async function fromDebian(version: number): Promise<Entry[]> {
+  const root = await unpacked([`postgresql-${version}`, `postgresql-client-${version}`, 'libc-bin', 'tzdata']);
+  const share = `usr/share/postgresql/${version}`;
   return [
     ...(await base(USER)),
     folder(`${HOME}/data`, 0o1777, UID),
-    ...(await programs(loadedIn(join(root, prefixOf(15)), `${prefixOf(15)}/`), root)),
+    ...(await programs(loadedIn(join(root, prefixOf(version)), `${prefixOf(version)}/`), root)),
     ...(await tree('usr/share/zoneinfo', join(root, 'usr/share/zoneinfo'))),
     ...(await tree(share, join(root, share), (name) => !name.endsWith('.gz'))),
     defaultSettings(share, join(root, share), []),
   ];
 }
 
-async function fromConda(version: PostgresVersion): Promise<Entry[]> {
+async function fromConda(version: number): Promise<Entry[]> {
   const prefix = prefixOf(version);
   const root = await condaPackage('postgresql', String(version), `/${prefix}`);
   const isOwn = (entry: Entry): boolean => entry.kind === 'file' && entry.from.startsWith(`${root}/`);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CHECKOUT } from '../lab/programs.js';
 import type { Image } from './image.js';
 import { file, layerOf, text, tree, type Entry, type Layer } from './layer.js';
-import { postgresImage } from './postgres.js';
+import { packagedPostgres, postgresImage } from './postgres.js';
 import { nodeLayer } from './programs.js';
 import { redisImage } from './redis.js';
 
@@ -16,13 +16,13 @@ const PACKAGES = ['@redis/client', 'pg'];
 /** Versions of the image `vote`, for a rolling update. */
 const VERSIONS = ['1', '2'];
 
-/** Returns all images of the voting app, including Redis and PostgreSQL. */
+/** Returns all images of the voting app, with the distribution's Redis and PostgreSQL under the stack file's names. */
 export async function votingImages(): Promise<Image[]> {
   const layers = [await nodeLayer(), await appLayer()];
   const own = SERVICES.flatMap((service) =>
     (service === 'vote' ? VERSIONS : VERSIONS.slice(0, 1)).map((version) => imageOf(service, version, layers)),
   );
-  return [...own, await redisImage(), await postgresImage()];
+  return [...own, await redisImage(), { ...(await postgresImage(await packagedPostgres())), name: 'postgres:15' }];
 }
 
 const imageOf = (service: string, version: string, layers: readonly Layer[]): Image => ({
