@@ -19,7 +19,7 @@ export interface Finding {
 export const ROOT = join(import.meta.dirname, '../../..');
 
 const TEXT_FILES = /\.(tsx?|js|css|html|json|proto|md|sh|yml|yaml|txt)$|(^|\/)(run|LICENSE)$/;
-const PICTURES = /\.png$/;
+const PICTURES = /\.(png|svg)$/;
 
 /** Returns every text file that is in git, or about to be. Pictures have no text, but pages link to them. */
 export function projectFiles(): ProjectFile[] {
