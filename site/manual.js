@@ -1,0 +1,46 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+// VitePress bundles its configuration, and keeps only `import.meta.url` true to each file.
+export const ROOT = fileURLToPath(new URL('..', import.meta.url));
+export const STAGE = join(ROOT, 'site/dist/pages');
+export const OUTPUT = join(ROOT, 'dist/site');
+
+export const read = (path) => readFileSync(join(ROOT, path), 'utf8');
+export const isPage = (path) => path.endsWith('.md');
+export const project = JSON.parse(read('package.json'));
+
+export const filesIn = (folder) =>
+  readdirSync(folder, { recursive: true })
+    .filter((path) => statSync(join(folder, path)).isFile())
+    .sort();
+
+/** The files that the site has. All others are source files. */
+export const published = [
+  ...readdirSync(ROOT).filter(isPage),
+  ...filesIn(join(ROOT, 'docs')).map((path) => `docs/${path}`),
+];
+
+/** A forge shows a folder's README, and a web server its index. */
+export const sitePath = (path) => path.replace(/(^|\/)README\.md$/, '$1index.md');
+
+/** Code is matched too, so that what looks like a link in it is passed over. */
+const CODE_OR_LINK = /\\.|(`+)[^]*?\1|\[((?:\\.|[^[\]\\]|\[[^[\]]*\])*)\]\(([^)\s]+)\)/g;
+const EXTERNAL_OR_ANCHOR = /^([a-z]+:|#)/;
+
+/** Returns a page with links that work on the site. Without a repository, a link to a source file becomes text. */
+export function relink(page, markdown, { repository, commit }) {
+  return markdown.replace(CODE_OR_LINK, (whole, _ticks, text, link) => {
+    if (link === undefined || EXTERNAL_OR_ANCHOR.test(link)) return whole;
+    const [file, anchor = ''] = link.split(/(?=#)/);
+    const folder = posix.dirname(page);
+    const target = posix.join(folder, file);
+    const onSite = [target, posix.join(target, 'README.md')].find((path) => published.includes(path));
+    if (onSite) return `[${text}](${posix.relative(folder, sitePath(onSite))}${anchor})`;
+    const source = statSync(join(ROOT, target), { throwIfNoEntry: false });
+    if (!source) throw new Error(`${page} links to ${target}, which does not exist`);
+    if (!repository) return text;
+    return `[${text}](${repository}/${source.isDirectory() ? 'tree' : 'blob'}/${commit}/${target}${anchor})`;
+  });
+}
