@@ -21,7 +21,11 @@ export const MermaidDiagram = {
     const svg = ref();
     const draw = async () => {
       const mermaid = await loadMermaid();
-      mermaid.initialize({ startOnLoad: false, theme: isDark.value ? 'dark' : 'neutral' });
+      mermaid.initialize({
+        startOnLoad: false,
+        theme: isDark.value ? 'dark' : 'neutral',
+        flowchart: { nodeSpacing: 20, rankSpacing: 35, padding: 8 },
+      });
       svg.value = (await mermaid.render(`diagram-${drawings++}`, props.source)).svg;
     };
     onMounted(draw);
