@@ -12,7 +12,7 @@ export const isPage = (path) => path.endsWith('.md');
 export const project = JSON.parse(read('package.json'));
 
 export const filesIn = (folder) =>
-  readdirSync(folder, { recursive: true })
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((path) => statSync(join(folder, path)).isFile())
     .sort();
 
