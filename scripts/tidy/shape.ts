@@ -8,6 +8,8 @@ const KEBAB_CASE = /^\.?[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9]+(-[a-z0-9]+)*)*$/;
 
 /** Names that tools and conventions require. */
 const FIXED_NAMES = new Set(['README.md', 'LICENSE', 'CONTRIBUTING.md', 'CHANGELOG.md']);
+/** VitePress looks for it by this name. */
+const SITE_THEME = 'site/.vitepress/theme/index.ts';
 
 /** Checks that files are small, that folders are not too deep, and that all names have the same form. */
 export function checkShape(files: readonly ProjectFile[]): Finding[] {
@@ -24,7 +26,7 @@ export function checkShape(files: readonly ProjectFile[]): Finding[] {
       if (!KEBAB_CASE.test(part) && !FIXED_NAMES.has(part)) find(1, `"${part}" is not kebab-case`);
     }
     if (/^fake\b|\btesting\.ts$/.test(name) && !isForTests(path)) find(1, 'is a test double: move it to testing/');
-    if (name === 'index.ts') find(1, 'is a barrel: import from the file that has it');
+    if (name === 'index.ts' && path !== SITE_THEME) find(1, 'is a barrel: import from the file that has it');
   }
   return findings;
 }

@@ -1,3 +1,4 @@
+import { defineConfig } from 'vitepress';
 import { addressesOf } from '../addresses.js';
 import { sidebar } from '../contents.js';
 import { OUTPUT, project, STAGE } from '../manual.js';
@@ -5,7 +6,7 @@ import { markdown } from '../markdown.js';
 
 const { site, base, repository } = addressesOf(process.env);
 
-export default {
+export default defineConfig({
   title: project.name,
   description: project.description,
   base,
@@ -13,9 +14,9 @@ export default {
   outDir: OUTPUT,
   cacheDir: 'dist/cache',
   head: [['link', { rel: 'icon', href: `${base}icon.svg` }]],
-  sitemap: site && { hostname: site },
+  ...(site && { sitemap: { hostname: site } }),
   metaChunk: true,
-  // check.js looks at the built HTML instead, and also knows anchors.
+  // check.ts looks at the built HTML instead, and also knows anchors.
   ignoreDeadLinks: true,
   markdown,
   // The search index is one chunk, which is loaded at the first search.
@@ -34,9 +35,9 @@ export default {
       options: {
         detailedView: true,
         miniSearch: {
-          searchOptions: { combineWith: 'AND', boostDocument: (id) => (id.includes('/guides/') ? 2 : 1) },
+          searchOptions: { combineWith: 'AND', boostDocument: (id: string) => (id.includes('/guides/') ? 2 : 1) },
         },
       },
     },
   },
-};
+});

@@ -1,5 +1,11 @@
 import { Parser } from 'htmlparser2';
 
+interface Reference {
+  link: string;
+  /** Whether the browser fetches it without a click. */
+  loaded: boolean;
+}
+
 /** Resolves relative links if the site has no address. */
 const NOWHERE = 'https://site.invalid/';
 
@@ -7,9 +13,9 @@ const NOWHERE = 'https://site.invalid/';
  * Returns the broken links and anchors of a built site, and what its HTML loads from elsewhere. Links to other sites
  * are not followed.
  */
-export function problemsOf(files, read, site = NOWHERE) {
+export function problemsOf(files: readonly string[], read: (path: string) => string, site = NOWHERE): string[] {
   const pages = new Map(files.filter((path) => path.endsWith('.html')).map((path) => [path, parse(read(path))]));
-  const problemOf = (page, { link, loaded }) => {
+  const problemOf = (page: string, { link, loaded }: Reference): string | undefined => {
     const url = new URL(link, site + page);
     if (url.protocol === 'data:') return undefined;
     if (!url.href.startsWith(site)) {
@@ -29,13 +35,14 @@ export function problemsOf(files, read, site = NOWHERE) {
   );
 }
 
-function parse(html) {
-  const ids = new Set();
-  const references = [];
+function parse(html: string): { ids: Set<string>; references: Reference[] } {
+  const ids = new Set<string>();
+  const references: Reference[] = [];
   new Parser({
     onopentag(tag, { id, href, src }) {
       if (id) ids.add(id);
-      if (href ?? src) references.push({ link: href ?? src, loaded: tag !== 'a' });
+      const link = href ?? src;
+      if (link) references.push({ link, loaded: tag !== 'a' });
     },
   }).end(html);
   return { ids, references };

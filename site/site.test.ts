@@ -9,13 +9,13 @@ import { relink } from './manual.js';
 import { markdown } from './markdown.js';
 
 await test('the check finds broken links, broken anchors and third parties', () => {
-  const files = {
+  const files: Record<string, string> = {
     'index.html': '<a href="a/#here"></a><a href="/manual/"></a><a href="https://example.org/"></a>',
     'a/index.html':
       '<a id="here" href="b.html"></a><a href="../#here"></a><a href="/a/"></a><img src="//example.org/x">',
   };
   assert.deepEqual(
-    problemsOf(Object.keys(files), (path) => files[path], 'https://example.com/manual/'),
+    problemsOf(Object.keys(files), (path) => files[path] ?? '', 'https://example.com/manual/'),
     [
       'a/index.html: b.html does not exist',
       'a/index.html: ../#here has no such anchor',
@@ -41,7 +41,7 @@ await test('SITE_URL may be empty or have a path', () => {
 
 await test("templates and placeholders stay text, and anchors are GitHub's", async () => {
   const md = await createMarkdownRenderer(import.meta.dirname, markdown);
-  const render = (text) => renderToString(createSSRApp({ template: md.render(text) }));
+  const render = (text: string) => renderToString(createSSRApp({ template: md.render(text) }));
   assert.equal(
     await render('{{.Node.ID}} `{{.Task}}` <NAME> a:x:b {id}'),
     '<p>{{.Node.ID}} <code>{{.Task}}</code> &lt;NAME&gt; a:x:b {id}</p>',

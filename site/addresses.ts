@@ -1,5 +1,18 @@
+export interface Addresses {
+  /** The site's URL. It ends with a slash, as its path `base` does. */
+  site: string | undefined;
+  base: string;
+  repository: string | undefined;
+  commit: string;
+}
+
 /** Returns where the site is served and where its sources can be read. Either may be unknown. */
-export function addressesOf({ SITE_URL, GITHUB_SERVER_URL, GITHUB_REPOSITORY, GITHUB_SHA }) {
+export function addressesOf({
+  SITE_URL,
+  GITHUB_SERVER_URL,
+  GITHUB_REPOSITORY,
+  GITHUB_SHA,
+}: NodeJS.ProcessEnv): Addresses {
   if (SITE_URL && !(/^https?:\/\/[^?#]+$/.test(SITE_URL) && URL.canParse(SITE_URL))) {
     throw new Error(`SITE_URL is "${SITE_URL}": set it to an address such as https://example.com/manual/`);
   }

@@ -1,8 +1,0 @@
-import theme from 'vitepress/theme-without-fonts';
-import { MermaidDiagram } from './mermaid-diagram.js';
-import './style.css';
-
-export default {
-  extends: theme,
-  enhanceApp: ({ app }) => app.component('MermaidDiagram', MermaidDiagram),
-};
