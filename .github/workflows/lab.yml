@@ -24,6 +24,8 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: mamba-org/setup-micromamba@v2
         with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
+      # Nodes load modules such as br_netfilter.
+      - run: apt-get update && apt-get install --yes kmod
       - run: git config --system safe.directory '*'
       - run: sh -c "$COMMAND"
         env:

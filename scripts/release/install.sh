@@ -7,6 +7,7 @@
 # The braces keep a shell from running any of a download that was cut.
 {
   set -eu
+  umask 022
   version='@VERSION@'
   origin='@URL@'
   checksums='@CHECKSUMS@'
@@ -41,8 +42,9 @@
   [ -n "$origin" ] || fail 'this release was built without an address. Set SWARM_RELEASE_URL to that of its files'
   has sha256sum || has shasum || fail 'the check of the download needs sha256sum or shasum'
 
-  if [ "$(id -u)" = 0 ]; then prefix=${SWARM_PREFIX:-/usr/local}; else prefix=${SWARM_PREFIX:-$HOME/.local}; fi
-  case $prefix in /*) prefix=${prefix%/} ;; *) fail "SWARM_PREFIX must be an absolute path, not $prefix" ;; esac
+  if [ "$(id -u)" = 0 ]; then usual=/usr/local; else usual=${HOME:+${HOME%/}/.local}; fi
+  prefix=${SWARM_PREFIX:-$usual}
+  case $prefix in /*) prefix=${prefix%/} ;; *) fail 'SWARM_PREFIX, or else HOME, must be an absolute path' ;; esac
   home=$prefix/share/swarm-ts
   link=$prefix/bin/swarm
   case $(readlink "$link" || :) in
@@ -68,6 +70,7 @@
   [ -e /var/lib/swarm ] || for other in "$home"/swarm-ts-*; do [ "$other" = "$home/$top" ] || rm -rf "$other"; done
 
   printf 'Installed swarm-ts %s as %s\n' "$version" "$link"
+  escaped=$(printf %s "$prefix" | sed 's/[\\"`$]/\\&/g')
   [ "$(command -v swarm)" = "$link" ] ||
-    printf '%s\n' "To use it, run this, and add it to your shell's profile:" "  export PATH=\"$prefix/bin:\$PATH\""
+    printf '%s\n' "To use it, run this, and add it to your shell's profile:" "  export PATH=\"$escaped/bin:\$PATH\""
 }
