@@ -10,6 +10,9 @@ test('supported: the table in docs/guides/install.md contains the versions of th
   for (const each of SUPPORTED) {
     const said = await lab.must('h1', each.command);
     const version = /\d+(\.\d+)+/.exec(said)?.[0] ?? said;
+    // A contributor's machine may have other versions than those that the project has tried.
+    if (process.env['CI'] !== 'true' && !isTried(each, version))
+      return t.skip(`${each.program} ${version} is not in it`);
     assert.ok(isTried(each, version), `${each.program} ${version}`);
   }
 });
