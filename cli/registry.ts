@@ -76,6 +76,7 @@ export const swarmVerbs: readonly Verb[] = [
     load: async () => (await import('./commands/completion.js')).addCompletion({ swarmVerbs, nouns }),
   },
   verb('info', 'Display the state of this node', () => import('./commands/swarm/info.js')),
+  verb('report', 'Print diagnostics for a bug report, without secrets', () => import('./commands/swarm/report.js')),
   verb('version', 'Show the versions of this command and of swarmd', () => import('./commands/swarm/version.js')),
 ];
 

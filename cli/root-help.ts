@@ -7,7 +7,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Parts of a stack:': ['service', 'task', 'route', 'volume', 'secret', 'config', 'network', 'image'],
   'Look inside tasks:': ['stats', 'top', 'cp', 'port-forward', 'attach'],
   'Keys and recovery:': ['backup', 'restore', 'ca', 'unlock', 'unlock-key'],
-  'One host:': ['check', 'info', 'join', 'join-token', 'leave', 'start-daemon', 'restart-daemon'],
+  'One host:': ['check', 'info', 'report', 'join', 'join-token', 'leave', 'start-daemon', 'restart-daemon'],
   'Other commands:': ['migrate', 'events', 'api', 'completion', 'version', 'help'],
 };
 

@@ -1,6 +1,7 @@
 /** swarmd as a service of systemd, which starts it after a reboot, and whenever it ends. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import type { HelperResult } from '../host/run-program.js';
 import { SERVICE_LAUNCHER } from '../host/selinux.js';
 import type { Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
@@ -143,10 +144,12 @@ export async function restartsOf(io: DaemonIo, { name }: Unit): Promise<number> 
 /** Returns the command with which users read the daemon's log. */
 export const logCommand = ({ name }: Unit): string => `journalctl --unit ${shellQuote(name)}`;
 
+export const journalOf = (io: DaemonIo, { name }: Unit, lines: number): Promise<HelperResult> =>
+  io.runHelper('journalctl', ['--unit', name, '--output', 'cat', '--no-pager', '--lines', String(lines)], '');
+
 /** Returns the last lines of the daemon's log. */
-export async function lastWords(io: DaemonIo, { name }: Unit): Promise<string> {
-  const args = ['--unit', name, '--output', 'cat', '--no-pager', '--lines', String(LOG_LINES_SHOWN)];
-  const { output } = await io.runHelper('journalctl', args, '');
+export async function lastWords(io: DaemonIo, unit: Unit): Promise<string> {
+  const { output } = await journalOf(io, unit, LOG_LINES_SHOWN);
   return output.trimEnd();
 }
 

@@ -52,6 +52,13 @@ export const host = {
   disk_free_least_bytes: 100e6,
   /** A download of Node.js, and its program: twice the size of release 24. It keeps a wrong file from filling the memory. */
   nodejs_bytes_max: 256 * 1024 * 1024,
+  /** Lines of the daemon's log in `swarm report`. By default, a report fits into the text of an issue. */
+  report_log_lines: 100,
+  /** With stack traces, a line has up to a kilobyte, and a helper such as journalctl may print a megabyte. */
+  report_log_lines_max: 1_000,
+  report_log_bytes_max: 1024 * 1024,
+  /** Milliseconds that `swarm report` waits for a daemon's first answer, which needs neither disk nor quorum. */
+  report_answer_ms: 15_000,
   /** Things that a sample names as filling a disk. A message has room for three. */
   disk_fillers_max: 8,
   /** The size from which a log without a limit is reported, or a tenth of a small disk. Quiet ones do no harm. */

@@ -14,6 +14,7 @@ const BACK = `[All commands](README.md). ${GENERATED}`;
 
 /** Commands outside of the groups that get a page of their own, because one page for all would be too long. */
 const FOR_CONTAINERS = new Set(['attach', 'cp', 'exec', 'logs', 'port-forward', 'run', 'stats', 'top']);
+const FOR_DIAGNOSIS = new Set(['check', 'events', 'info', 'report', 'status', 'timeline', 'version']);
 /** Commands whose many flags would make the page of their group too long. */
 const WITH_SETTINGS = new Set(['swarm service create', 'swarm service update']);
 
@@ -65,13 +66,13 @@ const fullName = (command: Command): string =>
 function groupsOf(program: Command): Group[] {
   const isGroup = (command: Command): boolean => command.commands.length > 0;
   const general = subcommands(program).filter((command) => !isGroup(command));
+  const forContainers = general.filter((one) => FOR_CONTAINERS.has(one.name()));
+  const forDiagnosis = general.filter((one) => FOR_DIAGNOSIS.has(one.name()));
+  const others = general.filter((one) => !forContainers.includes(one) && !forDiagnosis.includes(one));
   return [
-    { file: 'swarm.md', title: 'General commands', commands: general.filter((one) => !FOR_CONTAINERS.has(one.name())) },
-    {
-      file: 'containers.md',
-      title: 'Commands for containers',
-      commands: general.filter((one) => FOR_CONTAINERS.has(one.name())),
-    },
+    { file: 'swarm.md', title: 'General commands', commands: others },
+    { file: 'diagnostics.md', title: 'Commands for diagnostics', commands: forDiagnosis },
+    { file: 'containers.md', title: 'Commands for containers', commands: forContainers },
     ...subcommands(program).filter(isGroup).flatMap(pagesOf),
   ];
 }

@@ -7,7 +7,14 @@ const SOURCE = /\.(ts|sh|proto|md)$/;
 const KEBAB_CASE = /^\.?[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9]+(-[a-z0-9]+)*)*$/;
 
 /** Names that tools and conventions require. */
-const FIXED_NAMES = new Set(['README.md', 'LICENSE', 'CONTRIBUTING.md', 'CHANGELOG.md']);
+const FIXED_NAMES = new Set([
+  'README.md',
+  'LICENSE',
+  'CONTRIBUTING.md',
+  'CHANGELOG.md',
+  'ISSUE_TEMPLATE',
+  'SECURITY.md',
+]);
 /** VitePress looks for it by this name. */
 const SITE_THEME = 'site/.vitepress/theme/index.ts';
 

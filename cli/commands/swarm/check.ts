@@ -46,9 +46,7 @@ export const addCommand: AddCommand = (command, app) => {
           if (!hasCode(error, 'UNREACHABLE')) throw error;
           findings.push({ subject: 'swarmd', level: 'unknown', found: messageOf(error) });
         });
-        if (status) findings.push(checkVersion(status.version, app), ...checkMember(status));
-        const peers = status?.state === 'active' ? await peersOf(app, status) : [];
-        findings.push(...(await checkPeers(reachOver(app.io.clock), peers)));
+        if (status) findings.push(...(await checkDaemon(app, status)));
         if (status?.manager?.quorum) findings.push(...(await checkBackups(app)));
         app.io.out(renderFindings(findings));
         return findings.some(isProblem) ? exitCodes.failed : exitCodes.done;
@@ -59,6 +57,13 @@ export const addCommand: AddCommand = (command, app) => {
 /** Returns undefined if no daemon runs yet. Throws UNREACHABLE if this user may not ask it. */
 async function statusOf(app: App): Promise<LocalStatus | undefined> {
   return (await answers(socketPath(app.host))) ? unary(app.local, 'GetStatus', {}) : undefined;
+}
+
+/** Checks the daemon of this host, and whether the other nodes answer. */
+export async function checkDaemon(app: App, status: LocalStatus): Promise<Finding[]> {
+  const peers = status.state === 'active' ? await peersOf(app, status) : [];
+  const reached = await checkPeers(reachOver(app.io.clock), peers);
+  return [checkVersion(status.version, app), ...checkMember(status), ...reached];
 }
 
 /** A new version takes effect only when the daemon restarts. */

@@ -31,6 +31,9 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
+export const infoText = async (app: App, status: LocalStatus): Promise<string> =>
+  renderStatus(status, await factsOf(app, status), '');
+
 interface ClusterFacts {
   default_addr_pool: string[];
   subnet_size: number;

@@ -35,7 +35,7 @@ The exit code is 0 if the swarm is healthy, and 1 otherwise. A worker knows only
     );
 };
 
-async function healthOf(app: App): Promise<Health> {
+export async function healthOf(app: App): Promise<Health> {
   const local = await unary(app.local, 'GetStatus', {});
   if (local.state === 'inactive') throw swarmError('NO_MANAGER', {});
   const own = troubleOf(local);

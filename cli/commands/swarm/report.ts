@@ -1,0 +1,75 @@
+import { DEFAULT_ENGINE } from '../../../engine/address.js';
+import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { App } from '../../app.js';
+import { DEFAULT_STATE_DIR } from '../../daemon.js';
+import type { Machine } from '../../endpoint/route.js';
+import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { swarmThere } from '../../remote/swarm-there.js';
+import {
+  printHost,
+  printSection,
+  printSwarm,
+  programText,
+  unavailable,
+  type ReportOptions,
+} from '../../report/sections.js';
+import type { AddCommand } from '../shared.js';
+
+const CONTENTS = `The report contains host names, IP addresses, paths, and the names of users, services, images and
+other objects. It leaves out tokens, keys, passwords, environment values, commands, the URLs of alert
+channels, and what tasks printed. Nothing is uploaded. Read it before you share it.`;
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .option('--engine <addr>', `Address of the container engine (default $DOCKER_HOST, else ${DEFAULT_ENGINE})`)
+    .option('--state-dir <dir>', `Where swarmd keeps its state (default: as in its unit, else ${DEFAULT_STATE_DIR})`)
+    .option('-n, --tail <number>', "Number of lines from the end of swarmd's log", parseTail, limits.report_log_lines)
+    .addHelpText(
+      'after',
+      `
+Prints versions, "info", "status", the checks of one host and the end of its daemon's log. Run it as
+root on the host that has the problem, or by ssh. A part that is not available says why, and the exit
+code is still 0.
+
+${CONTENTS}
+
+Example:
+  swarm -H ssh://root@host-2 report >report.txt`,
+    )
+    .action(app.action<ReportOptions>((_, options) => report(app, options)));
+};
+
+async function report(app: App, options: ReportOptions): Promise<ExitCode> {
+  const { io } = app;
+  await printSection(io, 'Command', () => programText(io));
+  try {
+    const { socket, ssh } = await machineOf(app);
+    // The host redacts its own log, since its version knows the fields.
+    if (ssh) return await swarmThere(io, ssh, socket, ['report', ...flagsOf(options)]);
+    await printHost(app, socket, await printSwarm(app), options);
+  } catch (error) {
+    await printSwarm(app);
+    await printSection(io, 'Checks and log of the host', () => unavailable(error));
+  }
+  await printSection(io, 'Before you share this', () => CONTENTS);
+  return exitCodes.done;
+}
+
+/** Of several managers, takes the one that other commands would use. Throws as `Endpoint.machine` does. */
+async function machineOf({ endpoint }: App): Promise<Machine> {
+  const chosen = endpoint.hasOthers && (await endpoint.answers()) ? endpoint.machineInUse : undefined;
+  return chosen ?? endpoint.machine('report');
+}
+
+const flagsOf = ({ engine, stateDir, tail }: ReportOptions): string[] => [
+  `--tail=${tail}`,
+  ...(engine === undefined ? [] : [`--engine=${engine}`]),
+  ...(stateDir === undefined ? [] : [`--state-dir=${stateDir}`]),
+];
+
+function parseTail(value: string): number {
+  const most = limits.report_log_lines_max;
+  if (/^[1-9]\d*$/.test(value) && Number(value) <= most) return Number(value);
+  throw swarmError('INVALID_FIELD', { field: '--tail', value, expected: `expected a number from 1 to ${most}` });
+}

@@ -1,0 +1,72 @@
+/**
+ * Redaction for a public bug report. Without a manager, nobody knows which strings are secrets, and no pattern finds
+ * them all. So text that may quote a task, an engine or a server is never copied: see `gistOf`.
+ */
+import { getSystemErrorMap } from 'node:util';
+import { errorTable } from '../../lib/errors/table.js';
+import { HIDDEN } from '../../model/access/open-keys.js';
+
+/** Rows with less text of their own, such as "{action}: {detail}", fit errors that are not theirs. */
+const FIXED_LENGTH_MIN = 12;
+
+/** The rows of the error table, the most specific first. */
+const TEMPLATES = Object.values(errorTable)
+  .map(({ message }) => ({ template: message, parts: message.split(/\{\w+\}/) }))
+  .filter(({ parts }) => parts.join('').length >= FIXED_LENGTH_MIN)
+  .sort((a, b) => b.parts.join('').length - a.parts.join('').length);
+
+/** Well-known causes. None may match text of a user's choice. */
+const CAUSES = new RegExp(
+  String.raw`\b(?:${[
+    // The system, by code and in words
+    ...[...getSystemErrorMap().values()].flat().filter((words) => /^[\w /-]+$/.test(words) && words !== 'UNKNOWN'),
+    'ENOTFOUND|timed out|timeout|socket hang up|out of memory|certificate has expired|certificate is not yet valid',
+    // Node.js and LevelDB
+    'Cannot read properties of (?:undefined|null)|is not a function|is not iterable|Maximum call stack size exceeded',
+    'Cannot find module|Corruption',
+    // systemd
+    String.raw`Main process exited|code=(?:exited|killed|dumped)|status=\d{1,3}|oom-kill|Scheduled restart job`,
+    '(?:Started|Stopping|Stopped) swarmd',
+    // Engines and registries
+    'executable file not found|failed to mount|invalid mount config|port is already allocated|exec format error',
+    'No such (?:image|container|network|volume)|pull access denied|manifest unknown|unauthorized|toomanyrequests',
+    // Tasks and sessions
+    String.raw`exit code \d{1,3}|unhealthy|health check (?:fails|does not pass)|container does not start`,
+    'is not ready|does not become ready|no suitable node|waits for its data|templates are invalid|the agent left',
+  ].join('|')})\b`,
+  'gi',
+);
+
+/** Describes an error in fixed words only: its row of the error table, not filled in, and the causes that it names. */
+export function gistOf(text: string): string {
+  if (text === '') return '';
+  const found = [...new Set(text.match(CAUSES))];
+  if (found[0] === text) return text;
+  const template = TEMPLATES.find(({ parts }) => fits(text, parts))?.template ?? HIDDEN;
+  const causes = found.filter((cause) => !template.includes(cause));
+  return causes.length === 0 ? template : `${template} [${causes.join(', ')}]`;
+}
+
+/** Whether the text consists of these parts, with anything between them. */
+function fits(text: string, parts: readonly string[]): boolean {
+  if (!text.startsWith(parts[0] ?? '') || !text.endsWith(parts.at(-1) ?? '')) return false;
+  let from = 0;
+  for (const part of parts) {
+    const at = text.indexOf(part, from);
+    if (at < 0) return false;
+    from = at + part.length;
+  }
+  return true;
+}
+
+/**
+ * Hides what has the form of a credential, in our own sentences. Only the URLs of daemons keep their address: any part
+ * of a webhook's may be the secret.
+ */
+export const withoutCredentials = (text: string): string =>
+  text
+    .replace(/-----BEGIN [^]*?(?:-----END [A-Z ]+-----|$)/g, HIDDEN)
+    .replace(/\b(SWM[A-Z]{3}-\d-)[\w+/=-]+/g, `$1${HIDDEN}`)
+    .replace(/(?<!\b(?:unix|ssh|tcp)):\/\/\S*[^\s",.:]/g, `://${HIDDEN}`)
+    .replace(/:\/\/[^\s:/]*:\S*@/g, `://${HIDDEN}@`)
+    .replace(/((?:password|passwd|secret|token)=)[^\s"]+/gi, `$1${HIDDEN}`);
