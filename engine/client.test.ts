@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { swarmError } from '../lib/errors.js';
-import { EngineClient } from './client.js';
+import { EngineClient, EngineFailure } from './client.js';
 import { VersionChoice } from './version-choice.js';
 
 test('engine client: requests share a connection of the client, without the timeout of the global agent', async (t) => {
@@ -66,4 +66,11 @@ test('engine client: a body of bytes is sent again whole after the engine has re
   });
   const client = new EngineClient(addr, { version: VersionChoice.forTasks(new EngineClient(addr)) });
   assert.equal(await client.post('/load', { body: Buffer.from('an archive') }), 'an archive');
+});
+
+test('the error of a failed mount has no password', () => {
+  const failure = (data: string) =>
+    new EngineFailure(500, `mount //nas/a:/b, data: ${data}: permission denied`).message;
+  assert.match(failure('user=ana,password=a,,b c,vers=3'), /data: user=ana,password=\*+,vers=3: permission denied$/);
+  assert.match(failure('secret=AQ=='), /data: secret=\*+: permission denied$/);
 });

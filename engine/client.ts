@@ -10,13 +10,16 @@ import { CODE_HEADER, messageOf, swarmError, SwarmError } from '../lib/errors.js
 import { limits } from '../lib/limits.js';
 import { replyTo } from './http/reply.js';
 
+/** An engine quotes the options of a failed mount, and the errors of tasks reach alerts. CIFS doubles a comma. */
+const MOUNT_PASSWORD = /\b(pass(?:word2?)?|secret)=(?:,,|(?!: )[^,])+/g;
+
 /** An unsuccessful answer, with the engine's message. */
 export class EngineFailure extends Error {
   readonly statusCode: number;
   /** The ErrorCode, if a swarmd answered instead of the engine. */
   readonly swarmCode: string | undefined;
   constructor(statusCode: number, message: string, swarmCode?: string) {
-    super(message);
+    super(message.replace(MOUNT_PASSWORD, '$1=********'));
     this.statusCode = statusCode;
     this.swarmCode = swarmCode;
   }
