@@ -9,11 +9,6 @@ import type { Facts, Finding, HealthView } from './problem.js';
 const hasLostNode = ({ node_id }: Volume, view: HealthView): boolean =>
   node_id !== '' && (view.nodes.get(node_id)?.status.state ?? 'down') === 'down';
 
-const isRunning = ({ node_id, services }: Volume, view: HealthView): boolean =>
-  [...view.tasks.byNode(node_id)].some(
-    ({ service_name, status }) => services.includes(service_name) && status.state === 'running',
-  );
-
 const shouldRun = ({ services }: Volume, view: HealthView): boolean =>
   services.flatMap((name) => view.services.byName(name) ?? []).some((service) => !wantsNoTasks(service));
 
@@ -36,7 +31,7 @@ export function failoverBlocked(volume: Volume, { view, now }: Facts): Finding |
 
 export function databaseUnprotected(volume: Volume, { view, now }: Facts): Finding | undefined {
   if (!wantsStandby(volume) || isInSync(volume) || isPromoting(volume)) return undefined;
-  if (hasLostNode(volume, view) || !isRunning(volume, view)) return undefined;
+  if (hasLostNode(volume, view) || !volume.has_data || !shouldRun(volume, view)) return undefined;
   const title = `database in volume ${volume.id} is unprotected`;
   return {
     title,

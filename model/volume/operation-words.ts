@@ -27,8 +27,9 @@ export function operationDoing({ progress, attempts }: VolumeOperation, amount =
 }
 
 /** Returns the result of an operation that has ended. */
-export const operationResult = ({ message, paused }: VolumeOperation): string =>
-  message + (paused > 0 ? `. Its tasks were stopped for ${duration(paused)}` : '');
+export const operationResult = ({ message, paused, promotion }: VolumeOperation): string =>
+  // The outage of a failover has begun before its hold.
+  message + (paused > 0 && promotion !== 'failover' ? `. Its tasks were stopped for ${duration(paused)}` : '');
 
 export function operationEnding(ref: string, operation: VolumeOperation): string {
   const { state } = operation;

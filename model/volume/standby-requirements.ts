@@ -11,6 +11,7 @@ export interface StandbyCandidate {
   args: readonly string[];
   labels: Record<string, string>;
   isReadOnly: boolean;
+  hasSubpath: boolean;
   /** Local volumes, which bind the task to their node. */
   otherVolumes: readonly string[];
   whyUntracked: string | undefined;
@@ -35,7 +36,7 @@ function serviceFault({
   args,
   labels,
 }: StandbyCandidate): string | undefined {
-  if (!isSingle) return 'the service must be replicated, with at most one replica and no x-autoscale';
+  if (!isSingle) return 'the service may have at most one replica: it cannot be global, a job or autoscaled';
   if (isInPod) return NO_STANDBY_IN_PODS;
   if (!hasOverlay) return 'the standby must reach the service: give that an overlay network';
   if (isExecOff(labels)) return `the managers run commands in its container: remove the label ${EXEC_LABEL}=off`;
@@ -50,6 +51,7 @@ function serviceFault({
 
 function volumeFault({
   isReadOnly,
+  hasSubpath,
   otherVolumes: [other],
   whyUntracked,
   isShared,
@@ -60,6 +62,7 @@ function volumeFault({
   if (isShared) return 'only one task may write to a database: remove x-shared';
   if (mayStartEmpty) return 'on-loss "empty" would start an empty database beside the standby';
   if (isReadOnly) return 'the service mounts it read-only';
+  if (hasSubpath) return 'the service mounts only a part of it, but a failover replaces the whole';
   if (other !== undefined) return boundByVolume(other);
   if (backupMethod !== undefined && backupMethod !== 'postgres' && backupMethod !== 'dump')
     return `its backups have the method "${backupMethod}": give the volume an x-backup with the method "postgres" or "dump"`;

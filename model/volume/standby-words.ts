@@ -9,6 +9,8 @@ export const STANDBY_EFFECTS = [
   'a standby on another node gets a full copy of the database. Each commit then waits for a round trip to that node, and an fsync there',
 ];
 
+export const STANDBY_REMOVAL = 'its standby is removed, so the database no longer fails over';
+
 export function standbyState(volume: Volume): string {
   if (isPromoting(volume)) return 'taking over';
   const state = isInSync(volume) ? 'in sync' : 'not in sync';

@@ -23,6 +23,7 @@ export function standbyFault(project: Project, key: string): string | undefined 
     args: service.command ?? [],
     labels: service.deploy?.labels ?? {},
     isReadOnly: !written.includes(key),
+    hasSubpath: (service.volumes ?? []).some((mount) => mount.source === key && mount.volume?.subpath),
     otherVolumes: volumeKeysOf(service).filter((other) => other !== key && !whyUntracked(volumes[other] ?? {})),
     whyUntracked: whyUntracked(volume),
     isShared: volume['x-shared'] === true,

@@ -3,7 +3,7 @@ import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import { isJob, isOneOffJob } from '../../model/service/mode.js';
 import { methodOf } from '../../model/volume/methods/table.js';
-import { STANDBY_EFFECTS } from '../../model/volume/standby-words.js';
+import { STANDBY_EFFECTS, STANDBY_REMOVAL } from '../../model/volume/standby-words.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { Operation, Plan } from './operations.js';
 
@@ -76,5 +76,7 @@ function policyEffects(spec: ServiceSpec, before: ServiceSpec | undefined): Effe
       [backup?.service === '' ? (methodOf(backup).effects?.(backup) ?? []) : [], standby ? STANDBY_EFFECTS : []].flat(),
     );
   const known = textsOf(before ?? { volumes: [] });
-  return textsOf(spec).flatMap((text) => (known.includes(text) ? [] : [{ kind: 'note', text } as const]));
+  const [had, has] = [before, spec].map((each) => each?.volumes.some(({ standby }) => standby));
+  const texts = [...textsOf(spec), ...(had && !has ? [STANDBY_REMOVAL] : [])];
+  return texts.flatMap((text) => (known.includes(text) ? [] : [{ kind: 'note', text } as const]));
 }

@@ -53,14 +53,14 @@ export class Bank extends PostgresStack {
     return bank;
   }
 
-  async deploy(volume: object, settings: string[] = []): Promise<void> {
+  async deploy(volume: object, settings: string[] = [], target = postgresFolders(this.#version).volume): Promise<void> {
     const image = `postgres:${this.#version}`;
     const update_config = { monitor: '1s' };
     const db = {
       image,
       environment: { POSTGRES_USER: USER, POSTGRES_PASSWORD: 'open' },
       command: ['postgres', '-c', 'config_file=/etc/postgresql.conf', ...settings],
-      volumes: [`db:${postgresFolders(this.#version).volume}`, './postgresql.conf:/etc/postgresql.conf:ro'],
+      volumes: [`db:${target}`, './postgresql.conf:/etc/postgresql.conf:ro'],
       deploy: { placement: { constraints: ['node.hostname != h1'] }, update_config },
     };
     const client = {

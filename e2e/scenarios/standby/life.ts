@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { PostgresVersion } from '../../images/postgres.js';
+import { postgresFolders, type PostgresVersion } from '../../images/postgres.js';
 import { until } from '../../lab/run.js';
 import { chapters } from '../chapters.js';
 import { folder } from '../folder.js';
@@ -83,5 +83,12 @@ export async function livesWithStandby(t: TestContext, version: PostgresVersion)
     await cluster.until('no service is left', () => cluster.services.length === 0);
     await bank.deploy({});
     await bank.confirms();
+  });
+
+  await chapter('a database in a VOLUME of its image, below the named one, gets no standby', async () => {
+    for (const volume of [{}, { 'x-standby': true }])
+      await bank.deploy(volume, [], dirname(postgresFolders(version).volume));
+    await bank.waitsFor(/which is not in this volume/);
+    assert.doesNotMatch(await cluster.swarm('service', 'ls'), /swarm-standby-/);
   });
 }

@@ -1,4 +1,5 @@
 /** What the store and the primary's answer mean for the decision. Pure. */
+import { posix } from 'node:path';
 import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isLeaving } from '../../../model/node/reboot.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -53,8 +54,9 @@ export function obstacleOf(view: StoreView, volume: Volume, found: Examination |
   // The task has written to files of its project, so they count as data now.
   const other = volumesUsedBy(task, view).find(({ id, shared }) => id !== volume.id && !shared);
   if (other) return boundByVolume(other.name);
-  const isInVolume = `${found.folder}/`.startsWith(dataMountOf(task, volume)?.target.replace(/\/*$/, '/') ?? '//');
-  return isInVolume ? found.obstacle : `the database has its data in ${found.folder}, which is not in this volume`;
+  const { data, obstacle } = found;
+  if (!data || data.mount === posix.resolve('/', dataMountOf(task, volume)?.target ?? '')) return obstacle;
+  return `the database has its data in ${data.folder}, which is not in this volume`;
 }
 
 export function factsOf(volume: Volume, found: Examination | undefined, context: Context): Facts {

@@ -25,7 +25,7 @@ async function setUp() {
     if (setting ?? input.includes('RESET synchronous_standby_names')) settings.set(node, setting ?? '');
     if (!input.includes('json_build_object')) return '0/1';
     const clone = standbyTask(cluster.view, cluster.volume()) ? `${cluster.volume().standby?.id}_1` : null;
-    const server = { weak_mode: '', folder: '/0', port: 5432, position: '0/1', is_slot_lost: false };
+    const server = { weak_mode: '', folder: '/0', mount: '/0', port: 5432, position: '0/1', is_slot_lost: false };
     return JSON.stringify({ ...server, setting: settings.get(node) ?? '', clone, flushed: clone && '0/1' });
   };
   const callNode = (node: string, name: string, { input = '' }): Promise<object> =>

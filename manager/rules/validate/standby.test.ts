@@ -31,9 +31,9 @@ test('x-standby is refused for a service that could not fail over', () => {
   checkStandby(db({ stack_backup: { target: 't' }, volumes: [{ ...policy, backup: { method: 'postgres' } }] }));
   const cases: [ServiceSpec, RegExp][] = [
     [db({ mode: { replicated: { replicas: 2 } } }), /at most one replica/],
-    [db({ mode: { global: {} } }), /must be replicated/],
-    [db({ mode: { replicated_job: {} } }), /must be replicated/],
-    [db({ autoscale: {} }), /no x-autoscale/],
+    [db({ mode: { global: {} } }), /global/],
+    [db({ mode: { replicated_job: {} } }), /a job/],
+    [db({ autoscale: {} }), /autoscaled/],
     [db({ task_template: { network_owner: 'vpn' } }), /network namespace/],
     [db({ task_template: { networks: [] } }), /overlay network/],
     [db({ volumes: [{ ...policy, shared_by_tasks: true }] }), /x-shared/],
@@ -45,6 +45,7 @@ test('x-standby is refused for a service that could not fail over', () => {
     [db({}, { mounts: [data, { ...data, source: 'certs', read_only: true }] }), /the volume certs/],
     [db({}, { mounts: [data, dumps] }), /may write to \/srv\/dumps/],
     [db({ labels: { [EXEC_LABEL]: 'off' } }), /remove the label/],
+    [db({}, { mounts: [{ ...data, volume_options: { subpath: 'pg' } }] }), /only a part/],
     [db({}, { command: ['run.sh'] }), /entrypoint/],
     [db({}, { args: ['sh', '-c', 'postgres'] }), /must be "postgres"/],
     [db({}, { args: ['postgres', '-c', 'synchronous_standby_names=*'] }), /the managers set/],

@@ -32,6 +32,7 @@ export function checkStandby(spec: ServiceSpec): void {
         args,
         labels: spec.labels,
         isReadOnly: mounts.every((mount) => mount.source !== source || mount.read_only),
+        hasSubpath: mounts.some((mount) => mount.source === source && mount.volume_options?.subpath),
         otherVolumes: localVolumes(task).filter(
           (name) => name !== source && !isReproducible({ spec: task }, spec, name),
         ),

@@ -69,10 +69,10 @@ has_standby() { [ -n "$(titled 'walsender ${STANDBY_ROLE} ')" ]; }
 rule() { sed -n "s/^synchronous_standby_names = '\\(.*${STANDBY_ROLE}_.*\\)'$/\\1/p" "$settings"; }
 `;
 
-/** Prints the folder, the port and the rule of a primary that runs without its standby. Otherwise it fails. */
+/** Prints the port and the rule of a primary that runs without its standby. Otherwise it fails. */
 export const EXAMINE_OFFLINE = `${OFFLINE}
 grep -q '^ready' "$PGDATA/postmaster.pid" && ! has_standby &&
-  { sed -n '2p;4p' "$PGDATA/postmaster.pid"; rule; } | tr '\\n' '|'`;
+  { sed -n 4p "$PGDATA/postmaster.pid"; rule; } | tr '\\n' '|'`;
 
 /** Removes the rule with the token $1. It looks again just before the rename, since the disk may have taken long. */
 export const RELEASE_OFFLINE = `${OFFLINE}

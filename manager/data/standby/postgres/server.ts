@@ -15,7 +15,8 @@ export type Exec = Database['run'];
 
 export interface Examination extends PrimaryReport {
   port: number;
-  folder: string;
+  /** The folder of its data, and the mount point that has it. Undefined: it had no free connection. */
+  data?: { folder: string; mount: string };
   lagBytes: number;
   /** The primary has removed WAL that the standby needs. */
   hasGap: boolean;
@@ -25,7 +26,8 @@ export interface Examination extends PrimaryReport {
 
 const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
 
-const query = (exec: Exec, script: string, statements: string): Promise<string> => exec(shell(script), statements).then(outputOf);
+const query = (exec: Exec, script: string, statements: string): Promise<string> =>
+  exec(shell(script), statements).then(outputOf);
 
 function outputOf({ code, output }: Awaited<ReturnType<Exec>>): string {
   if (code !== 0) throw failed(output || `psql has ended with exit code ${code}`);
@@ -43,24 +45,34 @@ export async function examine(exec: Exec, id: string): Promise<Examination> {
 }
 
 async function examineOffline(exec: Exec): Promise<Examination | undefined> {
-  const [folder = '', port, setting = ''] = (await exec(shell(EXAMINE_OFFLINE), '')).output.split('|');
+  const [port, setting = ''] = (await exec(shell(EXAMINE_OFFLINE), '')).output.split('|');
   const rule = sql.parseRule(setting);
-  return rule && { rule, replica: undefined, port: Number(port), folder, lagBytes: 0, hasGap: false, obstacle: '' };
+  return rule && { rule, replica: undefined, port: Number(port), lagBytes: 0, hasGap: false, obstacle: '' };
 }
 
 function examinationOf(found: sql.Examined): Examination {
-  const { clone, port, folder } = found;
+  const { clone, port, folder, mount } = found;
   const flushed = offsetOf(found.flushed ?? found.position);
   const lagBytes = Math.max(0, Number(offsetOf(found.position) - flushed));
   const isCaughtUp = lagBytes <= limits.standby_join_lag_bytes;
   const replica = clone && /^\w{1,63}$/.test(clone) ? { clone, flushed, isCaughtUp } : undefined;
   const rule = sql.parseRule(found.setting);
-  return { rule, replica, port, folder, lagBytes, hasGap: found.is_slot_lost, obstacle: obstacleIn(found) };
+  return {
+    rule,
+    replica,
+    port,
+    data: { folder, mount },
+    lagBytes,
+    hasGap: found.is_slot_lost,
+    obstacle: obstacleIn(found),
+  };
 }
 
 function obstacleIn({ setting, weak_mode: mode }: sql.Examined): string {
   if (setting !== '' && !sql.parseRule(setting)) return 'PostgreSQL has its own synchronous_standby_names';
-  return mode && `the server, a database or a role has synchronous_commit=${mode}, so commits would not wait for a standby`;
+  return (
+    mode && `the server, a database or a role has synchronous_commit=${mode}, so commits would not wait for a standby`
+  );
 }
 
 /** The image is the user's, so its psql may print anything. */
@@ -71,6 +83,7 @@ function parsed(output: string): sql.Examined {
       found.setting,
       found.weak_mode,
       found.folder,
+      found.mount,
       found.position,
       found.clone ?? '',
       found.flushed ?? '',

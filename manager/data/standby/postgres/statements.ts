@@ -35,12 +35,18 @@ export interface Examined {
   setting: string;
   weak_mode: string;
   folder: string;
+  mount: string;
   port: number;
   position: string;
   is_slot_lost: boolean;
   clone: string | null;
   flushed: string | null;
 }
+
+/** The innermost mount point above the data. The task's specification does not know a VOLUME of the image. */
+const MOUNT = `(SELECT max(point COLLATE "C")
+  FROM regexp_split_to_table(pg_read_file('/proc/self/mounts'), chr(10)) AS line, split_part(line, ' ', 2) AS point
+  WHERE starts_with(current_setting('data_directory') || '/', rtrim(point, '/') || '/'))`;
 
 /** A server that has just started gives its standby the time to connect. */
 export function examination(id: string): string {
@@ -54,6 +60,7 @@ SELECT json_build_object(
   'setting', coalesce(nullif(${STORED}, ''), current_setting('${SETTING}')),
   'weak_mode', :'weak_mode',
   'folder', current_setting('data_directory'),
+  'mount', coalesce(${MOUNT}, '/'),
   'port', current_setting('port')::int,
   'position', pg_current_wal_flush_lsn(),
   'is_slot_lost', EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${literal(`${ROLE}_${id}`)} AND wal_status = 'lost'),
