@@ -10,7 +10,9 @@ import { imagePath, type Inspected } from '../containers/node-images.js';
 import { buildKey } from './build-command.js';
 import type { Builder } from './builder.js';
 import { ExportedImage, type ExportTools } from './exported-image.js';
+import { withLocalEngine } from './local-engine.js';
 import { asBuild } from './platforms.js';
+import { readStore } from './store/read-store.js';
 
 /** The result of one build, for one platform. Services with equal builds share it. */
 export interface Variant {
@@ -30,7 +32,7 @@ export interface BuiltImage extends NamedBuild {
 export interface BuildTools extends ExportTools {
   builder: Pick<Builder, 'build'>;
   engine: EngineClient;
-  io: Pick<Io, 'random'>;
+  io: Pick<Io, 'random' | 'env'>;
   say(line: string): void;
 }
 
@@ -80,7 +82,11 @@ async function buildOne(
   try {
     const inspected = await engine.get<Inspected>(`${imagePath(draft)}/json`);
     checkPlatform(inspected, build.service, platform);
-    const exported = new ExportedImage(tools, () => engine.stream('GET', `${imagePath(inspected.Id)}/get`));
+    const exported = new ExportedImage(
+      tools,
+      () => engine.stream('GET', `${imagePath(inspected.Id)}/get`),
+      (wish) => withLocalEngine(io, (own) => readStore(own, inspected, wish)),
+    );
     const tag = earlierTag(inspected) ?? contentTag(await exported.digest());
     const variant = { build: asBuild(platform), tag, inspected, exported };
     await addName(tools, variant, repository);

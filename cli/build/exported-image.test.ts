@@ -24,7 +24,7 @@ function command<Result>(layers: Buffer[], work: (image: ExportedImage) => Promi
     const added = test.mock.method(tools.spool, 'add');
     const archive = test.mock.fn(async () => inPieces(await imageArchive('web:1', SETTINGS, layers), 70_000));
     const result = await work(new ExportedImage(tools, archive));
-    const kept = added.mock.calls.map(({ arguments: [file] }) => file.size);
+    const kept = await Promise.all(added.mock.calls.map(async ({ result }) => (await result)?.size));
     return { result, exports: archive.mock.callCount(), hasReadBase: kept.includes(BASE.length) };
   });
 }

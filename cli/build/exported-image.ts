@@ -1,6 +1,6 @@
 /**
- * The configuration and the layers of an image in the local engine. An engine exports only whole images. So this takes
- * from one export all that is new, which is nearly always all that the cluster lacks, and passes over the rest.
+ * The configuration and the layers of an image in the local engine. They come from its image store (store/), or else
+ * from an export of the whole image. One reading takes all that is new, which is nearly always all that the cluster lacks.
  */
 import type { Readable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
@@ -11,6 +11,7 @@ import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 import { LayerCache } from './layer-cache.js';
 import { Spool, type Spooled } from './spool.js';
+import type { ImageConfig, Reading, Wish } from './store/read-store.js';
 
 export interface ExportTools {
   cache: LayerCache;
@@ -30,40 +31,39 @@ export async function withExportTools<Result>(
   }
 }
 
-export interface ImageConfig {
-  text: string;
-  /** The diff ids of the layers, from the lowest. */
-  layers: string[];
-}
+/** Resolves to undefined if the image must be exported. */
+export type ReadStore = (wish: Wish) => Promise<Reading | undefined>;
 
 /** Its methods throw ARCHIVE_UNREADABLE, FILE_UNWRITABLE, and errors of the local engine. */
 export class ExportedImage {
   /** Returns all of it, as `docker save` does. */
   readonly archive: () => Promise<Readable>;
   readonly #tools: ExportTools;
+  #readStore: ReadStore | undefined;
   #config: ImageConfig | undefined;
   /** By diff ids. */
   readonly #layers = new Map<string, Spooled>();
 
-  constructor(tools: ExportTools, archive: () => Promise<Readable>) {
+  constructor(tools: ExportTools, archive: () => Promise<Readable>, readStore?: ReadStore) {
+    this.#readStore = readStore;
     this.#tools = tools;
     this.archive = archive;
   }
 
   async config(): Promise<ImageConfig> {
-    return this.#config ?? this.#export(() => false);
+    return this.#config ?? this.#read(() => false);
   }
 
   /** Returns these layers by their ids, each as the engine keeps it: plain or compressed. */
   async layers(ids: readonly string[]): Promise<Map<string, Spooled>> {
     const isMissing = (id: string): boolean => ids.includes(id) && !this.#layers.has(id);
-    if (ids.some(isMissing)) await this.#export(isMissing);
+    if (ids.some(isMissing)) await this.#read(isMissing);
     return new Map(ids.map((id) => [id, must(this.#layers.get(id), `layer ${id} of the image`)]));
   }
 
   /** Returns the digest of its content. Reads only the layers that no command has read before. */
   async digest(): Promise<string> {
-    const { text, layers } = await this.#export((id) => this.#tools.cache.get('files', id) === undefined);
+    const { text, layers } = await this.#read((id) => this.#tools.cache.get('files', id) === undefined);
     const parts: ContentPart[] = [];
     for (const id of layers) parts.push(await this.#contentOf(id));
     return digestOfParts(text, parts);
@@ -79,12 +79,20 @@ export class ExportedImage {
     return { files };
   }
 
+  async #read(isWanted: Wish['isWanted']): Promise<ImageConfig> {
+    const stored = await this.#readStore?.({ isWanted, spool: this.#tools.spool });
+    if (!stored) this.#readStore = undefined;
+    const { config, layers } = stored ?? (await this.#export(isWanted));
+    for (const [id, layer] of layers) this.#layers.set(id, layer);
+    return (this.#config = config);
+  }
+
   /** Keeps the wanted layers, and those that it cannot recognize yet: the list of layers comes last. */
-  async #export(isWanted: (id: string) => boolean): Promise<ImageConfig> {
+  async #export(isWanted: Wish['isWanted']): Promise<Reading> {
     const { cache, spool } = this.#tools;
     const [image, ...more] = await readImageArchive(await this.archive(), async (file) => {
       const id = cache.get('id', file.name);
-      return { path: file.name, kept: id === undefined || isWanted(id) ? await spool.add(file) : undefined };
+      return { path: file.name, kept: id === undefined || isWanted(id) ? await spool.add(file.content) : undefined };
     });
     if (!image?.config.kept || more.length > 0)
       throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have the configuration of exactly one image' });
@@ -93,11 +101,12 @@ export class ExportedImage {
     const layers = rootfs?.diff_ids ?? [];
     if (layers.length !== image.layers.length)
       throw swarmError('ARCHIVE_UNREADABLE', { why: 'it does not have all layers of the image' });
+    const files = new Map<string, Spooled>();
     for (const [index, { path, kept }] of image.layers.entries()) {
       const id = must(layers[index], 'a diff id');
       cache.set('id', path, id);
-      if (kept) this.#layers.set(id, kept);
+      if (kept) files.set(id, kept);
     }
-    return (this.#config = { text, layers });
+    return { config: { text, layers }, layers: files };
   }
 }

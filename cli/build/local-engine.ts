@@ -3,15 +3,26 @@
  * contexts and their certificates all count, as for `docker build`.
  */
 import { spawn } from 'node:child_process';
-import { Agent } from 'node:http';
+import { Agent, type AgentOptions } from 'node:http';
 import { Duplex } from 'node:stream';
 import { EngineClient } from '../../engine/client.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 
 /** Its requests also throw DOCKER_MISSING and DOCKER_UNREACHABLE. */
-export const localEngine = ({ env }: Pick<Io, 'env'>): EngineClient =>
-  new EngineClient({ addr: 'this machine', target: { host: 'docker' }, agent: new ThroughDocker(env) });
+export const localEngine = ({ env }: Pick<Io, 'env'>): EngineClient => clientOf(new ThroughDocker(env));
+
+/** The same for a series of requests, which share a connection: each new one starts the docker command. */
+export async function withLocalEngine<Result>(
+  { env }: Pick<Io, 'env'>,
+  use: (engine: EngineClient) => Promise<Result>,
+): Promise<Result> {
+  const agent = new ThroughDocker(env, { keepAlive: true });
+  return use(clientOf(agent)).finally(() => agent.destroy());
+}
+
+const clientOf = (agent: Agent): EngineClient =>
+  new EngineClient({ addr: 'this machine', target: { host: 'docker' }, agent });
 
 /** Explains why the docker command did not start. */
 export const dockerMissing = (cause: NodeJS.ErrnoException): SwarmError =>
@@ -20,8 +31,8 @@ export const dockerMissing = (cause: NodeJS.ErrnoException): SwarmError =>
 class ThroughDocker extends Agent {
   readonly #env: Io['env'];
 
-  constructor(env: Io['env']) {
-    super();
+  constructor(env: Io['env'], options?: AgentOptions) {
+    super(options);
     this.#env = env;
   }
 
@@ -46,6 +57,8 @@ class ThroughDocker extends Agent {
       if (code === 0) connection.push(null);
       else connection.destroy(swarmError('DOCKER_UNREACHABLE', { said: said.trim() || 'it has ended' }));
     });
-    return connection;
+    // An agent calls these methods of sockets when it keeps or reuses a connection.
+    const same = (): Duplex => connection;
+    return Object.assign(connection, { setKeepAlive: same, setTimeout: same, ref: same, unref: same });
   }
 }

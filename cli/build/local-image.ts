@@ -5,7 +5,9 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
 import { isAbsent, NodeEngine } from '../containers/engine.js';
 import { imagePath, type Inspected } from '../containers/node-images.js';
-import { localEngine } from './local-engine.js';
+import type { ReadStore } from './exported-image.js';
+import { localEngine, withLocalEngine } from './local-engine.js';
+import { readStore } from './store/read-store.js';
 
 export interface LocalImage {
   /** With its tag. */
@@ -13,6 +15,8 @@ export interface LocalImage {
   inspected: Inspected;
   /** Returns its archive. */
   save(query: Query): Promise<Readable>;
+  /** For the platform that `inspected` shows. */
+  readStore?: ReadStore;
 }
 
 interface Source {
@@ -31,7 +35,11 @@ export async function findLocalImage(app: App, image: string): Promise<LocalImag
     stream: (path, query) => docker.stream('GET', path, { query }),
   };
   try {
-    return await findIn(ofDocker, image);
+    const found = await findIn(ofDocker, image);
+    return {
+      ...found,
+      readStore: (wish) => withLocalEngine(app.io, (engine) => readStore(engine, found.inspected, wish)),
+    };
   } catch (error) {
     if (!app.endpoint.isLocal || !NOT_IN_DOCKER.some((code) => hasCode(error, code))) throw error;
   }

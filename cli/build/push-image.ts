@@ -45,7 +45,11 @@ export async function pushImage(
 
 function shipmentOf(tools: ExportTools, own: LocalImage, build: Build): Omit<Shipment, 'nodes'> {
   const { name, inspected } = own;
-  const image = new ExportedImage(tools, () => own.save(exportQuery(build)));
+  const image = new ExportedImage(
+    tools,
+    () => own.save(exportQuery(build)),
+    build.isDefault ? own.readStore : undefined,
+  );
   const layers = build.isDefault ? (inspected.RootFS?.Layers ?? []) : undefined;
   return { image, names: [{ name }], layers, size: inspected.Size ?? 0, whole: image.archive };
 }

@@ -18,22 +18,37 @@ export class Spool {
   #end = 0;
 
   /** Takes one file at a time. Throws FILE_UNWRITABLE. */
-  async add({ size, content }: { size: number; content: AsyncIterable<Buffer> }): Promise<Spooled> {
-    const start = this.#end;
-    this.#end += size;
+  async add(content: AsyncIterable<Buffer>): Promise<Spooled> {
     const file = (this.#file ??= await openNameless().catch(unwritable));
+    const start = this.#end;
     let at = start;
-    for await (const piece of content) {
+    for await (const piece of joined(content)) {
       for (let done = 0; done < piece.length;)
         done += (await file.write(piece, done, piece.length - done, at + done).catch(unwritable)).bytesWritten;
       at += piece.length;
     }
+    this.#end = at;
+    const size = at - start;
     return { size, read: (bytes = size) => piecesOf(file, start, start + Math.min(bytes, size)) };
   }
 
   async close(): Promise<void> {
     await this.#file?.close();
   }
+}
+
+/** A layer of small files comes in small pieces, and each write takes a turn of the event loop. */
+async function* joined(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const pieces: Buffer[] = [];
+  let bytes = 0;
+  for await (const piece of content) {
+    pieces.push(piece);
+    bytes += piece.length;
+    if (bytes < PIECE) continue;
+    yield Buffer.concat(pieces.splice(0));
+    bytes = 0;
+  }
+  yield Buffer.concat(pieces);
 }
 
 async function openNameless(): Promise<FileHandle> {

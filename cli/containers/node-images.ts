@@ -20,6 +20,8 @@ export interface Inspected extends ImageContent, InspectedImage {
   /** Names with tags. The engine leaves out its default registry: "busybox:latest". */
   RepoTags?: string[] | null;
   Size?: number;
+  /** With overlay2: the folders of the layers, from the highest. Colons separate the lower ones. */
+  GraphDriver?: { Data?: { UpperDir?: string; LowerDir?: string } | null };
 }
 
 export const imagePath = (image: string): string => `/images/${encodeURIComponent(image)}`;

@@ -1,0 +1,48 @@
+/**
+ * Reads files on the host of an engine, wherever that is: here, in a virtual machine or remote. Their folders are
+ * mounted read-only in a container that never starts, and the engine sends them as it does for `docker cp`.
+ */
+import { randomBytes } from 'node:crypto';
+import { tarEntries, type TarEntry } from '../../../engine/archives/tar-entries.js';
+import type { EngineClient } from '../../../engine/client.js';
+import { createPlaceholder, removePlaceholder } from '../../../engine/placeholders.js';
+import { swarmError } from '../../../lib/errors.js';
+
+/** Paths begin with the name of a folder. Read one answer at a time: the engine locks the container for each. */
+export interface HostFiles {
+  file(path: string): AsyncIterable<Buffer>;
+  /** Yields all that is in the folder. Names begin with that of the folder. */
+  tree(folder: string): AsyncGenerator<TarEntry>;
+}
+
+const MOUNTS = '/.swarm-layers';
+
+/** `folders`: paths on the host, by the names that they get. The engine refuses a missing one, and creates none. */
+export async function withHostFiles<Result>(
+  engine: EngineClient,
+  { image, folders }: { image: string; folders: Readonly<Record<string, string>> },
+  use: (files: HostFiles) => Promise<Result>,
+): Promise<Result> {
+  const Mounts = Object.entries(folders).map(([name, Source]) => ({
+    Type: 'bind',
+    Source,
+    Target: `${MOUNTS}/${name}`,
+    ReadOnly: true,
+  }));
+  const id = await createPlaceholder(engine, {
+    name: `swarm-layers-${randomBytes(8).toString('hex')}`,
+    Image: image,
+    Labels: {},
+    HostConfig: { NetworkMode: 'none', Mounts },
+  });
+  if (id === undefined) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'the engine makes no container of it' });
+  async function* tree(path: string): AsyncGenerator<TarEntry> {
+    yield* tarEntries(
+      await engine.stream('GET', `/containers/${id}/archive`, { query: { path: `${MOUNTS}/${path}` } }),
+    );
+  }
+  async function* file(path: string): AsyncGenerator<Buffer> {
+    for await (const { content } of tree(path)) yield* content;
+  }
+  return use({ file, tree }).finally(() => removePlaceholder(engine, id));
+}

@@ -1,0 +1,54 @@
+/** Reads single layers from the image store of an engine, whose API exports only whole images. */
+import { text } from 'node:stream/consumers';
+import type { EngineClient } from '../../../engine/client.js';
+import { layersIn } from '../../../engine/images/content-digest.js';
+import { hasCode } from '../../../lib/errors.js';
+import type { Inspected } from '../../containers/node-images.js';
+import type { Spool, Spooled } from '../spool.js';
+import { withHostFiles } from './host-files.js';
+import { layoutsOf, type StoreInfo } from './layouts.js';
+
+export interface ImageConfig {
+  text: string;
+  /** The diff ids of the layers, from the lowest. */
+  layers: string[];
+}
+
+export interface Reading {
+  config: ImageConfig;
+  /** At least the wanted layers, by their diff ids. */
+  layers: Map<string, Spooled>;
+}
+
+export interface Wish {
+  isWanted: (id: string) => boolean;
+  spool: Spool;
+}
+
+/** Returns undefined if the image must be exported instead. Throws FILE_UNWRITABLE. */
+export async function readStore(
+  engine: EngineClient,
+  image: Inspected,
+  { isWanted, spool }: Wish,
+): Promise<Reading | undefined> {
+  const ids = [...(image.RootFS?.Layers ?? [])];
+  const wanted = new Map(ids.filter(isWanted).map((id) => [id, ids.indexOf(id)]));
+  const info = await engine.get<StoreInfo>('/info').catch(leaveToExport);
+  for (const layout of layoutsOf(info ?? {}, image, [...wanted.values()])) {
+    const reading = await withHostFiles(engine, { image: image.Id, folders: layout.folders }, async (files) => {
+      const parts = await layout.open(files);
+      const config = { text: await text(parts.config), layers: ids };
+      if (layersIn(config.text)?.join() !== ids.join()) return undefined;
+      const layers = new Map<string, Spooled>();
+      for (const [id, index] of wanted) layers.set(id, await spool.add(parts.layer(index)));
+      return { config, layers };
+    }).catch(leaveToExport);
+    if (reading) return reading;
+  }
+  return undefined;
+}
+
+/** An engine may forbid mounts, or keep its files in another way. If it is broken, the export reports that. */
+function leaveToExport(error: unknown): undefined {
+  if (hasCode(error, 'FILE_UNWRITABLE')) throw error;
+}
