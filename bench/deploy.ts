@@ -136,7 +136,7 @@ async function measure(lab: Lab): Promise<Row[]> {
     ['one changed line: sent', changed.bytes / 1e6, 'MB', 1],
     ['one changed line: until the manager has it', changed.timeOf(/ Sent /) - built, 's'],
     ['one changed line: until all nodes have it', changed.timeOf(/ Copied /) - built, 's'],
-    ['one changed line: until the first task starts', started - built, 's', 5],
+    ['one changed line: until the first task starts', started - built, 's', 3],
     ['nothing changed: sent', same.bytes / 1e6, 'MB'],
     ['nothing changed: the whole command', same.ended - same.began, 's', 3],
   ];

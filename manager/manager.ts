@@ -27,6 +27,7 @@ import { nodeCaHandlers, renewOwnCertificate } from './access/ca/node-ca.js';
 import { PageCertificates } from './access/roles/page-certificates.js';
 import { StoredSignIns } from './access/roles/stored-sign-ins.js';
 import { nodeCalls } from './access/tunnels/node-calls.js';
+import { Pacer } from './access/tunnels/pacer.js';
 import { serveAgents, type AgentSide } from './agent-side.js';
 import { Autolock } from './cluster/members/autolock.js';
 import { membershipHandlers } from './cluster/members/join-service.js';
@@ -133,12 +134,13 @@ export class Manager {
     const asLeader = { store: store.asLeader(() => term.assertCurrent()), clock, random, log, onFatal, startDelay };
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
-    const callNode = guardingPasswords(store, options.callNode ?? nodeCalls({ dial, view, clock }));
+    const pacer = new Pacer(clock);
+    const callNode = guardingPasswords(store, options.callNode ?? nodeCalls({ dial, view, clock, pacer }));
     const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
     const seen = new Sightings();
     const backup = (): Promise<Pieces> => this.backup();
     const { nodeId } = identity.current;
-    const images = new Images({ disk, store, dial, callNode, nodeId, clock, random, log, onFatal });
+    const images = new Images({ disk, store, dial, callNode, pacer, nodeId, clock, random, log, onFatal });
     const filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     const parts = { foundation, agents, asLeader, term, callNode, images, filesets, contact, seen, backup };
     const loops = leaderLoops(options, parts);
@@ -160,7 +162,7 @@ export class Manager {
     this.api = clusterApi({
       ...{ ...ca, registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
-      uploads: new LayerUploads({ supply: images.cache.supply, holders: () => this.api.holders, clock }),
+      uploads: new LayerUploads({ supply: images.cache.supply, holders: () => this.api.holders, clock, random }),
       filesets: () => this.#filesets,
       leaderLink: this.#leaderLink,
       timeline: timeline.stream(barrier),

@@ -71,7 +71,7 @@ export async function startTrialManager({
     timeline: unavailable,
     getUsage: unavailable,
     callNode: unavailable,
-    uploads: { missing: unavailable, receive: unavailable, load: unavailable },
+    uploads: { missing: unavailable, receive: unavailable, preload: unavailable, load: unavailable },
     filesets: unavailable,
     visits: { announce: unavailable, onAuditEvent: unavailable, noteLoad: unavailable },
     questions: { verifyNetworks: unavailable, testPaths: unavailable, findListeners: unavailable },

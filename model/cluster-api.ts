@@ -37,7 +37,7 @@ import type {
   Task,
   Volume,
 } from '../proto/types.js';
-import type { LayersLoad, LayersQuestion, NodeLoaded } from './image/layers.js';
+import type { LayersLoad, LayersPreload, LayersQuestion, NodeLoaded } from './image/layers.js';
 
 export interface Call {
   caller: Caller;
@@ -116,6 +116,8 @@ export interface ImageUploads {
   missing(question: LayersQuestion, call: Call): Promise<string[]>;
   /** Throws LAYER_NOT_AS_NAMED, ARCHIVE_UNREADABLE, LAYERS_NO_ROOM. */
   receive(layer: { image: string; id: string }, gzipped: AsyncIterable<Buffer>, call: Call): Promise<void>;
+  /** Throws LAYER_MISSING or ARCHIVE_UNREADABLE before any node gets a layer. */
+  preload(preload: LayersPreload, call: Call, onNode: (end: NodeLoaded) => void): Promise<void>;
   /** Throws LAYER_MISSING, IMAGE_NOT_AS_NAMED or ARCHIVE_UNREADABLE before any node gets the image. */
   load(load: LayersLoad, call: Call, onNode: (end: NodeLoaded) => void): Promise<void>;
 }

@@ -1,16 +1,17 @@
-/** Finds the layers of an image that this node's engine has. */
+/** Finds the layers of an image that this node's engine has, and removes the partial images that held them. */
 import type { EngineClient } from '../../engine/client.js';
 import type { InspectedImage } from '../../engine/images/answers.js';
-import type { NamedImage } from '../../engine/images/remove.js';
+import { removeName, type ImageRemover, type NamedImage } from '../../engine/images/remove.js';
 import { isBuiltFor } from '../../model/image/built.js';
+import { isPartial } from '../../model/image/partial.js';
 import type { ResultOf } from '../../model/volume/calls/calls.js';
 import type { BuiltImages } from '../disk/built-images.js';
 import type { CallHandlers } from './calls.js';
 
 export function layerCalls(
-  engine: Pick<EngineClient, 'find'>,
+  engine: Pick<EngineClient, 'find'> & ImageRemover,
   builtImages: Pick<BuiltImages, 'asked'>,
-): CallHandlers<'image-layers'> {
+): CallHandlers<'image-layers' | 'image-remove-partial'> {
   /** By the ids of images, whose layers never change. */
   const known = new Map<string, readonly string[]>();
   const layersOf = async (id: string, signal: AbortSignal): Promise<readonly string[]> => {
@@ -25,17 +26,24 @@ export function layerCalls(
       const ids = new Set(images.map(({ Id }) => Id));
       for (const id of known.keys()) if (!ids.has(id)) known.delete(id);
       let best: ResultOf<'image-layers'> = { present: 0, image: '' };
+      const partial: string[] = [];
       for (const { Id: image, RepoTags: names } of images) {
         if (stacks && !names?.some((name) => stacks.some((stack) => isBuiltFor(stack, name)))) continue;
+        const partialNames = names?.filter(isPartial) ?? [];
+        if (best.present === layers.length && partialNames.length === 0) continue;
         const own = await layersOf(image, signal);
         const differs = layers.findIndex((id, index) => id !== own[index]);
         const present = differs < 0 ? layers.length : differs;
         if (present > best.present) best = { present, image };
-        if (differs < 0) break;
+        if (present === own.length) partial.push(...partialNames);
       }
       // The manager will leave out these layers, so their image must stay.
       for (const name of images.find(({ Id }) => Id === best.image)?.RepoTags ?? []) await builtImages.asked(name);
-      return best;
+      return { ...best, partial };
+    },
+    'image-remove-partial': async ({ names }) => {
+      for (const name of names.filter(isPartial)) await removeName(engine, name);
+      return {};
     },
   };
 }

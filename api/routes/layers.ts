@@ -27,13 +27,21 @@ export const receiveLayer: Route = async ({ cluster, request, params, query, cal
   }
 };
 
+export const preloadLayers: Route = async (exchange) => {
+  const { response, call } = exchange;
+  const { image, config, count, nodes } = fieldsOf(await readBody(exchange));
+  const preload = { image: nameIn(image), config: configIn(config), count: countIn(count), nodes: nodesIn(nodes) };
+  const onNode = (end: NodeLoaded): void => void response.write(`${JSON.stringify(end)}\n`);
+  await exchange.cluster().uploads.preload(preload, call, onNode).finally(keepAlive(exchange));
+  response.end();
+  return undefined;
+};
+
 export const loadLayers: Route = async (exchange) => {
   const { response, call, events, log } = exchange;
   const body = fieldsOf(await readBody(exchange));
   const names = listIn('names', body['names'], limits.image_names_max).map(imageNameIn);
-  const nodes = listIn('nodes', body['nodes'], limits.image_load_nodes_max).map((node) => textIn('nodes', node));
-  const config = textIn('config', body['config']);
-  if (config.length > limits.image_answer_bytes_max) throw unfit('config', '…', 'it is too long');
+  const [nodes, config] = [nodesIn(body['nodes']), configIn(body['config'])];
   const { uploads, containers } = exchange.cluster();
   const images = names.map(({ name }) => name);
   const onNode = (end: NodeLoaded): void => {
@@ -69,6 +77,20 @@ function textIn(field: string, value: unknown): string {
 function listIn(field: string, value: unknown, max: number): unknown[] {
   if (Array.isArray(value) && value.length <= max) return value;
   throw unfit(field, value, `expected a list of at most ${max}`);
+}
+
+const nodesIn = (value: unknown): string[] =>
+  listIn('nodes', value, limits.image_load_nodes_max).map((node) => textIn('nodes', node));
+
+function configIn(value: unknown): string {
+  const config = textIn('config', value);
+  if (config.length > limits.image_answer_bytes_max) throw unfit('config', '…', 'it is too long');
+  return config;
+}
+
+function countIn(value: unknown): number {
+  if (typeof value === 'number' && Number.isInteger(value) && value > 0) return value;
+  throw unfit('count', value, 'expected a whole number above 0');
 }
 
 function layerIn(value: unknown): string {

@@ -36,6 +36,7 @@ const ROWS: readonly Row[] = [
 
   ['POST', '/swarm/layers/missing', layers.missingLayers],
   ['PUT', '/swarm/layers/{id}', layers.receiveLayer],
+  ['POST', '/swarm/layers/preload', layers.preloadLayers],
   ['POST', '/swarm/layers/load', layers.loadLayers],
 
   ['GET', '/nodes', nodes.listNodes],

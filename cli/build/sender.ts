@@ -11,6 +11,7 @@ import { EngineFailure } from '../../engine/client.js';
 import { must } from '../../lib/assert.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { counted } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
 import type { ImageName } from '../../model/image/layers.js';
 import type { App } from '../app.js';
 import { ClusterLayers, isWithoutRoom } from '../containers/cluster-layers.js';
@@ -18,6 +19,7 @@ import type { NodeSpot } from '../containers/node-engines.js';
 import { NodeImages } from '../containers/node-images.js';
 import { UploadProgress } from '../progress/upload.js';
 import type { ExportedImage } from './exported-image.js';
+import { Preloader } from './preloader.js';
 import type { Spooled } from './spool.js';
 
 /** As many as Node.js has threads for. One alone would be slower than a fast network. */
@@ -82,28 +84,38 @@ export class Sender {
   }
 
   /** Returns false if the manager cannot take them. */
-  async #sendLayers({ image, names: [{ name }], layers }: Shipment): Promise<boolean> {
+  async #sendLayers({ image, names: [{ name }], nodes, layers }: Shipment): Promise<boolean> {
     const missing = await this.#cluster.missing({ image: name, layers: layers ?? (await image.config()).layers });
     if (!missing) return false;
     if (missing.length === 0) return true;
     const files = await image.layers(missing);
     for (const file of files.values()) if (await beginsWith(file, ZSTD)) return false;
     const size = [...files.values()].reduce((sum, file) => sum + file.size, 0);
+    const config = await image.config();
+    const preloader = new Preloader(this.#cluster, {
+      image: name,
+      config: config.text,
+      nodes: nodes.map(({ nodeId }) => nodeId),
+    });
     const progress = new UploadProgress(this.#io, { what: counted(files.size, 'layer'), size, quiet: this.#quiet });
-    let kept = 0;
+    let [kept, left] = [0, size];
     try {
-      // One after another, so that an upload that breaks has finished as many as possible.
+      // One after another from the lowest, so that an upload that breaks has finished as many as possible.
       for (const [id, file] of files) {
+        if (left >= limits.preload_bytes_min) preloader.offer(config.layers.indexOf(id));
         await this.#cluster.send(name, id, Readable.from(piecesOf(file, progress), { objectMode: false }));
         kept++;
+        left -= file.size;
       }
     } catch (cause) {
       progress.end();
+      preloader.cancel();
       if (cause instanceof EngineFailure) throw cause;
       throw swarmError('UPLOAD_BROKEN', { kept, all: counted(files.size, 'layer'), why: messageOf(cause) }, { cause });
     }
     const sent = progress.end();
     if (!this.#quiet) this.#io.err(`Sent ${sent}\n`);
+    await preloader.finish();
     return true;
   }
 

@@ -3,7 +3,13 @@ import type { Readable } from 'node:stream';
 import { EngineFailure, type EngineClient } from '../../engine/client.js';
 import { userHeader } from '../../engine/places.js';
 import { jsonLines } from '../../engine/streams/lines.js';
-import { LAYERS_PATH, type LayersLoad, type LayersQuestion, type NodeLoaded } from '../../model/image/layers.js';
+import {
+  LAYERS_PATH,
+  type LayersLoad,
+  type LayersPreload,
+  type LayersQuestion,
+  type NodeLoaded,
+} from '../../model/image/layers.js';
 import type { App } from '../app.js';
 import { userOf } from '../author.js';
 import { dockerClient } from './engine.js';
@@ -38,6 +44,16 @@ export class ClusterLayers {
     } finally {
       gzipped.destroy();
     }
+  }
+
+  /** Yields each node when it has the layers, or has failed. */
+  async *preload(body: LayersPreload, signal: AbortSignal): AsyncGenerator<NodeLoaded> {
+    const answer = await this.#client.stream('POST', `${LAYERS_PATH}/preload`, {
+      body,
+      headers: this.#headers,
+      signal,
+    });
+    yield* jsonLines(answer) as AsyncGenerator<NodeLoaded>;
   }
 
   /** Yields each node when it has the image, or has failed. The nodes get it side by side. */

@@ -44,8 +44,35 @@ export interface Distance {
 }
 
 /** Leads a host's link through wirefilter, which delays and loses frames. */
-export async function slowDown(lab: Lab, host: string, { roundTripMs, lossPercent = 0 }: Distance): Promise<Undo> {
+export const slowDown = (lab: Lab, host: string, distance: Distance): Promise<Undo> =>
+  throughWire(lab, host, `wire${++faults}`, distance);
+
+/**
+ * Limits the rate at which a host sends, with a queue as in a modem. Returns a function that waits a moment, and tells
+ * the bytes in it. The queue is behind wirefilter, since a kernel keeps short any queue that holds its own packets.
+ */
+export async function narrow(
+  lab: Lab,
+  host: string,
+  { mbit, queueMs }: { mbit: number; queueMs: number },
+): Promise<() => Promise<number>> {
   const wire = `wire${++faults}`;
+  await throughWire(lab, host, wire, { roundTripMs: 2 });
+  const script = `ip link add ${wire}-queue up type ifb
+    tc qdisc add dev ${wire}-queue root tbf rate ${mbit}mbit burst 32k latency ${queueMs}ms
+    tc qdisc add dev ${wire}-far ingress
+    tc filter add dev ${wire}-far ingress u32 match u32 0 0 action mirred egress redirect dev ${wire}-queue`;
+  await lab.atSwitch(['sh', '-ec', script]);
+  const look = ['sh', '-ec', `sleep 0.1; tc -statistics -json qdisc show dev ${wire}-queue`];
+  return async () => Number(/"backlog":(\d+)/.exec(await lab.atSwitch(look))?.[1]);
+}
+
+async function throughWire(
+  lab: Lab,
+  host: string,
+  wire: string,
+  { roundTripMs, lossPercent = 0 }: Distance,
+): Promise<Undo> {
   const [near, far] = [`${wire}-near`, `${wire}-far`];
   // wirefilter ends with its standard input.
   const script = `exec </dev/null >"$1.log" 2>&1

@@ -72,6 +72,8 @@ export const images = {
   layers_in_use_ms: 1_800_000,
   /** Milliseconds between looks at the free space while the store has layers. */
   layers_clean_ms: 60_000,
+  /** Bytes left to upload from which nodes load the finished layers meanwhile. Fewer arrive before an extra load ends. */
+  preload_bytes_min: 4e6,
   /** Nodes that get an image from a manager at once. They share its network with raft and the agents' sessions. */
   image_copies_max: 4,
   /** Milliseconds for one such copy: enough for 20 GB at 50 Mbit/s. */

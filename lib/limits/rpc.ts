@@ -12,6 +12,16 @@ export const rpc = {
    * programs stops at each of them after every piece.
    */
   stream_buffer_bytes: 256 * 1024,
+  /** The delay that bulk data may add to a manager's other packets. That of LEDBAT, and a quarter of an election timeout. */
+  bulk_delay_ms: 100,
+  /**
+   * Bytes of one copy between two pings. Four copies with the smallest window take 200 ms of a link of 10 Mbit/s. The
+   * largest fills 1 Gbit/s at a round trip of 60 ms.
+   */
+  bulk_window_bytes_min: 32 * 1024,
+  bulk_window_bytes_max: 8 * 1024 * 1024,
+  /** How long the other copies wait while a new one measures its round trip. Its node may hang. */
+  bulk_pause_ms_max: 1_000,
   /**
    * The wait for one address of a name. Node.js then gives it up for the next, which may be one of IPv6 that does not
    * work. Its own 250 ms are too short for another continent, and for a first packet that is lost.

@@ -215,6 +215,7 @@ export const DOCKER_REQUESTS = {
   'POST /images/load': 'deploy',
   'POST /swarm/layers/missing': 'deploy',
   'PUT /swarm/layers/{id}': 'deploy',
+  'POST /swarm/layers/preload': 'deploy',
   'POST /swarm/layers/load': 'deploy',
 } as const satisfies Record<string, Role>;
 

@@ -5,6 +5,9 @@
  * 2. `PUT /swarm/layers/ID?image=NAME` for each of those. The body is the layer's tar file in gzip.
  * 3. `POST /swarm/layers/load` with a `LayersLoad`. The answer has a `NodeLoaded` in each line, and empty lines.
  *
+ * During step 2, `POST /swarm/layers/preload` with a `LayersPreload` gives nodes the finished layers. It is optional,
+ * and is answered like step 3. Managers before 0.15.0 refuse it.
+ *
  * The id of a layer is the digest of its tar file, as in `rootfs.diff_ids` of the image's configuration.
  */
 
@@ -33,6 +36,11 @@ export interface LayersLoad {
   config: string;
   /** The ids of the nodes that get the image. */
   nodes: readonly string[];
+}
+
+export interface LayersPreload extends Pick<LayersQuestion, 'image'>, Pick<LayersLoad, 'config' | 'nodes'> {
+  /** How many of the lowest layers the nodes get. */
+  count: number;
 }
 
 export interface NodeLoaded {

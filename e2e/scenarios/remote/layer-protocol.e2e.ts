@@ -64,6 +64,8 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
       ask('PUT', `/swarm/layers/${idOf(layer)}?image=${name}`, gzipped);
     const load = ({ name, config }: Image, hosts = ['h1', 'h2']) =>
       ask('POST', '/swarm/layers/load', { names: [{ name }], config, nodes: hosts.map((h) => cluster.node(h).id) });
+    const preload = ({ name: image, config, layers }: Image, count = layers.length) =>
+      ask('POST', '/swarm/layers/preload', { image, config, count, nodes: [cluster.node('h2').id] });
     /** Expects that the manager asks for these layers only. */
     const push = async (image: Image, lacking: Buffer[]): Promise<void> => {
       assert.deepEqual(await missing(image), { missing: lacking.map(idOf) });
@@ -72,7 +74,7 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
       const unfailed = ends.map((line) => JSON.parse(line) as NodeLoaded).map(({ error }) => error);
       assert.deepEqual(unfailed, [undefined, undefined], ends.join());
     };
-    return { ask, missing, send, load, push };
+    return { ask, missing, send, preload, load, push };
   };
   const ci = await holder('ci', '--role', 'deploy', '--stack', 'shop');
   const ada = await holder('ada', '--role', 'admin');
@@ -117,6 +119,17 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
     assert.match(await cluster.swarm('timeline', 'shop'), new RegExp(`ci sent the image ${second.name} to h2`));
   });
 
+  await chapter('a layer that a node has preloaded does not travel again', async () => {
+    const early = await layerOf('early', randomBytes(MB));
+    const image = await imageOf('shop', [...base, early, one]);
+    await ci.send(image, early);
+    const preloaded = await bytesTo('h2', () => ci.preload(image, base.length + 1));
+    const rest = await bytesTo('h2', () => ci.push(image, []));
+    assert.ok(preloaded > MB && rest < 0.2 * MB, `${preloaded}, ${rest}`);
+    assert.doesNotMatch(await lab.must('h2', ['docker', 'images']), /partial/);
+    assert.equal(await read('h2', image, '/version'), '1');
+  });
+
   await chapter('what is not as named is refused', async () => {
     assert.match(await ci.send(third, three, gzipSync(two)), /has the digest/);
     assert.match(await ci.send(third, three, gzipSync(three).subarray(0, -4)), /damaged/);
@@ -133,6 +146,9 @@ test('layers: a manager takes each layer once, checks it, and gives nodes only w
     assert.match(JSON.stringify(await ci.missing(bank)), /stack bank/);
     assert.match(await ci.send(bank, secret), /stack bank/);
     assert.match(await ci.load(bank), /stack bank/);
+    assert.match(await ci.preload(borrowed), /does not have the layer/);
+    assert.match(await ci.preload(bank), /stack bank/);
+    assert.match(await ci.preload(first, -1), /whole number/);
 
     // In a whole archive, a layer that nobody can read counts with its id.
     const [Config, file] = [`${'c'.repeat(64)}.json`, `${'1'.repeat(64)}.tar`];

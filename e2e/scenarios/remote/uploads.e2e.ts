@@ -3,7 +3,10 @@
 // Failure: the connection breaks during an upload, and a node joins late
 /** Counts the bytes of deploys with builds, at the network cards of the laptop and the nodes. */
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import test from 'node:test';
+import { contentDigest } from '../../../engine/images/content-digest.js';
+import { contentTag } from '../../../model/image/built.js';
 import { containerdOn } from '../../lab/software.js';
 import { trafficDuring, type Traffic } from '../../lab/traffic.js';
 import { chapters } from '../chapters.js';
@@ -65,13 +68,14 @@ test('uploads: only layers that are missing travel, compressed and once', async 
     assert.equal(await files('h2'), '.dockerignore\nversion\n1\n');
   });
 
-  await chapter('one changed line sends its layer, from one export', async () => {
+  await chapter('one changed line sends its layer, without an export', async () => {
     await laptop.edit('2');
     const since = Date.now();
     const traffic = await type(DEPLOY);
     assertLayers(0, traffic(LAPTOP).sent, 'the laptop sent');
     assertLayers(0, traffic('h2').received, 'h2 received');
-    assert.equal(await exportsSince(since), 1);
+    assert.equal(await exportsSince(since), 0);
+    assert.equal(await laptop.type('docker ps --all --quiet'), '');
     for (const host of ['h1', 'h2']) assert.match(await files(host), /\n2\n$/);
   });
 
@@ -81,6 +85,19 @@ test('uploads: only layers that are missing travel, compressed and once', async 
     assert.doesNotMatch(said, /Sent|Copied/);
     assert.equal(await exportsSince(since), 0);
     assert.deepEqual(tasks(), before);
+  });
+
+  await chapter('links, removed files and odd names are read from the store as they are exported', async () => {
+    const steps =
+      'echo 1 >z; ln z a; ln -s z s; mkdir a.d; echo 2 >a.d/é; echo 3 >$(seq -s_ 60); rm -r /var/www /bin/vi';
+    await laptop.type('mkdir odd; cat >odd/Dockerfile', `FROM busybox\nRUN ${steps}`);
+    await laptop.type('cat >odd.yaml', 'services: {web: {build: {context: odd, network: none}}}');
+    const since = Date.now();
+    const plan = await laptop.type('swarm stack plan --build -c odd.yaml odd');
+    assert.equal(await exportsSince(since), 0);
+    const [name, tag] = /swarm\.internal\S+:([0-9a-f]{20})/.exec(plan) ?? assert.fail(plan);
+    const archive = Buffer.from(await laptop.type(`docker save ${name} | base64`), 'base64');
+    assert.equal(contentTag(await contentDigest(Readable.from(archive))), tag);
   });
 
   await chapter('a Dockerfile outside the context gives the same image each time', async () => {
@@ -103,28 +120,40 @@ test('uploads: only layers that are missing travel, compressed and once', async 
     assertLayers(2, traffic('h3').received, 'h3 received');
   });
 
-  await chapter('an upload that is cut in its second layer keeps the first', async () => {
-    await laptop.makeBase([FILL, FILL]);
-    const rule = `tcp dport 22 quota over ${LAYER * 2} bytes reject with tcp reset`;
-    await laptop.type(`nft 'add table ip cut; add chain ip cut out { type filter hook output priority 0; }'
+  await chapter(
+    'an upload that is cut in its second layer keeps the first, and nodes load it before the rest',
+    async () => {
+      await laptop.makeBase([FILL, FILL]);
+      const rule = `tcp dport 22 quota over ${LAYER * 2} bytes reject with tcp reset`;
+      await laptop.type(`nft 'add table ip cut; add chain ip cut out { type filter hook output priority 0; }'
       nft add rule ip cut out ${rule}`);
-    const before = tasks();
-    const { code, stderr } = await laptop.try(DEPLOY);
-    assert.notEqual(code, 0);
-    assert.match(stderr, /the upload broke off after 1 of 3 layers/);
-    await cluster.caughtUp();
-    assert.deepEqual(tasks(), before);
-    await laptop.type('nft delete table ip cut');
-    const traffic = await type(DEPLOY);
-    assertLayers(1, traffic(LAPTOP).sent, 'the laptop sent');
-    for (const host of ['h2', 'h3']) assertLayers(2, traffic(host).received, `${host} received`);
-  });
+      const [before, since] = [tasks(), Date.now()];
+      const { code, stderr } = await laptop.try(DEPLOY);
+      assert.notEqual(code, 0);
+      assert.match(stderr, /the upload broke off after 1 of 3 layers/);
+      await cluster.caughtUp();
+      assert.deepEqual(tasks(), before);
+      await laptop.type('nft delete table ip cut');
+      const traffic = await type(DEPLOY);
+      assertLayers(1, traffic(LAPTOP).sent, 'the laptop sent');
+      for (const host of ['h2', 'h3']) {
+        // The node may have got the first layer before the cut.
+        const { received } = traffic(host);
+        assertLayers(received < 2 * LAYER ? 1 : 2, received, `${host} received`);
+        const events = ['events', `--since=${since / 1000}`, `--until=${Date.now() / 1000}`, '--filter=event=untag'];
+        assert.notEqual(await lab.must(host, ['docker', ...events]), '', 'a partial image has come and gone');
+        assert.doesNotMatch(await lab.must(host, ['docker', 'images']), /partial|<none>/);
+      }
+    },
+  );
 
   await chapter('image push sends only the layers of its own', async () => {
     await laptop.type(
       `mkdir tool; cd tool; ${FILL}; printf 'FROM base\\nCOPY data /' >Dockerfile; docker build -t tool:1 .`,
     );
+    const since = Date.now();
     const traffic = await type('swarm image push tool:1');
+    assert.equal(await exportsSince(since), 0);
     assert.equal(said.match(/^Copied tool:1 to h[123]$/gm)?.length, 3, said);
     assertLayers(1, traffic(LAPTOP).sent, 'the laptop sent');
     for (const host of ['h2', 'h3']) assertLayers(1, traffic(host).received, `${host} received`);

@@ -16,7 +16,8 @@ import {
 } from '../../../model/volume/calls/calls.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
-import { nodeEngine } from './node-engine.js';
+import { nodeEngine, pingNode } from './node-engine.js';
+import { Pacer } from './pacer.js';
 
 export interface CallOptions {
   signal: AbortSignal;
@@ -38,10 +39,12 @@ export function nodeCalls({
   dial,
   view,
   clock,
+  pacer = new Pacer(clock),
 }: {
   dial: TaskContainers['dial'];
   view: StoreView;
   clock: Clock;
+  pacer?: Pacer;
 }): CallNode {
   return async (nodeId, name, request, { signal: callers, onProgress, upload = [], download }) => {
     const node = shownNode(view, nodeId);
@@ -56,7 +59,13 @@ export function nodeCalls({
       );
     };
     const { engine, close } = nodeEngine(() => dial(nodeId, signal));
-    const body = Readable.from(bodyOf(request, upload), { objectMode: false });
+    const body = Readable.from(
+      bodyOf(
+        request,
+        pacer.paced(upload, () => pingNode(engine, signal)),
+      ),
+      { objectMode: false },
+    );
     try {
       awaitLine();
       const answer = await engine.stream('POST', `${CALLS_PATH}${name}`, { upload: body, signal });

@@ -75,7 +75,7 @@ async function managerAt(t: TestContext, feature_level: number, others: readonly
     timeline: unused,
     getUsage: unused,
     callNode: unused,
-    uploads: { missing: unused, receive: unused, load: unused },
+    uploads: { missing: unused, receive: unused, preload: unused, load: unused },
     visits: { announce: unused, onAuditEvent: unused, noteLoad: unused },
     filesets: unused,
     questions: { verifyNetworks: unused, testPaths: unused, findListeners: unused },

@@ -16,6 +16,7 @@ import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog as log } from '../../../lib/log.js';
 import { builtRepository, contentTag } from '../../../model/image/built.js';
+import { Pacer } from '../../access/tunnels/pacer.js';
 import { ImageCache } from './cache.js';
 import { ImageCatalog } from './catalog.js';
 import { imageEngines } from './engines.js';
@@ -67,7 +68,7 @@ async function setUp(t: TestContext, { free = 1e11, loads = [] as string[] } = {
     const supply = new LayerSupply({
       dial: () => Promise.resolve(connect(port, '127.0.0.1')),
       callNode: () => Promise.resolve({ present: 1, image: 'older' }),
-      ...{ layers, catalog, nodeId: 'm', log },
+      ...{ layers, catalog, nodeId: 'm', log, pacer: new Pacer(clock) },
     });
     return imageEngines(new ImageCache(supply), ({ images }) => noted.push(...images));
   };

@@ -1,6 +1,6 @@
 /** The requests about images that a manager sends to nodes, through tunnels. */
 import type { IncomingMessage } from 'node:http';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { EngineFailure, type EngineClient, type Query } from '../../../engine/client.js';
 import { checkLoaded, type InspectedImage } from '../../../engine/images/answers.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
@@ -8,11 +8,13 @@ import { limits } from '../../../lib/limits.js';
 import type { TaskContainers } from '../../../model/cluster-api.js';
 import type { RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { nodeEngine } from '../../access/tunnels/node-engine.js';
+import { nodeEngine, pingNode } from '../../access/tunnels/node-engine.js';
+import type { Pacer } from '../../access/tunnels/pacer.js';
 
 export interface Reach {
   dial: TaskContainers['dial'];
   callNode: CallNode;
+  pacer: Pacer;
 }
 
 type NodeImage = InspectedImage & { Id?: string };
@@ -20,27 +22,30 @@ type NodeImage = InspectedImage & { Id?: string };
 /** All methods reject with any error of the node or of the way to it, and when the signal is aborted. */
 export class NodeImages {
   readonly #engine: EngineClient;
+  readonly #pacer: Pacer;
   readonly #signal: AbortSignal;
   readonly #askLayers: (request: RequestOf<'image-layers'>) => Promise<ResultOf<'image-layers'>>;
 
   /** The connection lasts as long as `use`. */
   static async on<T>(
-    { dial, callNode }: Reach,
+    { dial, callNode, pacer }: Reach,
     nodeId: string,
     signal: AbortSignal,
     use: (node: NodeImages) => Promise<T>,
   ): Promise<T> {
     const { engine, close } = nodeEngine(() => dial(nodeId, signal));
     const askLayers = (request: RequestOf<'image-layers'>) => callNode(nodeId, 'image-layers', request, { signal });
-    return use(new NodeImages(engine, signal, askLayers)).finally(close);
+    return use(new NodeImages(engine, pacer, signal, askLayers)).finally(close);
   }
 
   private constructor(
     engine: EngineClient,
+    pacer: Pacer,
     signal: AbortSignal,
     askLayers: (request: RequestOf<'image-layers'>) => Promise<ResultOf<'image-layers'>>,
   ) {
     this.#engine = engine;
+    this.#pacer = pacer;
     this.#signal = signal;
     this.#askLayers = askLayers;
   }
@@ -76,8 +81,14 @@ export class NodeImages {
    * Returns what the engine then has under the name `image`. `isChecked`: this manager has compared the names with the
    * content, so the node need not unpack the layers for that. Throws ENGINE_REFUSED, IMAGE_NOT_FOUND.
    */
-  async load(image: string, upload: Readable, { isChecked = false } = {}): Promise<InspectedImage> {
+  async load(image: string, archive: Readable, { isChecked = false } = {}): Promise<InspectedImage> {
     const headers = { 'Content-Type': 'application/x-tar' };
+    const upload = Readable.from(
+      this.#pacer.paced(archive, () => pingNode(this.#engine, this.#signal)),
+      { objectMode: false },
+    );
+    archive.on('error', (error) => upload.destroy(error));
+    upload.on('error', () => undefined); // it may break before it is read
     try {
       const request = { query: { quiet: 1, checked: isChecked }, headers, upload, signal: this.#signal };
       checkLoaded(await textOf(await this.#engine.stream('POST', '/images/load', request)));
@@ -85,6 +96,7 @@ export class NodeImages {
       throw upload.errored ?? error;
     } finally {
       upload.destroy();
+      archive.destroy();
     }
     const loaded = await this.inspect(image);
     if (loaded) return loaded;

@@ -13,6 +13,7 @@ import type { Log } from '../../../lib/log.js';
 import { builtStackOf, checkBuiltName } from '../../../model/image/built.js';
 import type { ImageName } from '../../../model/image/layers.js';
 import { fullName } from '../../../model/image/reference.js';
+import type { ResultOf } from '../../../model/volume/calls/calls.js';
 import type { ImageCatalog } from './catalog.js';
 import type { LayerStore, StoredLayer } from './layer-store.js';
 import { NodeImages, type Reach } from './node-images.js';
@@ -26,6 +27,7 @@ export interface SupplyOptions extends Reach {
 }
 
 export type StoredImage = LayeredImage<StoredLayer>;
+type PresentLayers = ResultOf<'image-layers'>;
 
 /** The part of the store for an image of this name. */
 export const stackOf = (image: string): string => builtStackOf(image) ?? '';
@@ -83,13 +85,7 @@ export class LayerSupply {
    * manager has computed itself. Throws ARCHIVE_UNREADABLE, LAYER_MISSING, IMAGE_NOT_AS_NAMED.
    */
   assemble(names: readonly ImageName[], config: string, { isTrusted }: { isTrusted: boolean }): StoredImage {
-    const ids = layersIn(config);
-    if (!ids) throw swarmError('ARCHIVE_UNREADABLE', { why: 'the configuration of the image is invalid' });
-    const layers = ids.map((id) => {
-      const layer = this.options.layers.find(stackOf(names[0]?.name ?? ''), id);
-      if (!layer) throw swarmError('LAYER_MISSING', { layer: id.slice(0, 100) });
-      return layer;
-    });
+    const layers = this.layersOf(stackOf(names[0]?.name ?? ''), config);
     let proven: string[] | undefined;
     const digests = (): string[] => (proven ??= provenDigests({ names: [], config: { text: config }, layers }));
     for (const { name, variants = null } of names) checkBuiltName(name, { digests, variants, isTrusted });
@@ -100,24 +96,61 @@ export class LayerSupply {
     return image;
   }
 
-  /** Sends the layers that the node lacks, and all if its engine does not accept that. */
+  /** Returns the lowest `count` layers of an image, or all. Throws ARCHIVE_UNREADABLE, LAYER_MISSING. */
+  layersOf(stack: string, config: string, count?: number): StoredLayer[] {
+    const ids = layersIn(config);
+    if (!ids) throw swarmError('ARCHIVE_UNREADABLE', { why: 'the configuration of the image is invalid' });
+    return ids.slice(0, count).map((id) => {
+      const layer = this.options.layers.find(stack, id);
+      if (!layer) throw swarmError('LAYER_MISSING', { layer: id.slice(0, 100) });
+      return layer;
+    });
+  }
+
   load(nodeId: string, image: StoredImage, signal: AbortSignal): Promise<void> {
+    return this.#loadIf(() => true, nodeId, image, signal);
+  }
+
+  /** Loads a partial image, unless the node has its layers, or is too old to remove it afterwards. */
+  preload(nodeId: string, image: StoredImage, signal: AbortSignal): Promise<void> {
+    const isDue = ({ present, partial }: PresentLayers): boolean =>
+      partial !== undefined && present < image.layers.length;
+    return this.#loadIf(isDue, nodeId, image, signal);
+  }
+
+  #loadIf(
+    isDue: (found: PresentLayers) => boolean,
+    nodeId: string,
+    image: StoredImage,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { callNode, log } = this.options;
+    return this.on(nodeId, signal, async (node) => {
+      const found = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
+      if (!isDue(found)) return;
+      await this.#send(nodeId, node, image, found.present);
+      if (!found.partial?.length) return;
+      await callNode(nodeId, 'image-remove-partial', { names: found.partial }, { signal }).catch((error: unknown) =>
+        log.info({ node: nodeId, reason: messageOf(error) }, 'a partial image stays until old builds are removed'),
+      );
+    });
+  }
+
+  /** Sends the layers that the node lacks, and all if its engine does not accept that. */
+  async #send(nodeId: string, node: NodeImages, image: StoredImage, present: number): Promise<void> {
     const { layers, log } = this.options;
     const [name = ''] = image.names;
-    return this.on(nodeId, signal, async (node) => {
-      const archiveOf = (sent: readonly StoredLayer[]) => layeredArchive(image, sent, (layer) => layers.read(layer));
-      const send = (sent: readonly StoredLayer[]) => node.load(name, archiveOf(sent), { isChecked: true });
-      const { present } = await node.layers({ layers: image.layers.map(({ bytes }) => bytes) });
-      try {
-        if (!isIncomplete(await send(image.layers.slice(present)))) return;
-        // containerd knows a layer by its compressed bytes. It has the lower ones in another form, as from a registry.
-        if (!isIncomplete(await send(image.layers.slice(0, present)))) return;
-      } catch (error) {
-        if (present === 0 || !isRefusal(error)) throw error;
-        log.info({ image: name, node: nodeId, reason: messageOf(error) }, 'an engine needs all layers of an image');
-      }
-      await send(image.layers);
-    });
+    const archiveOf = (sent: readonly StoredLayer[]) => layeredArchive(image, sent, (layer) => layers.read(layer));
+    const send = (sent: readonly StoredLayer[]) => node.load(name, archiveOf(sent), { isChecked: true });
+    try {
+      if (!isIncomplete(await send(image.layers.slice(present)))) return;
+      // containerd knows a layer by its compressed bytes. It has the lower ones in another form, as from a registry.
+      if (!isIncomplete(await send(image.layers.slice(0, present)))) return;
+    } catch (error) {
+      if (present === 0 || !isRefusal(error)) throw error;
+      log.info({ image: name, node: nodeId, reason: messageOf(error) }, 'an engine needs all layers of an image');
+    }
+    await send(image.layers);
   }
 
   #remember(imageId: string, config: string): void {

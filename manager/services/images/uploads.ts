@@ -1,18 +1,24 @@
 /** This manager's side of model/image/layers.ts. README.md says who may use which layers. */
 import type { Clock } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import type { Random } from '../../../lib/random.js';
 import { limitedHolder } from '../../../model/access/roles.js';
 import type { Call, Holders, ImageUploads } from '../../../model/cluster-api.js';
-import type { LayersLoad, LayersQuestion, NodeLoaded } from '../../../model/image/layers.js';
-import { stackOf, type LayerSupply, type StoredImage } from './supply.js';
+import type { LayersLoad, LayersPreload, LayersQuestion, NodeLoaded } from '../../../model/image/layers.js';
+import { partialConfig, partialName } from '../../../model/image/partial.js';
+import { stackOf, type LayerSupply } from './supply.js';
 
 interface Options {
   supply: LayerSupply;
   holders: () => Pick<Holders, 'checkImageName'>;
   clock: Clock;
+  random: Random;
 }
+
+type Copy = (node: string, signal: AbortSignal) => Promise<void>;
 
 export class LayerUploads implements ImageUploads {
   readonly #options: Options;
@@ -51,22 +57,39 @@ export class LayerUploads implements ImageUploads {
     if (found !== id) throw swarmError('LAYER_NOT_AS_NAMED', { layer: id, found });
   }
 
+  async preload(
+    { image, config, count, nodes }: LayersPreload,
+    call: Call,
+    onNode: (end: NodeLoaded) => void,
+  ): Promise<void> {
+    const { supply, random } = this.#options;
+    const layers = supply.layersOf(this.#checkedStack(image, call), config, count);
+    const ids = layers.map(({ bytes }) => bytes);
+    const partial = { names: [partialName(newId(random))], config: partialConfig(config, ids), layers };
+    await this.#toEach(nodes, call, onNode, (node, signal) => supply.preload(node, partial, signal));
+  }
+
   async load({ names, config, nodes }: LayersLoad, call: Call, onNode: (end: NodeLoaded) => void): Promise<void> {
     const stacks = new Set(names.map(({ name }) => this.#checkedStack(name, call)));
     if (stacks.size !== 1)
       throw swarmError('BODY_UNREADABLE', { problem: 'an image needs at least one name, and all of one stack' });
-    const image = this.#options.supply.assemble(names, config, { isTrusted: !limitedHolder(call.caller) });
+    const { supply } = this.#options;
+    const image = supply.assemble(names, config, { isTrusted: !limitedHolder(call.caller) });
+    await this.#toEach(nodes, call, onNode, (node, signal) => supply.load(node, image, signal));
+  }
+
+  async #toEach(nodes: readonly string[], call: Call, onNode: (end: NodeLoaded) => void, copy: Copy): Promise<void> {
     await mapConcurrently([...new Set(nodes)], limits.image_copies_max, async (node) => {
-      if (!call.signal.aborted) onNode(await this.#loadInto(node, image, call));
+      if (!call.signal.aborted) onNode(await this.#loadInto(node, copy, call));
     });
   }
 
-  async #loadInto(node: string, image: StoredImage, { signal }: Call): Promise<NodeLoaded> {
-    const { supply, clock } = this.#options;
+  async #loadInto(node: string, copy: Copy, { signal }: Call): Promise<NodeLoaded> {
+    const { clock } = this.#options;
     const late = new AbortController();
     const cancel = clock.after(limits.image_copy_ms, () => late.abort(swarmError('CANCELLED', { why: TOO_SLOW })));
     try {
-      await supply.load(node, image, AbortSignal.any([signal, late.signal]));
+      await copy(node, AbortSignal.any([signal, late.signal]));
       return { node };
     } catch (error) {
       return { node, error: messageOf(late.signal.reason ?? error) };

@@ -50,10 +50,13 @@ export interface TransferCalls {
   'image-prepare': { request: { image: string; login: string; neverPull: boolean }; result: object };
   /**
    * Returns how many of these layers the engine has, from the lowest on, and the id of an image with them. `stacks`: only
-   * the built images of these count.
+   * the built images of these count. `partial`: the names of the partial images that have no other layers. Nodes before
+   * 0.15.0 leave it out.
    */
   'image-layers': {
     request: { layers: readonly string[]; stacks?: readonly string[] };
-    result: { present: number; image: string };
+    result: { present: number; image: string; partial?: string[] };
   };
+  /** Removes partial images (model/image/partial.ts), and ignores all other names. */
+  'image-remove-partial': { request: { names: string[] }; result: object };
 }

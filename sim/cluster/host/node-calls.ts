@@ -155,6 +155,7 @@ const transferCalls = {
   },
   'transfer-close': () => ({}),
   'image-layers': () => ({ present: 0, image: '' }),
+  'image-remove-partial': () => ({}),
   'image-prepare': ({ image }, { engine }) => {
     if (!engine.images.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });
     return {};
