@@ -45,12 +45,12 @@ test('uploads: commands, managers and workers with and without preloading work t
   await chapter('a new manager uses the layers that the old one has stored, and supplies an old worker', async () => {
     await lab.kill('h1', 'swarmd', 'SIGTERM');
     lab.install('h1');
-    const since = Date.now() / 1000;
     await lab.startSwarmd('h1');
     await until('both nodes are in use again', async () => {
       const pushed = await lab.exec('h1', ['swarm', 'image', 'push', 'busybox']);
       return pushed.stdout.match(/has busybox already/g)?.length === 2;
     });
+    const since = Date.now() / 1000; // that push has read busybox from the engine
     assert.match(await deploy('2'), /^Sent 3 layers/m);
     const exports = ['events', `--since=${since}`, `--until=${Date.now() / 1000}`, '--filter=event=save'];
     assert.equal(await lab.must('h1', ['docker', ...exports]), '');
