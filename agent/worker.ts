@@ -69,6 +69,7 @@ export class Worker {
   readonly #options: WorkerOptions;
   readonly #images: Images;
   readonly #gate: Gate;
+  readonly #checkGate: Gate;
   readonly #pods = new Pods(() => this.#runners());
   readonly #entries = new Map<string, Entry>();
   /** Runners of tasks that are no longer wanted, until their containers are removed. */
@@ -86,6 +87,7 @@ export class Worker {
   constructor(options: WorkerOptions, tasks: readonly Task[]) {
     this.#options = options;
     this.#images = new Images(options.engine, options.clock);
+    this.#checkGate = new Gate(limits.quick_checks_concurrent_max, options.clock);
     this.#gate = new Gate(limits.task_starts_concurrent_max, options.clock);
     for (const task of tasks) {
       this.#entries.set(task.id, { task, status: task.status, isConfirmed: false, runner: undefined });
@@ -247,7 +249,8 @@ export class Worker {
     const backoff = new Backoff({ ...RETRY, random });
     const obstacle = (of: Task): string => this.#obstacle(of);
     const onFreed = (): void => [...this.#runners()].forEach((runner) => runner.freed());
-    const shared = { engine, preparer, probes, images: this.#images, gate: this.#gate, clock, log, obstacle, onFreed };
+    const gates = { gate: this.#gate, checkGate: this.#checkGate };
+    const shared = { engine, preparer, probes, images: this.#images, ...gates, clock, log, obstacle, onFreed };
     const { task, status, isConfirmed } = entry;
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };

@@ -50,6 +50,7 @@ const NODE_REASONS = [
 const UPDATE_REASONS = [
   'awaits_dependencies', // it has not begun
   'in_progress',
+  'watching', // all its tasks have passed their quick checks, and only time can show more
   'completed',
   'task_failed',
   'answered_worse', // its canaries answer requests worse than the stable tasks

@@ -45,6 +45,7 @@ export class Checker {
   readonly #onChange: () => void;
   readonly #stop = new AbortController();
   #readiness: Readiness | undefined;
+  #target: Target | undefined;
   #running = Promise.resolve();
 
   constructor(deps: CheckerDeps, onChange: () => void) {
@@ -54,6 +55,10 @@ export class Checker {
 
   get verdict(): Verdict {
     return this.#readiness ?? READY;
+  }
+  /** Undefined until the checks have begun. */
+  get target(): Target | undefined {
+    return this.#target;
   }
   /** Begins to check a running container, if its task has a check. Later calls do nothing. */
   begin(
@@ -65,8 +70,8 @@ export class Checker {
     if (!spec.ready || this.#readiness) return;
     this.#readiness = readinessOf(status, this.#deps.clock.monotonic());
     const check = completeCheck(spec.ready, usualPorts(ports, route_ports));
-    const target = { check, containerId: container.id, addresses };
-    this.#running = this.#run(target, this.#readiness, status.state !== 'running');
+    this.#target = { check, containerId: container.id, addresses };
+    this.#running = this.#run(this.#target, this.#readiness, status.state !== 'running');
   }
   /** Ends the checks for good, and keeps the verdict. Resolves when no check is under way. */
   end(): Promise<void> {

@@ -31,7 +31,7 @@ export class FirstHealth {
   constructor(deps: CheckerDeps, status: TaskStatus, onChange: () => void) {
     this.#deps = deps;
     this.#onChange = onChange;
-    const hasPassed = status.state === 'running' || status.start_overrun > 0;
+    const hasPassed = (status.state === 'running' && !status.unconfirmed) || status.start_overrun > 0;
     this.#phase = hasPassed ? { is: 'passed', overrun: status.start_overrun } : { is: 'starting' };
   }
 

@@ -17,8 +17,9 @@ import { needsFiles } from '../dependencies/task-files.js';
 import type { Container, EngineEvent } from '../engine/engine.js';
 import { taskReason } from '../../model/reasons.js';
 import { WriteWatch } from '../project/write-watch.js';
-import { Checker, type CheckerDeps } from '../ready/checker.js';
+import { Checker } from '../ready/checker.js';
 import { FirstHealth } from '../ready/first-health.js';
+import { QuickChecks, type QuickDeps, type QuickFacts } from '../ready/quick-checks.js';
 import {
   hasRemovablePolicy,
   isUncertain,
@@ -37,7 +38,7 @@ import type { Namespace, Pods, PodTask } from './pod.js';
 import { nextRemoval, nextStep, type Step, type TaskView } from './step.js';
 import { Wakeup } from './wakeup.js';
 
-export interface TaskDeps extends EffectDeps, CheckerDeps {
+export interface TaskDeps extends EffectDeps, QuickDeps {
   backoff: Backoff;
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Name of a container that must end before this task's starts, or "". May change after any runner's `onFreed`. */
@@ -72,6 +73,7 @@ export class TaskRunner implements PodTask {
   readonly #hindrance: Hindrance;
   readonly #checker: Checker;
   readonly #health: FirstHealth;
+  readonly #quick: QuickChecks;
   readonly #writes: WriteWatch;
   readonly #oomKills: OomKills;
   readonly #ended: Promise<void>;
@@ -92,6 +94,7 @@ export class TaskRunner implements PodTask {
     this.#hindrance = new Hindrance(task.id, deps);
     this.#checker = new Checker(deps, () => this.#wakeup.wake());
     this.#health = new FirstHealth(deps, status, () => this.#wakeup.wake());
+    this.#quick = new QuickChecks(deps, status, () => this.#wakeup.wake());
     this.#writes = new WriteWatch(deps, (written_volumes) => this.#amend({ written_volumes }));
     this.#oomKills = new OomKills(deps.clock, status.oom_kills, (oom_kills) => this.#amend({ oom_kills }));
     if (containerId !== undefined) this.#oomKills.missedEvents();
@@ -207,7 +210,7 @@ export class TaskRunner implements PodTask {
     this.#watch = learn(this.#watch, fact);
   }
   /** Adds facts to the present status, and has it sent again. */
-  #amend(facts: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'>>): void {
+  #amend(facts: Partial<Pick<TaskStatus, 'driver_volumes' | 'written_volumes' | 'oom_kills'> & QuickFacts>): void {
     const status = { ...this.#status, ...facts };
     if (sameMessage(status, this.#status)) return;
     this.#status = status;
@@ -270,15 +273,20 @@ export class TaskRunner implements PodTask {
     if (this.#isEnding || this.#isShutDown || withdrawn || isTerminal(state)) void this.#endChecks();
     else if (container?.state === 'running') {
       this.#health.note(this.#task, container);
+      this.#quick.noteHealth(container, this.#health.hasPassed);
+      this.#amend(this.#quick.facts);
       const addresses = this.#deps.pods.addressesOf(this);
-      if (addresses) this.#checker.begin(this.#task, this.#status, container, addresses);
+      if (addresses) {
+        this.#checker.begin(this.#task, this.#status, container, addresses);
+        this.#quick.begin(this.#task, container, this.#checker.target);
+      }
       this.#writes.begin(this.#task);
     }
   }
   async #endChecks(): Promise<void> {
     this.#writes.end();
     this.#oomKills.end();
-    await Promise.all([this.#checker.end(), this.#health.end()]);
+    await Promise.all([this.#checker.end(), this.#health.end(), this.#quick.end()]);
   }
   #next(): Step {
     const { clock, obstacle, preparer } = this.#deps;
@@ -292,12 +300,14 @@ export class TaskRunner implements PodTask {
       ...this.#past,
       state: this.#status.state,
       desired: this.#task.desired_state,
-      container: container ? this.#oomKills.judged(this.#health.judged(container)) : this.#watch.observed,
+      container: container
+        ? this.#oomKills.judged(this.#quick.judged(this.#health.judged(container)))
+        : this.#watch.observed,
       awaitsManager: this.#assignment === 'unconfirmed' && (needsFiles(spec) || spec.pull_options !== null),
       isWithdrawn: this.#status.withdrawn,
       isUnready: this.#status.not_ready,
       wasHealthy: this.#health.hasPassed,
-      readiness: this.#checker.verdict,
+      readiness: this.#quick.readiness(this.#checker.verdict),
       err: this.#status.err,
       reason: taskReason(this.#status),
       lostAddress: container && preparer.lostAddress(this.#task, container),
@@ -347,6 +357,7 @@ export class TaskRunner implements PodTask {
   }: Report): void {
     const { clock, preparer } = this.#deps;
     assertForward(this.#status.state, state);
+    if (state === 'running' && this.#status.state !== 'running') this.#quick.noteRunning();
     this.#status = {
       timestamp: rfc3339(clock.now()),
       state,
@@ -363,6 +374,7 @@ export class TaskRunner implements PodTask {
       written_volumes: this.#status.written_volumes,
       oom_kills: this.#oomKills.count,
       start_overrun: this.#health.overrun,
+      ...this.#quick.facts,
       final: state === 'rejected' && preparer.isHopeless(this.#task),
     };
     this.#send();

@@ -28,6 +28,7 @@ export function setUp(images: Record<string, ImageBehaviour> = { app: {} }, netw
     preparer,
     images: new Images(engine, clock),
     gate: new Gate(4, clock),
+    checkGate: new Gate(2, clock),
     clock,
     backoff,
     log: silentLog,

@@ -99,7 +99,16 @@ const preparer = new Preparer({
   networks,
 });
 const probes = hostProbes(engine, clock);
-const shared = { engine, preparer, probes, images: new Images(engine, clock), gate: new Gate(8, clock), clock, log };
+const shared = {
+  engine,
+  preparer,
+  probes,
+  images: new Images(engine, clock),
+  gate: new Gate(8, clock),
+  checkGate: new Gate(8, clock),
+  clock,
+  log,
+};
 
 function run(input: TaskInput): Promise<void> {
   const task = makeTask({ ...input, node_id: nodeId, desired_state: 'running', status: { state: 'assigned' } });

@@ -36,6 +36,17 @@ export const releases = {
    */
   extra_start_ms_min: 30_000,
   extra_start_ms_max: 300_000,
+  /** How long after a container's start its quick checks end at the latest. Their pauses grow, so they are below 70. */
+  quick_checks_ms: 300_000,
+  /** The least pause between quick checks, before and after the task runs. Each command costs the engine an exec. */
+  quick_start_pause_ms: 200,
+  quick_check_pause_ms: 500,
+  /** Commands of quick checks that a node runs at once, so that 100 new tasks leave the engine time to start them. */
+  quick_checks_concurrent_max: 2,
+  /** A quick check hangs if it takes this much more than twice the time of the one before. A busy node needs slack. */
+  quick_check_slack_ms: 3_000,
+  /** How long an update keeps the pace of the engine's health checks, beyond its trial: their default interval. */
+  head_start_hold_ms_max: 30_000,
   /** How long a canary may take to start, as in Nomad. Then it counts as failed. */
   canary_start_ms: 600_000,
 } as const;

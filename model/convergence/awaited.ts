@@ -23,6 +23,8 @@ export function awaitedBy(seen: Observed, service: Service): string {
   const coming = present.find(({ status }) => status.state !== 'running');
   if (coming) return `waiting for a task${where(coming)} ${nextStepOf(coming)}`;
   if (isJob(service.spec) && present[0]) return `waiting for a task${where(present[0])} to complete`;
+  const unconfirmed = present.find(({ status }) => status.unconfirmed);
+  if (unconfirmed) return `waiting for further health checks of a task${where(unconfirmed)}`;
   if (isUpdating(service) && present.length > 0) return 'watching the new tasks before the update continues';
   return `waiting for the leader to ${service.stopped ? 'stop' : 'create or replace'} tasks`;
 }

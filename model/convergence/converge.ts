@@ -4,6 +4,7 @@
  * caller checks that the verdict holds for a moment.
  */
 import { groupBy } from '../../lib/group-by.js';
+import { isOnlyWatched } from '../service/update-state.js';
 import { compareStates, isTerminal, isWanted } from '../task/state.js';
 import { isUpToDate, type Nodes } from '../task/up-to-date.js';
 import type { Service, Task, TaskState } from '../../proto/types.js';
@@ -18,8 +19,11 @@ import { awaitedVolumes, isLost, loopOf, slotOf, waitsFor, type Observed, type V
 import { pauseOf } from './pause.js';
 import { assessStop } from './stop.js';
 
-/** Returns the progress of a service. `rollback`: the user requested one, so its completion is a success. */
-export function assess(seen: Observed, serviceId: string, rollback = false): Verdict {
+/**
+ * Returns the progress of a service. `rollback`: the user requested one, so its completion is a success. `endsEarly`:
+ * quick checks are evidence enough.
+ */
+export function assess(seen: Observed, serviceId: string, rollback = false, endsEarly = false): Verdict {
   const none = { running: 0, wanted: 0, rollingBack: false, slots: [], message: '' };
   const service = seen.services.get(serviceId);
   if (!service) return { ...none, phase: seen.synced ? 'removed' : 'waiting' };
@@ -36,7 +40,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
   const surplus = reachable.some(
     (task) => task.status.state === 'running' && !(counted.has(task.id) && slots.includes(slotOf(task))),
   );
-  const update = judgeUpdate(service);
+  const update = judgeUpdate(endsEarly && isOnlyWatched(service) ? { ...service, update_status: null } : service);
   const replicas = service.spec.mode.replicated?.replicas;
   const verdict: Verdict = {
     phase: 'waiting',
@@ -50,19 +54,25 @@ export function assess(seen: Observed, serviceId: string, rollback = false): Ver
     })),
     message: update.message,
   };
-  const pause = update.busy
-    ? pauseOf(
-        service,
-        slots.map((slot) => bySlot.get(slot)?.running),
-      )
-    : undefined;
+  const mayEndEarly =
+    endsEarly && [...bySlot.values()].every(({ best }) => best.quick_checks) && running === slots.length;
+  const pause =
+    update.busy && !mayEndEarly
+      ? pauseOf(
+          service,
+          slots.map((slot) => bySlot.get(slot)?.running),
+        )
+      : undefined;
   if (pause !== undefined) verdict.pause = pause;
   if (update.failed) verdict.phase = 'failed';
   if (replicas === undefined && slots.length === 0 && seen.synced) verdict.noNode = true;
   if (update.failed || update.busy || !seen.synced || verdict.noNode) return verdict;
   const missing = slots.map((slot) => bySlot.get(slot)).filter((slot) => !slot?.running);
   if (missing.length === 0) {
-    if (!surplus) verdict.phase = update.rolledBack && !rollback ? 'failed' : 'converged';
+    const isUnsure = ({ best: { status }, running: runs }: Slot): boolean =>
+      runs && status.unconfirmed && !(endsEarly && status.passed_quick_checks);
+    if (!surplus && ![...bySlot.values()].some(isUnsure))
+      verdict.phase = update.rolledBack && !rollback ? 'failed' : 'converged';
   } else if (
     !service.update_status &&
     missing.some((slot) => slot && isEarlierAttempt(service, slot.best, reachable, seen.nodes))

@@ -24,6 +24,8 @@ export interface Case {
    * starts no job that has a schedule, so the runs of such jobs do not count.
    */
   deployed?: readonly ServiceSpec[];
+  /** Tasks that have passed their quick checks need no further wait. The leader goes on watching them. */
+  endsEarly?: boolean;
   /** For a start of stopped services: these, as they were before it. */
   started?: readonly Service[];
 }
@@ -49,7 +51,7 @@ export class Judge {
 
   constructor(clock: Clock, which: Case) {
     this.#case = which;
-    this.#steadiness = new Steadiness(clock, which.serviceIds);
+    this.#steadiness = new Steadiness(clock, which.serviceIds, which.endsEarly);
     this.#probation = new Probation(clock);
     this.#pathWaits = new PathWaits(clock);
   }
@@ -79,13 +81,13 @@ export class Judge {
   #assess(seen: Observed, id: string): { verdict: Verdict; watchMs?: Millis; againMs?: Millis; hasRelapsed?: boolean } {
     const givenUp = this.#givenUp.get(id);
     if (givenUp) return { verdict: givenUp };
-    const { rollback = false, deployed, started } = this.#case;
+    const { rollback = false, deployed, started, endsEarly } = this.#case;
     const service = seen.services.get(id);
     const before = started?.find((one) => one.id === id);
     if (service?.stopped) return { verdict: assess(seen, id) };
     if (service?.spec.schedule && (deployed ?? before)) return { verdict: assessSchedule(service) };
     const isBack = service?.update_status?.state === 'rollback_completed' && hasVersion(deployed ?? [], service.spec);
-    const verdict = before ? assessStart(seen, before) : assess(seen, id, rollback || isBack);
+    const verdict = before ? assessStart(seen, before) : assess(seen, id, rollback || isBack, endsEarly);
     if (!service) return { verdict };
     const tasks = [...(seen.tasks.get(id)?.values() ?? [])];
     this.#probation.note(seen, tasks);

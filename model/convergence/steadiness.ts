@@ -16,6 +16,7 @@ const AFTER_FAILURE_MS = 5_000;
 export class Steadiness {
   readonly #clock: Clock;
   readonly #serviceIds: readonly string[];
+  readonly #endsEarly: boolean;
   /** Tasks that are starting, with the time when they began. */
   readonly #starting = new Map<string, number>();
   #slowestStart = 0;
@@ -26,7 +27,8 @@ export class Steadiness {
   readonly #known = new Map<string, number | string>();
   #changedAt = -Infinity;
 
-  constructor(clock: Clock, serviceIds: readonly string[]) {
+  constructor(clock: Clock, serviceIds: readonly string[], endsEarly = false) {
+    this.#endsEarly = endsEarly;
     this.#clock = clock;
     this.#serviceIds = serviceIds;
   }
@@ -45,11 +47,12 @@ export class Steadiness {
     };
     for (const id of this.#serviceIds) noteChange(id, seen.services.get(id)?.spec_version.index ?? 0);
     for (const { id, status } of tasks) {
-      if (status.state !== 'shutdown') noteChange(id, status.state);
+      const state = status.state === 'running' && status.unconfirmed && !this.#endsEarly ? 'starting' : status.state;
+      if (state !== 'shutdown') noteChange(id, state);
       const since = this.#starting.get(id);
-      if (status.state === 'starting') this.#starting.set(id, since ?? now);
+      if (state === 'starting') this.#starting.set(id, since ?? now);
       else if (since !== undefined) {
-        if (status.state === 'running') this.#slowestStart = Math.max(this.#slowestStart, now - since);
+        if (state === 'running') this.#slowestStart = Math.max(this.#slowestStart, now - since);
         this.#starting.delete(id);
       }
     }

@@ -12,7 +12,7 @@ import { isUnderWay } from '../revision/stack-history.js';
 import { hostsInMaintenance } from '../route/maintenance.js';
 import { isOnTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
-import { isPutOff, isRollingBack, isUpdating } from '../service/update-state.js';
+import { isOnlyWatched, isPutOff, isRollingBack, isUpdating } from '../service/update-state.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import type { Facts } from './problem.js';
 import type { StackState } from './releases.js';
@@ -65,7 +65,7 @@ function ofService({ service, slots, up, wanted }: ServiceState): string | undef
     const runs = slots.some(({ task }) => isWanted(task) && !isTerminal(task.status.state));
     return runs ? `job ${spec.name} is not done yet` : undefined;
   }
-  if (isOnTrial(service) || isPutOff(service)) return `${spec.name}: ${status?.message}`;
+  if (isOnTrial(service) || isPutOff(service) || isOnlyWatched(service)) return `${spec.name}: ${status?.message}`;
   const ready = `${up} of ${counted(wanted, 'task')} ready`;
   if (isUpdating(service))
     return `${spec.name} is being ${isRollingBack(service) ? 'rolled back' : 'updated'}: ${ready}`;

@@ -14,6 +14,13 @@ export const concernsServices = ({ state, rollback_on_failure }: StackRevision):
 export const needsProgress = ({ timeout, rollback_on_failure, cause }: StackRevision): boolean =>
   timeout === 0 && (rollback_on_failure || cause === 'rolled_back');
 
+/**
+ * Whether quick checks can end the revision. With `--rollback-on-failure`, its end says whether the release stays. A step
+ * that takes over a port needs the update before it to be over.
+ */
+export const endsEarly = ({ state, rollback_on_failure }: StackRevision): boolean =>
+  !rollback_on_failure && state !== 'applying';
+
 export const hasFailed = ({ state, fault }: StackRevision): boolean => state === 'failed' || fault !== null;
 
 /** Returns the last revision that has succeeded, and has no fault. */

@@ -4,10 +4,13 @@
  * A task runs only after its checks have passed once. What is still unknown then is whether it breaks soon afterwards.
  * A crash shows at once, but a check needs several rounds to notice. So by default, these rounds are added to the time.
  */
-import type { Nanos } from '../../lib/clock.js';
+import type { Millis, Nanos } from '../../lib/clock.js';
 import type { TaskSpec, UpdateConfig } from '../../proto/types.js';
 import { DEFAULT_MONITOR_NANOS, DEFAULT_STOP_GRACE_NANOS } from './defaults.js';
 import { completeCheck } from './ready-check.js';
+
+/** Even a version that ends soon after its start runs for a moment. */
+export const TRIAL_MS: Millis = 5_000;
 
 export interface Monitor {
   /** How long the update waits after its last task has begun to run. */
@@ -23,7 +26,7 @@ export interface Monitor {
 const PATIENCE = { rollback: 120e9, otherwise: 30e9 };
 
 export function monitorOf(config: UpdateConfig | null, task: TaskSpec): Monitor {
-  if (config && !isDefault(config.monitor)) return { waits: config.monitor, counts: config.monitor };
+  if (config && hasOwnMonitor(config)) return { waits: config.monitor, counts: config.monitor };
   const patience = config?.failure_action === 'rollback' ? PATIENCE.rollback : PATIENCE.otherwise;
   const health = healthRounds(task);
   const times = [health, task.ready && completeCheck(task.ready)].map((rounds) => (rounds ? timeToFail(rounds) : 0));
@@ -35,7 +38,8 @@ export function monitorOf(config: UpdateConfig | null, task: TaskSpec): Monitor 
 }
 
 /** Commands store 5 s with any other setting of updates, and Docker's clients send back the 5 s that they are shown. */
-const isDefault = (monitor: Nanos): boolean => monitor === 0 || monitor === DEFAULT_MONITOR_NANOS;
+export const hasOwnMonitor = (config: UpdateConfig | null): boolean =>
+  config !== null && config.monitor !== 0 && config.monitor !== DEFAULT_MONITOR_NANOS;
 
 interface Rounds {
   interval: Nanos;

@@ -18,3 +18,7 @@ export const isRollingBack = ({ update_status: status }: Updated): boolean =>
 /** Whether the service's update has not begun, because it waits for other services. */
 export const isPutOff = ({ update_status: status }: Updated): boolean =>
   status?.state === 'updating' && updateReason(status) === 'awaits_dependencies';
+
+/** Whether the service's update has replaced all tasks, and only watches them for late failures. */
+export const isOnlyWatched = ({ update_status: status }: Updated): boolean =>
+  status?.state === 'updating' && updateReason(status) === 'watching';

@@ -778,6 +778,10 @@ export const schema: object = {
         "oom_killed_at": {
          "type": "string",
          "id": 48
+        },
+        "quick_checks": {
+         "type": "bool",
+         "id": 49
         }
        },
        "nested": {
@@ -933,6 +937,18 @@ export const schema: object = {
         "oom_kills": {
          "type": "uint32",
          "id": 26
+        },
+        "unconfirmed": {
+         "type": "bool",
+         "id": 27
+        },
+        "head_start": {
+         "type": "int64",
+         "id": 28
+        },
+        "passed_quick_checks": {
+         "type": "bool",
+         "id": 29
         }
        }
       },
@@ -5427,6 +5443,11 @@ export const schema: object = {
          "keyType": "string",
          "type": "Confinement",
          "id": 28
+        },
+        "watched_services": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 40
         }
        },
        "nested": {

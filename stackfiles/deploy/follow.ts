@@ -55,7 +55,11 @@ export async function followRevision(
     const serviceIds = names.map((name) => ids.get(name) ?? '');
     const key = serviceIds.join();
     const rollback = revision?.cause === 'rolled_back';
-    if (judging?.key !== key) judging = { key, judge: new Judge(context.clock, { serviceIds, rollback, deployed }) };
+    if (judging?.key !== key)
+      judging = {
+        key,
+        judge: new Judge(context.clock, { serviceIds, rollback, deployed, endsEarly: !started.rollback_on_failure }),
+      };
     const { verdicts, holdMs } = judging.judge.judge(seen);
     const isUndone = revision?.state === 'failed' && revision.rollback_on_failure;
     standing = { revision, rollback: isUndone ? next : undefined, names, verdicts };

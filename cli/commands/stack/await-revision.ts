@@ -70,6 +70,8 @@ export async function awaitRevision(
     return fail(`${name} has failed${code === exitCodes.failed ? '' : `: ${revision.message}`}`);
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
+  if (!flags.quiet && revision.watched_services.length > 0)
+    io.err(`The leader still watches ${revision.watched_services.join(', ')}: "swarm status" shows a late failure\n`);
   await warnOfFault(app, revision);
   return exitCodes.done;
 }

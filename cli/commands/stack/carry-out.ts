@@ -37,7 +37,13 @@ export async function carryOut(app: App, planned: Planned, flags: DeployFlags): 
     const hint = `swarm stack ps ${shellQuote(stack)}`;
     const code = await converge(
       app,
-      { services: deployed.services, hint, rollback: restores !== undefined, deployed: specs },
+      {
+        services: deployed.services,
+        hint,
+        rollback: restores !== undefined,
+        deployed: specs,
+        endsEarly: !flags.rollbackOnFailure,
+      },
       flags,
     );
     if (code === exitCodes.failed) await showLastLines(app, specs, { since: began });

@@ -8,10 +8,12 @@ import { isRateLimited } from '../../../lib/registry-refusal.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { isGlobal, isJob, isOfCurrentRun } from '../../../model/service/job-runs.js';
 import { jobSize } from '../../../model/service/mode.js';
-import { isUpdatePaused } from '../../../model/service/update-state.js';
+import { TRIAL_MS } from '../../../model/service/monitor.js';
+import { isOnlyWatched, isUpdatePaused } from '../../../model/service/update-state.js';
 import { runsReady } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import { headStartOf, holdOf } from './head-start.js';
 import type { Moment } from './plan.js';
 import { crashesUpTo, STEADY_MS } from './restart.js';
 import { endedByItself, hasEnded, isDirty, isDone } from './task.js';
@@ -39,8 +41,8 @@ export function recordOf({ view, now }: Moment, service: Service): TrackRecord {
     );
     return wanted.length > 0 && hasRecovered ? 'well' : 'failed';
   }
-  // While the version is still being watched, a task that runs proves nothing yet.
-  const didWell = service.update_status?.state === 'updating' ? isSteady : didItsWork;
+  // Until a deploy may report the version as good, a task that runs proves nothing yet.
+  const didWell = service.update_status?.state === 'updating' && !isOnlyWatched(service) ? isSteady : didItsWork;
   let record: TrackRecord = 'untried';
   for (const task of view.tasks.byService(service.id)) {
     // A canary that runs well proves nothing before its promotion. One that fails pauses the update.
@@ -107,19 +109,17 @@ export function statusToRetry({ auto_update_status: status }: Service, err: stri
   return { ...status, image: '', problem: 'the newest image could not be pulled', retry_at };
 }
 
-// Even a version that ends soon after its start runs for a moment.
-export const TRIAL_MS = 5_000;
-
 /**
  * Returns how long a task of the present version must run before old tasks stop for it and the next batch begins. Once
  * one task has run that long, the others need not. A rollback does not wait, because its version has run before.
+ * A task's head start does not count.
  */
 export function trialOf({ view, now }: Moment, service: Service): Millis {
   if (service.update_status?.state === 'rollback_started') return 0;
   const trial = Math.min(rulesOf(service).monitor, TRIAL_MS);
   for (const task of view.tasks.byService(service.id)) {
-    if (!runsReady(task) || !isWanted(task) || isDirty(task, service, view)) continue;
-    if (waitsUntil(parseTime(task.running_since), trial, now) <= now) return 0;
+    if (!runsReady(task) || task.status.withdrawn || !isWanted(task) || isDirty(task, service, view)) continue;
+    if (waitsUntil(parseTime(task.running_since), trial + holdOf(task), now) <= now) return 0;
   }
   return trial;
 }
@@ -149,13 +149,14 @@ function didItsWork(task: Task, service: Service, now: Millis): boolean {
 const isUnwell = ({ status }: Task): boolean => status.state === 'running' && (status.not_ready || status.withdrawn);
 
 /** Returns from when on the task's end says nothing about its version. Infinity: it has not started. */
-export function provenAt({ running_since: since }: Task, service: Service): Millis {
-  return since === '' ? Infinity : parseTime(since) + Math.max(STEADY_MS, rulesOf(service).monitor);
+export function provenAt(task: Task, service: Service): Millis {
+  const { running_since: since } = task;
+  return since === '' ? Infinity : parseTime(since) + headStartOf(task) + Math.max(STEADY_MS, rulesOf(service).monitor);
 }
 
 function isSteady(task: Task, service: Service, now: Millis): boolean {
-  if (task.running_since === '') return false;
+  if (task.running_since === '' || task.status.unconfirmed) return false;
   if (endedByItself(task)) return parseTime(task.updated_at) >= provenAt(task, service);
   const until = hasEnded(task) ? parseTime(task.updated_at) : now;
-  return until - parseTime(task.running_since) >= STEADY_MS;
+  return until - parseTime(task.running_since) - headStartOf(task) >= STEADY_MS;
 }

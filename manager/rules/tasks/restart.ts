@@ -6,6 +6,7 @@ import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isOwnEnd, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
+import { lifeOf } from './head-start.js';
 import { endedByItself } from './task.js';
 import { waitsUntil } from './wait.js';
 
@@ -63,7 +64,7 @@ export function crashesUpTo(task: Task | undefined, service: Service): number {
 export function hasCrashed(task: Task): boolean {
   const { state, unheard } = task.status;
   if (!isOwnEnd(state) || (state === 'complete' && !unheard)) return false;
-  return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) < STEADY_MS;
+  return lifeOf(task) < STEADY_MS;
 }
 
 /** Whether the restart policy replaces a task that ended by itself like this one, as long as attempts are left. */

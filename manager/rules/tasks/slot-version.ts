@@ -14,7 +14,8 @@ import { makeRoute } from '../../../proto/objects.js';
 import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { isDirty, isRefused, serves } from './task.js';
+import { hasOutrunFailure } from './pace.js';
+import { endedByItself, isDirty, isRefused, serves } from './task.js';
 
 /** What a task is made from. */
 type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
@@ -27,7 +28,8 @@ export function versionFor(tasks: readonly Task[], service: Service, view: Store
   if (tasks.at(-1)?.canary) return service;
   if (hasFailedToTakeOver(service, view) && !keepsStable(service)) {
     // A version that has failed is not tried beside the one that serves, nor in new slots.
-    const last = lastToServe(tasks, view);
+    const isAhead = hasOutrunFailure(tasks, service, view);
+    const last = lastToServe(isAhead ? tasks.filter((task) => isDirty(task, service, view)) : tasks, view);
     return last ? versionOf(last, service, view) : (stableVersion(service, view) ?? service);
   }
   if (!isPutOff(service) && !keepsStable(service)) return service;
@@ -114,13 +116,13 @@ function hasReferences(task_template: Task['spec'], view: StoreView): boolean {
 
 /**
  * Returns the task that runs, or the last one that ended. A successor (`ran_well`) can stand for the task that ran
- * before it, which may already be deleted.
+ * before it, which may already be deleted. One that has failed before its engine called it healthy does not count.
  */
 export function lastToServe(tasks: readonly Task[], view: StoreView): Task | undefined {
   const running = tasks.findLast((task) => serves(task, view));
   if (running) return running;
   return tasks
-    .filter((task) => task.running_since !== '' || task.ran_well)
+    .filter((task) => (task.running_since !== '' && !(task.status.unconfirmed && endedByItself(task))) || task.ran_well)
     .reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
 }
 

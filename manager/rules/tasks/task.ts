@@ -156,7 +156,9 @@ export function newTask(
   { newId, now }: Context,
   service: Service,
   place: { slot?: number; node_id?: string; canary?: boolean },
-  wanted: Partial<Pick<Task, 'crashes' | 'ran_well' | 'extra_start_time' | 'data_node_id' | 'follows'>> & {
+  wanted: Partial<
+    Pick<Task, 'crashes' | 'ran_well' | 'extra_start_time' | 'quick_checks' | 'data_node_id' | 'follows'>
+  > & {
     desired_state: 'ready' | 'running';
     start_after?: string;
     replaces?: string;

@@ -9,6 +9,7 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
 import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
 import { surplusOf } from './kept.js';
+import { lateFailure } from './late-failure.js';
 import type { Finding } from './observer.js';
 import { ended, write, type End } from './revision.js';
 import { rollbackOf } from './rollback.js';
@@ -33,6 +34,8 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
   const { surplus, again } = surplusOf(occasion, history);
   if (surplus.length > 0) return { changes: surplus.map((revision) => write('remove', revision)) };
   if (!last) return { changes: [] };
+  const late = lateFailure(occasion.view, history);
+  if (late) return { changes: [late] };
   if (!isUnderWay(last)) {
     const watched = watch(occasion, history);
     return { changes: watched.changes, again: watched.again ?? again };

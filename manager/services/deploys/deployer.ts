@@ -3,6 +3,7 @@
  *
  * - Owns: the state and the fault of each stack's last revision; which revisions of stacks are kept.
  * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks;
+ *   versions of services that fail;
  *   by the clock, the tasks and answers of a release in its first minutes.
  * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
@@ -11,6 +12,7 @@ import { messageOf } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { isOnlyWatched } from '../../../model/service/update-state.js';
 import type { RouteAnswers } from '../../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../../model/usage/use.js';
 import type { Service } from '../../../proto/types.js';
@@ -25,7 +27,8 @@ import type { AskProxies, LatestAnswers } from './proxies.js';
 const LOOK_MS = 200;
 
 /** That is often the last event of a deploy. */
-const endsUpdate = ({ update_status: status }: Service): boolean => status?.reason_code === 'completed';
+const endsUpdate = (service: Service): boolean =>
+  service.update_status?.reason_code === 'completed' || isOnlyWatched(service);
 
 export interface DeployerOptions extends LoopOptions {
   /** Without it, a release is judged by its tasks alone. */
@@ -113,13 +116,14 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, LOOK_MS)),
     task: ({ object }) => this.#enqueueStack(object.service_labels, false),
     service: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove', endsUpdate(object)),
+    service_revision: ({ object }) => this.#enqueueStack(object.spec.labels, object.outcome === 'failed'),
     network: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
     secret: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
     config: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
   };
-  #enqueueStack(labels: Record<string, string>, mayEndHistory: boolean, isUrgent = false): void {
+  #enqueueStack(labels: Record<string, string>, mayChangeHistory: boolean, isUrgent = false): void {
     const stack = labels[STACK_LABEL];
-    if (stack !== undefined && (mayEndHistory || this.#observers.has(stack)))
+    if (stack !== undefined && (mayChangeHistory || this.#observers.has(stack)))
       this.enqueueAfter(stack, isUrgent ? 0 : LOOK_MS);
   }
 }

@@ -19,13 +19,13 @@ import {
 import { lastTaskChange } from '../../../model/revision/service-history.js';
 import { lastGood } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
+import { TRIAL_MS } from '../../../model/service/monitor.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import { hasPresentContainer } from '../../../model/task/up-to-date.js';
 import { NO_REQUESTS, type RouteAnswers, type Tally } from '../../../model/usage/requests.js';
 import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
 import type { Moment } from '../../rules/tasks/plan.js';
-import { TRIAL_MS } from '../../rules/tasks/record.js';
 import type { StoreView } from '../../store/types.js';
 import { QUIET_MS, runsWell } from './found.js';
 import type { LatestAnswers } from './proxies.js';

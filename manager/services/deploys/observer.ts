@@ -8,9 +8,9 @@ import { formatDuration } from '../../../lib/units.js';
 import { slotErrors } from '../../../model/convergence/converge.js';
 import { failLate, Judge, timeoutText } from '../../../model/convergence/judge.js';
 import type { Verdict } from '../../../model/convergence/observed.js';
-import { changedBy, hasVersion, needsProgress } from '../../../model/revision/stack-history.js';
+import { changedBy, endsEarly, hasVersion, needsProgress } from '../../../model/revision/stack-history.js';
 import { isSameTask } from '../../../model/revision/version.js';
-import { isUpdatePaused } from '../../../model/service/update-state.js';
+import { isOnlyWatched, isUpdatePaused } from '../../../model/service/update-state.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { End } from './revision.js';
@@ -57,7 +57,12 @@ export class Observer {
     const services = changedBy(revision).flatMap((name) => serviceOf(view, revision.stack, name) ?? []);
     const serviceIds = services.map(({ id }) => id);
     const rollback = revision.cause === 'rolled_back';
-    this.#judge ??= new Judge(this.#clock, { serviceIds, rollback, deployed: revision.services });
+    this.#judge ??= new Judge(this.#clock, {
+      serviceIds,
+      rollback,
+      deployed: revision.services,
+      endsEarly: endsEarly(revision),
+    });
     const { verdicts, holdMs, againMs = 0 } = this.#judge.judge(observedOf(view, serviceIds, revision.created_at));
     const now = this.#clock.monotonic();
     this.#steadyAt = holdMs === undefined ? undefined : Math.min(this.#steadyAt ?? Infinity, now + holdMs);
@@ -102,9 +107,10 @@ export class Observer {
 /** A version that has not run at all must not become the one that rollbacks return to. */
 function goodEndOf(services: readonly Service[]): End {
   const names = services.filter(({ stopped }) => stopped).map(({ spec }) => spec.name);
-  if (names.length === 0) return { state: 'succeeded', message: '' };
+  const watched_services = services.filter(isOnlyWatched).map(({ spec }) => spec.name);
+  if (names.length === 0) return { state: 'succeeded', message: '', watched_services };
   const state = names.length === services.length ? 'untried' : 'succeeded';
-  return { state, message: `not tried, since stopped: ${names.join(', ')}` };
+  return { state, message: `not tried, since stopped: ${names.join(', ')}`, watched_services };
 }
 
 const awaitsPromotion = ({ phase }: Verdict): boolean => phase === 'awaits_promotion';

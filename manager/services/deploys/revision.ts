@@ -68,7 +68,7 @@ export function contentOf(
 export const confinementsOf = (services: readonly Service[]): StackRevision['confinements'] =>
   Object.fromEntries(services.flatMap(({ spec, confinement }) => (confinement ? [[spec.name, confinement]] : [])));
 
-export interface End extends Partial<Pick<StackRevision, 'fault'>> {
+export interface End extends Partial<Pick<StackRevision, 'fault' | 'watched_services'>> {
   state: 'succeeded' | 'failed' | 'superseded' | 'untried';
   message: string;
 }

@@ -240,7 +240,7 @@ function meets(condition: ServiceDependency['condition'], task: Task, service: S
       return (isUp && isAtLeast(task.status.state, 'starting')) || hasCompleted(task, service, view);
     case 'healthy':
       if (isJob(service) && isCompletion(task, service)) return true;
-      return isUp && runsReady(task) && !task.canary && !isDirty(task, service, view);
+      return isUp && runsReady(task) && !task.status.unconfirmed && !task.canary && !isDirty(task, service, view);
     case 'completed':
       return hasCompleted(task, service, view);
   }

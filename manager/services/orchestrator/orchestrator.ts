@@ -38,6 +38,8 @@ import { hostZoneWarnings } from './zone-check.js';
  */
 export const DEBOUNCE_MS = 10;
 
+const CHECK_RESULTS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
+
 export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
 
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
@@ -124,7 +126,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     if (event.action !== 'update') return event.action === 'remove' && isWanted(event.object);
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state) return true;
-    if (task.status.not_ready !== old.status.not_ready || task.status.withdrawn !== old.status.withdrawn) return true;
+    if (CHECK_RESULTS.some((key) => task.status[key] !== old.status[key])) return true;
     if (task.canary && task.status.unheard !== old.status.unheard) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
     if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;

@@ -6,6 +6,8 @@ import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-
 import { runsReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
+import { getsQuickChecks, holdOf } from '../../rules/tasks/head-start.js';
+import { hasOutrunFailure } from '../../rules/tasks/pace.js';
 import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
 import { pastOf, trialOf } from '../../rules/tasks/record.js';
@@ -98,11 +100,13 @@ function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAft
   const isPresent = service.spec_version.index === view.services.get(service.id)?.spec_version.index;
   const waits =
     (isPresent ? plan.waits : undefined) ?? (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
+  const past = pastOf(plan, tasks, service);
   plan.create(
     newTask(plan, service, place, {
       desired_state: startAfter !== undefined || old ? 'ready' : 'running',
       start_after: startAfter === undefined ? '' : rfc3339(startAfter),
-      ...pastOf(plan, tasks, service),
+      ...past,
+      quick_checks: getsQuickChecks(view, service, tasks, past),
       extra_start_time: extraStartTime(plan, tasks, service),
       data_node_id: dataNodeOf(tasks, service, view),
       follows: old && !startsBesideOld(tasks, service, view) ? old.id : '',
@@ -137,6 +141,9 @@ export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boo
   // When their node is back, it is decided which of them stays, and whether an old task still writes to the volume.
   if (stranded.size > 1 || [...stranded.values()].some((stay) => 'why' in stay)) return;
   if (continueMove(plan, service, wanted)) return;
+  const isNewest = wanted.length === 1 && wanted[0] === slot.tasks.at(-1);
+  const mayGoBack = mayReplace && isNewest && hasOutrunFailure(slot.tasks, asked, view);
+  if (mayGoBack && wanted.some((task) => isDirty(task, service, view))) return fillWith(plan, service, slot);
   if (wanted.length > 1 && keepOne(plan, service, wanted)) return;
   for (const task of wanted) if (task.desired_state === 'ready') startWhenFree(plan, service, slot, task);
 }
@@ -254,15 +261,25 @@ function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: T
   }
   plan.isAttentive = true; // if the service's ports change meanwhile, no update is under way any more
   if (!isRefused(successor)) return !isAtLeast(successor.status.state, 'assigned');
-  makeWay(plan, service, old, successor);
+  if (!isAheadOfTrial(plan, service, successor)) makeWay(plan, service, old, successor);
   return true;
 }
 
+/** Whether the task is of a second batch that has begun during the trial of the first (rules/tasks/pace.ts). */
+function isAheadOfTrial(plan: Plan, service: Service, { created_at }: Task): boolean {
+  const { view } = plan;
+  if (plan.trial(() => trialOf(plan, service)) === 0) return false;
+  return [...view.tasks.byService(service.id)]
+    .filter((task) => holdOf(task) > 0 && task.running_since < created_at && serves(task, view))
+    .some((task) => !isDirty(task, service, view) && !hasStoodTrial(plan, service, task));
+}
+
 /** Whether the task runs and is ready, and its version has shown that it does not end soon after its start. */
-function hasStoodTrial(plan: Plan, service: Service, { status, running_since: since }: Task): boolean {
-  if (!runsReady({ status })) return false;
+function hasStoodTrial(plan: Plan, service: Service, task: Task): boolean {
+  if (!runsReady(task) || task.status.withdrawn) return false;
+  const { running_since: since } = task;
   const trial = plan.trial(() => trialOf(plan, service));
-  const until = since === '' ? plan.now : waitsUntil(parseTime(since), trial, plan.now);
+  const until = since === '' || trial === 0 ? plan.now : waitsUntil(parseTime(since), trial + holdOf(task), plan.now);
   if (until > plan.now) plan.wake(until);
   return until <= plan.now;
 }

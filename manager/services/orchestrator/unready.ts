@@ -4,7 +4,7 @@
  * failed then, and a drain continues.
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
-import { completeCheck } from '../../../model/service/ready-check.js';
+import { completeCheck, READY_DEFAULTS } from '../../../model/service/ready-check.js';
 import { runsUnready } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
@@ -32,5 +32,7 @@ function unreadyOf({ view }: Moment, { tasks }: Slot): Task | undefined {
 }
 
 export function awaitedUntil({ spec: { ready }, not_ready_since: since }: Task, now: Millis): Millis {
-  return ready ? waitsUntil(parseTime(since), nanosToMillis(completeCheck(ready).start_period), now) : now;
+  // Without a readiness check, it has failed a quick check, and its engine's verdict is to come.
+  const { start_period } = ready ? completeCheck(ready) : READY_DEFAULTS;
+  return waitsUntil(parseTime(since), nanosToMillis(start_period), now);
 }

@@ -6,25 +6,34 @@
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { updateReason, type UpdateMessage } from '../../../model/reasons.js';
+import { hasOwnMonitor } from '../../../model/service/monitor.js';
 import { isFoundByTasks } from '../../../model/service/traefik.js';
-import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import { isOnlyWatched, isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
 import { runsReady, runsUnready } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
 import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
 import { withLastLogin, withRevision } from '../../rules/specs/service-history.js';
+import { lifeOf } from '../../rules/tasks/head-start.js';
+import { paceOf, watchedUntil } from '../../rules/tasks/pace.js';
 import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
 import { statusToRetry, statusWithLeftImage, trialOf } from '../../rules/tasks/record.js';
 import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from '../../rules/tasks/task.js';
 import { rulesOf, type UpdateRules } from '../../rules/tasks/update-rules.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { dataAwaitedUntil } from '../../rules/volumes/data-node.js';
-import { excludesSuccessor } from '../../rules/volumes/slot-volumes.js';
+import { excludesSuccessor, startsBesideOld } from '../../rules/volumes/slot-volumes.js';
 import { portConflict } from '../../store/ports.js';
 import type { StoreView } from '../../store/types.js';
 import { isLeaving, isMoving } from './relocate.js';
 import { fillSlot } from './slot.js';
 import { awaitsReadiness, overdueOf } from './unready.js';
+
+const IN_PROGRESS: UpdateMessage = { message: 'update in progress', reason_code: 'in_progress' };
+const WATCHING: UpdateMessage = {
+  message: 'all tasks are updated, and are watched for late failures',
+  reason_code: 'watching',
+};
 
 /** A service's update: the present one, the last one, or one that would begin at this time. */
 interface Update {
@@ -112,12 +121,7 @@ export function updateService(plan: Plan, service: Service, slots: readonly Slot
   const isPending = all.some(({ pending }) => pending);
   if ((service.update_status?.state ?? 'none') === 'none') {
     if (!isPending) return;
-    setStatus(plan, service, {
-      state: 'updating',
-      started_at: update.since,
-      message: 'update in progress',
-      reason_code: 'in_progress',
-    });
+    setStatus(plan, service, { state: 'updating', started_at: update.since, ...IN_PROGRESS });
   }
   const culprit = isActive ? culpritOf(update, all) : undefined;
   if (culprit) pauseOrRollBack(plan, service, failureOf(culprit));
@@ -134,12 +138,7 @@ function beginTrial(plan: Plan, service: Service, slots: readonly Slot[]): void 
   if (!previous || !slots.some(({ tasks }) => tasks.some(isWanted)) || !awaitsTrial(plan, service)) return;
   const [started_at = ''] = slots.flatMap(({ tasks }) => tasks.filter(isWanted).map((task) => task.created_at)).sort();
   const watched = { ...service, previous_spec: { ...previous, mode: spec.mode }, update_status: null };
-  setStatus(plan, watched, {
-    state: 'updating',
-    started_at,
-    message: 'update in progress',
-    reason_code: 'in_progress',
-  });
+  setStatus(plan, watched, { state: 'updating', started_at, ...IN_PROGRESS });
 }
 
 /** Returns the task that failed last, if more tasks have failed than the update allows. */
@@ -152,6 +151,10 @@ function culpritOf({ rules }: Update, all: readonly Progress[]): Task | undefine
   if (failed.length / touched.length <= rules.maxFailureRatio) return undefined;
   return failed.reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
 }
+
+/** Returns the update's first task in each slot whose task it has replaced. */
+const replacementsOf = (all: readonly Progress[]): Task[] =>
+  all.flatMap(({ first, touched, isNew }) => (first && touched && !isNew ? first : []));
 
 function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progress[]): void {
   const { view, now } = plan;
@@ -177,8 +180,12 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     if (isPending && awaited === undefined) pending.push(slot);
   }
   const ranked = pending.sort((a, b) => rank(a, service, view) - rank(b, service, view));
-  for (const slot of ranked) {
+  const tried = replacementsOf(all);
+  const pace = paceOf(isRollingBack(service) ? [] : tried, rules, now);
+  for (const [at, slot] of ranked.entries()) {
     if (free-- <= 0 || room-- <= 0 || plan.full) return;
+    const due = pace(tried.length + at, startsBesideOld(slot.tasks, service, view));
+    if (due > now) return due === Infinity ? undefined : plan.wake(due);
     // A wanted task of the present spec has failed, which is why the slot gets another one.
     const stays = (task: Task): boolean =>
       isDirty(task, service, view) &&
@@ -201,15 +208,10 @@ function rank({ tasks }: Slot, service: Service, view: StoreView): number {
 }
 
 /** Completes the update when its last task has been watched for the monitoring period. */
-function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Progress[]): void {
+function completeWhenQuiet(plan: Plan, update: Update, all: readonly Progress[]): void {
+  const { service } = update;
   const tried = all.flatMap(({ first }) => first ?? []);
-  if (tried.some((task) => settledAt(task) === undefined)) return;
-  // An unhealthy task has failed only when it has ended, which may take its whole grace period.
-  if (tried.some((task) => task.status.withdrawn && serves(task, plan.view))) return;
-  if (all.some(({ slot, first }) => first && awaitsReadiness(plan, slot))) return;
-  const times = [parseTime(since), ...all.flatMap((progress) => progress.settledAt ?? [])];
-  const until = Math.max(...times.map((at) => waitsUntil(at, rules.monitor, plan.now)));
-  if (until > plan.now) return plan.wake(until);
+  if (!isQuiet(plan, update, all)) return noteWatching(plan, service, tried);
   const failed = all.filter((progress) => progress.failed);
   const but = failed.length === 0 ? '' : `, but ${failed.length} of ${tried.length} tasks failed`;
   const { update_status: status } = service;
@@ -222,6 +224,30 @@ function completeWhenQuiet(plan: Plan, { service, rules, since }: Update, all: r
     message: `${isRollback ? 'rollback' : 'update'} completed${but}${cause}`,
     reason_code: 'completed',
   });
+}
+
+function isQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Progress[]): boolean {
+  const { view, now } = plan;
+  const tried = all.flatMap(({ first }) => first ?? []);
+  if (tried.some((task) => settledAt(task) === undefined)) return false;
+  if (all.some(({ slot, first }) => first && awaitsReadiness(plan, slot))) return false;
+  // An unhealthy task has failed only when it has ended, which may take its whole grace period.
+  if (tried.some((task) => (task.status.withdrawn || task.status.unconfirmed) && serves(task, view))) return false;
+  const times = [parseTime(since), ...all.flatMap((progress) => progress.settledAt ?? [])];
+  const until = Math.max(
+    isRollingBack(service) ? now : watchedUntil(tried, rules, now),
+    ...times.map((at) => waitsUntil(at, rules.monitor, now)),
+  );
+  if (until > now) plan.wake(until);
+  return until <= now;
+}
+
+/** Stores whether only time can show more. A deploy need not wait for that. */
+function noteWatching(plan: Plan, service: Service, tried: readonly Task[]): void {
+  if (isRollingBack(service)) return;
+  const isWell = (task: Task): boolean => task.status.passed_quick_checks && runsReady(task) && !task.status.withdrawn;
+  const hasEvidence = tried.length > 0 && tried.every(isWell) && !hasOwnMonitor(service.spec.update_config);
+  if (hasEvidence !== isOnlyWatched(service)) setStatus(plan, service, hasEvidence ? WATCHING : IN_PROGRESS);
 }
 
 /** Why an update cannot continue. `because` continues a sentence such as "update paused". */
@@ -389,5 +415,5 @@ export function settledAt(task: Task): Millis | undefined {
 /** Whether the task ended by itself before it ran, or within the monitoring period, and had not done its work. */
 function hasFailed(task: Task, { failsWithin }: UpdateRules): boolean {
   if (!endedByItself(task) || isDone(task)) return false;
-  return task.running_since === '' || parseTime(task.updated_at) - parseTime(task.running_since) <= failsWithin;
+  return lifeOf(task) <= failsWithin;
 }

@@ -96,10 +96,11 @@ function urgency(task: Task): number {
   return endedByItself(task) && (task.job_iteration === null || state !== 'complete') ? 2 : 0;
 }
 
-/** With a canary in each slot, the docker command would otherwise report success before the promotion. */
+/** Canaries and unconfirmed tasks do not count, or the docker command would report success while old tasks serve. */
 function isUpToDate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
-  return service !== undefined && !task.canary && !isDirty(task, service, view);
+  const isUnconfirmed = task.status.unconfirmed && task.status.state === 'running';
+  return service !== undefined && !task.canary && !isUnconfirmed && !isDirty(task, service, view);
 }
 
 /**

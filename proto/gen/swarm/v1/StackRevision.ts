@@ -149,6 +149,7 @@ export interface StackRevisionInput {
   'fault'?: (_swarm_v1_StackRevision_FaultInput | null);
   'rollback_within'?: (number | string | Long);
   'confinements'?: ({[key: string]: _swarm_v1_ConfinementInput});
+  'watched_services'?: (string)[];
 }
 
 export interface StackRevision {
@@ -180,4 +181,5 @@ export interface StackRevision {
   'fault': (_swarm_v1_StackRevision_Fault | null);
   'rollback_within': (number);
   'confinements': ({[key: string]: _swarm_v1_Confinement});
+  'watched_services': (string)[];
 }

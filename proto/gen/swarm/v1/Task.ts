@@ -103,6 +103,7 @@ export interface TaskInput {
   'move_failure'?: (string);
   'expects_image'?: (boolean);
   'oom_killed_at'?: (string);
+  'quick_checks'?: (boolean);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -146,4 +147,5 @@ export interface Task {
   'move_failure': (string);
   'expects_image': (boolean);
   'oom_killed_at': (string);
+  'quick_checks': (boolean);
 }

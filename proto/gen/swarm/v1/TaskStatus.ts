@@ -23,6 +23,9 @@ export interface TaskStatusInput {
   'start_overrun'?: (number | string | Long);
   'written_volumes'?: (string)[];
   'oom_kills'?: (number);
+  'unconfirmed'?: (boolean);
+  'head_start'?: (number | string | Long);
+  'passed_quick_checks'?: (boolean);
 }
 
 export interface TaskStatus {
@@ -43,4 +46,7 @@ export interface TaskStatus {
   'start_overrun': (number);
   'written_volumes': (string)[];
   'oom_kills': (number);
+  'unconfirmed': (boolean);
+  'head_start': (number);
+  'passed_quick_checks': (boolean);
 }

@@ -1,0 +1,38 @@
+/**
+ * A deploy may succeed while the updates of its services still watch their tasks. If one of these is then paused or
+ * rolled back, the deploy has failed after all, and no rollback may return to it. Pure.
+ */
+import { cut } from '../../../lib/cut.js';
+import { limits } from '../../../lib/limits.js';
+import { hasTasks, isUnderWay } from '../../../model/revision/stack-history.js';
+import type { StackRevision } from '../../../proto/types.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+import { write } from './revision.js';
+import { serviceOf } from './stack.js';
+
+/** Returns the write for one such revision, since a transaction has room for few. */
+export function lateFailure(view: StoreView, history: readonly StackRevision[]): StoreChange | undefined {
+  const last = history.at(-1);
+  // The target of its rollback was checked for the role of whoever has asked, and so must not change.
+  if (last && isUnderWay(last) && last.rollback_on_failure && Object.keys(last.confinements).length > 0)
+    return undefined;
+  for (const revision of history) {
+    if (revision.state !== 'succeeded') continue;
+    const [why] = revision.watched_services.flatMap((name) => failureOf(view, revision, name) ?? []);
+    if (why === undefined) continue;
+    const message = cut(why, limits.status_text_bytes_max);
+    return write('update', { ...revision, state: 'failed', fault: null, message });
+  }
+  return undefined;
+}
+
+function failureOf(view: StoreView, revision: StackRevision, name: string): string | undefined {
+  const service = serviceOf(view, revision.stack, name);
+  if (!service) return undefined;
+  // A version that has completed its update is `well` for good.
+  const version = view.serviceRevisions.byService(service.id).findLast((one) => one.created_at <= revision.ended_at);
+  if (version?.outcome !== 'failed' || !hasTasks(revision, version.spec)) return undefined;
+  const { state = 'none', message = '' } = service.update_status ?? {};
+  if (state.startsWith('rollback_')) return `service ${name}: it was rolled back (${message})`;
+  return `service ${name}: ${state === 'paused' ? message : 'its tasks have failed'}`;
+}
