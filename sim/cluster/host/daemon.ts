@@ -9,7 +9,6 @@ import { Manager } from '../../../manager/manager.js';
 import type { ManagerStart } from '../../../manager/options.js';
 import type { StoreChange } from '../../../manager/store/types.js';
 import type { NetworkRecords } from '../../../model/network/facts.js';
-import { FakeProbes } from '../../../agent/testing/probes.js';
 import { RoleReconciler, type RoleActs } from '../../../node/membership/role-reconciler.js';
 import { testCipher } from '../../../raft/testing/cipher.js';
 import type { Party } from '../net/connection.js';
@@ -94,7 +93,7 @@ export class Daemon {
         driverOptions: process.reach(driverOptions(host)),
         projectMounts: process.reach(projectMounts(host)),
       }),
-      probes: new FakeProbes().probes,
+      probes: host.checks.probes,
       meter: steadyMeter(host.engine, process.clock),
       nameServer: {
         update: (records) => void (this.records = records),

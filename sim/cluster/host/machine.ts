@@ -1,5 +1,6 @@
 /** A machine: its engine, its kernel and its disk. */
 import { FakeHost } from '../../../agent/testing/network.js';
+import { FakeProbes } from '../../../agent/testing/probes.js';
 import type { Manager } from '../../../manager/manager.js';
 import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
@@ -42,6 +43,7 @@ export class Machine {
   readonly world: HostWorld;
   engine: DiskEngine;
   kernel: FakeHost;
+  readonly checks = new FakeProbes();
   /** Ids of the tasks whose secrets are in its tmpfs. */
   readonly filesOfTasks = new Set<string>();
 

@@ -1,0 +1,4 @@
+// Tier: promises
+import { testDamage } from './damage.suite.js';
+
+testDamage('start-first');

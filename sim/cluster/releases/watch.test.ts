@@ -1,0 +1,91 @@
+// Tier: promises
+/** A deploy ends on the evidence of quick checks, and the leader watches on. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { KINDS, SETUPS } from './kinds.js';
+import { Rollout, type Setup } from './rollout.js';
+
+const LATE = KINDS['crashes after 20 s'];
+const GOES_BACK = SETUPS['failure_action: rollback'];
+
+async function running(setup: Setup, managers = 1): Promise<Rollout> {
+  const rollout = await Rollout.found(managers);
+  await rollout.deploy('app:1', setup);
+  await rollout.pass(40_000);
+  rollout.failedRequests = 0;
+  return rollout;
+}
+
+for (const [name, update] of [
+  ['start-first', 'updating'],
+  ['stop-first', 'updating'],
+  ['default interval', 'updating'],
+  ['x-ready', 'updating'],
+  ['monitor: 20s', 'completed'],
+  ['--rollback-on-failure', 'completed'],
+] as const) {
+  test(`watch: with ${name}, a good deploy ends while its update is ${update}`, async () => {
+    const rollout = await running(SETUPS[name]);
+    assert.equal(await rollout.deploy('app:2', SETUPS[name]), 'succeeded');
+    assert.deepEqual([rollout.update, rollout.images], [update, ['app:2', 'app:2']]);
+    await rollout.pass(40_000);
+    assert.deepEqual([rollout.update, rollout.history[1], rollout.failedRequests], ['completed', 'succeeded', 0]);
+  });
+}
+
+test('watch: if a node can run no quick check, the deploy waits for the engine', async () => {
+  const rollout = await running(GOES_BACK);
+  for (const { checks } of rollout.cluster.hosts) checks.answer = () => ({ how: 'its command cannot run', said: '' });
+  assert.equal(await rollout.deploy('app:2', GOES_BACK), 'succeeded');
+  assert.deepEqual([rollout.update, rollout.images, rollout.failedRequests], ['completed', ['app:2', 'app:2'], 0]);
+});
+
+test('watch: a first deploy fails if its tasks break in their first 5 s', async () => {
+  const rollout = await Rollout.found();
+  assert.equal(await rollout.deploy('app:1', GOES_BACK, KINDS['crashes after 4 s']), 'failed');
+});
+
+test('watch: a new leader rolls a late failure back', async () => {
+  const rollout = await running(GOES_BACK, 3);
+  assert.equal(await rollout.deploy('app:2', GOES_BACK, LATE), 'succeeded');
+  const { leader } = rollout.cluster;
+  leader?.kill();
+  await rollout.pass(4_000);
+  leader?.start();
+  await rollout.pass(40_000);
+  assert.notEqual(rollout.cluster.leader, leader);
+  assert.deepEqual([...rollout.images, ...rollout.history], ['app:1', 'app:1', 'succeeded', 'failed']);
+});
+
+test('watch: a bad deploy during the watch returns to the watched version', async () => {
+  const rollout = await running(GOES_BACK);
+  await rollout.deploy('app:2', GOES_BACK);
+  await rollout.deploy('app:3', GOES_BACK, KINDS['crashes at once']);
+  assert.deepEqual([...rollout.images, ...rollout.history], ['app:2', 'app:2', 'succeeded', 'succeeded', 'failed']);
+});
+
+test('watch: it outlasts a deploy that only scales the service, and both revisions fail', async () => {
+  const scaled = (replicas: number): Setup => ({
+    service: { ...GOES_BACK.service, deploy: { replicas, update_config: { failure_action: 'rollback' } } },
+  });
+  const rollout = await running(scaled(1));
+  assert.equal(await rollout.deploy('app:2', scaled(1), LATE), 'succeeded');
+  assert.equal(await rollout.deploy('app:2', scaled(2), LATE), 'succeeded');
+  await rollout.pass(40_000);
+  assert.deepEqual([...rollout.images, ...rollout.history], ['app:1', 'app:1', 'succeeded', 'failed', 'failed']);
+});
+
+test('watch: a second batch without room stops no old task during the trial', async () => {
+  const resources = { reservations: { memory: '1200M' } }; // three fit
+  const deploy = { replicas: 2, resources, update_config: { order: 'start-first' } };
+  const setup = { service: { ...GOES_BACK.service, deploy } };
+  const rollout = await running(setup);
+  const old = rollout.running;
+  assert.equal(await rollout.deploy('app:2', setup, KINDS['crashes after 8 s']), 'failed');
+  await rollout.pass(20_000);
+  assert.deepEqual(
+    rollout.running.map(({ id }) => id),
+    old.map(({ id }) => id),
+  );
+  assert.equal(await rollout.deploy('app:3', setup), 'succeeded');
+});
