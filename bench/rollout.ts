@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline';
 import { once } from 'node:events';
+import { parseArgs } from 'node:util';
 import { must } from '../lib/assert.js';
 import { haproxyImage } from '../e2e/images/haproxy.js';
 import { loadImage } from '../e2e/images/load.js';
@@ -8,9 +9,11 @@ import { Load, PATIENT } from '../e2e/load/load.js';
 import { loadProbeImage, PROBE_IMAGE } from '../e2e/load/probe-image.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { Laptop } from '../e2e/scenarios/laptop.js';
+import { compareWithDocker } from './rollout-peer.js';
 
 /*
- * Traces `swarm stack deploy` from the command to its exit: `npm run bench:rollout`.
+ * `npm run bench:rollout` times deploys beside a Docker Swarm (rollout-peer.ts). With `--steps`, it traces
+ * `swarm stack deploy` from the command to its exit.
  *
  * The service is the tutorial's: two replicas with a route, a readiness check and start-first, on two lab hosts, with
  * 20 requests a second. Its image is on the nodes. Prints each line of the command and each step of a task with its
@@ -36,13 +39,21 @@ services:
   app: { image: busybox, command: sleep 1d, stop_signal: SIGKILL, volumes: ['./src:/src'] }
 `;
 
-const cleanups: (() => unknown)[] = [];
-try {
-  const cluster = await Cluster.up({ after: (cleanup) => void cleanups.push(cleanup as () => unknown) }, 3, 2);
-  await measure(cluster);
-  await measureProjectFiles(cluster);
-} finally {
-  for (const cleanup of cleanups) await cleanup();
+const { values } = parseArgs({ options: { steps: { type: 'boolean' }, rounds: { type: 'string', default: '2' } } });
+if (values.steps) {
+  await inCluster(3, 2, async (cluster) => {
+    await measure(cluster);
+    await measureProjectFiles(cluster);
+  });
+} else await inCluster(6, 3, (cluster) => compareWithDocker(cluster, Number(values.rounds)));
+
+async function inCluster(hosts: number, joined: number, work: (cluster: Cluster) => Promise<void>): Promise<void> {
+  const cleanups: (() => unknown)[] = [];
+  try {
+    await work(await Cluster.up({ after: (cleanup) => void cleanups.push(cleanup as () => unknown) }, hosts, joined));
+  } finally {
+    for (const cleanup of cleanups) await cleanup();
+  }
 }
 
 async function measure(cluster: Cluster): Promise<void> {
