@@ -952,22 +952,6 @@ export const schema: object = {
         }
        }
       },
-      "ContainerStatus": {
-       "fields": {
-        "container_id": {
-         "type": "string",
-         "id": 1
-        },
-        "pid": {
-         "type": "int64",
-         "id": 2
-        },
-        "exit_code": {
-         "type": "int64",
-         "id": 3
-        }
-       }
-      },
       "NodeSpec": {
        "oneofs": {
         "_down_after": {
@@ -4251,6 +4235,22 @@ export const schema: object = {
         "start_interval": {
          "type": "int64",
          "id": 6
+        }
+       }
+      },
+      "ContainerStatus": {
+       "fields": {
+        "container_id": {
+         "type": "string",
+         "id": 1
+        },
+        "pid": {
+         "type": "int64",
+         "id": 2
+        },
+        "exit_code": {
+         "type": "int64",
+         "id": 3
         }
        }
       },
