@@ -1,6 +1,6 @@
 /**
- * Deploys a changed variable to three hosts of ours and to three of a Docker Swarm, in turns, while 20 requests a second
- * arrive. Sets the exit code 1 if one of our requests fails.
+ * Deploys a changed variable to three hosts of ours and to three of a Docker Swarm, in turns. Ours also gets 20 requests
+ * a second, and the exit code is 1 if one fails. Docker's routing mesh needs IPVS, which a lab's kernel may lack.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { haproxyImage } from '../e2e/images/haproxy.js';
@@ -133,9 +133,12 @@ export async function compareWithDocker(cluster: Cluster, rounds: number): Promi
     let version = 1;
     await Promise.all([deployOurs(cluster, stack, version, []), deployDockers(cluster, stack, version)]);
     const { port, ...site } = stack.target;
-    const visit = (from: string, host: string): Promise<Load> =>
-      Load.start(lab, from, { url: `http://${lab.address(host)}:${port}/`, ...site, rate: 20, ...PATIENT });
-    const loads = await Promise.all([visit('h2', 'h1'), visit('h5', DOCKER.manager)]);
+    const load = await Load.start(lab, 'h2', {
+      url: `http://${lab.address('h1')}:${port}/`,
+      ...site,
+      rate: 20,
+      ...PATIENT,
+    });
     const print = (who: string, { healthy, ended }: Times): void =>
       console.log(`  ${who.padEnd(32)}healthy after ${healthy.toFixed(1)} s, ends after ${ended.toFixed(1)} s`);
     console.log(`stack "${stack.name}":`);
@@ -144,11 +147,9 @@ export async function compareWithDocker(cluster: Cluster, rounds: number): Promi
       for (const flags of stack.flags)
         print(['swarm-ts', ...flags].join(' '), await deployOurs(cluster, stack, ++version, flags));
     }
-    const [ours, dockers] = await Promise.all([loads[0].stop(), loads[1].stop()]);
-    console.log(
-      `  failed requests: ${ours.failed} of ${ours.sent}; Docker Swarm: ${dockers.failed} of ${dockers.sent}`,
-    );
-    if (ours.failed > 0) process.exitCode = 1;
+    const { failed, sent } = await load.stop();
+    console.log(`  ${failed} of ${sent} requests to swarm-ts failed`);
+    if (failed > 0) process.exitCode = 1;
     await Promise.all([cluster.swarm('stack', 'rm', stack.name), docker(DOCKER.manager, 'stack', 'rm', stack.name)]);
   }
 }
