@@ -4,10 +4,12 @@
  */
 import { damageOf, KINDS, SETUPS } from './kinds.js';
 
-console.log('service\trelease\tcommand\trevision\tupdate\treplaced\tleft\tfailed');
+const print = (...cells: (string | number)[]): void => void process.stdout.write(`${cells.join('\t')}\n`);
+
+print('service', 'release', 'command', 'revision', 'update', 'replaced', 'left', 'failed');
 for (const [service, setup] of Object.entries(SETUPS)) {
   for (const [kind, defect] of Object.entries(KINDS)) {
     const { command, revision, update, replaced, left, failed } = await damageOf(setup, defect);
-    console.log([service, kind, command, revision, update, replaced, left, failed].join('\t'));
+    print(service, kind, command, revision, update, replaced, left, failed);
   }
 }
