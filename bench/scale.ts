@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { MANAGERS } from '../e2e/fleet/managers.js';
+import { competeWithHosts } from '../e2e/lab/busy.js';
 import { countOf } from '../e2e/lab/flags.js';
 import type { Lab } from '../e2e/lab/lab.js';
 import { CHECKOUT } from '../e2e/lab/programs.js';
@@ -22,11 +23,13 @@ import { STEPS, stepsOf, type Step } from './scale/steps.js';
 interface Settings {
   steps: readonly Step[];
   patience: Millis;
+  /** The number of busy loops that run once all tasks are created. */
+  busy: number;
   /** The folder for CPU profiles, if they are wanted. */
   profile: string | undefined;
 }
 
-async function runCase(lab: Lab, size: Case, { steps, patience, profile }: Settings): Promise<Result> {
+async function runCase(lab: Lab, size: Case, { steps, patience, busy, profile }: Settings): Promise<Result> {
   const folder = join(profile ?? join(tmpdir(), lab.name), size.name);
   if (profile !== undefined) {
     mkdirSync(folder, { recursive: true });
@@ -42,6 +45,7 @@ async function runCase(lab: Lab, size: Case, { steps, patience, profile }: Setti
       outcomes.push(outcome);
       printStep(size, outcome);
       if (outcome.failure !== undefined) break;
+      if (step.name === 'create') competeWithHosts(lab.name, busy);
     }
   } catch (error) {
     console.log(`${size.name} FAILED: ${messageOf(error)}`);
@@ -60,12 +64,18 @@ async function runCase(lab: Lab, size: Case, { steps, patience, profile }: Setti
 async function main(): Promise<boolean> {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { steps: { type: 'string' }, patience: { type: 'string', default: '240' }, profile: { type: 'string' } },
+    options: {
+      steps: { type: 'string' },
+      patience: { type: 'string', default: '240' },
+      busy: { type: 'string' },
+      profile: { type: 'string' },
+    },
   });
   const cases = (positionals.length > 0 ? positionals : USUAL_CASES).map(caseOf);
   const settings: Settings = {
     steps: values.steps === undefined ? STEPS : stepsOf(values.steps.split(',')),
     patience: 1000 * countOf({ patience: values.patience }, 'patience'),
+    busy: values.busy === undefined ? 0 : countOf({ busy: values.busy }, 'busy'),
     profile: values.profile === undefined ? undefined : resolve(values.profile),
   };
   const results: Result[] = [];
