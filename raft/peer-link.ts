@@ -62,15 +62,21 @@ export class PeerLink {
   readonly #cancelTimeout: Cancel;
   #accepted = false;
   #ended = false;
-  /** Bytes passed to gRPC that the connection has not accepted yet. */
+  /** Bytes that the connection has not accepted yet. */
   #pending = 0;
+  /**
+   * Messages that go together once the present write has ended. gRPC needs a turn of the event loop for each write. So
+   * with a write for each, a member whose turns are long would fall further behind in every turn.
+   */
+  #waiting: Message[] = [];
+  #isWriting = false;
 
   constructor(options: LinkOptions) {
     const { addr, hello, dialer, clock } = options;
     this.#options = options;
     this.addr = addr;
     this.#identity = dialer.identity.current;
-    this.#client = dialer.connect(Raft, addr, { nodeId: hello.to, keepalive: 'often' });
+    this.#client = dialer.connect(Raft, addr, { nodeId: hello.to, keepalive: 'often', unbuffered: true });
     this.#cancelTimeout = clock.after(ACCEPT_MS, () => this.#finish({ kind: 'timeout' }));
     this.#call = this.#client.Stream((error) => this.#finish(error ? this.#reasonOf(error) : { kind: 'closed' }));
     this.#call.on('metadata', () => {
@@ -93,21 +99,29 @@ export class PeerLink {
     return this.#identity !== this.#options.dialer.identity.current;
   }
   write(messages: readonly Message[]): void {
-    const bytes = messages.reduce((sum, message) => sum + messageBytes(message), 0);
-    const hadRoom = this.#pending + bytes < limits.raft_batch_bytes_max;
-    this.#pending += bytes;
-    this.#call.write({ messages: messages.map(toWire) }, () => {
-      this.#pending -= bytes;
-      if (!hadRoom && this.hasRoom) this.#options.onRoom();
-    });
+    this.#pending += bytesOf(messages);
+    this.#waiting = this.#waiting.concat(messages);
+    if (!this.#isWriting) this.#writeWaiting();
   }
   /** Ends the stream after everything written has arrived. Then `onEnd` follows. */
   end(): void {
+    this.#writeWaiting();
     if (!this.#ended) this.#call.end();
   }
   /** Ends the stream at once. */
   destroy(): void {
     this.#finish({ kind: 'closed' });
+  }
+  #writeWaiting(): void {
+    const messages = this.#waiting.splice(0);
+    this.#isWriting = messages.length > 0 && !this.#ended;
+    if (!this.#isWriting) return;
+    this.#call.write({ messages: messages.map(toWire) }, () => {
+      const wasFull = !this.hasRoom;
+      this.#pending -= bytesOf(messages);
+      this.#writeWaiting();
+      if (wasFull && this.hasRoom) this.#options.onRoom();
+    });
   }
   #reasonOf(thrown: ServiceError): LinkEnd {
     const error = asThrown(this.#client, 'Raft.Stream', thrown);
@@ -122,3 +136,5 @@ export class PeerLink {
     this.#options.onEnd(end);
   }
 }
+
+const bytesOf = (messages: readonly Message[]): number => messages.reduce((sum, each) => sum + messageBytes(each), 0);

@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import test, { type TestContext } from 'node:test';
 import { Metadata, type ServiceError } from '@grpc/grpc-js';
-import { SimClock } from '../lib/clock.js';
+import { nextTurn, SimClock } from '../lib/clock.js';
 import type { SwarmError } from '../lib/errors.js';
 import { limits } from '../lib/limits.js';
 import { createLog, silentLog } from '../lib/log.js';
@@ -345,4 +345,22 @@ test('transport-grpc: a commit notice waits briefly for another message, and is 
   await sim.advance(2);
   const heard = (await ear.until(5)).map((each) => (each.kind === 'append' ? each.entries.length : each.kind));
   assert.deepEqual(heard, [1, 1, 0, 'heartbeat', 0]);
+});
+
+test('transport-grpc: messages do not queue up if several are sent in each turn, as on a busy member', async (t) => {
+  const world = await makeWorld(t);
+  let batches = 0;
+  const a = await world.start('a');
+  const b = await world.start('b', { onStream: (call) => void call.on('data', () => batches++) });
+  const ear = new Ear(b.transport);
+  await insist(a.transport, heartbeat('a', 'b'), ear);
+  batches = 0;
+  const [turns, each] = [50, 4];
+  for (let sent = 1; sent <= turns * each; sent++) {
+    a.transport.send([heartbeat('a', 'b', sent)]);
+    await (sent % each === 0 ? nextTurn() : new Promise((resolve) => process.nextTick(resolve)));
+  }
+  const isLast = (one: Message): boolean => one.kind === 'heartbeat' && one.commit === turns * each;
+  while (!ear.heard.some(isLast)) await once(ear, 'message');
+  assert.ok(batches < 2 * turns, `${batches} writes in ${turns} turns`);
 });

@@ -36,19 +36,24 @@ export type Target =
 
 export interface ConnectOptions {
   /** Detects a lost peer, even while a stream is silent. `seldom`: for connections that every node has. */
-  keepalive?: keyof typeof PING_EVERY;
+  keepalive?: keyof typeof PINGS;
+  /**
+   * A write ends when the connection has taken it. Otherwise grpc-js ends it at once, and queues up to a megabyte of
+   * messages, so that it could repeat the call.
+   */
+  unbuffered?: true;
 }
 
 /**
  * Only detects hosts that are gone. A peer that is merely busy answers late, and a lost connection would cost it even
  * more. Code that must know sooner uses heartbeats, which allow for delays.
  */
-const pings = (every: Millis): ChannelOptions => ({
+const pings = (every: Millis, timeout: Millis): ChannelOptions => ({
   'grpc.keepalive_time_ms': every,
-  'grpc.keepalive_timeout_ms': 6_000,
+  'grpc.keepalive_timeout_ms': timeout,
   'grpc.keepalive_permit_without_calls': 1,
 });
-const PING_EVERY = { often: 2_500, seldom: 5_000 };
+const PINGS = { often: pings(2_500, 6_000), seldom: pings(20_000, 20_000) };
 const ALWAYS: ChannelOptions = {
   'grpc.max_receive_message_length': limits.message_bytes_max,
   'grpc.max_send_message_length': limits.message_bytes_max,
@@ -85,7 +90,8 @@ export function connect<C extends Client>(
   const address = 'unix' in target ? `unix:${target.unix}` : `dns:${target.addr}`;
   return new Service(address, credentialsFor(target), {
     ...ALWAYS,
-    ...(options.keepalive && pings(PING_EVERY[options.keepalive])),
+    ...(options.keepalive && PINGS[options.keepalive]),
+    ...(options.unbuffered && { 'grpc.per_rpc_retry_buffer_size': 0 }),
   });
 }
 

@@ -35,7 +35,7 @@ export function relayHandlers(dispatcher: Dispatcher): RelayHandlers {
 /** Each link has a connection of its own, so that raft's messages never wait behind it. */
 export function dialLeader(dialer: Dialer, addr: string): Dial {
   return (events) => {
-    const client = dialer.connect(Relay, addr);
+    const client = dialer.connect(Relay, addr, { unbuffered: true });
     const call = client.Connect();
     const hangUp = (): void => {
       call.cancel();

@@ -1,4 +1,7 @@
-/** A link over a gRPC stream. The messages of one turn of the event loop travel together. */
+/**
+ * A link over a gRPC stream. The messages of one turn of the event loop travel together, and so do all that come during
+ * a write. gRPC needs a turn for each write, so small ones that wait in line would delay a busy manager's beats.
+ */
 import { atEndOfTurn } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -8,9 +11,8 @@ import type { Link, LinkEvents } from './link.js';
 
 /** What both ends of the stream have. */
 export interface BatchStream {
-  write(batch: RelayBatch): boolean;
+  write(batch: RelayBatch, written: () => void): unknown;
   on(event: 'data', listener: (batch: RelayBatch) => void): unknown;
-  on(event: 'drain', listener: () => void): unknown;
 }
 
 interface Options<Out extends object, In extends object> {
@@ -26,15 +28,11 @@ export class StreamLink<Out extends object, In extends object> implements Link<O
   #events: LinkEvents<In> | undefined;
   #queue: Buffer[] = [];
   #queuedBytes = 0;
-  #isDrained = true;
+  #isWriting = false;
   #isOver = false;
 
   constructor(options: Options<Out, In>) {
     this.#options = options;
-    options.stream.on('drain', () => {
-      this.#isDrained = true;
-      this.#flush();
-    });
   }
 
   /** Begins to read. */
@@ -59,8 +57,8 @@ export class StreamLink<Out extends object, In extends object> implements Link<O
     if (this.#queue.push(bytes) === 1 || this.#isFull) atEndOfTurn(() => this.#flush());
   }
   close(error: Error): void {
-    this.#flush();
     if (this.#isOver) return;
+    this.#writeBatch();
     this.#isOver = true;
     this.#options.hangUp(error);
   }
@@ -70,13 +68,20 @@ export class StreamLink<Out extends object, In extends object> implements Link<O
   }
   #flush(): void {
     if (this.#isOver) return;
-    while (this.#isDrained && this.#queue.length > 0)
-      this.#isDrained = this.#options.stream.write({ messages: this.#takeBatch() });
+    if (!this.#isWriting) this.#writeBatch();
     if (!this.#isFull) return;
     const what = 'the queue of messages between two managers';
     const error = swarmError('LIMIT_REACHED', { what, limit: limits.relay_queue_bytes_max });
     this.ended(error);
     this.#options.hangUp(error);
+  }
+  #writeBatch(): void {
+    if (this.#queue.length === 0) return;
+    this.#isWriting = true;
+    this.#options.stream.write({ messages: this.#takeBatch() }, () => {
+      this.#isWriting = false;
+      this.#flush();
+    });
   }
   #takeBatch(): Buffer[] {
     let room: number = limits.relay_batch_bytes_max;

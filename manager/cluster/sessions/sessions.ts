@@ -105,7 +105,7 @@ export class Sessions {
     this.#uplink = new Uplink({
       ...shared,
       period: () => heartbeatPeriod(store.view),
-      arrivalWait: () => connectPatience(store.view),
+      arrivalWait: () => connectPatience(store.view) + 2 * delay(),
       lateSessions: () => this.#liveness.late,
       onLinked: () => this.#announceAll(),
       onMessage: (message) => this.#obey(message),

@@ -7,7 +7,7 @@ import type { Socket } from './socket.js';
 import { ending, Stream, type Method, type ToClient, type ToServer } from './stream.js';
 
 /** How long a cut lasts until a client notices it, by how often it sends pings. */
-const PATIENCE = { often: 7_000, seldom: 11_000, never: 120_000 };
+const PATIENCE = { often: 7_000, seldom: 40_000, never: 120_000 };
 
 type Callback = (error: ServiceError | null, response?: object) => void;
 
