@@ -15,6 +15,16 @@ import type { Link, SessionEvents, Transport } from './transport.js';
 
 type Manager = 'leads' | 'dead' | 'black hole' | 'busy' | 'silent' | { leader?: string };
 
+const WELCOME = {
+  session_id: 's',
+  heartbeat_period: 1e9,
+  answers_heartbeats: false,
+  confirms_withdrawals: true,
+  takes_samples: true,
+  connect_patience: 0,
+  return_within: 0,
+};
+
 /** Several managers. Each answers a hello as the test has set it. */
 class Managers implements Transport {
   readonly tried: { addr: string; at: number }[] = [];
@@ -63,18 +73,7 @@ class Managers implements Transport {
     const answer = (): void => {
       if (manager === 'dead') return events.onEnd(swarmError('UNREACHABLE', { addr, detail: 'refused' }));
       events.onConnected();
-      if (manager === 'leads')
-        events.onMessage({
-          welcome: {
-            session_id: 's',
-            heartbeat_period: 1e9,
-            answers_heartbeats: false,
-            confirms_withdrawals: true,
-            takes_samples: true,
-            connect_patience: 0,
-            return_within: 0,
-          },
-        });
+      if (manager === 'leads') events.onMessage({ welcome: WELCOME });
       else if (manager !== 'silent') events.onEnd(swarmError('RAFT_NOT_LEADER', { hint: '' }, manager));
     };
     queueMicrotask(() => {
@@ -184,6 +183,19 @@ test('fail-over: a manager whose host answers gets more time for the handshake, 
   const since = clock.monotonic();
   await clock.advance(5_000);
   assert.equal(path(since), 'a@0 b@4500');
+  await end();
+});
+
+test('fail-over: in a large cluster whose managers are all busy, the agent waits longer at each', async () => {
+  const { clock, transport, end, path } = setUp({ a: 'leads', b: 'busy', c: 'busy' });
+  await clock.advance(10_000);
+  transport.say('a', { welcome: { ...WELCOME, connect_patience: 3_000, return_within: 2_500 } });
+  transport.tried.splice(0);
+  transport.set({ a: 'busy' });
+  transport.end('a', lost('a'));
+  const since = clock.monotonic();
+  await clock.advance(60_000);
+  assert.equal(path(since), 'b@1250 c@10750 a@28250');
   await end();
 });
 

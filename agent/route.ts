@@ -32,12 +32,10 @@ const OF_LAST_CONNECT = 3;
 const STARTS = 60;
 /** These reasons usually end all sessions of a manager at once. */
 const ENDS_ALL = ['UNREACHABLE', 'RAFT_NOT_LEADER', 'RAFT_STOPPED'] as const;
-
-/**
- * The time for a connection to a manager whose host answers. It is busy, probably with the handshakes of other agents.
- * If they all gave up and tried again, it would finish none.
- */
-export const busyTimeout = (usual: Millis): Millis => Math.min(CONNECT_TIMEOUT_MAX, 4 * usual);
+/** A manager whose host answers gets this many times the usual time for a connection. */
+const WHEN_BUSY = 4;
+/** An overloaded manager may need this many times `returnWithin` to serve all who wait: a minute with 1,000 nodes. */
+const WHEN_OVERLOADED = 24;
 
 /** `isDead`: no manager could be reached in the round before the pause. */
 export type Step = { addr: string; connectTimeout: Millis } | { pause: Millis; isDead: boolean };
@@ -64,10 +62,12 @@ export class Route {
   #lost: string | undefined;
   /** Where the order of the other managers begins, from 0 to 1. */
   #start = 0;
-  #connected = false;
+  #hasReachedAny = false;
   #lastConnect: Millis = 0;
   /** Successive rounds in which no manager could be reached. */
   #deadRounds = 0;
+  /** Attempts since the last session that have found a manager busy. */
+  #busyAttempts = 0;
 
   constructor(backoff: Backoff, random: Random) {
     this.#backoff = backoff;
@@ -80,7 +80,7 @@ export class Route {
     const order = [this.#leader, ...others.slice(Math.floor(this.#start * others.length)), ...others, ...known];
     const addr = order.find((candidate) => candidate !== undefined && !this.#tried.has(candidate));
     if (addr === undefined) {
-      this.#deadRounds = this.#connected ? 0 : this.#deadRounds + 1;
+      this.#deadRounds = this.#hasReachedAny ? 0 : this.#deadRounds + 1;
       this.#beginRound();
       return { pause: this.#backoff.next(), isDead: this.#deadRounds > 0 };
     }
@@ -89,6 +89,18 @@ export class Route {
     const doublings = Math.min(this.#deadRounds, 3); // 2 ** 3 reaches the maximum
     const usual = Math.max(CONNECT_TIMEOUT, this.patience, OF_LAST_CONNECT * this.#lastConnect);
     return { addr, connectTimeout: Math.min(CONNECT_TIMEOUT_MAX, usual * 2 ** doublings) };
+  }
+
+  /**
+   * Called when the manager's host answers, but the connection is not there yet. Returns how much longer to wait. The
+   * manager may hang, so the first wait is short. If others are no quicker, they are busy with the handshakes of a
+   * crowd, and each new attempt adds to their load.
+   */
+  busy(connectTimeout: Millis): Millis {
+    this.#hasReachedAny = true;
+    const first = Math.min(CONNECT_TIMEOUT_MAX, WHEN_BUSY * connectTimeout);
+    const most = Math.max(CONNECT_TIMEOUT_MAX, WHEN_OVERLOADED * this.returnWithin);
+    return Math.min(most, first * 2 ** this.#busyAttempts++);
   }
 
   /** Called when a manager is reachable again: begins a new round without a pause. */
@@ -103,11 +115,12 @@ export class Route {
     if (lasted >= STEADY) {
       this.#backoff.reset();
       this.#deadRounds = 0;
+      this.#busyAttempts = 0;
       this.#beginRound();
       this.#lost = this.#current;
       this.#start = this.#random.int(STARTS) / STARTS;
     }
-    this.#connected ||= connectedAfter !== undefined;
+    this.#hasReachedAny ||= connectedAfter !== undefined;
     this.#lastConnect = connectedAfter ?? this.#lastConnect;
     this.#leader = reason instanceof SwarmError ? reason.leader : undefined;
     if (lasted < STEADY || this.returnWithin === 0 || !ENDS_ALL.some((code) => hasCode(reason, code))) return 0;
@@ -120,6 +133,6 @@ export class Route {
     this.#leader = undefined;
     this.#lost = undefined;
     this.#start = 0;
-    this.#connected = false;
+    this.#hasReachedAny = false;
   }
 }

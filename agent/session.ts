@@ -29,9 +29,9 @@ import type { FarewellInput } from '../proto/gen/swarm/v1/Farewell.js';
 import type { NodeDescription } from '../proto/types.js';
 import { Answers } from './answers.js';
 import { isBusy, untilBack, type Knock } from './reconnect-probe.js';
-import { pause } from './pause.js';
+import { afterListening, pause } from './pause.js';
 import type { Reporter } from './reporter.js';
-import { busyTimeout, Route, type Ended } from './route.js';
+import { Route, type Ended } from './route.js';
 import type { Link, SessionStream, Transport } from './transport.js';
 
 export type Reply = (message: AgentMessageInput) => void;
@@ -276,7 +276,7 @@ export class Sessions {
       const giveUpAfter = (timeout: Millis, what: string): void => {
         timer();
         const detail = `no ${what} within ${Math.round(timeout / 100) / 10} s`;
-        timer = clock.after(timeout, () => end(swarmError('UNREACHABLE', { addr, detail })));
+        timer = afterListening(clock, timeout, () => end(swarmError('UNREACHABLE', { addr, detail })));
       };
       const onConnected = (): void => {
         connectedAfter = clock.monotonic() - openedAt;
@@ -308,7 +308,7 @@ export class Sessions {
       giveUpAfter(connectTimeout, 'connection');
       void isBusy(addr, { clock, knock: this.#knock, after: connectTimeout / 2, signal: connecting.signal }).then(
         (busy) => {
-          if (busy) giveUpAfter(busyTimeout(connectTimeout), 'connection');
+          if (busy) giveUpAfter(this.#route.busy(connectTimeout), 'connection');
         },
       );
       const reply: Reply = (message) => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import net from 'node:net';
+import { Duplex } from 'node:stream';
 import test from 'node:test';
 import tls from 'node:tls';
 import { SimClock } from '../../lib/clock.js';
@@ -77,4 +78,26 @@ test('listener: a connection without any data is not reported; a failed handshak
   assert.equal(told.length, 2);
   assert.equal(told[0], `${plain} its TLS handshake failed: http request`);
   assert.match(told[1] ?? '', new RegExp(`^${wary} it ended during the TLS handshake`));
+});
+
+test('listener: clients that gave up while they waited in the kernel cost few handshakes, unless they are urgent', async (t) => {
+  const root = await TestRoot.create(new SimClock(Date.now()), 'c1');
+  const identity = new LiveIdentity(await root.identity('n1'));
+  const hello = await new Promise<Buffer>((write) => {
+    const client = tls.connect({ socket: new Duplex({ read: () => undefined, write }) });
+    t.after(() => client.on('error', () => undefined).destroy());
+  });
+  let isUrgent = false;
+  const ignore = (): void => undefined;
+  const listener = await listenTls({ host: '127.0.0.1', port: 0 }, identity, ignore, ignore, () => isUrgent);
+  t.after(() => listener.close());
+  const answeredOf = async (count: number): Promise<number> => {
+    const crowd = Array.from({ length: count }, () => net.connect(parseAddr(listener.addr)).end(hello).resume());
+    await Promise.all(crowd.map((socket) => once(socket, 'close')));
+    return crowd.filter(({ bytesRead }) => bytesRead > 0).length;
+  };
+  const answered = await answeredOf(80);
+  assert.ok(answered <= 25, `${answered} of 80 were answered`);
+  isUrgent = true;
+  assert.equal(await answeredOf(10), 10);
 });

@@ -12,6 +12,7 @@ import { messageOf, swarmError } from '../../lib/errors.js';
 import { connectionsMax } from '../../lib/open-files.js';
 import { formatAddr, type HostPort } from './address.js';
 import { Connections } from './connections.js';
+import { HandshakeQueue } from './handshake-queue.js';
 import { secureContext, type LiveIdentity } from './identity.js';
 import { peerChain } from './peer-chain.js';
 
@@ -62,15 +63,18 @@ export async function listenUnix(
 /**
  * Listens for TLS 1.3. Requests a certificate from every client, and accepts any answer: `accept` decides. `onBroken`
  * receives connections that end before that, with the reason. Connections without any data are not reported, since
- * nodes and load balancers check in this way whether a manager is there.
+ * nodes and load balancers check in this way whether a manager is there. `isUrgent`: whether the connections from a host
+ * begin their handshakes at once, ahead of those that wait.
  */
 export async function listenTls(
   at: HostPort,
   identity: LiveIdentity,
   accept: (connection: Connection) => void,
   onBroken: (peer: string, reason: string) => void,
+  isUrgent: (host: string) => boolean = () => false,
 ): Promise<Listener> {
-  const server = tls.createServer({
+  const server = net.createServer();
+  const secure = tls.createServer({
     ...secureContext(identity.current),
     requestCert: true,
     rejectUnauthorized: false,
@@ -80,7 +84,9 @@ export async function listenTls(
   const admitted = connectionsMax('nodes');
   const connections = new Connections(server, { pending: connectionsMax('handshakes'), admitted });
   const waiting = new Set<string>();
-  server.on('connection', (socket: net.Socket) => {
+  const begin = (socket: net.Socket): void => void secure.emit('connection', socket);
+  const queue = new HandshakeQueue(begin);
+  server.on('connection', (socket) => {
     const peer = peerOf(socket);
     waiting.add(peer);
     socket.once('close', () => {
@@ -88,8 +94,10 @@ export async function listenTls(
       if (!waiting.delete(peer) || socket.bytesRead === 0) return;
       onBroken(peer, 'it ended during the TLS handshake. The other side gave up, or does not trust this swarm');
     });
+    if (isUrgent(socket.remoteAddress ?? '')) begin(socket);
+    else queue.add(socket);
   });
-  server.on('secureConnection', (socket) => {
+  secure.on('secureConnection', (socket) => {
     const peer = peerOf(socket);
     if (!connections.admit(socket)) {
       if (waiting.delete(peer)) onBroken(peer, `${admitted} connections are open already`);
@@ -105,12 +113,12 @@ export async function listenTls(
       between,
     });
   });
-  server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
+  secure.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
     // If the other side has ended the connection, its address is unknown here. The 'close' event reports it then.
     if (waiting.delete(peerOf(socket)))
       onBroken(peerOf(socket), `its TLS handshake failed: ${error.reason ?? error.message}`);
   });
-  const unwatch = identity.watch((next) => server.setSecureContext(secureContext(next)));
+  const unwatch = identity.watch((next) => secure.setSecureContext(secureContext(next)));
   await listening(server, { ...at, backlog: BACKLOG }, formatAddr(at));
   const { address, port } = server.address() as net.AddressInfo;
   return {

@@ -83,6 +83,8 @@ export class RpcServer {
   readonly #strangersLog: SeldomLog;
   readonly #listeners: Listener[] = [];
   readonly #connections = new Map<Duplex, Open>();
+  /** Where managers have last connected from, by node. No agent is served without their links, so these go first. */
+  readonly #managerHosts = new Map<string, string>();
   #closing = false;
   #lastClosed: (() => void) | undefined;
 
@@ -133,6 +135,7 @@ export class RpcServer {
       identity,
       (connection) => this.#acceptTls(connection, identity),
       (peer, reason) => this.#strangersLog.info({ peer, reason }, 'a connection failed'),
+      (host) => [...this.#managerHosts.values()].includes(host),
     );
     const unwatch = identity.watch(() => this.#endUntrusted());
     const close = (): void => {
@@ -179,6 +182,8 @@ export class RpcServer {
     const isTrusted = (): boolean =>
       identity.current.rootPem.includes(verified.root) ||
       !(this.#verified(certificate, between, identity) instanceof SwarmError);
+    if (role === 'manager') this.#managerHosts.set(nodeId, parseAddr(connection.peer, 'peer').host);
+    else this.#managerHosts.delete(nodeId);
     if (tunnel) return this.#acceptTunnel(tunnel, nodeId, notAfter, isTrusted);
     this.#accept(connection, { kind: 'node', nodeId, clusterId, role }, notAfter, {
       wasDemoted: () => this.#wasDemoted(verified),

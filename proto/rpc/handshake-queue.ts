@@ -1,0 +1,69 @@
+/**
+ * Lets connections begin their TLS handshakes at the rate that this process can serve.
+ *
+ * Node.js accepts one connection in each turn of its event loop. If each of them costs a handshake, a crowd waits in
+ * the kernel for longer than its patience. The server then works only for clients that have left, while they get in
+ * line again. So connections are taken from the kernel first, and wait here, where those that end cost nothing.
+ */
+import type { Duplex } from 'node:stream';
+import { atEndOfTurn } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+
+export class HandshakeQueue<Socket extends Duplex> {
+  readonly #begin: (socket: Socket) => void;
+  /** The clients that have spoken, the newest last. Each has a function that hands its socket over. */
+  readonly #waiting = new Map<Socket, () => void>();
+  /** Whether this turn has brought a connection, or the first bytes of one. The next may bring more, or its end. */
+  #hasNews = false;
+  #turnsWaited = 0;
+  #isPlanned = false;
+
+  /** `begin` gets a paused socket, from which everything that the client has sent can be read. */
+  constructor(begin: (socket: Socket) => void) {
+    this.#begin = begin;
+  }
+
+  add(socket: Socket): void {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    const drop = (): void => {
+      this.#waiting.delete(socket);
+      socket.destroy();
+    };
+    const handOver = (): void => {
+      this.#waiting.delete(socket);
+      socket.pause().off('data', read).off('end', drop);
+      socket.unshift(Buffer.concat(chunks.splice(0)));
+      if (!socket.destroyed) this.#begin(socket);
+    };
+    // The end of a socket shows only when all before it has been read.
+    const read = (chunk: Buffer): void => {
+      if ((bytes += chunk.length) > limits.client_hello_bytes_max) return drop();
+      if (chunks.push(chunk) > 1) return;
+      this.#waiting.set(socket, handOver);
+      this.#noteNews();
+    };
+    socket.on('data', read).on('end', drop).on('error', drop).on('close', drop);
+    this.#noteNews();
+  }
+
+  #noteNews(): void {
+    this.#hasNews = true;
+    this.#plan();
+  }
+  #plan(): void {
+    if (this.#isPlanned) return;
+    this.#isPlanned = true;
+    atEndOfTurn(() => {
+      this.#isPlanned = false;
+      if (!this.#hasNews || ++this.#turnsWaited >= limits.handshake_wait_turns_max) this.#serve();
+      this.#hasNews = false;
+      if (this.#waiting.size > 0) this.#plan();
+    });
+  }
+  /** The newest go first. The oldest are about to give up, and may do so in the middle of their handshake. */
+  #serve(): void {
+    this.#turnsWaited = 0;
+    for (const handOver of [...this.#waiting.values()].slice(-limits.handshakes_per_turn_max)) handOver();
+  }
+}
