@@ -20,6 +20,7 @@ import { waitForFarHosts } from '../lib/far-hosts.js';
 import { ensureFolder } from '../lib/files.js';
 import { limits } from '../lib/limits.js';
 import { createLog, LOG_LEVELS, type Log, type LogLevel } from '../lib/log.js';
+import { stopPoolingBuffers } from '../lib/own-buffers.js';
 import { SystemRandom } from '../lib/random.js';
 import { isRestartMarked } from '../host/restart-mark.js';
 import { isShuttingDown, staysUp, SYSTEMD_ANSWER, systemState } from '../lib/systemd.js';
@@ -191,6 +192,7 @@ function unixPath(host: string): string {
 }
 
 waitForFarHosts();
+stopPoolingBuffers();
 command.parseAsync().catch((error: unknown) => {
   process.stderr.write(`swarmd: ${error instanceof Error ? error.message : String(error)}\n`);
   process.exit(1);

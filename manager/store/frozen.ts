@@ -1,3 +1,5 @@
+import { owned } from '../../lib/own-buffers.js';
+
 /**
  * Returns a frozen copy to store, since other code will refer to it.
  *
@@ -7,12 +9,13 @@
 export const frozen = <T extends { id: string }>(object: T): T =>
   deeplyFrozen({ id: object.id, ...(object as object) }) as T;
 
-/** Bytes (certificates) cannot be frozen and stay as they are. */
+/** Bytes cannot be frozen. They are copied, or a small secret would keep its whole raft entry or snapshot. */
 function deeplyFrozen<T extends object>(value: T): T {
   if (Object.isFrozen(value) || ArrayBuffer.isView(value)) return value;
   for (const key in value) {
     const part = value[key];
-    if (typeof part === 'object' && part !== null) deeplyFrozen(part);
+    if (Buffer.isBuffer(part)) value[key] = owned(part) as typeof part;
+    else if (typeof part === 'object' && part !== null) deeplyFrozen(part);
   }
   return Object.freeze(value);
 }
