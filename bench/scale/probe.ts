@@ -2,6 +2,7 @@
  * Loaded with `--import` into each manager and each process of simulated nodes. It measures the process from inside, and
  * answers on a socket in the lab host's folder. `/begin` starts a measurement, and `/end` returns its `Reading`. The
  * first one starts with the process. With `?profile` in this module's URL, a reading contains a CPU profile.
+ * `/memory` returns a `Memory`.
  */
 import { openSync, readdirSync, readFileSync, readSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -10,6 +11,7 @@ import { Session } from 'node:inspector/promises';
 import { isMainThread } from 'node:worker_threads';
 import { processTimes, TICKS_PER_SECOND } from '../../e2e/lab/processes.js';
 import type { Millis } from '../../lib/clock.js';
+import { memoryInParts } from './memory.js';
 
 export interface Reading {
   processor: Millis;
@@ -111,6 +113,7 @@ if (isMainThread) {
   setInterval(() => measurement.weigh(), MEMORY_EVERY).unref();
   rmSync(SOCKET, { force: true });
   createServer((request, response) => {
+    if (request.url === '/memory') return void response.end(JSON.stringify(memoryInParts()));
     void (request.url === '/begin' ? begin() : end()).then((answer) => response.end(JSON.stringify(answer)));
   })
     .listen(SOCKET)

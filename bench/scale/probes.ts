@@ -5,6 +5,7 @@ import type { Lab } from '../../e2e/lab/lab.js';
 import { hostDir } from '../../e2e/lab/state.js';
 import type { Millis } from '../../lib/clock.js';
 import { get } from './get.js';
+import type { Memory } from './memory.js';
 import type { Reading } from './probe.js';
 
 const ANSWER_WITHIN: Millis = 20_000;
@@ -41,6 +42,10 @@ export class Probes {
       readings.set(host, reading);
     }
     return readings;
+  }
+
+  async memory(host: string): Promise<Memory> {
+    return JSON.parse(String(await this.#ask(host, '/memory'))) as Memory;
   }
 
   #ask(host: string, path: string): Promise<Buffer> {
