@@ -9,6 +9,7 @@
  */
 import { must } from '../lib/assert.js';
 import type { Backoff } from '../lib/backoff.js';
+import { onBeat } from '../lib/beats.js';
 import { nanosToMillis, sleep, type Cancel, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
@@ -288,7 +289,7 @@ export class Sessions {
         const detail = 'it does not answer heartbeats';
         if (isAnswered && !this.#answers.beat()) return end(swarmError('UNREACHABLE', { addr, detail }));
         stream.send({ heartbeat: {} });
-        timer = clock.after(period, () => beat(period, isAnswered));
+        timer = clock.after(onBeat(clock, period), () => beat(period, isAnswered));
       };
       const onWelcome = ({ heartbeat_period, answers_heartbeats, connect_patience, return_within }: Welcome): void => {
         timer();

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type BuildOptions } from 'esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { INSTALLER_FILE, RELEASE_FILE, type Release } from '../cli/hosts/release.js';
 import { buildOf, FEATURE_LEVEL } from '../lib/version.js';
 import { STATIC_FOLDER } from '../web/server/static-folder.js';
@@ -22,6 +22,22 @@ const COMMIT = commit();
 const COMMON_JS = `import { createRequire } from 'node:module';
 const require = createRequire(import.meta.url);
 const __dirname = import.meta.dirname + '/..';`;
+
+/**
+ * Importing a module of Node.js reads all its exports, also those that it would load only on demand. For `node:http`,
+ * that loads the whole of `fetch`. With `require`, only what is used is read.
+ */
+const LAZY_BUILTINS: Plugin = {
+  name: 'lazy builtins',
+  setup: (bundler) => {
+    bundler.onResolve({ filter: /^node:http$/ }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = require('${path}');`,
+    }));
+  },
+};
 
 rmSync(join(ROOT, OUT), { recursive: true, force: true }); // files of an earlier bundle have other names
 
@@ -49,6 +65,7 @@ const PROGRAM = {
 // The command and the daemon share no files, because each would cut the other's files into more pieces.
 const daemon = await build({
   ...PROGRAM,
+  plugins: [LAZY_BUILTINS],
   entryPoints: [
     'dist/node/main.js',
     'dist/node/trial.js',

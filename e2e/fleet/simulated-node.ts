@@ -23,6 +23,15 @@ import { Witness } from './witness.js';
 const clock = new SystemClock();
 const nothing = (): void => undefined;
 
+/** Real nodes have started at different times, so their heartbeats do not come at once (lib/beats.ts). */
+class ClockOfNode extends SystemClock {
+  readonly #start = super.monotonic();
+
+  override monotonic(): Millis {
+    return super.monotonic() - this.#start;
+  }
+}
+
 export interface SimulatedNodeOptions {
   hostname: string;
   identity: LiveIdentity;
@@ -65,7 +74,7 @@ export class SimulatedNode {
     this.#sessions = new Sessions({
       transport: { ...transport, open: (addr) => transport.open((this.#lastOpened = addr)) },
       managers: () => this.#managers,
-      clock,
+      clock: new ClockOfNode(),
       backoff: new Backoff({ first: 100, most: 5_000, random: new SystemRandom() }),
       random: new SystemRandom(),
       log,

@@ -11,6 +11,7 @@
  * `manager_status` of a node that ceases to be a manager is cleared only after its removal from the group. It comes
  * later in the log, so where it is applied, the removal was committed.
  */
+import { onBeat } from '../../../lib/beats.js';
 import type { Cancel, Millis } from '../../../lib/clock.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { LeaderTerm } from '../../loops/leadership.js';
@@ -57,7 +58,7 @@ export class MembersLoop extends KeyedLoop<Options> {
     term.assertCurrent(); // the write took some time
     const facts = membersFacts(this.options);
     const step = nextStep(facts);
-    if (!step) return this.enqueueAfter(KEY, isCalm(facts) ? CALM_LOOK_EVERY : LOOK_EVERY);
+    if (!step) return this.enqueueAfter(KEY, isCalm(facts) ? onBeat(this.options.clock, CALM_LOOK_EVERY) : LOOK_EVERY);
     log.info({ loop: this.name, ...step }, 'a step of the managers');
     if (step.kind === 'change') await group.changeMembers([step.change]);
     else await group.transferLeadership(step.to);

@@ -9,6 +9,7 @@
  * ignored, and it would wait for a leader forever (thesis, 4.2.3).
  */
 import { Backoff } from '../../../lib/backoff.js';
+import { onBeat } from '../../../lib/beats.js';
 import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
@@ -58,7 +59,7 @@ export async function untilExpelled(options: Options): Promise<boolean> {
 async function inDoubt({ group, clock, signal }: Options): Promise<boolean> {
   const looks = 4;
   for (let look = 0; look < looks; look++) {
-    await sleep(clock, DOUBT_AFTER / looks, signal);
+    await sleep(clock, onBeat(clock, DOUBT_AFTER / looks), signal);
     if (isOut(group)) return true;
     if (group.status().leader !== undefined) return false;
   }

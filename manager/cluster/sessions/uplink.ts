@@ -4,6 +4,7 @@
  * outlive an election.
  */
 import { Backoff } from '../../../lib/backoff.js';
+import { onBeat } from '../../../lib/beats.js';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
@@ -192,7 +193,7 @@ export class Uplink {
   }
   #keepBeating(): void {
     const { clock, delay, onLost } = this.#options;
-    this.#stopBeating = clock.after(RELAY_BEAT, () => {
+    this.#stopBeating = clock.after(onBeat(clock, RELAY_BEAT), () => {
       this.#keepBeating();
       if (++this.#unanswered * RELAY_BEAT <= this.#patience + 2 * delay()) return this.beat();
       this.#unanswered = 0;
