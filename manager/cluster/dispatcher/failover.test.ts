@@ -47,6 +47,19 @@ test('fail-over: no agent gets a full set before the lead is confirmed, and it t
   assert.deepEqual(agent.assignments, ['full 1 +a:shutdown']);
 });
 
+test('a status is stored even if it reaches the leader before that has applied the assignment', async () => {
+  const { clock, store, raft, join } = await cluster(newTask('a', '', 'pending'));
+  const agent = await join('n1');
+  let catchUp = (): void => undefined;
+  raft.barrier = () => new Promise((resolve) => (catchUp = resolve));
+  agent.session.receive(report(1, ['a', 'running']));
+  await clock.advance(0);
+  await change(store, 'a', { node_id: 'n1' });
+  catchUp();
+  await clock.advance(0);
+  assert.equal(store.view.tasks.get('a')?.status.state, 'running');
+});
+
 test('fail-over: a former leader sends out nothing, and names the new leader', async () => {
   const { clock, raft, fatal, dispatcher, join } = await cluster(newTask('a', 'n1', 'running'));
   raft.barrier = () => Promise.reject(swarmError('RAFT_NO_QUORUM', { seconds: 4 }));

@@ -127,7 +127,10 @@ export class Reception {
     if (!continues) log.info({ node: nodeId, addr, manager: relay.managerId }, 'session started');
   }
   async #report(seat: Seat, { sequence, updates }: StatusReport): Promise<void> {
-    const { writer, seats } = this.#options;
+    const { store, writer, seats, barrier } = this.#options;
+    // A follower may have applied an assignment, and its agent carried it out, before this busy leader has applied it.
+    if (updates.some(({ task_id }) => !store.view.tasks.get(task_id)?.node_id)) await barrier();
+    if (!seats.isCurrent(seat)) return;
     await Promise.all(
       updates.flatMap(({ task_id, status }) => (status ? [writer.task(seat.nodeId, task_id, status)] : [])),
     );
