@@ -186,7 +186,7 @@ test('fail-over: a manager whose host answers gets more time for the handshake, 
   await end();
 });
 
-test('fail-over: in a large cluster whose managers are all busy, the agent waits longer at each', async () => {
+test('fail-over: in a large cluster whose managers are all busy, the agent keeps its place at the second', async () => {
   const { clock, transport, end, path } = setUp({ a: 'leads', b: 'busy', c: 'busy' });
   await clock.advance(10_000);
   transport.say('a', { welcome: { ...WELCOME, connect_patience: 3_000, return_within: 2_500 } });
@@ -194,8 +194,8 @@ test('fail-over: in a large cluster whose managers are all busy, the agent waits
   transport.set({ a: 'busy' });
   transport.end('a', lost('a'));
   const since = clock.monotonic();
-  await clock.advance(60_000);
-  assert.equal(path(since), 'b@1250 c@10750 a@28250');
+  await clock.advance(150_000);
+  assert.equal(path(since), 'b@1250 c@17750 a@139250');
   await end();
 });
 

@@ -34,8 +34,11 @@ const STARTS = 60;
 const ENDS_ALL = ['UNREACHABLE', 'RAFT_NOT_LEADER', 'RAFT_STOPPED'] as const;
 /** A manager whose host answers gets this many times the usual time for a connection. */
 const WHEN_BUSY = 4;
-/** An overloaded manager may need this many times `returnWithin` to serve all who wait: a minute with 1,000 nodes. */
-const WHEN_OVERLOADED = 24;
+/**
+ * The same in a large cluster, in multiples of `returnWithin`: 15 s and two minutes with 1,000 nodes. After the first,
+ * there is still time to find another manager before the node is down.
+ */
+const IN_A_CROWD = { first: 6, later: 48 };
 
 /** `isDead`: no manager could be reached in the round before the pause. */
 export type Step = { addr: string; connectTimeout: Millis } | { pause: Millis; isDead: boolean };
@@ -66,8 +69,8 @@ export class Route {
   #lastConnect: Millis = 0;
   /** Successive rounds in which no manager could be reached. */
   #deadRounds = 0;
-  /** Attempts since the last session that have found a manager busy. */
-  #busyAttempts = 0;
+  /** The managers that were busy since the last session. */
+  readonly #foundBusy = new Set<string>();
 
   constructor(backoff: Backoff, random: Random) {
     this.#backoff = backoff;
@@ -97,10 +100,14 @@ export class Route {
    * crowd, and each new attempt adds to their load.
    */
   busy(connectTimeout: Millis): Millis {
-    this.#hasReachedAny = true;
-    const first = Math.min(CONNECT_TIMEOUT_MAX, WHEN_BUSY * connectTimeout);
-    const most = Math.max(CONNECT_TIMEOUT_MAX, WHEN_OVERLOADED * this.returnWithin);
-    return Math.min(most, first * 2 ** this.#busyAttempts++);
+    this.#foundBusy.add(this.#current);
+    this.#hasReachedAny ||= this.returnWithin > 0; // a crowd must not knock at the others all the time
+    if (this.#foundBusy.size > 1) return Math.max(CONNECT_TIMEOUT_MAX, this.crowdTime);
+    return Math.max(Math.min(CONNECT_TIMEOUT_MAX, WHEN_BUSY * connectTimeout), IN_A_CROWD.first * this.returnWithin);
+  }
+  /** How long overloaded managers may need to serve all agents of a lost one. 0 in a small cluster. */
+  get crowdTime(): Millis {
+    return IN_A_CROWD.later * this.returnWithin;
   }
 
   /** Called when a manager is reachable again: begins a new round without a pause. */
@@ -115,7 +122,7 @@ export class Route {
     if (lasted >= STEADY) {
       this.#backoff.reset();
       this.#deadRounds = 0;
-      this.#busyAttempts = 0;
+      this.#foundBusy.clear();
       this.#beginRound();
       this.#lost = this.#current;
       this.#start = this.#random.int(STARTS) / STARTS;

@@ -283,7 +283,7 @@ export class Sessions {
         connectedAfter = clock.monotonic() - openedAt;
         connecting.abort();
         this.#found();
-        if (welcomedAt === undefined) giveUpAfter(WELCOME_TIMEOUT, 'welcome');
+        if (welcomedAt === undefined) giveUpAfter(Math.max(WELCOME_TIMEOUT, this.#route.crowdTime), 'welcome');
       };
       const beat = (period: Millis, isAnswered: boolean): void => {
         const detail = 'it does not answer heartbeats';

@@ -1,5 +1,5 @@
 /**
- * Long work in slices, with a turn of the event loop between them: raft's heartbeats share the thread.
+ * Long work in slices, with turns of the event loop between them: raft's heartbeats share the thread.
  *
  * Slices are measured in time, so they also fit a slow machine. Only the time inside the steps counts. Virtual time
  * stands still there, so a simulation never pauses, and stays the same for its seed.
@@ -8,6 +8,11 @@ import { nextTurn, type Clock, type Millis } from './clock.js';
 
 /** Several works may take a slice in the same turn. */
 export const SLICE_MS: Millis = 5;
+/**
+ * A turn accepts only one connection, and writes one message to each gRPC stream. So the network gets several turns
+ * for each slice. One in which nothing happens takes microseconds.
+ */
+const TURNS_BETWEEN = 4;
 
 /** Work that may pause wherever it yields. All that it reads may have changed after a `yield`. */
 export type Steps<Result = void> = Generator<undefined, Result, undefined>;
@@ -33,9 +38,9 @@ export class Slicer {
     return this.#spent >= this.#slice;
   }
   /** Resolves when other events have had their turn. */
-  pause(): Promise<void> {
+  async pause(turns = TURNS_BETWEEN): Promise<void> {
     this.#spent = 0;
-    return nextTurn();
+    for (let turn = 0; turn < turns; turn++) await nextTurn();
   }
 }
 

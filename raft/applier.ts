@@ -29,7 +29,8 @@ export class Applier {
   apply(entries: readonly Entry[]): Promise<void> | undefined {
     for (const entry of entries) {
       if (entry.index <= this.last.index) continue;
-      if (this.#slicer.isFull) this.#pause = this.#slicer.pause().then(() => (this.#pause = undefined));
+      // Only for one turn, since all writes wait for this.
+      if (this.#slicer.isFull) this.#pause = this.#slicer.pause(1).then(() => (this.#pause = undefined));
       if (this.#pause) return this.#pause;
       this.#slicer.step(() => this.#apply(entry));
       this.last = { index: entry.index, term: entry.term };

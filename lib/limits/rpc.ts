@@ -44,7 +44,7 @@ export const rpc = {
   /** Handshakes that begin in one turn of the event loop. Each takes about 5 ms, for which raft and heartbeats wait. */
   handshakes_per_turn_max: 2,
   /** Turns for which handshakes wait while new connections keep coming. Without a limit, a flood would stop them all. */
-  handshake_wait_turns_max: 8,
+  handshake_wait_turns_max: 16,
   /** What a client may send before its handshake begins: one record of TLS. Ours send less than 2 KiB. */
   client_hello_bytes_max: 17 * 1024,
   /** Lines per minute about such connections in the daemon's log. */

@@ -13,8 +13,10 @@ export class HandshakeQueue<Socket extends Duplex> {
   readonly #begin: (socket: Socket) => void;
   /** The clients that have spoken, the newest last. Each has a function that hands its socket over. */
   readonly #waiting = new Map<Socket, () => void>();
-  /** Whether this turn has brought a connection, or the first bytes of one. The next may bring more, or its end. */
-  #hasNews = false;
+  /** Those that have spoken in this turn. If one has left already, only the next turn shows that. */
+  readonly #fresh = new Set<Socket>();
+  /** Whether this turn has brought a connection. Then more may wait in the kernel. */
+  #hasAccepted = false;
   #turnsWaited = 0;
   #isPlanned = false;
 
@@ -41,29 +43,29 @@ export class HandshakeQueue<Socket extends Duplex> {
       if ((bytes += chunk.length) > limits.client_hello_bytes_max) return drop();
       if (chunks.push(chunk) > 1) return;
       this.#waiting.set(socket, handOver);
-      this.#noteNews();
+      this.#fresh.add(socket);
+      this.#plan();
     };
     socket.on('data', read).on('end', drop).on('error', drop).on('close', drop);
-    this.#noteNews();
-  }
-
-  #noteNews(): void {
-    this.#hasNews = true;
+    this.#hasAccepted = true;
     this.#plan();
   }
+
   #plan(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
     atEndOfTurn(() => {
       this.#isPlanned = false;
-      if (!this.#hasNews || ++this.#turnsWaited >= limits.handshake_wait_turns_max) this.#serve();
-      this.#hasNews = false;
+      if (!this.#hasAccepted || ++this.#turnsWaited >= limits.handshake_wait_turns_max) this.#serve();
+      this.#hasAccepted = false;
+      this.#fresh.clear();
       if (this.#waiting.size > 0) this.#plan();
     });
   }
   /** The newest go first. The oldest are about to give up, and may do so in the middle of their handshake. */
   #serve(): void {
     this.#turnsWaited = 0;
-    for (const handOver of [...this.#waiting.values()].slice(-limits.handshakes_per_turn_max)) handOver();
+    const present = [...this.#waiting].filter(([socket]) => !this.#fresh.has(socket));
+    for (const [, handOver] of present.slice(-limits.handshakes_per_turn_max)) handOver();
   }
 }

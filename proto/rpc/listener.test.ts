@@ -80,7 +80,7 @@ test('listener: a connection without any data is not reported; a failed handshak
   assert.match(told[1] ?? '', new RegExp(`^${wary} it ended during the TLS handshake`));
 });
 
-test('listener: clients that gave up while they waited in the kernel cost few handshakes, unless they are urgent', async (t) => {
+test('listener: clients that gave up while they waited in the kernel cost no handshake, unless they are urgent', async (t) => {
   const root = await TestRoot.create(new SimClock(Date.now()), 'c1');
   const identity = new LiveIdentity(await root.identity('n1'));
   const hello = await new Promise<Buffer>((write) => {
@@ -96,8 +96,7 @@ test('listener: clients that gave up while they waited in the kernel cost few ha
     await Promise.all(crowd.map((socket) => once(socket, 'close')));
     return crowd.filter(({ bytesRead }) => bytesRead > 0).length;
   };
-  const answered = await answeredOf(80);
-  assert.ok(answered <= 25, `${answered} of 80 were answered`);
+  assert.equal(await answeredOf(80), 0);
   isUrgent = true;
   assert.equal(await answeredOf(10), 10);
 });

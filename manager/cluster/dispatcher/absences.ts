@@ -3,7 +3,7 @@ import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../li
 import type { Log } from '../../../lib/log.js';
 import type { StoreView } from '../../store/types.js';
 import { Liveness } from '../sessions/liveness.js';
-import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
+import { connectPatience, graceOf, heartbeatPeriod, queueTime, SEARCH_PERIODS } from '../sessions/timing.js';
 import { Brake } from './brake.js';
 
 /**
@@ -120,12 +120,13 @@ export class Absences {
   }
   /** Nobody who searches is given up while others still arrive: the managers may be slow to take them all. */
   #expired(nodeId: string): void {
-    const { view, clock } = this.#options;
+    const { view, clock, delay } = this.#options;
     const since = this.#searching.get(nodeId);
     const isSilentInRaft = view.nodes.get(nodeId)?.manager_status?.reachability === 'unreachable';
     if (isSilentInRaft || !this.#unexplained.has(nodeId)) return this.#down(nodeId);
     if (since !== undefined) {
-      const rest = Math.max(since + this.#searchTime, this.#arrivedAt + this.grace) - clock.monotonic();
+      const due = Math.max(since + this.#searchTime, this.#arrivedAt + this.grace) + queueTime(view, delay());
+      const rest = due - clock.monotonic();
       if (rest > 0) return this.#liveness.watch(nodeId, rest);
     }
     const { open, late } = this.#options.sessions();

@@ -48,6 +48,9 @@ export const connectPatience = (view: StoreView): Millis =>
 export const returnWithin = (view: StoreView): Millis =>
   view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view));
 
+/** How long agents may wait in line at managers that are late by `delay`: as long again for each crowd of nodes. */
+export const queueTime = (view: StoreView, delay: Millis): Millis => Math.floor(view.nodes.size / CROWD) * delay;
+
 /** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
 export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;
 
