@@ -204,12 +204,15 @@ test('stop waits for the running key; nothing runs after it', async () => {
 
 test('other events run between keys that write nothing', async () => {
   let seen = '';
-  const { clock, loop } = setUp((key) => Promise.resolve(void (seen += key)), { clock: new SlowClock() });
+  const reconcile = (key: string): Promise<void> => {
+    atEndOfTurn(() => atEndOfTurn(() => (seen += '|')));
+    return Promise.resolve(void (seen += key));
+  };
+  const { clock, loop } = setUp(reconcile, { clock: new SlowClock() });
   for (const key of 'ab') loop.enqueue(key);
   loop.start();
-  atEndOfTurn(() => atEndOfTurn(() => (seen += '|')));
-  while (seen.length < 3) await clock.advance(0);
-  assert.equal(seen, 'a|b');
+  while (seen.length < 4) await clock.advance(0);
+  assert.equal(seen, 'a|b|');
 });
 
 test('keys run side by side up to the concurrency, but none beside itself; a stop waits for all', async () => {
