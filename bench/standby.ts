@@ -35,7 +35,7 @@ async function inClient({ cluster }: Bank, program: string, host: string, ...arg
     (await cluster.containers('h1', 'shop_client')).find(({ running }) => running),
     'a client',
   );
-  return cluster.lab.must('h1', ['docker', 'exec', id, program, '--username', 'shop', '--host', host, ...args]);
+  return cluster.lab.must('h1', ['docker', 'exec', id, program, '--username', 'shop', '--host', host, ...args, 'shop']);
 }
 
 async function pairByHand(bank: Bank): Promise<void> {
