@@ -30,7 +30,7 @@ const task = (slot: number): StoreChange => {
 
 test('scheduler: whenever the cluster changes between two slices, all room is used, and none twice', async () => {
   let unplacedAtChange = 0;
-  for (let changeAt = 0; changeAt < 25; changeAt++) {
+  for (let changeAt = 0; changeAt < 100; changeAt++) {
     const clock = new SlowClock();
     const store = await storeWith(clock, [web, node('n1'), node('n2'), ...[1, 2, 3, 4, 5].map(task)]);
     const on = (id: string): number => [...store.view.tasks.byNode(id)].length;
@@ -48,5 +48,5 @@ test('scheduler: whenever the cluster changes between two slices, all room is us
     assert.deepEqual(['n1', 'n2', 'n3'].map(on), [3, 3, 3], `changed at turn ${changeAt}`);
     await scheduler.stop();
   }
-  assert.ok(unplacedAtChange > 10 && unplacedAtChange < 25, 'the changes came both within and after the first pass');
+  assert.ok(unplacedAtChange > 40 && unplacedAtChange < 100, 'the changes came both within and after the first pass');
 });
