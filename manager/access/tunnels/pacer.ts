@@ -47,13 +47,15 @@ export class Pacer {
   async *#windows(ping: Ping): AsyncGenerator<number, never> {
     let bytes: number = limits.bulk_window_bytes_min;
     yield bytes;
-    const idle = await this.#idleRoundTrip(ping);
+    let idle = await this.#idleRoundTrip(ping);
     while (idle !== undefined) {
       await this.#pause;
       const began = this.#clock.monotonic();
       const answer = this.#roundTrip(ping);
       yield* this.#spread(bytes, idle);
-      if ((await answer) === undefined) break;
+      const roundTrip = await answer;
+      if (roundTrip === undefined) break;
+      idle = Math.min(idle, roundTrip); // a stall may have delayed the first ping
       // The time of the writes counts too, or the window would grow without bounds behind a slow reader.
       bytes = nextWindow(bytes, this.#clock.monotonic() - began, idle);
     }

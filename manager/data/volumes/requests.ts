@@ -187,7 +187,9 @@ export class VolumeApi {
       volume = resolveVolume(view, ref);
       if (!volume.operation) throw swarmError('VOLUME_IDLE', { name: volume.name });
       if (volume.standby?.phase === 'promoting')
-        throw swarmError('STANDBY_FAILED', { why: `the standby of ${volume.name} may be promoted already, which cannot be undone` });
+        throw swarmError('STANDBY_FAILED', {
+          why: `the standby of ${volume.name} may be promoted already, which cannot be undone`,
+        });
       const end = { state: 'cancelled', message: 'a user has cancelled it' } as const;
       return sharingOperation(view, volume).map((each) => updated(ended(each, end, this.#clock.now())));
     });
