@@ -93,3 +93,27 @@ test('quick checks: of 100 tasks, two are checked at once, and a waiting one can
   assert.equal(checks.asked.length, 2);
   await Promise.all([runner.remove(), clock.advance(0)]);
 });
+
+test('quick checks: after its trial, a task keeps its traffic through one failure, and returns after many', async () => {
+  const { clock, checks, start, status } = quickWorld();
+  await start();
+  await clock.advance(20_000);
+  let answers = 0;
+  checks.answer = () => (answers++ === 0 ? FAILED : 'passed');
+  for (let step = 0; step < 50; step++) await clock.advance(100).then(() => assert.equal(status().not_ready, false));
+  assert.ok(answers > 1);
+  checks.answer = () => FAILED;
+  await clock.advance(400_000);
+  assert.equal(status().not_ready, true);
+  checks.answer = () => 'passed';
+  await clock.advance(60_000);
+  assert.equal(status().not_ready, false);
+});
+
+test('quick checks: a slow one takes the traffic away, but may run until its timeout', async () => {
+  const { clock, checks, start, status } = quickWorld();
+  await start();
+  checks.answer = () => 'hangs';
+  await clock.advance(29_000);
+  assert.deepEqual([status().not_ready, checks.asked.length], [true, 2]);
+});

@@ -7,7 +7,7 @@
  */
 import { millisToNanos, nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { inTime, unlessAborted } from '../../lib/within.js';
+import { inTime, resolvesWithin, unlessAborted } from '../../lib/within.js';
 import { TRIAL_MS } from '../../model/service/monitor.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
@@ -30,6 +30,8 @@ const PAUSE = { ofAge: 0.1, ofRound: 2 };
 const PASSES_TO_RETURN = 3;
 const FAILS: Verdict = { isReady: false, why: 'not ready: its health check has stopped passing', overdue: undefined };
 
+const LATE: ProbeResult = { how: 'it takes much longer than before', said: '' };
+
 /** Undefined: no answer, since the engine is away or the checks have ended. */
 type Check = () => Promise<ProbeResult | undefined>;
 
@@ -37,6 +39,9 @@ export class QuickChecks {
   readonly #deps: QuickDeps;
   readonly #onChange: () => void;
   readonly #stop = new AbortController();
+  /** The last resort: PostgreSQL inherits the children of a killed check, and takes their end for a crash. */
+  readonly #kill = new AbortController();
+  readonly #probing = new Map<Target, ReturnType<Check>>();
   #facts: QuickFacts;
   /** Whether the regular health check has yet to pass for the first time. */
   #awaitsEngine = true;
@@ -73,7 +78,7 @@ export class QuickChecks {
   }
   /** Returns the readiness that counts. A task that serves only because of these checks must keep passing them. */
   readiness(regular: Verdict): Verdict {
-    return regular.isReady && this.#facts.unconfirmed && this.#passesNeeded > 0 ? FAILS : regular;
+    return regular.isReady && this.#isOut ? FAILS : regular;
   }
 
   /** Must be called with each inspection of the running container. `hasPassed`: its regular health check has. */
@@ -99,6 +104,9 @@ export class QuickChecks {
   /** Ends the checks for good, and keeps the facts. */
   async end(): Promise<void> {
     this.#stop.abort();
+    if (this.#probing.size > 0)
+      await resolvesWithin(this.#deps.clock, limits.quick_check_slack_ms, Promise.all(this.#probing.values()));
+    this.#kill.abort();
     await this.#running;
   }
 
@@ -108,6 +116,9 @@ export class QuickChecks {
   get #lacksEvidence(): boolean {
     return this.#isFlawless && !this.#facts.passed_quick_checks;
   }
+  get #isOut(): boolean {
+    return this.#facts.unconfirmed && this.#passesNeeded > 0;
+  }
   get #isOver(): boolean {
     return this.#stop.signal.aborted || !(this.#lacksEvidence || this.#facts.unconfirmed);
   }
@@ -115,7 +126,11 @@ export class QuickChecks {
   async #run(health: Check | undefined, ready: Check | undefined, isPaced: boolean): Promise<void> {
     const { clock } = this.#deps;
     const began = clock.monotonic();
-    for (let at = began; !this.#isOver && at < began + limits.quick_checks_ms; at = clock.monotonic()) {
+    for (
+      let at = began;
+      !this.#isOver && (at < began + limits.quick_checks_ms || this.#isOut);
+      at = clock.monotonic()
+    ) {
       const [isEvidence, age] = [this.#runsSince !== undefined && this.#lacksEvidence, this.#age];
       const isHealthy = health && (isEvidence || (this.#awaitsEngine && !isPaced)) ? await this.#heed(health) : true;
       if (isEvidence) {
@@ -124,7 +139,12 @@ export class QuickChecks {
       }
       this.#onChange();
       const least = this.#runsSince === undefined ? limits.quick_start_pause_ms : limits.quick_check_pause_ms;
-      const usual = Math.max(least, PAUSE.ofAge * (at - began), PAUSE.ofRound * (clock.monotonic() - at));
+      const isReturning = this.#isOut && isHealthy;
+      const usual = Math.max(
+        least,
+        isReturning ? 0 : PAUSE.ofAge * (at - began),
+        PAUSE.ofRound * (clock.monotonic() - at),
+      );
       // A deploy waits for the round at the end of the trial.
       const most = isEvidence && this.#lacksEvidence ? Math.max(0, Math.ceil(TRIAL_MS - this.#age)) : Infinity;
       await pause(clock, Math.min(usual, most), this.#stop.signal);
@@ -132,7 +152,9 @@ export class QuickChecks {
   }
   /** Runs the health check, and returns whether it has passed. */
   async #heed(health: Check): Promise<boolean> {
-    const answer = await health();
+    let answer = await health();
+    // A task that has stood its trial does not lose its traffic for one failure.
+    if (answer !== 'passed' && this.#facts.passed_quick_checks && !this.#isOut) answer = await health();
     if (answer === 'passed') this.#passesNeeded = Math.max(0, this.#passesNeeded - 1);
     else if (answer) this.#passesNeeded = this.#runsSince === undefined ? 1 : PASSES_TO_RETURN;
     return answer === 'passed';
@@ -146,8 +168,13 @@ export class QuickChecks {
     const run: Check = async () => {
       if (this.#isOver) return undefined;
       const began = clock.monotonic();
-      const answer = await inTime(clock, { ms, late: () => new Error('the check is late'), signal }, probe);
+      const limit = { ms: timeout, late: () => new Error('the check is late'), signal: this.#kill.signal };
+      const probing =
+        this.#probing.get(target) ?? inTime(clock, limit, probe).finally(() => this.#probing.delete(target));
+      this.#probing.set(target, probing);
       // A task that hangs must not keep its traffic for the whole timeout, which is 30 s by default.
+      if (ms < timeout && !(await resolvesWithin(clock, ms, probing))) return signal.aborted ? undefined : LATE;
+      const answer = await probing;
       const ample = 2 * (clock.monotonic() - began) + limits.quick_check_slack_ms;
       ms = answer === 'passed' ? Math.min(timeout, ample) : timeout;
       return signal.aborted ? undefined : answer;

@@ -120,7 +120,8 @@ test('ready: only tasks that are ready get connections, and an update needs them
   });
   await chapter('a command that hangs is killed, and does not pile up', async () => {
     const command = 'test -f /www/ready || { echo >>/tries; sleep 7777; }';
-    await create('worker', '--ready-cmd', command, '--ready-timeout', '2s', '--ready-retries', '2');
+    // With a monitor, no quick check runs beside the regular one.
+    await create('worker', '--ready-cmd', command, '--ready-timeout=2s', '--ready-retries=2', '--update-monitor=1s');
     const task = must(cluster.running('worker')[0], 'the worker');
     await setReady(task, false);
     assert.equal(stored(task).status.err, 'not ready: its command has not ended within 2s');
