@@ -10,10 +10,11 @@ import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/job-runs.js';
 import { hasOwnMonitor } from '../../../model/service/monitor.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
+import { bindingsOf, onLossOf } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { clusterLevel } from '../objects/levels.js';
-import { hasEnded } from './task.js';
+import { hasEnded, isDirty } from './task.js';
 
 /** Whether the next task of the slot gets quick checks. */
 export function getsQuickChecks(
@@ -31,7 +32,21 @@ export function getsQuickChecks(
   // Traefik sends no requests to a container whose health is `starting`.
   if (Object.keys(task_template.container_spec.labels).some((key) => key.startsWith('traefik.'))) return false;
   // Images of databases fill an empty volume through a temporary server, which passes the usual checks.
-  return task_template.container_spec.mounts.length === 0 || tasks.some((task) => task.running_since !== '');
+  const ran = tasks.findLast((task) => task.running_since !== '');
+  if (!ran) return task_template.container_spec.mounts.length === 0;
+  return isReversible({ spec: task_template }) || resumesOnData(ran, service, view);
+}
+
+/** Whether its slot can go back. An earlier version may not understand what a later one has written. */
+export const isReversible = ({ spec }: Pick<Task, 'spec'>): boolean =>
+  spec.container_spec.mounts.every(({ type, read_only }) => read_only || type === 'tmpfs');
+
+/** Whether the same version starts again on the data that it had, as after a failover. */
+function resumesOnData(ran: Task, service: Service, view: StoreView): boolean {
+  const kept = bindingsOf(ran, service.spec, view).map(
+    ({ volume }) => volume?.has_data && onLossOf(volume, view.cluster()) !== 'empty',
+  );
+  return !isDirty(ran, service, view) && kept.length > 0 && kept.every(Boolean);
 }
 
 /** 0 until the engine has confirmed the task's health. */

@@ -12,7 +12,7 @@ import { TRIAL_MS } from '../../../model/service/monitor.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { headStartOf, holdOf } from './head-start.js';
+import { headStartOf, holdOf, isReversible } from './head-start.js';
 import { endedByItself, isDirty } from './task.js';
 import { rulesOf, type UpdateRules } from './update-rules.js';
 import { waitsUntil } from './wait.js';
@@ -22,10 +22,6 @@ const startupOf = (task: Task): Millis => Math.max(0, parseTime(task.running_sin
 /** Returns those that have run, in that order. */
 const inOrder = (tasks: readonly Task[]): Task[] =>
   tasks.filter((task) => task.running_since !== '').sort((a, b) => a.running_since.localeCompare(b.running_since));
-
-/** A slot may get ahead only if it can go back. An earlier version may not understand what a later one has written. */
-const isReversible = ({ spec }: Task): boolean =>
-  spec.container_spec.mounts.every(({ type, read_only }) => read_only || type === 'tmpfs');
 
 /** The head start of `sample` stands for all. Infinity: it has not ended. */
 const leadOf = (sample: Task): Millis => (sample.status.unconfirmed ? Infinity : headStartOf(sample));

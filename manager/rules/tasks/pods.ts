@@ -38,7 +38,9 @@ export function ownerTaskFor(task: Task, spec: ServiceSpec, view: StoreView): Ta
   if (!owner) return undefined;
   const needsHealth = awaitsHealth(spec, owner.spec.name);
   const isOpen = (other: Task): boolean =>
-    offersNetwork(other, view) && (!needsHealth || runsReady(other)) && [other.node_id, ''].includes(task.node_id);
+    offersNetwork(other, view) &&
+    (!needsHealth || (runsReady(other) && !other.status.unconfirmed)) &&
+    [other.node_id, ''].includes(task.node_id);
   const own = task.slot === 0 ? undefined : [...view.tasks.bySlot(owner.id, task.slot)].find(isOpen);
   const takesAny = task.slot === 0 || task.job_iteration !== null || task.run !== null;
   return own ?? (takesAny ? [...view.tasks.byService(owner.id)].find(isOpen) : undefined);

@@ -151,7 +151,9 @@ const isUnwell = ({ status }: Task): boolean => status.state === 'running' && (s
 /** Returns from when on the task's end says nothing about its version. Infinity: it has not started. */
 export function provenAt(task: Task, service: Service): Millis {
   const { running_since: since } = task;
-  return since === '' ? Infinity : parseTime(since) + headStartOf(task) + Math.max(STEADY_MS, rulesOf(service).monitor);
+  return since === ''
+    ? Infinity
+    : parseTime(since) + Math.max(headStartOf(task), holdOf(task)) + Math.max(STEADY_MS, rulesOf(service).monitor);
 }
 
 function isSteady(task: Task, service: Service, now: Millis): boolean {

@@ -11,7 +11,7 @@ import { isFoundByTasks } from '../../../model/service/traefik.js';
 import { isOnlyWatched, isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
 import { runsReady, runsUnready } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
-import type { Service, Task, UpdateStatus } from '../../../proto/types.js';
+import type { Service, ServiceSpec, Task, UpdateStatus } from '../../../proto/types.js';
 import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
 import { withLastLogin, withRevision } from '../../rules/specs/service-history.js';
 import { lifeOf } from '../../rules/tasks/head-start.js';
@@ -24,6 +24,7 @@ import { waitsUntil } from '../../rules/tasks/wait.js';
 import { dataAwaitedUntil } from '../../rules/volumes/data-node.js';
 import { excludesSuccessor, startsBesideOld } from '../../rules/volumes/slot-volumes.js';
 import { portConflict } from '../../store/ports.js';
+import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
 import { isLeaving, isMoving } from './relocate.js';
 import { fillSlot } from './slot.js';
@@ -244,10 +245,21 @@ function isQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Pr
 
 /** Stores whether only time can show more. A deploy need not wait for that. */
 function noteWatching(plan: Plan, service: Service, tried: readonly Task[]): void {
-  if (isRollingBack(service)) return;
+  if (isRollingBack(service) || keepsForRollback(service)) return;
   const isWell = (task: Task): boolean => task.status.passed_quick_checks && runsReady(task) && !task.status.withdrawn;
   const hasEvidence = tried.length > 0 && tried.every(isWell) && !hasOwnMonitor(service.spec.update_config);
   if (hasEvidence !== isOnlyWatched(service)) setStatus(plan, service, hasEvidence ? WATCHING : IN_PROGRESS);
+}
+
+/** Whether the update holds on to something that the command after a deploy may want to remove, or to take. */
+function keepsForRollback({ spec, previous_spec: previous }: Service): boolean {
+  const claimsOf = (one: ServiceSpec): (string | number)[] => [
+    ...(['secret', 'config', 'network'] as const).flatMap((kind) => referencedIds(one, kind)),
+    ...(one.endpoint_spec?.ports ?? []).map(({ published_port }) => published_port),
+    ...one.routes.map(({ host, path }) => `${host}${path}`),
+  ];
+  const present = claimsOf(spec);
+  return claimsOf(previous ?? spec).some((claim) => !present.includes(claim));
 }
 
 /** Why an update cannot continue. `because` continues a sentence such as "update paused". */

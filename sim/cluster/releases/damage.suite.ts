@@ -24,7 +24,6 @@ const WORSE: Partial<Record<`${SetupName}: ${keyof typeof KINDS}`, Partial<Damag
   'stop-first: hangs after 3 s': { failed: 16 },
   'six replicas: hangs after 3 s': { failed: 4 },
   'default interval: hangs after 3 s': { failed: 10 },
-  'a bind mount: hangs after 3 s': { failed: 10 },
   'failure_action: rollback: hangs after 3 s': { failed: 10 },
   // The update completes in both, but that commit's deploy never ended.
   'x-ready: crashes after 13 s': { revision: 'succeeded' },
