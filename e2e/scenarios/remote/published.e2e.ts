@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { VERSION } from '../../../lib/version.js';
+import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../../backups/s3.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { archiveOf } from '../../images/image.js';
 import { loadImage } from '../../images/load.js';
@@ -25,6 +26,7 @@ import { chapters } from '../chapters.js';
 import { folder } from '../folder.js';
 import { printedIn } from '../printed.js';
 
+const LAPTOP = 'h3';
 const PORT = 8099;
 const REPOSITORY = `http://127.0.0.1:${PORT}`;
 const SHOP = 'shop.example.com';
@@ -39,11 +41,13 @@ test('published: a laptop without Node.js installs a release, and takes the exam
   await must(['install', '-D', '-t', join(forge, 'releases/latest/download'), join(files, 'install.sh')]);
   const lab = await Lab.up({ name: `published-${process.pid}`, hosts: 3, owned: true });
   t.after(() => lab.down());
+  const outside = await available(t, Promise.all([startPebble(lab, LAPTOP), S3Store.start(lab, LAPTOP)]));
+  if (!outside) return;
+  const [pebble, s3] = outside;
+  // The servers boot with the authority's name server.
   const user = await Customer.of(lab, debian, readFileSync(join(files, `swarm-ts-${VERSION}.tgz`)));
-  const pebble = await available(t, startPebble(lab, user.laptop));
-  if (!pebble) return;
   await pebble.setName(SHOP, [lab.address('h1'), lab.address('h2')]);
-  await serve(lab, user.laptop, PORT, ['busybox', 'httpd', '-f', '-p', String(PORT), '-h', forge]);
+  await serve(lab, LAPTOP, PORT, ['busybox', 'httpd', '-f', '-p', String(PORT), '-h', forge]);
   const chapter = chapters(t);
   const type = (script: string): Promise<string> =>
     user.type(`export PATH=/run/lab/bin:/usr/local/bin:/usr/bin SWARM_HOST=ssh://root@h1\n${script}`);
@@ -65,13 +69,16 @@ test('published: a laptop without Node.js installs a release, and takes the exam
       const input = readFileSync(await archiveOf(image));
       await Promise.all(user.servers.map((server) => server.must(['docker', 'load'], { input })));
     }
-    await loadImage(lab, images[0], [user.laptop]);
-    await Promise.all(user.servers.map((server) => server.must(['mkdir', '/backups'])));
+    await loadImage(lab, images[0], [LAPTOP]);
+    const addTarget = printedIn('tutorial.md', '## 3. Add a place for backups')
+      .replace('s3:https://s3.example.com/backups', s3.address)
+      .replace('your-key-id', ACCESS_KEY_ID)
+      .replace('your-secret-key', SECRET_ACCESS_KEY);
     await type(`docker tag ${LOCAL_IMAGE} busybox:musl
       swarm update --dispatcher-heartbeat 10s ${pebble.flags.join(' ')}
       cp -r "${CHECKOUT}/stackfiles/examples/shop/." .
-      echo DB_PASSWORD=open >.env; echo a long password >password
-      swarm volume target create --password-file password vault /backups
+      echo DB_PASSWORD=open >.env
+      ${addTarget}
       swarm stack deploy --build`);
     const curl = `curl -fsS --cacert /run/lab/pebble-root.pem --resolve ${SHOP}:443:${lab.address('h2')} https://${SHOP}/`;
     await until('the shop has its certificate', async () => (await user.try(curl)).code === 0, { everyMs: 500 });
