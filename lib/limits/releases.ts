@@ -47,6 +47,8 @@ export const releases = {
   quick_check_slack_ms: 3_000,
   /** How long an update keeps the pace of the engine's health checks, beyond its trial: their default interval. */
   head_start_hold_ms_max: 30_000,
+  /** How long after a deploy the next one may wait for its watch. An urgent fix must not wait for a long interval. */
+  deploy_watch_wait_ms: 60_000,
   /** How long a canary may take to start, as in Nomad. Then it counts as failed. */
   canary_start_ms: 600_000,
 } as const;

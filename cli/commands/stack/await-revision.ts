@@ -32,7 +32,7 @@ export async function awaitRevision(
     if (progress.type === 'reconnecting') return view.showObstacle(progress.obstacle);
     const { revision } = progress;
     if (!revision || !concernsServices(revision)) return;
-    view.show(progress, isUnderWay(revision) && revision.settled_at !== '' ? [WATCHING] : []);
+    view.show(progress, notesOn(revision));
   };
   const following = { revision: started, until: 'ended', deployed } as const;
   const end = await followRevision(contextOf(app), following, report).catch((error: unknown) => {
@@ -71,9 +71,17 @@ export async function awaitRevision(
   }
   if (!flags.quiet || revision.request_id === '') io.err(`${successOf(revision)}\n`);
   if (!flags.quiet && revision.watched_services.length > 0)
-    io.err(`The leader still watches ${revision.watched_services.join(', ')}: "swarm status" shows a late failure\n`);
+    io.err(
+      `The leader still watches ${revision.watched_services.join(', ')}. If a task fails, "swarm status" will say so\n`,
+    );
   await warnOfFault(app, revision);
   return exitCodes.done;
+}
+
+function notesOn(revision: StackRevision): string[] {
+  if (!isUnderWay(revision)) return [];
+  if (revision.settled_at !== '') return [WATCHING];
+  return revision.cause === 'deployed' && revision.message !== '' ? [`The deploy is ${revision.message}`] : [];
 }
 
 /** Says why the stack's last revision does not count as good, if it has a fault. */

@@ -9,7 +9,7 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
 import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
 import { surplusOf } from './kept.js';
-import { lateFailure } from './late-failure.js';
+import { awaitedWatch, lateFailure } from './late-failure.js';
 import type { Finding } from './observer.js';
 import { ended, write, type End } from './revision.js';
 import { rollbackOf } from './rollback.js';
@@ -43,6 +43,11 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
   const noted = withAnswersBefore(occasion, last);
   if (finding.end?.state === 'succeeded') return settling(occasion, last, noted ?? last, finding.end);
   if (finding.end) return { changes: ending(occasion, last, finding.end) };
+  const awaited = awaitedWatch(occasion, history);
+  const message = awaited ? `waiting until revision ${awaited.number} is no longer watched for late failures` : '';
+  if (last.cause === 'deployed' && last.message !== message)
+    return { changes: [write('update', { ...last, message })] };
+  if (awaited) return { changes: [], again: occasion.now + LOOK_EVERY };
   const revision = withDeadline(occasion, noted ?? last, finding.isOnHold ?? false);
   try {
     const steps =

@@ -2,10 +2,12 @@
  * A deploy may succeed while the updates of its services still watch their tasks. If one of these is then paused or
  * rolled back, the deploy has failed after all, and no rollback may return to it. Pure.
  */
+import { parseTime } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { limits } from '../../../lib/limits.js';
 import { hasTasks, isUnderWay } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
+import type { Moment } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { write } from './revision.js';
 import { serviceOf } from './stack.js';
@@ -35,4 +37,22 @@ function failureOf(view: StoreView, revision: StackRevision, name: string): stri
   const { state = 'none', message = '' } = service.update_status ?? {};
   if (state.startsWith('rollback_')) return `service ${name}: it was rolled back (${message})`;
   return `service ${name}: ${state === 'paused' ? message : 'its tasks have failed'}`;
+}
+
+/**
+ * Returns the revision for whose watch the last one waits. New tasks would end that watch, and a bad release would
+ * remain as the one to roll back to. A rollback never waits.
+ */
+export function awaitedWatch({ view, now }: Moment, history: readonly StackRevision[]): StackRevision | undefined {
+  const last = history.at(-1);
+  if (last?.state !== 'applying' || last.cause !== 'deployed' || last.steps_done > 0) return undefined;
+  const before = history.findLast(({ state }) => state === 'succeeded');
+  if (!before || Math.abs(now - parseTime(before.ended_at)) >= limits.deploy_watch_wait_ms) return undefined;
+  const isCutShort = (name: string): boolean => {
+    const service = serviceOf(view, last.stack, name);
+    return (
+      service?.update_status?.state === 'updating' && hasTasks(before, service.spec) && !hasTasks(last, service.spec)
+    );
+  };
+  return before.watched_services.some(isCutShort) ? before : undefined;
 }

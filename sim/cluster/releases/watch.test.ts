@@ -64,6 +64,14 @@ test('watch: a bad deploy during the watch returns to the watched version', asyn
   assert.deepEqual([...rollout.images, ...rollout.history], ['app:2', 'app:2', 'succeeded', 'succeeded', 'failed']);
 });
 
+test('watch: the next deploy waits for it, and so does not return to a version that breaks late', async () => {
+  const rollout = await running(GOES_BACK);
+  await rollout.deploy('app:2', GOES_BACK, LATE);
+  await rollout.deploy('app:3', GOES_BACK, KINDS['crashes at once']);
+  await rollout.pass(40_000);
+  assert.deepEqual([...rollout.images, ...rollout.history], ['app:1', 'app:1', 'succeeded', 'failed', 'failed']);
+});
+
 test('watch: it outlasts a deploy that only scales the service, and both revisions fail', async () => {
   const scaled = (replicas: number): Setup => ({
     service: { ...GOES_BACK.service, deploy: { replicas, update_config: { failure_action: 'rollback' } } },
