@@ -4,6 +4,7 @@ import test from 'node:test';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
 import { Load, PATIENT } from '../../load/load.js';
+import { describe } from '../../load/report.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 
@@ -22,7 +23,8 @@ test('bad releases: quick checks let none of them stay, also if it breaks after 
       init: true,
       command: ['sh', '-c', `echo ok > /tmp/index.html; httpd -f -p 80 -h /tmp & touch /tmp/up; ${then}`],
       healthcheck: { test: 'test -f /tmp/up', interval },
-      'x-route': { host: SITE, port: 80, tls: 'none' },
+      // A server that is killed takes its accept queue along.
+      'x-route': { host: SITE, port: 80, tls: 'none', retry: true },
       deploy: {
         replicas: 2,
         update_config: { order: 'start-first', failure_action: 'rollback' },
@@ -71,5 +73,6 @@ test('bad releases: quick checks let none of them stay, also if it breaks after 
     const history = await cluster.swarm('stack', 'history', 'shop');
     assert.equal(history.split('\n').filter((line) => / failed/.test(line)).length, 4, history);
   });
-  assert.equal((await load.stop()).failed, 0);
+  const summary = await load.stop();
+  assert.equal(summary.failed, 0, describe(summary));
 });
