@@ -54,8 +54,10 @@ needed=(dockerd:docker.io docker:docker.io 'docker:?exact-name(docker-cli)' ipta
   unshare:util-linux nsenter:util-linux mount:mount hostname:hostname nft:nftables conntrack:conntrack curl:curl tar:tar docker-registry:docker-registry systemctl:systemd
   wg:wireguard-tools wireguard-go:wireguard-go)
 # for scenarios only
-[ -z "$lenient" ] || needed+=(prometheus:prometheus tcpdump:tcpdump chromium:chromium mmdebstrap:mmdebstrap
+[ -z "$lenient" ] || needed+=(prometheus:prometheus tcpdump:tcpdump mmdebstrap:mmdebstrap
   vde_switch:vde-switch wirefilter:vde-wirefilter)
+# Ubuntu has Chromium only as a snap. Without it, the tests in a browser are skipped.
+[ -z "$lenient" ] || grep -qsx ID=ubuntu /etc/os-release || needed+=(chromium:chromium)
 
 debian_packages() {
   local pair packages=()

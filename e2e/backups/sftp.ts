@@ -3,6 +3,7 @@ import type { BackupCredentials, BackupTargetSpec } from '../../proto/types.js';
 import { libraryFolders } from '../images/programs.js';
 import { openSsh } from '../images/restic.js';
 import type { Lab } from '../lab/lab.js';
+import { sshdPaths } from '../lab/ssh.js';
 import { ServerStore } from './server.js';
 
 const USER = 'vault';
@@ -56,6 +57,7 @@ export class SftpStore extends ServerStore {
       passwd: ['root:*:0:0::/:/bin/sh', 'sshd:*:100:65534::/:/bin/false', `${USER}:*:2000:65534::${home}:/bin/sh`],
       banner: ['Use by strangers is forbidden.'],
       config: [
+        ...sshdPaths(await openSsh()),
         `Port ${port}`,
         `HostKey ${home}/host`,
         `AuthorizedKeysFile ${home}/user.pub`,

@@ -10,17 +10,23 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { must } from './run.js';
+import { unpacked } from '../images/debian.js';
+import { must, run } from './run.js';
 
 /** The image that every host of a lab starts with. */
 export const LOCAL_IMAGE = 'busybox:latest';
 
-const BUSYBOX = ['/bin/busybox', '/usr/bin/busybox'];
+function busyboxIn(root: string): string {
+  const path = ['bin', 'usr/bin'].map((folder) => join(root, folder, 'busybox')).find((each) => existsSync(each));
+  if (path === undefined) throw new Error('no busybox on this machine: apt-get install busybox-static');
+  return path;
+}
 
 /** Returns the path of Debian's static busybox, and the names of its commands. */
 export async function busybox(): Promise<{ path: string; commands: string[] }> {
-  const path = BUSYBOX.find((each) => existsSync(each));
-  if (path === undefined) throw new Error('no busybox on this machine: apt-get install busybox-static');
+  // Debian's installer brings a dynamic one, which the initramfs uses. It cannot run in an image without libraries.
+  const isDynamic = (await run(['ldd', busyboxIn('/')])).code === 0;
+  const path = busyboxIn(isDynamic ? await unpacked(['busybox-static']) : '/');
   const commands = (await must([path, '--list'])).split('\n').filter((name) => name !== '' && name !== 'busybox');
   return { path, commands };
 }

@@ -10,9 +10,16 @@ root=/run/machine
 first_boot=$([ -e "$disk" ] || echo yes)
 mkdir -p "$disk"/{files,work,docker,containerd} "$root"
 
-# Shares the network and the cgroups of the host. The host's cgroup namespace shows a whole tree, which systemd needs.
+# With cgroup v2, systemd can hand out controllers only in a cgroup that has no other processes.
+own_cgroup=()
+if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
+  echo $$ >"$(mktemp -d /sys/fs/cgroup/machine.XXXXXX)/cgroup.procs"
+  own_cgroup=(--cgroup)
+fi
+
+# Shares the network of the host. The cgroup namespace shows a whole tree, which systemd needs.
 # shellcheck disable=SC2016  # the inner shell expands these
-exec unshare --mount --pid --ipc --fork --kill-child bash -c '
+exec unshare "${own_cgroup[@]}" --mount --pid --ipc --fork --kill-child bash -c '
   set -euo pipefail
   system=$1 service=$2 disk=$3 root=$4 first_boot=$5
   shift 5
@@ -27,7 +34,11 @@ exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   cat /proc/sys/kernel/random/uuid >"$root/run/boot_id"
   mount --bind "$root/run/boot_id" "$root/proc/sys/kernel/random/boot_id"
   mount -t sysfs -o ro sysfs "$root/sys" # systemd must not set up hardware of this machine
-  mount --rbind /sys/fs/cgroup "$root/sys/fs/cgroup"
+  if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
+    mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
+  else
+    mount --rbind /sys/fs/cgroup "$root/sys/fs/cgroup"
+  fi
   mount -t tmpfs -o mode=755 tmpfs "$root/dev"
   for device in null zero full random urandom tty; do
     touch "$root/dev/$device"

@@ -1,5 +1,5 @@
 /** Debian's OpenSSH on hosts of a lab: servers, and clients whose key all these servers accept. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { libraryFolders } from '../images/programs.js';
 import { openSsh } from '../images/restic.js';
@@ -20,6 +20,14 @@ const USERS = [
   `${GUEST}:*:2000:65534::/:/bin/sh`,
   'nobody:*:65534:65534::/:/bin/false',
 ];
+
+/** Returns the lines of sshd_config with which an unpacked OpenSSH 9.8 or newer finds its other programs. */
+export function sshdPaths(root: string): string[] {
+  return Object.entries({ SshdSessionPath: 'sshd-session', SshdAuthPath: 'sshd-auth' }).flatMap(([key, name]) => {
+    const path = join(root, 'usr/lib/openssh', name);
+    return existsSync(path) ? `${key} ${path}` : [];
+  });
+}
 
 export interface ServerOptions {
   /** The PATH of logins. Default: that of other commands in the host. */
@@ -55,6 +63,7 @@ export class LabSsh {
   async serve(host: string, options: ServerOptions = {}): Promise<void> {
     const { path = `/run/lab/bin:/usr/local/sbin:${PATH}`, profile = '', config = [] } = options;
     const settings = [
+      ...sshdPaths(this.#root),
       ...config,
       `HostKey ${OWN}/host`,
       `AuthorizedKeysFile ${OWN}/user.pub`,
