@@ -11,10 +11,13 @@ import { votingImages } from './voting-app.js';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { stdin: { type: 'boolean', default: false } },
+  options: { stdin: { type: 'boolean', default: false }, help: { type: 'boolean', default: false } },
 });
 const [addr] = positionals;
-if (addr === undefined) throw new Error('which registry? HOST:PORT');
+if (addr === undefined || values.help) {
+  console.log('Usage: npm run images -- [--stdin] HOST:PORT');
+  process.exit(values.help ? 0 : 1);
+}
 const images = values.stdin ? (JSON.parse(await text(process.stdin)) as Image[]) : await votingImages();
 const pusher = new Pusher(addr);
 for (const image of images) console.log(`${image.name}@${await pusher.push(image)}`);
