@@ -82,7 +82,7 @@ export class SystemClock implements Clock {
         cancel();
       };
     }
-    const timer = setTimeout(fn, ms);
+    const timer = setTimeout(fn, Math.max(0, ms)); // Node.js 24 prints a warning for a negative one
     return () => clearTimeout(timer);
   }
 }
