@@ -9,6 +9,9 @@ import { run } from '../lab/run.js';
 import { hostDir } from '../lab/state.js';
 import type { Gauge, Sample } from './seen.js';
 
+/** The volumes of the primary, the standby and the restored copy. They grow with the orders. */
+const DATABASES = ['shop_db', 'swarm-standby-*', 'copy_db'];
+
 /** Ignores the exit code, because files vanish while `du` counts. A folder that does not exist takes nothing. */
 async function diskUse(folder: string, ...except: string[]): Promise<number> {
   const flags = ['--summarize', '--block-size=1', ...except.map((path) => `--exclude=${path}`)];
@@ -37,7 +40,6 @@ export async function measure(lab: Lab, host: string): Promise<Sample[]> {
     sample('layers', await diskUse(layers)),
     sample('archive', await diskUse(archive)),
     sample('state', await diskUse(join(disk, 'swarm'), logs, layers)),
-    // The database grows with its orders.
-    sample('engine', await diskUse(join(disk, 'docker'), join(volumes, 'shop_db'), archive)),
+    sample('engine', await diskUse(join(disk, 'docker'), ...DATABASES.map((name) => join(volumes, name)), archive)),
   ];
 }

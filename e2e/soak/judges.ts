@@ -112,7 +112,7 @@ export function judgeRounds({ played }: Seen): Verdict {
   return {
     claim: 'Commands do what they say, and the shop comes back by itself',
     facts: [
-      `${count('release')} (${broken} broken), ${count('backup')}, ${count('flood')}`,
+      `${count('release')} (${broken} broken), ${count('backup')}, ${count('flood')}, ${count('switchover')}`,
       `${counted(faults.length, 'fault')}; all was well at most ${formatWait(slowest)} after the end of each`,
     ],
     objections,

@@ -35,7 +35,7 @@ function parseOptions(): Options | undefined {
     options: {
       minutes: { type: 'string', default: '120' },
       seed: { type: 'string', default: String(1 + new SystemRandom().int(1e6)) },
-      method: { type: 'string', default: 'dump' },
+      method: { type: 'string', default: 'postgres' },
       keep: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -72,8 +72,8 @@ async function main({ minutes, seed, method, keep }: Options): Promise<boolean> 
   const lab = await Lab.up({ name: `soak-${process.pid}`, hosts: HOSTS.length, owned: true, progress: tell });
   const folder = mkdtempSync(join(tmpdir(), `swarm-soak-${seed}-`));
   const soak = async (): Promise<undefined> => {
-    tell(`seed ${seed}: the database is on ${plan.database}, and ${plan.longLived.join(' and ')} are hit last`);
-    const shop = await Shop.open(lab, plan.database, method, join(folder, 'commands.log'));
+    tell(`seed ${seed}: ${plan.longLived.join(' and ')} are hit last`);
+    const shop = await Shop.open(lab, plan.longLived, method, join(folder, 'commands.log'));
     tell(`the shop is open for ${minutes} minutes; its commands are in ${folder}`);
     await new Soak(shop, plan, seen, tell).run();
   };

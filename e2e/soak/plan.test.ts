@@ -13,8 +13,8 @@ test('soak plan: the same seed gives the same plan, and another seed another', (
 
 test('soak plan: even the shortest has an outage of two minutes', () => {
   for (const seed of SEEDS) {
-    const { database, rounds } = planOf(seed, 10 * MINUTE);
-    assert.ok(rounds.map(describeRound).includes(`${database} is dead for 2 min`), `seed ${seed}`);
+    const { rounds } = planOf(seed, 10 * MINUTE);
+    assert.ok(rounds.map(describeRound).includes("the primary's host is dead for 2 min"), `seed ${seed}`);
   }
 });
 
@@ -25,7 +25,19 @@ test('soak plan: half an hour has every kind of work and of fault', () => {
       work?.kind === 'release' ? work.defect : work?.kind,
       fault?.part,
     ]);
-    const all = ['none', 'migration', 'crash', 'errors', 'backup', 'flood', 'swarmd', 'engine', 'host', 'table'];
+    const all = [
+      'none',
+      'migration',
+      'crash',
+      'errors',
+      'backup',
+      'flood',
+      'switchover',
+      'swarmd',
+      'engine',
+      'host',
+      'table',
+    ];
     assert.deepEqual(new Set(kinds), new Set([...all, undefined]), `seed ${seed}`);
   }
 });

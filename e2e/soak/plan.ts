@@ -7,12 +7,14 @@ import { SeededRandom, type Random } from '../../lib/random.js';
 export const MANAGERS = ['h1', 'h2', 'h3'];
 export const WORKER = 'h4';
 export const NODES = [...MANAGERS, WORKER];
+/** Stands for the host that has the primary when the fault begins. */
+export const PRIMARY = "the primary's host";
 
-/** What is wrong with a release. shop.ts has the app that acts on it. */
+/** What is wrong with a release. app.ts has the app that acts on it. */
 export type Defect = 'none' | 'migration' | 'crash' | 'errors';
 
 /** What the shop's owner does. */
-export type Work = { kind: 'release'; defect: Defect } | { kind: 'backup' } | { kind: 'flood' };
+export type Work = { kind: 'release'; defect: Defect } | { kind: 'backup' | 'flood' | 'switchover' };
 
 /** What breaks. `table`: the orders' table is away, so that requests fail while every task is healthy. */
 export type Target = { part: 'swarmd' | 'engine' | 'host'; host: string } | { part: 'table' };
@@ -28,9 +30,7 @@ export interface Round {
 
 export interface Plan {
   length: Millis;
-  /** The host of the database. */
-  database: string;
-  /** A manager and the worker. They are hit only near the end, because a restart would hide a leak. */
+  /** A manager and the worker, without the database. They are hit only near the end, since a restart hides a leak. */
   longLived: string[];
   rounds: Round[];
 }
@@ -39,7 +39,7 @@ export interface Plan {
 export const LONG_LIFE = 0.85;
 
 /** Draws a round without its start. `host`: one that may be hit. */
-type Card = (draw: { random: Random; host: string; database: string }) => Omit<Round, 'at'>;
+type Card = (draw: { random: Random; host: string }) => Omit<Round, 'at'>;
 
 const between = (random: Random, least: number, most: number): Millis =>
   (least + random.int(most - least + 1)) * SECOND;
@@ -61,11 +61,11 @@ const killDuring =
   };
 
 const GOOD: Work = { kind: 'release', defect: 'none' };
-const databaseDies: Card = ({ database }) => ({ fault: { part: 'host', host: database, after: 0, lasts: 2 * MINUTE } });
+const primaryDies: Card = () => ({ fault: { part: 'host', host: PRIMARY, after: 0, lasts: 2 * MINUTE } });
 const tableIsAway: Card = () => ({ fault: { part: 'table', after: 0, lasts: 100 * SECOND } });
 
 /** Every run begins so: the daemons load what they load on demand, and even a short run has an outage. */
-const OPENING = [work(GOOD), work({ kind: 'flood' }), work({ kind: 'backup' }), databaseDies];
+const OPENING = [work(GOOD), work({ kind: 'flood' }), work({ kind: 'backup' }), primaryDies];
 
 /** It is shuffled and played to its end, again and again. So no seed leaves a kind of round out. */
 const DECK = [
@@ -75,6 +75,7 @@ const DECK = [
   killDuring(GOOD, 20),
   killDuring({ kind: 'backup' }, 5),
   killDuring({ kind: 'flood' }, 15),
+  work({ kind: 'switchover' }),
   tableIsAway,
 ];
 
@@ -94,15 +95,14 @@ export function planOf(seed: number, length: Millis): Plan {
   // h1 is the first leader, so it is hit early.
   const longLived = [oneOf(random, MANAGERS.slice(1)), WORKER];
   const others = NODES.filter((host) => !longLived.includes(host));
-  const database = oneOf(random, others);
   const cards = [...OPENING];
   const rounds: Round[] = [];
   for (let at = 0; ;) {
     if (cards.length === 0) cards.push(...shuffled(random, DECK));
     const host = oneOf(random, at < length * LONG_LIFE ? others : longLived);
-    const round = { at, ...must(cards.shift(), 'a card')({ random, host, database }) };
+    const round = { at, ...must(cards.shift(), 'a card')({ random, host }) };
     at += timeFor(round);
-    if (at > length) return { length, database, longLived, rounds };
+    if (at > length) return { length, longLived, rounds };
     rounds.push(round);
   }
 }
@@ -114,6 +114,7 @@ const WORK_WORDS = {
   errors: 'a release that answers with errors',
   backup: 'a backup and its restore',
   flood: 'a flood of log lines',
+  switchover: 'a switchover',
 };
 
 export function describeRound({ work, fault }: Round): string {

@@ -6,7 +6,7 @@ import { must } from '../../lib/assert.js';
 import { ACCESS_KEY_ID, S3Store, SECRET_ACCESS_KEY } from '../backups/s3.js';
 import { haproxyImage } from '../images/haproxy.js';
 import { loadImage } from '../images/load.js';
-import { postgresFolders, postgresImage } from '../images/postgres.js';
+import { postgresImage } from '../images/postgres.js';
 import { resticImage } from '../images/restic.js';
 import type { Lab } from '../lab/lab.js';
 import { CommandFailure, until, type Result } from '../lab/run.js';
@@ -27,6 +27,7 @@ const SITE = 'shop.example.com';
 const VISITOR = fileURLToPath(import.meta.resolve('./visitor-main.js'));
 const PSQL = ['psql', '--username', 'shop', '--quiet', '--no-align', '--tuples-only', '--command'];
 const ORDERS = 'SELECT id FROM orders';
+const RECEIPTS = '/receipts/all';
 const DEPLOY = ['stack', 'deploy', '--build', '--rollback-on-failure', '--resolve-image', 'never'];
 
 /** The limits that users can set are low, so that a run reaches them early. */
@@ -51,18 +52,18 @@ export class Shop {
     this.#transcript = transcript;
   }
 
-  /** Makes the swarm, and deploys version 0 with its database on that host. */
-  static async open(lab: Lab, database: string, method: Method, transcript: string): Promise<Shop> {
+  /** Makes the swarm, and deploys version 0 with its database on none of the `avoided` hosts. */
+  static async open(lab: Lab, avoided: readonly string[], method: Method, transcript: string): Promise<Shop> {
     for (const image of [await postgresImage(), await resticImage(), await haproxyImage()]) await loadImage(lab, image);
     const ssh = await LabSsh.of(lab);
     const shop = new Shop(lab, ssh, await ssh.client(LAPTOP), transcript);
     const [s3, pebble] = [await S3Store.start(lab, LAPTOP), await startPebble(lab, LAPTOP)];
     await pebble.setName(SITE, shop.addresses);
-    await lab.must(LAPTOP, ['mkdir', '-p', `${HOME}/app`]);
+    await lab.must(LAPTOP, ['mkdir', '-p', `${HOME}/app`, `${HOME}/texts`]);
     await shop.#form();
     await shop.swarm('update', ...pebble.flags, ...LIMITS);
     await shop.#type(
-      printedIn('tutorial.md', '## 3. Add a place for backups')
+      printedIn('databases.md', '## Add a target')
         .replace('s3:https://s3.example.com/backups', s3.address)
         .replace('your-key-id', ACCESS_KEY_ID)
         .replace('your-secret-key', SECRET_ACCESS_KEY),
@@ -71,11 +72,8 @@ export class Shop {
     await shop.#type('cat >compose.yaml', printedIn('tutorial.md', '## 4. Write the stack file', 'yaml'));
     await shop.#type('cat >app/Dockerfile', DOCKERFILE);
     await shop.#type('cat >app/shop; chmod +x app/shop', APP);
-    // After the second deploy, only its data keeps the database on its host.
-    for (const host of [database, undefined]) {
-      await shop.#type('cat >compose.override.yaml', overrides(method, host));
-      outputOf(DEPLOY, await shop.release('0', 'none'));
-    }
+    await shop.#type('cat >compose.override.yaml', overrides(method, avoided));
+    outputOf(DEPLOY, await shop.release('0', 'none'));
     for (const host of NODES) await pebble.certificateAt(host, SITE);
     return shop;
   }
@@ -83,7 +81,7 @@ export class Shop {
   async #form(): Promise<void> {
     const { lab } = this;
     for (const host of NODES) await this.#startServices(host);
-    await lab.swarm('h1', ['init', '--advertise-addr', lab.address('h1')]);
+    await lab.swarm('h1', ['init', '--encryption', 'required', '--advertise-addr', lab.address('h1')]);
     for (const host of NODES.slice(1)) {
       const token = await lab.swarm('h1', ['join-token', '-q', MANAGERS.includes(host) ? 'manager' : 'worker']);
       await lab.swarm(host, ['join', '--token', token.trim(), `${lab.address('h1')}:2377`]);
@@ -114,7 +112,10 @@ export class Shop {
     const result = await this.lab.exec(LAPTOP, ['env', '-C', HOME, 'swarm', ...args], { env: this.#env });
     const output = `${result.stdout.slice(-4000)}${result.stderr.slice(-4000)}`;
     const head = `${from} to ${timeOfDay(Date.now())}, exit code ${result.code}: swarm ${args.join(' ')}`;
-    appendFileSync(this.#transcript, `${head}\n${args.includes(ORDERS) && result.code === 0 ? '' : output}\n`);
+    appendFileSync(
+      this.#transcript,
+      `${head}\n${[ORDERS, RECEIPTS].some((list) => args.includes(list)) && result.code === 0 ? '' : output}\n`,
+    );
     return result;
   }
   async swarm(...args: string[]): Promise<string> {
@@ -126,6 +127,7 @@ export class Shop {
 
   async release(version: string, defect: Defect): Promise<Result> {
     await this.#type('cat >app/release', `${version} ${defect}\n`);
+    await this.#type('cat >texts/version', `${version}\n`);
     return this.trySwarm(...DEPLOY, '--message', `version ${version}`);
   }
 
@@ -148,9 +150,8 @@ export class Shop {
     });
   }
 
-  /** A scheduled backup may be under way. */
-  async backUp(): Promise<void> {
-    const args = ['volume', 'backup', 'shop_db'];
+  /** Runs a command that is refused while a scheduled backup is under way. */
+  async whenIdle(...args: string[]): Promise<void> {
     const isDone = async (): Promise<boolean> => {
       const result = await this.trySwarm(...args);
       if (result.stderr.includes('is under way')) return false;
@@ -159,24 +160,49 @@ export class Shop {
     };
     await until('no other backup is under way', isDone, { everyMs: 3_000 });
   }
+  backUp(): Promise<void> {
+    return this.whenIdle('stack', 'backup', 'shop');
+  }
 
-  /** Restores the newest backup into another volume, and asks a PostgreSQL outside the swarm for its orders. */
-  async ordersInBackup(host: string): Promise<string[]> {
-    const { lab } = this;
-    await this.swarm('volume', 'restore', '--from', 'shop_db', '--node', host, 'copy');
-    const mount = ['--volume', `copy:${postgresFolders(15).volume}`];
-    await lab.must(host, ['docker', 'run', '--detach', '--name', 'copy', '--network', 'none', ...mount, 'postgres:15']);
+  /** Restores the newest backup set as a copy, and asks its tasks. */
+  async inBackup(): Promise<{ orders: string[]; receipts: string }> {
     try {
-      const isReady = async () => (await lab.exec(host, ['docker', 'exec', 'copy', 'pg_isready'])).code === 0;
-      await until('the restored database answers', isReady, { everyMs: 500 });
-      return (await lab.must(host, ['docker', 'exec', 'copy', ...PSQL, ORDERS])).split('\n');
+      await this.swarm('stack', 'restore', '--as', 'copy', 'shop');
+      return { orders: await this.orders('copy'), receipts: await this.receipts('copy') };
     } finally {
-      await lab.must(host, ['docker', 'rm', '--force', 'copy']);
-      await this.swarm('volume', 'rm', '--force', `${host}:copy`);
+      await this.trySwarm('stack', 'rm', '--detach=false', 'copy');
+      for (const host of NODES) {
+        for (const name of await this.#listed(host, ['volume', 'ls'], 'name=^copy_'))
+          await this.swarm('volume', 'rm', '--force', `${host}:${name}`);
+      }
     }
   }
-  async orders(): Promise<string[]> {
-    return (await this.#sql(ORDERS)).split('\n');
+  async orders(stack = 'shop'): Promise<string[]> {
+    return (await this.swarm('exec', `${stack}_db`, ...PSQL, ORDERS)).split('\n');
+  }
+  /** Returns what the worker has written to its project folder. */
+  async receipts(stack = 'shop'): Promise<string> {
+    let result: Result | undefined;
+    const read = async () => (result = await this.trySwarm('exec', `${stack}_worker`, 'cat', RECEIPTS)).code === 0;
+    await until('no scheduled backup pauses the worker', read, { everyMs: 3_000 });
+    return must(result, 'an answer').stdout;
+  }
+
+  /** Asks the engines. */
+  async primary(): Promise<string> {
+    const hosts: string[] = [];
+    for (const host of NODES) if ((await this.#listed(host, ['ps'], 'name=^shop_db.1')).length > 0) hosts.push(host);
+    return must(hosts.length === 1 ? hosts[0] : undefined, `one primary, and not those of [${hosts.join(', ')}]`);
+  }
+  async removeFormerCopies(): Promise<void> {
+    await this.whenIdle('volume', 'use', 'shop_db', await this.primary());
+    await this.whenIdle('volume', 'rm', '--stale', 'shop_db');
+  }
+
+  async #listed(host: string, command: string[], filter: string): Promise<string[]> {
+    return (await this.lab.must(host, ['docker', ...command, '--quiet', '--filter', filter]))
+      .split('\n')
+      .filter(Boolean);
   }
   #sql(statement: string): Promise<string> {
     return this.swarm('exec', 'shop_db', ...PSQL, statement);

@@ -6,7 +6,7 @@ import { hear } from '../lab/patience.js';
 import { pause, until } from '../lab/run.js';
 import { measure } from './gauges.js';
 import { audit } from './judges.js';
-import { describeRound, NODES, type Defect, type Fault, type Plan, type Round, type Work } from './plan.js';
+import { describeRound, NODES, PRIMARY, type Defect, type Fault, type Plan, type Round, type Work } from './plan.js';
 import type { Played, Problem, Seen } from './seen.js';
 import { outputOf, type Shop } from './shop.js';
 
@@ -15,10 +15,11 @@ const LOOK_EVERY: Millis = 10 * SECOND;
 const SLOW: Millis = 5 * SECOND;
 const MEASURE_EVERY: Millis = 30 * SECOND;
 
-/** Problems that stay until the owner deploys or backs up again. */
+/** Problems that stay until the owner deploys or backs up again, or removes a copy. */
 const isAboutRelease = ({ rule }: Problem): boolean =>
   ['deploy_failed', 'deploy_faulty', 'deploy_rolled_back', 'update_rolled_back', 'job_failed'].includes(rule);
 const isAboutBackup = ({ rule }: Problem): boolean => rule === 'backup_failed';
+const isAboutCopy = ({ rule }: Problem): boolean => rule === 'volume_copy_left';
 
 export class Soak {
   readonly #shop: Shop;
@@ -85,7 +86,10 @@ export class Soak {
     const start = Date.now();
     // A command may fail if a fault hits it.
     const onFailure = fault ? () => this.#tell('  the fault has made the command fail') : complain;
-    await Promise.all([work && this.#do(work, fault !== undefined).catch(onFailure), fault && this.#suffer(fault)]);
+    await Promise.all([
+      work && this.#do(work, fault !== undefined).catch(onFailure),
+      fault && this.#suffer(fault).catch(complain),
+    ]);
     const end = Date.now();
     const left = await this.#recovery();
     played.recovery = Date.now() - end;
@@ -101,7 +105,7 @@ export class Soak {
     this.#seen.audits.push(audit('database', Date.now(), before, await this.#shop.orders()));
     const failed = before.filter(({ at, version }) => at >= start && version === '');
     const dropped = failed.filter(({ took }) => took < SLOW).map(({ failure }) => failure);
-    const isHarmless = !fault && !(work?.kind === 'release' && work.defect === 'errors');
+    const isHarmless = !fault && work?.kind !== 'switchover' && !(work?.kind === 'release' && work.defect === 'errors');
     if (isHarmless && dropped.length > 0) complain(`${dropped.length} of its requests have failed: ${dropped[0]}`);
     this.#tell(`  well after ${formatWait(played.recovery)}; failed requests: ${failed.length}`);
   }
@@ -109,11 +113,21 @@ export class Soak {
   async #do(work: Work, isDisturbed: boolean): Promise<void> {
     if (work.kind === 'release') return this.#release(work.defect);
     if (work.kind === 'flood') return this.#shop.flood(`end-of-flood-${this.#seen.played.length}`);
-    const before = [...this.#seen.visits];
+    if (work.kind === 'switchover') return this.#switchOver();
+    if (isDisturbed) return this.#shop.backUp();
+    const [before, written] = [[...this.#seen.visits], await this.#shop.receipts()];
     await this.#shop.backUp();
-    if (isDisturbed) return;
-    const stored = await this.#shop.ordersInBackup(this.#plan.database);
-    this.#seen.audits.push(audit('backup', Date.now(), before, stored));
+    const { orders, receipts } = await this.#shop.inBackup();
+    this.#seen.audits.push(audit('backup', Date.now(), before, orders));
+    if (written === '' || !receipts.startsWith(written)) throw new Error('the restored folder lacks receipts');
+  }
+
+  async #switchOver(): Promise<void> {
+    const before = await this.#shop.primary();
+    await this.#shop.whenIdle('volume', 'move', 'shop_db');
+    await this.#recovery();
+    if ((await this.#shop.primary()) === before) throw new Error(`the primary is still on ${before}`);
+    await this.#shop.whenIdle('volume', 'rm', '--stale', 'shop_db');
   }
 
   async #release(defect: Defect): Promise<void> {
@@ -125,13 +139,18 @@ export class Soak {
     } else if (result.code !== 1) throw new Error(`the deploy has ended with exit code ${result.code}`);
   }
 
-  async #suffer(fault: Fault): Promise<void> {
-    await pause(fault.after);
+  async #suffer(planned: Fault): Promise<void> {
+    await pause(planned.after);
+    const isOfPrimary = planned.part !== 'table' && planned.host === PRIMARY;
+    const fault = isOfPrimary ? { ...planned, host: await this.#shop.primary() } : planned;
     this.#hit = fault.part === 'table' ? '' : fault.host;
     await this.#shop.break(fault);
+    const brokenAt = Date.now();
     await pause(fault.lasts);
+    const hasSold = this.#seen.visits.some(({ at, version }) => at > brokenAt && version !== '');
     await this.#shop.repair(fault);
     this.#hit = '';
+    if (isOfPrimary && !hasSold) throw new Error('the standby has not taken over');
   }
 
   /** Waits until every node takes orders, and `swarm status` has no problem that ends by itself. Returns the others. */
@@ -146,7 +165,9 @@ export class Soak {
     const isWell = async (): Promise<boolean> => {
       problems = await this.#look();
       hear(() => (problems ?? []).map(({ rule, service }) => `${rule} ${service}`));
-      return problems?.every((problem) => isAboutRelease(problem) || isAboutBackup(problem)) === true;
+      return (
+        problems?.every((problem) => [isAboutRelease, isAboutBackup, isAboutCopy].some((is) => is(problem))) === true
+      );
     };
     await until('"swarm status" says that all is well', isWell, { everyMs: LOOK_EVERY / 2 });
     return problems ?? [];
@@ -159,6 +180,7 @@ export class Soak {
   async #tidy(problems: readonly Problem[], isSuspect: boolean): Promise<void> {
     if (problems.length === 0 && !isSuspect) return;
     if (isSuspect || problems.some(isAboutRelease)) await this.#release('none');
+    if (problems.some(isAboutCopy)) await this.#shop.removeFormerCopies();
     if (problems.some(isAboutBackup)) await this.#shop.backUp();
     const left = await this.#recovery();
     if (left.length > 0) throw new Error(`"swarm status" still has ${left.map(({ rule }) => rule).join(', ')}`);
