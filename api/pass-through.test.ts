@@ -249,11 +249,16 @@ class QuickClock extends SystemClock {
 
 test('a request is not repeated after its client has disconnected', async (t) => {
   const arrived = new EventEmitter();
+  const held: ServerResponse[] = [];
   const { socket, seen } = await stage(t, {
-    engine: { 'GET /images/json': {}, 'GET /containers/web/top': (asked) => void arrived.emit('asked', asked) },
+    engine: {
+      'GET /images/json': {},
+      'GET /images/pair/json': (_, response) => void (held.push(response) === 2 && held.forEach((each) => each.end())),
+      'GET /containers/web/top': (asked) => void arrived.emit('asked', asked),
+    },
   });
-  // Leaves an open connection for the next request, which would be repeated if that connection broke.
-  await ask(socket, 'GET /images/json');
+  // Leaves two open connections: the request would be repeated on the second if the first broke.
+  await Promise.all([ask(socket, 'GET /images/pair/json'), ask(socket, 'GET /images/pair/json')]);
   const client = connect(socket).on('error', () => undefined);
   const waiting = once(arrived, 'asked') as Promise<[IncomingMessage]>;
   client.write('GET /containers/web/top HTTP/1.1\r\nHost: d\r\n\r\n');
@@ -263,8 +268,8 @@ test('a request is not repeated after its client has disconnected', async (t) =>
   await gone;
   await ask(socket, 'GET /images/json');
   assert.deepEqual(
-    seen.map(({ url }) => url),
-    ['/images/json', '/containers/web/top', '/images/json'],
+    seen.slice(2).map(({ url }) => url),
+    ['/containers/web/top', '/images/json'],
   );
 });
 

@@ -73,8 +73,9 @@ export class EngineProxy {
       if (isEmpty && asksForArchive(response, path))
         return await passArchive(response, { agent: this.#way.agent, path, headers, clock: this.#clock });
       const send = (): ClientRequest => {
+        // A call that is destroyed before it is sent fails like one on a stale connection, and would be retried forever.
+        if (response.destroyed) throw new Error('the client has disconnected');
         call = connect({ ...this.#way.target, agent: this.#way.agent, method: request.method, path, headers });
-        if (response.destroyed) return call.destroy(); // a retry, but the client has disconnected meanwhile
         if (upload && !isEmpty) finished(upload, (error) => error && call?.destroy(error));
         if (body || isEmpty) call.end(body);
         else call.once('socket', (socket) => flow(upload ?? request, call as ClientRequest, socket));
