@@ -9,6 +9,7 @@ import { hasCode } from '../lib/errors.js';
 import { createLog, type Log } from '../lib/log.js';
 import { unary } from '../proto/rpc/client.js';
 import { startCluster, until, type TestHost } from './testing/managers.js';
+import { updateCluster } from './testing/update-cluster.js';
 
 async function threeManagers(t: test.TestContext, log?: Log): Promise<[TestHost, TestHost, TestHost]> {
   const [a, b, c] = await startCluster(t, ['a', 'b', 'c'], log);
@@ -68,9 +69,7 @@ test('a manager that stops hands the leadership over, is shown as unreachable, a
 test('a manager whose log was compacted counts as one of the group as soon as it is back', async (t) => {
   const warnings: string[] = [];
   const [a, , c] = await threeManagers(t, createLog('warn', { write: (line) => warnings.push(line) }));
-  const { version, spec } = await unary(a.control, 'GetCluster', {});
-  const compacting = { ...spec, raft: { snapshot_interval: 1 } };
-  await unary(a.control, 'UpdateCluster', { version: version?.index ?? 0, spec: compacting });
+  await updateCluster(a.control, ({ spec }) => ({ spec: { ...spec, raft: { snapshot_interval: 1 } } }));
   await create(a, 'before');
   assert.deepEqual(await services(c), ['before']);
   await c.stop();

@@ -7,6 +7,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'node:test';
 import { freePort } from '../lib/testing/free-port.js';
+import { updateCluster } from '../manager/testing/update-cluster.js';
 import { formatUnlockKey } from '../proto/unlock-key.js';
 import { Host, tasksIn, until, web, unary } from './testing/hosts.js';
 
@@ -23,8 +24,7 @@ async function initLocked(host: Host): Promise<string> {
 const state = async (host: Host): Promise<string> => (await unary(host.local, 'GetStatus', {})).state;
 
 async function update(host: Host, change: object): Promise<string> {
-  const { version, spec } = await unary(host.control, 'GetCluster', {});
-  await unary(host.control, 'UpdateCluster', { version: version?.index ?? 0, spec, ...change });
+  await updateCluster(host.control, ({ spec }) => ({ spec, ...change }));
   return (await unary(host.control, 'GetUnlockKey', {})).unlock_key;
 }
 

@@ -9,6 +9,7 @@ import { assertEvery } from '../lib/testing/every.js';
 import { freePort } from '../lib/testing/free-port.js';
 import { createRoot } from '../manager/access/ca/issue.js';
 import { startCfssl } from '../manager/testing/ca.js';
+import { updateCluster } from '../manager/testing/update-cluster.js';
 import type { ClusterSpecInput } from '../proto/gen/swarm/v1/ClusterSpec.js';
 import type { NewRoot } from '../proto/gen/swarm/v1/NewRoot.js';
 import { rootDigest } from '../proto/join-token.js';
@@ -25,9 +26,8 @@ import { backup, Host, restore, tasksIn, until, web, unary } from './testing/hos
 
 const clusterOf = async (host: Host): Promise<Cluster> => makeCluster(await unary(host.control, 'GetCluster', {}));
 
-async function rotate(host: Host, to: Partial<NewRoot> = {}, spec: ClusterSpecInput | null = null): Promise<Cluster> {
-  const { version } = await clusterOf(host);
-  return makeCluster(await unary(host.control, 'UpdateCluster', { version: version.index, rotate_root: to, spec }));
+function rotate(host: Host, to: Partial<NewRoot> = {}, spec: ClusterSpecInput | null = null): Promise<Cluster> {
+  return updateCluster(host.control, () => ({ rotate_root: to, spec }));
 }
 
 async function progress(host: Host) {

@@ -5,6 +5,7 @@ import { must } from '../../lib/assert.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { OnLoss } from '../../proto/types.js';
 import { startCluster, until } from '../testing/managers.js';
+import { updateCluster } from '../testing/update-cluster.js';
 
 test(
   'control: configs, secrets, explanations, previews, moves and digests are served',
@@ -63,11 +64,8 @@ test(
 test('control: a new cluster waits for lost volumes, until a client that knows the setting changes it', async (t) => {
   const host = must((await startCluster(t, ['a']))[0], 'a host');
   await until('it leads', () => host.manager.standing.leader);
-  const choose = async (on_loss: OnLoss) => {
-    const { version, spec } = await unary(host.control, 'GetCluster', {});
-    const request = { version: version?.index ?? 0, spec: { ...spec, on_loss } };
-    return (await unary(host.control, 'UpdateCluster', request)).spec?.on_loss;
-  };
+  const choose = async (on_loss: OnLoss) =>
+    (await updateCluster(host.control, ({ spec }) => ({ spec: { ...spec, on_loss } }))).spec.on_loss;
   assert.equal(await choose('inherit'), 'wait');
   await assert.rejects(choose('restore'), { code: 'INVALID_FIELD' });
   assert.equal(await choose('empty'), 'empty');

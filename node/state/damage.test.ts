@@ -7,6 +7,7 @@ import { basename, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { messageOf } from '../../lib/errors.js';
 import { fillDisk } from '../../lib/testing/full-disk.js';
+import { updateCluster } from '../../manager/testing/update-cluster.js';
 import { backup, containers, Host, restore, tasksIn, unary, until, web } from '../testing/hosts.js';
 
 const SMALL = ['node.json', 'manager-keys.json', 'certificates/swarm-node.pem', 'certificates/swarm-root-ca.crt'];
@@ -300,9 +301,9 @@ test('damage: what an interrupted init or leave has left is removed by the next 
 test('damage: when the managers are locked, no copy of the keys stays unencrypted', async (t) => {
   const host = await (await Host.make(t)).start();
   await host.init();
-  const { version, spec } = await unary(host.control, 'GetCluster', {});
-  const locked = { ...spec, encryption_config: { auto_lock_managers: true } };
-  await unary(host.control, 'UpdateCluster', { version: version?.index ?? 0, spec: locked });
+  await updateCluster(host.control, ({ spec }) => ({
+    spec: { ...spec, encryption_config: { auto_lock_managers: true } },
+  }));
   const files = ['manager-keys.json', 'spare/manager-keys.json.copy'].map((name) => join(host.stateDir, name));
   await until('both are sealed', async () => {
     const texts = await Promise.all(files.map((file) => readFile(file, 'utf8')));
