@@ -69,5 +69,6 @@ test('deploy: a reader that needs too much time or memory ends, and the server d
   await clock.advance(limits.page_reading_ms);
   await late;
 
-  await assert.rejects(read(DEPLOYMENT.upload, clock, signal, { ms: 1, mib: 4 }), /takes more than 4 MiB of memory/);
+  // With less, Node.js 24 crashes before it starts.
+  await assert.rejects(read(DEPLOYMENT.upload, clock, signal, { ms: 1, mib: 8 }), /takes more than 8 MiB of memory/);
 });
