@@ -71,7 +71,7 @@ debian_packages() {
     cannot_have_lab "this machine has no apt-get: install what Debian calls ${packages[*]}"
     return
   fi
-  say "installing the Debian packages ${packages[*]} (apt-get install); no service of theirs is started"
+  say "installing the Debian packages $(sed 's/?exact-name(\([^)]*\))/\1/' <<<"${packages[*]}") (apt-get install); no service of theirs is started"
   install_without_starting "${packages[@]}"
 }
 
