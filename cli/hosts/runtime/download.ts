@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { request as httpRequest, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { isIP, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { messageOf } from '../../../lib/errors.js';
 import type { Io } from '../../app.js';
@@ -53,10 +54,12 @@ async function sendThrough(proxy: HttpProxy, url: URL, signal: AbortSignal): Pro
     socket.destroy();
     throw new Error(`the proxy answers with status ${statusCode}`);
   }
+  // Node.js 24 refuses a socket with unread bytes, and a near server may already have answered the handshake.
+  const stream = Duplex.from({ readable: socket, writable: socket });
   return send(url, {
     signal,
     headers: { Host: url.host },
-    createConnection: () => connect({ socket, ...peerOf(url) }),
+    createConnection: () => connect({ socket: stream, ...peerOf(url) }),
   });
 }
 
