@@ -1,10 +1,11 @@
 /** How much the clients of the read-only socket can cost. */
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
+import { nextTurn } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import { connectionsMax } from '../lib/open-files.js';
 import { ask, stage } from './testing/api.js';
@@ -71,8 +72,14 @@ test('read-only socket: pipelined requests are answered in turn, and too many en
     const greedy = await open();
     greedy.write(STREAM.repeat(4));
     await once(greedy, 'data');
+    const closed = new Promise((resolve) => greedy.resume().on('close', resolve));
     greedy.write(request.repeat(100));
-    await once(greedy.resume(), 'close');
+    // Node.js 24 drops the rest of a packet after an offer, so these count only one by one.
+    for (let sent = 0; request.includes('Upgrade') && sent < 100; sent++) {
+      await nextTurn();
+      greedy.write(request);
+    }
+    await closed;
   }
   assert.equal(streams.length, kinds.length);
 });
@@ -86,7 +93,9 @@ test('read-only socket: headers have a lower limit than those of administrators'
 
 test('sockets: an upgrade behind an unfinished answer ends only its connection', async (t) => {
   const { socket, readOnlySocket } = await setUp(t);
-  for (const path of [readOnlySocket, socket]) {
+  // Where Node.js can decline an upgrade, the read-only socket has none: the request waits like any other.
+  const canDecline = 'shouldUpgradeCallback' in createServer();
+  for (const path of canDecline ? [socket] : [readOnlySocket, socket]) {
     const client = connect(path).on('error', () => undefined);
     client.write(STREAM);
     await once(client, 'data');
