@@ -53,9 +53,9 @@ bundle() {
 needed=(dockerd:docker.io docker:docker.io 'docker:?exact-name(docker-cli)' iptables:iptables ip:iproute2 busybox:busybox-static
   unshare:util-linux nsenter:util-linux mount:mount hostname:hostname nft:nftables conntrack:conntrack curl:curl tar:tar docker-registry:docker-registry systemctl:systemd
   wg:wireguard-tools wireguard-go:wireguard-go)
-# for scenarios only
+# for tests only
 [ -z "$lenient" ] || needed+=(prometheus:prometheus tcpdump:tcpdump mmdebstrap:mmdebstrap
-  vde_switch:vde-switch wirefilter:vde-wirefilter)
+  vde_switch:vde-switch wirefilter:vde-wirefilter xz:xz-utils gpg:gpg gpg-agent:gpg-agent gpgv:gpgv)
 # Ubuntu has Chromium only as a snap. Without it, the tests in a browser are skipped.
 [ -z "$lenient" ] || grep -qsx ID=ubuntu /etc/os-release || needed+=(chromium:chromium)
 
