@@ -9,7 +9,7 @@ import { loadImage } from '../images/load.js';
 import { postgresImage } from '../images/postgres.js';
 import { resticImage } from '../images/restic.js';
 import type { Lab } from '../lab/lab.js';
-import { CommandFailure, until, type Result } from '../lab/run.js';
+import { CommandFailure, pause, until, type Result } from '../lab/run.js';
 import { LabSsh } from '../lab/ssh.js';
 import { startPebble } from '../routes/pebble.js';
 import { printedIn } from '../scenarios/printed.js';
@@ -28,6 +28,7 @@ const VISITOR = fileURLToPath(import.meta.resolve('./visitor-main.js'));
 const PSQL = ['psql', '--username', 'shop', '--quiet', '--no-align', '--tuples-only', '--command'];
 const ORDERS = 'SELECT id FROM orders';
 const RECEIPTS = '/receipts/all';
+const BUSY_TRIES = 100;
 const DEPLOY = ['stack', 'deploy', '--build', '--rollback-on-failure', '--resolve-image', 'never'];
 
 /** The limits that users can set are low, so that a run reaches them early. */
@@ -152,13 +153,12 @@ export class Shop {
 
   /** Runs a command that is refused while a scheduled backup is under way. */
   async whenIdle(...args: string[]): Promise<void> {
-    const isDone = async (): Promise<boolean> => {
+    // Not by `until`, which would count the command's own time as waiting.
+    for (let tries = 1; ; tries++) {
       const result = await this.trySwarm(...args);
-      if (result.stderr.includes('is under way')) return false;
-      outputOf(args, result);
-      return true;
-    };
-    await until('no other backup is under way', isDone, { everyMs: 3_000 });
+      if (tries === BUSY_TRIES || !result.stderr.includes('is under way')) return void outputOf(args, result);
+      await pause(3_000);
+    }
   }
   backUp(): Promise<void> {
     return this.whenIdle('stack', 'backup', 'shop');
