@@ -22,7 +22,7 @@ export const SUPPORTED: readonly Supported[] = [
   {
     program: 'Docker Engine',
     from: '20.10',
-    tried: ['20.10', '28.5'],
+    tried: ['20.10', '26.1', '28.5'],
     byHand: ['29.7'],
     command: ['docker', 'version', '--format', '{{.Server.Version}}'],
   },
