@@ -7,7 +7,8 @@ import { inTime } from '../../lib/within.js';
 import type { ContainerCommand } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import type { BackupDeps } from './deps.js';
-import { execute, executeToEnd, signalCommand, type Exec, type Source } from '../exec/exec.js';
+import { execute, executeToEnd, type Exec, type Source } from '../exec/exec.js';
+import { interruptCommand } from '../exec/interrupt.js';
 
 type Role = 'before' | 'after' | 'dump' | 'load' | 'ready' | 'base' | 'archive';
 
@@ -71,6 +72,6 @@ export async function answerOf(
 function inTask(deps: BackupDeps, role: Role, { containerId, command }: ContainerCommand): Exec {
   checkIsTasks(deps, role, { containerId, command });
   // A dump that nobody reads may keep locks in its database.
-  const interrupt = (pid: number): Promise<void> => signalCommand(pid, containerId, 'SIGTERM');
+  const interrupt = (pid: number): Promise<void> => interruptCommand(deps.clock, pid, containerId, 'SIGTERM');
   return { containerId, command, name: role, failure: exitFailure(role), interrupt };
 }

@@ -1,5 +1,4 @@
 /** Runs a command in a running container, as a source of bytes. One such source can be the input of another. */
-import { readFile } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { EngineClient } from '../../engine/client.js';
@@ -95,11 +94,6 @@ export async function executeToEnd(deps: ExecDeps, exec: Exec, signal: AbortSign
   const failure: Exec['failure'] = (code, said) => exec.failure(code, said || output.last);
   for await (const data of execute(deps, { ...exec, failure }, signal)) output.add(data);
   return output.last;
-}
-
-/** Signals a command and its children. Does nothing if the engine's processes are not those of this host. */
-export async function signalCommand(pid: number, containerId: string, signal: NodeJS.Signals): Promise<void> {
-  if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId)) process.kill(-pid, signal);
 }
 
 async function start({ client }: ExecDeps, { containerId, command, user, name, input }: Exec, signal: AbortSignal) {

@@ -3,7 +3,8 @@ import { cut } from '../../lib/cut.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
-import { executeToEnd, signalCommand, type Exec, type ExecDeps } from '../exec/exec.js';
+import { executeToEnd, type Exec, type ExecDeps } from '../exec/exec.js';
+import { interruptCommand } from '../exec/interrupt.js';
 import type { Probe, Target } from './checker.js';
 import type { ProbeResult } from './readiness.js';
 
@@ -13,7 +14,7 @@ export function commandProbe(deps: ExecDeps, { check: { command, timeout }, cont
   let stillRuns: (() => Promise<boolean>) | undefined;
   const interrupt: Exec['interrupt'] = (pid, isRunning) => {
     stillRuns = isRunning;
-    return signalCommand(pid, containerId, 'SIGKILL');
+    return interruptCommand(deps.clock, pid, containerId, 'SIGKILL');
   };
   return async (signal) => {
     let answer: ProbeResult = 'passed';

@@ -14,6 +14,9 @@ export const shell = (script: string, ...args: (string | number)[]): string[] =>
   ...args.map(String),
 ];
 
+/** With it, an interrupted script ends after its present command. See agent/exec/interrupt.ts. */
+export const INTERRUPTIBLE = `trap 'exit 1' TERM`;
+
 /** Connects as the superuser of the official image, to the server that runs in PGDATA. */
 const CONNECT = `
 fail() { echo "$1" >&2; exit "\${2:-1}"; }
@@ -33,7 +36,7 @@ export PGUSER PGPASSWORD PGPORT PGHOST PGDATABASE=postgres PGCONNECT_TIMEOUT=10 
 `;
 
 /** The statements come as input, so that no list of processes shows them. Nor does the server's log. */
-const SESSION = `
+const SESSION = `${INTERRUPTIBLE}
 statements=$(cat)
 ${CONNECT}
 export PGOPTIONS='-c search_path=pg_catalog -c log_statement=none -c log_min_error_statement=panic -c statement_timeout=20s -c synchronous_commit=local -c default_transaction_read_only=off'

@@ -3,7 +3,7 @@ import { limits } from '../../../../lib/limits.js';
 import { REFUSED } from '../../../../model/volume/calls/standby.js';
 import { CLEAR_RECOVERY } from '../../../../model/volume/methods/postgres.js';
 import { STANDBY_ROLE } from '../../../../model/volume/standby.js';
-import { QUERY } from '../../backups/postgres/scripts.js';
+import { INTERRUPTIBLE, QUERY } from '../../backups/postgres/scripts.js';
 
 /** In PGDATA, followed by the standby's id. It has the clone's name, and is written last. */
 const CLONE_FILE = 'swarm_clone.';
@@ -47,7 +47,7 @@ signal=TERM
 run sleep 2147483647`;
 
 /** Detaches the clone $2 of the standby $1, lets it replay all of its WAL, and shuts it down as a primary. */
-export const PROMOTE = `
+export const PROMOTE = `${INTERRUPTIBLE}
 [ "$(cat "$PGDATA/${CLONE_FILE}$1" 2>/dev/null)" = "$2" ] || exit ${REFUSED}
 cd "$PGDATA" || exit 1
 signal() { read -r server <postmaster.pid && kill -$1 "$server"; } 2>/dev/null
@@ -62,7 +62,7 @@ done
 rm -f promote`;
 
 /** These need no connection, since commits that wait for a lost standby may have taken all. */
-const OFFLINE = `
+const OFFLINE = `${INTERRUPTIBLE}
 settings=$PGDATA/postgresql.auto.conf
 titled() { grep -ls "^postgres: .*$1" /proc/[0-9]*/cmdline | cut -d / -f 3; }
 has_standby() { [ -n "$(titled 'walsender ${STANDBY_ROLE} ')" ]; }

@@ -1,0 +1,75 @@
+/**
+ * Ends a command in a container, children before their parents. An orphan would go to the container's first process,
+ * and PostgreSQL takes any child that a signal has ended for a crash: it drops all connections, and runs its recovery.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { constants } from 'node:os';
+import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+
+type Signal = 'SIGTERM' | 'SIGKILL';
+
+const ROUND: Millis = 100;
+/** A loop has a new child in each round. */
+const ROUNDS_MAX = 50;
+
+interface Member {
+  pid: number;
+  parent: number;
+  /** A bit for each signal that it handles. */
+  caught: number;
+}
+
+/** Does nothing if the engine's processes are not those of this host. */
+export async function interruptCommand(clock: Clock, pid: number, containerId: string, signal: Signal): Promise<void> {
+  if (pid > 1 && (await readFile(`/proc/${pid}/cgroup`, 'utf8')).includes(containerId))
+    await interruptGroup(clock, pid, signal);
+}
+
+/** `leader`: the first process of a process group. */
+export async function interruptGroup(clock: Clock, leader: number, signal: Signal): Promise<void> {
+  const signalled = new Set<number>();
+  const bit = 1 << (constants.signals[signal] - 1);
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    send(-leader, 'SIGSTOP'); // so that none forks between the listing and its signal
+    try {
+      const members = membersOf(leader);
+      if (!members.some(({ parent }) => parent === leader)) return send(-leader, signal);
+      const tree = members.filter(({ pid }) => pid === leader);
+      for (const { pid, caught } of tree) {
+        const children = members.filter(({ parent }) => parent === pid);
+        tree.push(...children);
+        // A shell with a trap waits for its child by itself.
+        if (signalled.has(pid) || (children.length > 0 && !(caught & bit))) continue;
+        send(pid, signal);
+        signalled.add(pid);
+      }
+    } finally {
+      send(-leader, 'SIGCONT');
+    }
+    await sleep(clock, ROUND);
+  }
+  send(-leader, signal);
+}
+
+/** Includes zombies, which their parents have yet to reap. See proc_pid_stat(5). */
+function membersOf(group: number): Member[] {
+  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+  return pids.flatMap((pid) => {
+    const stat = unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8')) ?? '';
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    if (Number(fields[2]) !== group) return [];
+    return { pid: Number(pid), parent: Number(fields[1]), caught: Number(fields[31]) };
+  });
+}
+
+const send = (pid: number, signal: NodeJS.Signals): void => void unlessGone(() => process.kill(pid, signal));
+
+function unlessGone<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch (error) {
+    if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
+    throw error;
+  }
+}
