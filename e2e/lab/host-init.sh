@@ -9,9 +9,11 @@ checkout=$PWD
 
 read -r -a stat </proc/self/stat # the machine's /proc is still mounted here
 
+cgroups=$(stat --file-system --format %T /sys/fs/cgroup) # by the mounts, as in cgroups.ts
+
 mount -t proc proc /proc
 mount -t sysfs sysfs /sys
-if [ "$(cut -d: -f1 /proc/self/cgroup)" = 0 ]; then
+if [ "$cgroups" = cgroup2fs ]; then
   mount -t cgroup2 cgroup2 /sys/fs/cgroup
   sed -e 's/[a-z]\+/+&/g' /sys/fs/cgroup/cgroup.controllers >/sys/fs/cgroup/cgroup.subtree_control
 else

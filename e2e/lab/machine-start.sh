@@ -10,16 +10,9 @@ root=/run/machine
 first_boot=$([ -e "$disk" ] || echo yes)
 mkdir -p "$disk"/{files,work,docker,containerd} "$root"
 
-# With cgroup v2, systemd can hand out controllers only in a cgroup that has no other processes.
-own_cgroup=()
-if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
-  echo $$ >"$(mktemp -d /sys/fs/cgroup/machine.XXXXXX)/cgroup.procs"
-  own_cgroup=(--cgroup)
-fi
-
-# Shares the network of the host. The cgroup namespace shows a whole tree, which systemd needs.
+# Shares the network and the cgroups of the host. The host's cgroup namespace shows a whole tree, which systemd needs.
 # shellcheck disable=SC2016  # the inner shell expands these
-exec unshare "${own_cgroup[@]}" --mount --pid --ipc --fork --kill-child bash -c '
+exec unshare --mount --pid --ipc --fork --kill-child bash -c '
   set -euo pipefail
   system=$1 service=$2 disk=$3 root=$4 first_boot=$5
   shift 5
@@ -34,11 +27,14 @@ exec unshare "${own_cgroup[@]}" --mount --pid --ipc --fork --kill-child bash -c 
   cat /proc/sys/kernel/random/uuid >"$root/run/boot_id"
   mount --bind "$root/run/boot_id" "$root/proc/sys/kernel/random/boot_id"
   mount -t sysfs -o ro sysfs "$root/sys" # systemd must not set up hardware of this machine
-  if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
-    mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
-  else
-    mount --rbind /sys/fs/cgroup "$root/sys/fs/cgroup"
+  cgroup=/sys/fs/cgroup enter=()
+  # With cgroup v2, systemd can hand out controllers only in a cgroup that has no other processes.
+  if [ -e $cgroup/cgroup.controllers ]; then
+    cgroup=$(mktemp -d $cgroup/machine.XXXXXX) enter=(unshare --cgroup)
+    chmod 755 "$cgroup"
+    echo $$ >"$cgroup/cgroup.procs"
   fi
+  mount --rbind "$cgroup" "$root/sys/fs/cgroup"
   mount -t tmpfs -o mode=755 tmpfs "$root/dev"
   for device in null zero full random urandom tty; do
     touch "$root/dev/$device"
@@ -70,5 +66,5 @@ exec unshare "${own_cgroup[@]}" --mount --pid --ipc --fork --kill-child bash -c 
   pivot_root . run/outside
   umount --lazy /run/outside
   # From version 256 on, systemd needs the last word on a machine with cgroup v1.
-  exec env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=console SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
+  exec "${enter[@]}" env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /lib/systemd/systemd --log-target=console SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1
 ' machine-start "$system" "$service" "$disk" "$root" "$first_boot" "$@"
