@@ -2,14 +2,13 @@
 // Promise: Work from a laptop or a pipeline
 // Failure: the upload of Node.js breaks, and the daemon of a version with another Node.js ends at its start
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
-import { nodeArchiveOf } from '../../lab/node-release.js';
+import { nodeArchiveOf, nodeOf } from '../../lab/node-release.js';
 import { nextPackage, ownBuild, releaseInto } from '../../lab/packages.js';
-import { until, type Result } from '../../lab/run.js';
+import { must, until, type Result } from '../../lab/run.js';
 import { LabSsh } from '../../lab/ssh.js';
 import { hostDir } from '../../lab/state.js';
 import { chapters } from '../chapters.js';
@@ -18,7 +17,6 @@ import { Cluster } from '../cluster.js';
 /** h1 has a Node.js that is too old, h2 one that fits, and the laptop none. */
 const LAPTOP = 'h3';
 const NODE = process.versions.node;
-const OTHER = NODE.replace(/\d$/, (digit) => (digit === '9' ? '8' : '9'));
 const VERSIONS_DIR = '/usr/local/lib/swarm-ts';
 const TOO_OLD = '#!/bin/sh\n[ "$1" = --version ] && echo v18.20.4\n';
 /** Enough for a busy machine. */
@@ -84,13 +82,9 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
   );
   const containers = () => Promise.all(['h1', 'h2'].map((host) => cluster.containers(host)));
   const [atFirst, ofH2] = [await containers(), await daemonOf('h2')];
-  // Another release of Node.js: this one, with another number in it.
-  const other = join(hostDir(lab.name, LAPTOP), 'other-node');
-  const program = readFileSync(process.execPath);
-  for (let at = program.indexOf(`v${NODE}\0`); at >= 0; at = program.indexOf(`v${NODE}\0`, at))
-    program.write(`v${OTHER}`, at);
-  writeFileSync(other, program, { mode: 0o755 });
-  const archive = `/run/lab/${await nodeArchiveOf(other, OTHER, hostDir(lab.name, LAPTOP))}`;
+  const other = join(await nodeOf(NODE.startsWith('24.') ? '26' : '24'), 'node');
+  const otherVersion = (await must([other, '-p', 'process.versions.node'])).trim();
+  const archive = `/run/lab/${await nodeArchiveOf(other, otherVersion, hostDir(lab.name, LAPTOP))}`;
 
   await chapter('a version whose daemon ends goes back with its Node.js', async () => {
     const next = await nextPackage('throw new Error(`broken in ${process.execPath}`);');
@@ -105,9 +99,9 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     await sh(LAPTOP, 'cat >/run/p.tgz', next.archive);
     assert.match(
       await succeeds(swarm(UPGRADE, archive)),
-      new RegExp(`^h1 gets Node.js ${OTHER} [^]*All nodes run`, 'm'),
+      new RegExp(`^h1 gets Node.js ${otherVersion} [^]*All nodes run`, 'm'),
     );
-    assert.equal(await daemonOf('h1'), ours(next.build, OTHER));
+    assert.equal(await daemonOf('h1'), ours(next.build, otherVersion));
     assert.ok((await sh('h1', 'swarm --version')).includes(next.build));
     assert.equal(await sh('h1', 'cat /usr/bin/node'), TOO_OLD.trim());
     assert.equal(await daemonOf('h2'), ofH2);
