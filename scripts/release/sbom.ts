@@ -30,6 +30,7 @@ const runtime = ({ version }: NodeArchive) => ({
   name: 'node',
   version,
   description: 'Only in the archives for a platform',
+  licenses: [{ expression: 'MIT' }],
   purl: `pkg:generic/node@${version}`,
   cpe: `cpe:2.3:a:nodejs:node.js:${version}:*:*:*:*:*:*:*`,
 });
