@@ -7,7 +7,7 @@ export interface Line {
   text: string;
 }
 
-const [COLUMNS, ROWS] = [100, 18];
+const [COLUMNS, ROWS] = [104, 18];
 const [CHARACTER, ROW, MARGIN] = [8.45, 19, 14];
 const [WIDTH, HEIGHT] = [COLUMNS * CHARACTER, ROWS * ROW];
 const COLOURS = { command: '#7ee787', comment: '#ffa657', output: '#e6edf3' };
