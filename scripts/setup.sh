@@ -17,7 +17,7 @@ fail() {
 cannot_have_lab() {
   [ -n "$lenient" ] ||
     fail "$*. To try swarm-ts without the lab, run \"npm ci\" and \"npx swarm -H ssh://root@HOST init\" with any Linux server or virtual machine."
-  say "$@ (going on without the lab)"
+  say "$* (going on without the lab)"
 }
 
 node_is_new_enough() {
