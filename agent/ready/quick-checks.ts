@@ -39,7 +39,7 @@ export class QuickChecks {
   readonly #deps: QuickDeps;
   readonly #onChange: () => void;
   readonly #stop = new AbortController();
-  /** The last resort: PostgreSQL inherits the children of a killed check, and takes their end for a crash. */
+  /** The last resort, since a killed check that loops can leave orphans: see exec/interrupt.ts. */
   readonly #kill = new AbortController();
   readonly #probing = new Map<Target, ReturnType<Check>>();
   #facts: QuickFacts;
