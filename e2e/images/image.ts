@@ -4,7 +4,8 @@ import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { pack } from 'tar-stream';
-import { CACHE, type Layer } from './layer.js';
+import { CACHE } from './cache.js';
+import type { Layer } from './layer.js';
 
 /** How containers of the image start, with the field names of the image's configuration (OCI image-spec, config.md). */
 export interface ImageConfig {

@@ -4,9 +4,7 @@ import { mkdir, readdir, readFile, readlink, rename, stat, writeFile } from 'nod
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { pack, type Headers } from 'tar-stream';
-
-/** Cache for images, by their content. */
-export const CACHE = join(import.meta.dirname, '../../../node_modules/.cache/images');
+import { CACHE } from './cache.js';
 
 interface Place {
   /** From the root, without a leading slash. */

@@ -105,7 +105,7 @@ test('lab: the next run removes the leftovers of a killed one', async () => {
 test('lab: a checkout works in a folder that only root may enter, and that hosts mount over', async (t) => {
   const copy = mkdtempSync('/var/lib/swarm checkout-'); // has mode 700
   t.after(() => rmSync(copy, { recursive: true }));
-  for (const part of ['package.json', 'e2e/lab', 'dist/.built', 'dist/lib', 'dist/host', 'dist/e2e/lab', 'dist/bundle'])
+  for (const part of ['package.json', 'e2e/lab', 'dist/.built', 'dist/lib', 'dist/host', 'dist/e2e', 'dist/bundle'])
     cpSync(join(CHECKOUT, part), join(copy, part), { recursive: true });
   const program = `
     import { Lab } from './dist/e2e/lab/lab.js';
