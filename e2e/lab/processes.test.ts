@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { isAlive, processStat, thisProcess } from './processes.js';
+import { must } from '../../lib/assert.js';
+import { isAlive, processStat, thisProcess, waitsBelow } from './processes.js';
+import { start as startCommand } from './run.js';
 
 /** Formats /proc/pid/stat as in proc(5): pid, (name), state, and the other fields from the fourth on. */
 function statLine({ state, threads, start }: { state: string; threads: number; start: number }): string {
@@ -31,4 +34,12 @@ test('a process differs from a later one with the same pid', () => {
   assert.equal(isAlive(self), true);
   assert.equal(isAlive({ ...self, start: self.start + 1 }), false);
   assert.equal(isAlive({ ...self, boot: 'another' }), false);
+});
+
+test('the command that waits is named, not the shell that has started it', async (t) => {
+  const shell = startCommand(['sh', '-c', 'true && cat -u && true']);
+  t.after(() => shell.stdin?.end());
+  shell.stdin?.write('x');
+  await once(must(shell.stdout, 'its output'), 'data');
+  assert.match(waitsBelow(shell.pid ?? 0).join('\n'), /^in \S+: cat -u$/);
 });

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
 
 export const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on every Linux that Node.js supports
@@ -42,6 +42,24 @@ export const processorSeconds = (folder: string): number => must(processTimes(fo
 
 export const residentBytes = (folder: string): number =>
   1024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`${folder}/status`, 'utf8'))?.[1]);
+
+/**
+ * Returns a line for each process at the ends of the tree below `pid`: where it waits in the kernel, and its command.
+ * For Node.js, epoll means a handle that is still open, and a futex a deadlock between its threads.
+ */
+export function waitsBelow(pid: number): string[] {
+  const children = readdirSync('/proc').filter(
+    (name) => /^\d+$/.test(name) && processTimes(`/proc/${name}`)?.parent === pid,
+  );
+  if (children.length > 0) return children.flatMap((child) => waitsBelow(Number(child)));
+  try {
+    const read = (file: string): string => readFileSync(`/proc/${pid}/${file}`, 'utf8').replaceAll('\0', ' ').trim();
+    return [`in ${read('wchan')}: ${read('cmdline')}`];
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT', 'ESRCH')) return [];
+    throw error;
+  }
+}
 
 /** Returns the fields of /proc/pid/stat from the third on (proc(5)). */
 function statFields(folder: string): string[] | undefined {

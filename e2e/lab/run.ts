@@ -2,6 +2,7 @@ import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { withoutExtraRoots } from './extra-roots.js';
 import { NO_DOWNLOADS } from './no-downloads.js';
 import { patiently, Wait } from './patience.js';
+import { waitsBelow } from './processes.js';
 
 export interface Result {
   code: number;
@@ -50,8 +51,9 @@ export function run(argv: readonly string[], options: RunOptions = {}): Promise<
   return new Promise((resolve, reject) => {
     const child = start(argv, { env: options.env, cwd: options.cwd });
     const wait = new Wait(argv.join(' '), (error) => {
+      const waits = child.pid === undefined ? [] : waitsBelow(child.pid);
       child.kill('SIGKILL');
-      reject(new Error(`${error.message}\nits output:\n${output.stdout}${output.stderr}`));
+      reject(new Error([error.message, ...waits, 'its output:', output.stdout + output.stderr].join('\n')));
     });
     const output = { stdout: '', stderr: '' };
     for (const name of ['stdout', 'stderr'] as const) {
