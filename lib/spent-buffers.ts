@@ -1,6 +1,6 @@
 /**
  * Frees the buffers of a long stream early. They are outside of the heap, and a stream creates little else. So V8 lets
- * tens of megabytes of them pile up before it collects.
+ * tens of megabytes of them pile up, and then collects the whole heap.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -4,6 +4,7 @@ import { open, rm, type FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { noteSpent } from '../../lib/spent-buffers.js';
 
 export interface Spooled {
   size: number;
@@ -26,6 +27,7 @@ export class Spool {
       for (let done = 0; done < piece.length;)
         done += (await file.write(piece, done, piece.length - done, at + done).catch(unwritable)).bytesWritten;
       at += piece.length;
+      noteSpent(piece);
     }
     this.#end = at;
     const size = at - start;
@@ -67,5 +69,6 @@ async function* piecesOf(file: FileHandle, start: number, end: number): AsyncGen
   for (let at = start; at < end; at += PIECE) {
     const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(Math.min(PIECE, end - at)), { position: at });
     yield buffer.subarray(0, bytesRead);
+    noteSpent(buffer);
   }
 }

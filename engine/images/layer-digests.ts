@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { noteSpent } from '../../lib/spent-buffers.js';
 import { GZIP, peek } from '../archives/peek.js';
 import type { TarEntry } from '../archives/tar-entries.js';
 import { BLOCK, isHeader } from '../archives/tar-header.js';
@@ -18,7 +19,9 @@ export async function layerDigests(tar: AsyncIterable<Buffer>): Promise<LayerDig
   let broken: Error | undefined;
   const next = async (): Promise<IteratorResult<Buffer>> => {
     const step = await source.next().catch((error: Error) => Promise.reject((broken = error)));
-    if (!step.done) hash.update(step.value);
+    if (step.done) return step;
+    hash.update(step.value);
+    noteSpent(step.value);
     return step;
   };
   const files = await filesDigest({ [Symbol.asyncIterator]: () => ({ next }) }).catch((error: unknown) => {

@@ -15,6 +15,7 @@ import { diskSpace, isDiskFull, type DiskSpace } from '../../../lib/disk.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
+import { noteSpent } from '../../../lib/spent-buffers.js';
 
 export interface StoredLayer extends Blob, LayerDigests {
   /** In the folder. Its name has all digests, so that one rename stores a layer. */
@@ -149,6 +150,7 @@ export class LayerStore {
       for await (const piece of file as AsyncIterable<Buffer>) {
         blob.update(piece);
         yield last;
+        noteSpent(last);
         last = piece;
       }
       if (blob.digest('hex') !== hexOf(layer.digest)) throw new Error('its file is damaged');
