@@ -25,8 +25,10 @@
   download() {
     if has curl; then
       curl --fail --silent --show-error --location --speed-limit 1 --speed-time 60 "$1"
+    elif wget --version >/dev/null 2>&1; then
+      wget --no-verbose --tries 3 --timeout 60 -O - "$1"
     elif has wget; then
-      wget -q -T 60 -O - "$1"
+      wget -q -O - "$1" # BusyBox, whose build in Debian 12 crashes with a timeout
     else
       fail 'the download needs curl or wget'
     fi
@@ -56,8 +58,9 @@
   trap 'rm -rf "$draft"' EXIT
   trap 'exit 1' HUP INT TERM
 
-  echo "Downloading $top.tar.gz"
-  download "${origin%/}/$top.tar.gz" >"$draft/archive" || fail 'the download has failed. Nothing was installed'
+  url=${origin%/}/$top.tar.gz
+  printf 'Downloading %s\n' "$url" | sed 's|//[^/]*@|//|' # a mirror's password stays out of logs
+  download "$url" >"$draft/archive" || fail 'the download has failed. Nothing was installed'
   found=$(sha256 <"$draft/archive")
   [ "$found" = "$expected" ] || fail "the download has the SHA-256 $found, not $expected. Nothing was installed"
   tar -xzf - -C "$draft" <"$draft/archive"
@@ -73,4 +76,5 @@
   escaped=$(printf %s "$prefix" | sed 's/[\\"`$]/\\&/g')
   [ "$(command -v swarm)" = "$link" ] ||
     printf '%s\n' "To use it, run this, and add it to your shell's profile:" "  export PATH=\"$escaped/bin:\$PATH\""
+  echo '"swarm --help" shows the first steps.'
 }

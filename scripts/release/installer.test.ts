@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
@@ -80,6 +80,22 @@ test('install.sh: a cut download, a wrong checksum or a runtime that does not ru
   for (const _ of ['once', 'again']) await install(script);
   assert.deepEqual([swarm(), kept().length], ['2.0.0 linux-x64', existsSync('/var/lib/swarm') ? 2 : 1]);
 });
+
+for (const program of ['/usr/bin/wget', '/bin/busybox']) {
+  const skip = !existsSync(program) && `${program} is missing`;
+  test(`install.sh: without curl, ${basename(program)} downloads, or says why it cannot`, { skip }, async (t) => {
+    const { home, forge, options, release, install, swarm } = await laptop(t);
+    mkdirSync((options.env.PATH = join(home, 'tools')));
+    for (const name of readdirSync('/usr/bin').filter((one) => !['curl', 'wget'].includes(one)))
+      symlinkSync(join('/usr/bin', name), join(options.env.PATH, name));
+    symlinkSync(program, join(options.env.PATH, 'wget'));
+    const script = await release('1.0.0');
+    assert.match(await install(script), /^Downloading http:\/\/127/);
+    assert.equal(swarm(), '1.0.0 linux-x64');
+    forge.send = (response) => response.writeHead(404).end();
+    await assert.rejects(install(script), /404:? Not Found/);
+  });
+}
 
 test('install.sh: a script that is cut at any line does nothing', async (t) => {
   const { home, options, release } = await laptop(t);
