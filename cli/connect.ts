@@ -48,7 +48,9 @@ export function notRunning(host: string, cause: unknown): SwarmError {
   }
   const hint = `Cannot connect to swarmd at ${host}. Is it running? "swarm init" and "swarm join" start it. On a host that is already in a swarm, run "swarm restart-daemon", or "swarmd" where there is no systemd.`;
   const ofRemote =
-    host === DEFAULT_HOST ? '\nFor a swarm on other hosts, use --host ssh://USER@HOST or "swarm context".' : '';
+    host === DEFAULT_HOST
+      ? '\nFor a swarm on other hosts, set SWARM_HOST or --host to ssh://USER@HOST, or use "swarm context".'
+      : '';
   if (isUnserved(cause)) return new SwarmError('UNREACHABLE', hint + ofRemote, { cause });
   const wasAccepted = (cause as NodeJS.ErrnoException | undefined)?.syscall !== 'connect';
   return new SwarmError('UNREACHABLE', (wasAccepted && wrongSocket(host)) || `${hint}\n${messageOf(cause)}`, { cause });
