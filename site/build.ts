@@ -4,7 +4,18 @@ import { build } from 'vitepress';
 import { addressesOf } from './addresses.js';
 import { problemsOf } from './check.js';
 import { llmsText } from './contents.js';
-import { filesIn, isPage, OUTPUT, published, read, relink, ROOT, sitePath, STAGE } from './manual.js';
+import {
+  filesIn,
+  isPage,
+  OUTPUT,
+  published,
+  read,
+  relink,
+  ROOT,
+  sitePath,
+  STAGE,
+  withInstallAddress,
+} from './manual.js';
 
 const addresses = addressesOf(process.env);
 
@@ -12,7 +23,7 @@ for (const folder of [STAGE, OUTPUT]) rmSync(folder, { recursive: true, force: t
 for (const path of published) {
   const staged = join(STAGE, sitePath(path));
   cpSync(join(ROOT, path), staged);
-  if (isPage(path)) writeFileSync(staged, relink(path, read(path), addresses));
+  if (isPage(path)) writeFileSync(staged, withInstallAddress(relink(path, read(path), addresses), addresses));
 }
 
 await build(import.meta.dirname);

@@ -45,3 +45,11 @@ export function relink(page: string, markdown: string, { repository, commit }: A
     return `[${text}](${repository}/${source.isDirectory() ? 'tree' : 'blob'}/${commit}/${target}${anchor})`;
   });
 }
+
+/** The sources cannot know the repository's address, so their install commands have a placeholder. */
+export function withInstallAddress(text: string, { repository }: Addresses): string {
+  if (repository === undefined) return text;
+  return text
+    .replaceAll(/\.\s+`URL`\s+is\s+that\s+of\s+\w+\s+repository:/g, ':')
+    .replaceAll(/\bURL(?=\/releases\/)|(?<=git\+)URL\b/g, () => repository);
+}

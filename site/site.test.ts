@@ -5,7 +5,7 @@ import { createSSRApp } from 'vue';
 import { renderToString } from 'vue/server-renderer';
 import { addressesOf } from './addresses.js';
 import { problemsOf } from './check.js';
-import { relink } from './manual.js';
+import { read, relink, withInstallAddress } from './manual.js';
 import { markdown } from './markdown.js';
 
 await test('the check finds broken links, broken anchors and third parties', () => {
@@ -31,6 +31,15 @@ await test('a link to a source file leads to the repository, if there is one', (
   assert.equal(relink('docs/x.md', text, addressesOf({})), '`lib` [home](../index.md#limits) `[a](b)`');
   assert.ok(relink('docs/x.md', text, addressesOf(env)).startsWith('[`lib`](https://example.com/a/b/tree/c/lib) '));
   assert.throws(() => relink('docs/x.md', '[a](gone.ts)', addressesOf({})), /docs\/gone.ts, which does not exist/);
+});
+
+await test('install commands can be pasted, if there is a repository', () => {
+  const addresses = addressesOf({ GITHUB_SERVER_URL: 'https://example.com', GITHUB_REPOSITORY: 'a/b' });
+  for (const page of ['README.md', 'docs/guides/install.md', 'docs/guides/tutorial.md']) {
+    const text = withInstallAddress(read(page), addresses);
+    assert.ok(text.includes('curl -fsSL https://example.com/a/b/releases/latest/'), page);
+    assert.doesNotMatch(text, /`URL`|git\+URL/, page);
+  }
 });
 
 await test('SITE_URL may be empty or have a path', () => {
