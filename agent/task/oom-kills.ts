@@ -8,6 +8,8 @@ import type { Container } from '../engine/engine.js';
 
 /** A container that ends this soon after a kill has ended because of it, as when a shell exits after its child. */
 const AFTERMATH: Millis = 3_000;
+/** With cgroup v1, the engine often sends two events for one kill. */
+const DEBOUNCE: Millis = 1_000;
 const SIGKILL_EXIT = 137;
 
 export class OomKills {
@@ -17,8 +19,9 @@ export class OomKills {
   /** By the host's clock, as the container's end is. */
   #lastAt: Millis | undefined;
   #hasGap = false;
-  /** Monotonic. */
+  /** Both are monotonic. */
   #reportedAt: Millis = -Infinity;
+  #countedAt: Millis = -Infinity;
   #cancelReport: Cancel | undefined;
 
   /** `count`: as reported before. */
@@ -35,8 +38,10 @@ export class OomKills {
   /** The report waits for the aftermath, so that a fatal kill is reported once, with the task's end. */
   heard(): void {
     const clock = this.#clock;
-    this.#count++;
     this.#lastAt = clock.now();
+    if (clock.monotonic() - this.#countedAt < DEBOUNCE) return;
+    this.#countedAt = clock.monotonic();
+    this.#count++;
     const wait = Math.max(AFTERMATH, this.#reportedAt + limits.oom_report_ms - clock.monotonic());
     this.#cancelReport ??= clock.after(wait, () => {
       this.#cancelReport = undefined;
