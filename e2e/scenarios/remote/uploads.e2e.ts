@@ -21,8 +21,8 @@ const FILL = `head -c ${LAYER} /dev/urandom | basenc --base16 >data`;
 /** All that is not a large layer: ssh, requests, the nodes' sessions, and the layer with the sources. */
 const CHATTER = 5e5;
 
-function assertLayers(count: number, bytes: number, what: string): void {
-  const isRight = bytes >= count * LAYER && bytes < count * LAYER * 1.35 + CHATTER;
+function assertLayers(count: number, bytes: number, what: string, { repeated = 0 } = {}): void {
+  const isRight = bytes >= count * LAYER && bytes < (count + repeated) * LAYER * 1.35 + CHATTER;
   assert.ok(isRight, `${what} ${bytes} bytes, which are not ${count} compressed layers`);
 }
 
@@ -128,18 +128,19 @@ test('uploads: only layers that are missing travel, compressed and once', async 
       await laptop.type(`nft 'add table ip cut; add chain ip cut out { type filter hook output priority 0; }'
       nft add rule ip cut out ${rule}`);
       const [before, since] = [tasks(), Date.now()];
-      const { code, stderr } = await laptop.try(DEPLOY);
-      assert.notEqual(code, 0);
-      assert.match(stderr, /the upload broke off after 1 of 3 layers/);
-      await cluster.caughtUp();
-      assert.deepEqual(tasks(), before);
-      await laptop.type('nft delete table ip cut');
-      const traffic = await type(DEPLOY);
-      assertLayers(1, traffic(LAPTOP).sent, 'the laptop sent');
+      // The manager does not notice the cut, so its copy of the first layer may last into the second deploy.
+      const inBoth = await trafficDuring(lab, async () => {
+        const { code, stderr } = await laptop.try(DEPLOY);
+        assert.notEqual(code, 0);
+        assert.match(stderr, /the upload broke off after 1 of 3 layers/);
+        await cluster.caughtUp();
+        assert.deepEqual(tasks(), before);
+        await laptop.type('nft delete table ip cut');
+        assertLayers(1, (await type(DEPLOY))(LAPTOP).sent, 'the laptop sent');
+      });
       for (const host of ['h2', 'h3']) {
-        // The node may have got the first layer before the cut.
-        const { received } = traffic(host);
-        assertLayers(received < 2 * LAYER ? 1 : 2, received, `${host} received`);
+        // If that copy has not finished, the second deploy repeats it.
+        assertLayers(2, inBoth(host).received, `${host} received`, { repeated: 1 });
         const events = ['events', `--since=${since / 1000}`, `--until=${Date.now() / 1000}`, '--filter=event=untag'];
         assert.notEqual(await lab.must(host, ['docker', ...events]), '', 'a partial image has come and gone');
         assert.doesNotMatch(await lab.must(host, ['docker', 'images']), /partial|<none>/);
