@@ -1,5 +1,7 @@
 import type { TaskContainers } from '../model/cluster-api.js';
+import { awaitingNodes } from './access/tunnels/awaiting-nodes.js';
 import type { CallNode } from './access/tunnels/node-calls.js';
+import { heartbeatPeriod, SEARCH_PERIODS } from './cluster/sessions/timing.js';
 import { ArchiveLoop } from './data/backups/archive/archive-loop.js';
 import { BackupScheduler } from './data/backups/backup-scheduler.js';
 import { backupProcedure } from './data/backups/backup.js';
@@ -24,13 +26,16 @@ export interface VolumeLoopOptions extends ManagersBackupOptions {
 
 /** The leader's loops for volumes that need the nodes. */
 export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
+  const { view } = options.store;
+  const patience = (): number => SEARCH_PERIODS * heartbeatPeriod(view);
+  const callNode = awaitingNodes(options.callNode, { view, clock: options.clock, patience });
   const procedures: Procedures = {
-    backup: backupProcedure(options.callNode),
-    restore: restoreProcedure(options),
-    test: testProcedure(options),
-    'set backup': setBackupProcedure(options.callNode),
-    'set restore': setRestoreProcedure(options),
-    move: moveProcedure(options.callNode),
+    backup: backupProcedure(callNode),
+    restore: restoreProcedure({ ...options, callNode }),
+    test: testProcedure({ ...options, callNode }),
+    'set backup': setBackupProcedure(callNode),
+    'set restore': setRestoreProcedure({ ...options, callNode }),
+    move: moveProcedure(callNode),
   };
   const ask = askNode(options);
   const nodes = new NodeSurveyor({ ...options, ask });

@@ -1,0 +1,33 @@
+/** Lets operations outlast the time in which the nodes of a lost manager have no session. */
+import { sleep, type Clock, type Millis } from '../../../lib/clock.js';
+import { hasCode } from '../../../lib/errors.js';
+import type { StoreView } from '../../store/types.js';
+import type { CallNode } from './node-calls.js';
+
+interface Options {
+  view: StoreView;
+  clock: Clock;
+  /** How long a node may take to find another manager. */
+  patience: () => Millis;
+}
+
+const RETRY_AFTER: Millis = 1_000;
+
+/**
+ * Retries calls that could not open a tunnel. Nodes notice a lost manager by their heartbeats, and with a long period,
+ * that takes longer than a tunnel waits. An upload can be read only once, so its call is not retried.
+ */
+export function awaitingNodes(callNode: CallNode, { view, clock, patience }: Options): CallNode {
+  return async (nodeId, name, request, options) => {
+    const deadline = clock.monotonic() + patience();
+    for (;;) {
+      try {
+        return await callNode(nodeId, name, request, options);
+      } catch (error) {
+        const mayReturn = view.nodes.get(nodeId)?.status.state === 'ready' && clock.monotonic() < deadline;
+        if (!hasCode(error, 'NODE_AWAY') || !mayReturn || options.upload) throw error;
+      }
+      await sleep(clock, RETRY_AFTER, options.signal);
+    }
+  };
+}
