@@ -13,7 +13,7 @@ import {
 import type { BackupRetention } from '../../proto/types.js';
 import { accepts } from '../lab/host.js';
 import type { Lab } from '../lab/lab.js';
-import { patiently } from '../lab/patience.js';
+import { hear, patiently } from '../lab/patience.js';
 import { until } from '../lab/run.js';
 
 export const SOCKET = '/run/calls.sock';
@@ -109,9 +109,10 @@ export class BackupNode {
     const client = new EngineClient(`unix://${this.#socket}`, { keepAlive: false });
     const body = Buffer.from(`${JSON.stringify(request)}\n${upload}`);
     const answer = await client.stream('POST', `${CALLS_PATH}${name}`, { body, signal });
-    for await (const { result, error } of jsonLines(answer) as AsyncIterable<CallLine>) {
+    for await (const { progress, result, error } of jsonLines(answer) as AsyncIterable<CallLine>) {
       if (error) throw new SwarmError(isErrorCode(error.code) ? error.code : 'INTERNAL', error.message);
       if (result) return result;
+      if (progress) hear(() => [`${name}: ${progress.bytes} bytes`]);
     }
     throw new Error('the answer ended early');
   }

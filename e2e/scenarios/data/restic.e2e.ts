@@ -249,15 +249,18 @@ test('restic on a node', async (t) => {
     for (const server of [s3, sftp]) await server.serve();
   });
 
-  await t.test('so does one that falls silent in the middle of a run', async () => {
+  await t.test('so does one that falls silent in the middle of a run', async (t) => {
+    // restic reads the first bytes only when it has opened the repository.
     const runs = [s3, sftp].map(async (server) => {
       const failing = runFails(
         server,
         'TARGET_SILENT',
-        dump(`touch /tmp/${server.port}; until [ -e /tmp/silent ]; do sleep 1; done; head -c 60000000 /dev/urandom`),
+        dump(`head -c 5000000 /dev/urandom; touch /tmp/${server.port}
+          until [ -e /tmp/silent ]; do sleep 1; done; head -c 60000000 /dev/urandom`),
       );
       await node.shell('until docker exec "$1" ls "/tmp/$2"; do sleep 0.2; done', task, String(server.port));
       await server.silence();
+      t.after(() => server.answerAgain());
       return { failing };
     });
     const failing = (await Promise.all(runs)).map((run) => run.failing);
@@ -266,7 +269,6 @@ test('restic on a node', async (t) => {
       assert.rejects(node.call('target-check', { target: server.target(), create: false }), { code: 'TARGET_SILENT' }),
     );
     await Promise.all([...failing, ...checks]);
-    for (const server of [s3, sftp]) await server.answerAgain();
     assert.equal(await ours(), '');
   });
 
