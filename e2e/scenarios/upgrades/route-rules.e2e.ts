@@ -26,10 +26,18 @@ test('route rules: older nodes and commands never open a closed site', async (t)
   const cluster = await Cluster.up(t, 3, 0);
   const { lab } = cluster;
   lab.install('h2', level7);
-  lab.install('h3', level9);
+  // A new swarm has a setting for encryption, so it would refuse every update from the older commands.
+  for (const host of ['h1', 'h3']) lab.install(host, level9);
   await Promise.all([loadImage(lab, proxy), loadProbeImage(lab, ['h1'])]);
   await cluster.form(3, 1);
   await cluster.waitLongForNodes();
+  const change = async (host: string, release?: string): Promise<void> => {
+    lab.install(host, release);
+    await lab.kill(host, 'swarmd', 'SIGTERM');
+    await lab.startSwarmd(host);
+  };
+  await change('h1');
+  await cluster.until('h1 is upgraded', () => !!cluster.node('h1').description?.encryption);
   const chapter = chapters(t);
   const write = folder(t);
   const through = (node: string): Curl => new Curl(cluster, 'h1', node);
@@ -98,11 +106,6 @@ test('route rules: older nodes and commands never open a closed site', async (t)
   });
 
   await chapter('an upgraded node applies the rules, and closes the site again after a downgrade', async () => {
-    const change = async (release?: string): Promise<void> => {
-      lab.install('h3', release);
-      await lab.kill('h3', 'swarmd', 'SIGTERM');
-      await lab.startSwarmd('h3');
-    };
     const curl = through('h3');
     const reaches = (status: number): Promise<void> =>
       until(`h3 answers ${status}`, async () => {
@@ -110,8 +113,8 @@ test('route rules: older nodes and commands never open a closed site', async (t)
         assert.notEqual(got, 200);
         return got === status;
       });
-    await Promise.all([change(), reaches(401)]);
+    await Promise.all([change('h3'), reaches(401)]);
     await curl.until(200, `${SHOP}admin`, ...LOGIN);
-    await Promise.all([change(level9), reaches(503)]);
+    await Promise.all([change('h3', level9), reaches(503)]);
   });
 });
