@@ -14,7 +14,8 @@ test('graceful: no request fails during updates in both orders, a drain and scal
   const cluster = await Cluster.up(t, 5, 4);
   await loadProbeImage(cluster.lab);
   const settings = ['--replicas', '3', '--update-parallelism', '1', '--update-monitor', '500ms'];
-  const web = await ServiceUnderLoad.create(cluster, 'h5', settings);
+  // Under this load, a task may take longer to start than two checks.
+  const web = await ServiceUnderLoad.create(cluster, 'h5', [...settings, '--health-start-period', '2m']);
   const chapter = chapters(t);
   const update = (...flags: string[]) => cluster.swarm('service', 'update', ...flags, 'web');
   for (let round = 1; round <= ROUNDS; round++) {
