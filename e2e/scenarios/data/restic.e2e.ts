@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { execute } from '../../../agent/exec/exec.js';
 import { EngineClient } from '../../../engine/client.js';
 import { SystemClock } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
 import type { BackupSource, Loader, Repository } from '../../../model/volume/calls/backup.js';
 import { MANAGERS, repositoryAddress, repositoryFolder } from '../../../model/volume/repository.js';
 import { isEmpty } from '../../../model/volume/suspect.js';
@@ -18,6 +19,7 @@ import { loadImage } from '../../images/load.js';
 import { postgresImage } from '../../images/postgres.js';
 import { resticImage, resticProgram } from '../../images/restic.js';
 import { Lab } from '../../lab/lab.js';
+import { hear } from '../../lab/patience.js';
 import { pause, until } from '../../lab/run.js';
 import { available } from '../available.js';
 
@@ -268,7 +270,9 @@ test('restic on a node', async (t) => {
     const checks = [s3, sftp].map((server) =>
       assert.rejects(node.call('target-check', { target: server.target(), create: false }), { code: 'TARGET_SILENT' }),
     );
-    await Promise.all([...failing, ...checks]);
+    // Three attempts of an upload to S3 take over five minutes, which would count as a hang.
+    const firstAttempt = pause(limits.restic_stall_ms).then(() => hear(() => ['restic retries its upload']));
+    await Promise.all([...failing, ...checks, firstAttempt]);
     assert.equal(await ours(), '');
   });
 
