@@ -334,14 +334,15 @@ test('restic on a node', async (t) => {
     const repository = repositoryIn(folder.target(), 'locked');
     const { backup } = await node.backUp(repository, files('small'), CREATE);
     /** Kills a check or a prune while it has the repository alone. */
-    const killAlone = async (): Promise<void> => {
-      const watch = 'until ls "$1/locks" | grep -qv tmp; do :; done; kill -9 $(pidof restic)';
-      await Promise.all([
-        node.shell(watch, pathOf(repository)),
-        assert.rejects(node.call('backup-check', { repository }), { code: 'RESTIC_KILLED' }),
-      ]);
-      assert.notEqual(await locksOf(repository), '');
-    };
+    const killAlone = (): Promise<void> =>
+      until('the kill comes before restic has removed its lock', async () => {
+        const watch = 'until ls "$1/locks" | grep -qv tmp; do :; done; kill -9 $(pidof restic)';
+        const check = node.call('backup-check', { repository });
+        await Promise.allSettled([node.shell(watch, pathOf(repository)), check]);
+        if ((await locksOf(repository)) === '') return false;
+        await assert.rejects(check, { code: 'RESTIC_KILLED' });
+        return true;
+      });
     await killAlone();
     await node.restore(repository, backup);
     assert.deepEqual((await node.backUp(repository, files('small'))).warnings, []);
