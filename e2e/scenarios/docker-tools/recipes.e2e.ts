@@ -28,7 +28,7 @@ function printed(page: string, heading: string): string {
 
 test('recipes: the members of an etcd service find each other, even after one was replaced', async (t) => {
   const cluster = await Cluster.up(t, 3);
-  const file = printed('stacks.md', '## Clustered programs');
+  const file = printed('stacks.md', '## Clustered stateful services');
   await loadImage(cluster.lab, await etcdImage(must(/image: (\S+)/.exec(file)?.[1], 'an image')));
   await cluster.swarm('stack', 'deploy', '-c', folder(t)('etcd.yml', file), 'kv');
   const etcdctl = (slot: number, ...args: string[]) => {
