@@ -39,7 +39,7 @@ export function receiverCalls(
           // The connection must outlast a failure, since it carries the reason.
           const pieces = upload.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
           const archive = Readable.from(await afterRemovals(top, pieces), { objectMode: false });
-          await unpackInto(top, archive, clock, { toStreamEnd: true });
+          await unpackInto(top, archive, clock);
           const [digest] = await Promise.all([inspect(top, last, signal), flush(clock, top)]);
           return { digest };
         })

@@ -13,10 +13,10 @@ export interface RunningTar {
 }
 
 /**
- * By default, GNU tar reads and writes 10 KiB at a time, which takes more than twice as long. Other versions ignore the
- * variable.
+ * By default, GNU tar reads and writes 10 KiB at a time, which takes more than twice as long. It also exits at the end of
+ * an archive, and so breaks a stream whose own end comes later. Other versions ignore the variable.
  */
-const PROGRAM = ['TAR_OPTIONS=--blocking-factor=256', 'LC_ALL=C.UTF-8', 'tar'];
+const PROGRAM = ['TAR_OPTIONS=--blocking-factor=256 --ignore-zeros', 'LC_ALL=C.UTF-8', 'tar'];
 /** Exit code of GNU tar if files changed while they were read. */
 const CHANGED = 1;
 /** Errors after which tar is stopped. GNU tar would continue with the next file, which would fail too. */

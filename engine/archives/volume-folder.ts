@@ -182,20 +182,12 @@ export function endedBy(source: Readable, whole: Promise<void>): Readable {
   return archive;
 }
 
-/**
- * Rejects with TAR_FAILED, or with the error of the archive. `toStreamEnd`: the stream may end long after the archive.
- * Otherwise tar exits at the archive's end.
- */
-export async function unpackInto(
-  folder: string,
-  archive: Readable,
-  clock: Clock,
-  { toStreamEnd = false } = {},
-): Promise<void> {
+/** Rejects with TAR_FAILED, or with the error of the archive. */
+export async function unpackInto(folder: string, archive: Readable, clock: Clock): Promise<void> {
   let ailing: Error | undefined;
   archive.on('error', (error) => (ailing ??= error));
   try {
-    const args = ['-x', '-f', '-', '-C', folder, ...KEPT, ...UNPACK, ...(toStreamEnd ? ['--ignore-zeros'] : [])];
+    const args = ['-x', '-f', '-', '-C', folder, ...KEPT, ...UNPACK];
     await pipeInto(runTar(args), archive, clock);
   } catch (error) {
     throw ailing ?? error;
