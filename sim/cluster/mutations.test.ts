@@ -8,7 +8,6 @@ import test, { after } from 'node:test';
 import { clusterMutations } from '../mutations/cluster.js';
 import { plantInClusters } from '../mutations/plant.js';
 import { SECONDS } from '../report.js';
-import { simulateCluster } from './world.js';
 
 const SEEDS = 300;
 
@@ -23,7 +22,8 @@ for (const mutation of clusterMutations) {
       const { failure } = await simulate(seed, { seconds: SECONDS });
       if (!failure || mutation.rules?.includes(failure.rule) === false) continue;
       t.diagnostic(`seed ${seed}: ${failure.rule}: ${failure.message}`);
-      const sound = await simulateCluster(seed, { seconds: SECONDS });
+      // In the same copy, since the planting itself may have broken it.
+      const sound = await simulatorWith()(seed, { seconds: SECONDS });
       return assert.equal(sound.failure, undefined, `seed ${seed} also fails without the mistake`);
     }
     assert.fail(`none of ${SEEDS} seeds finds it`);

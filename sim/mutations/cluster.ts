@@ -222,8 +222,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: "forgets that a task has written to a project's files",
     file: 'model/volume/binding.ts',
-    find: 'records.length === 0 && isReproducible',
-    replace: 'isReproducible',
+    find: 'records.length === 0 && isReproducible(task, spec, name)',
+    replace: 'isReproducible(task, spec, name)',
     seed: 31,
   },
 ];

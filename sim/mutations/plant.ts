@@ -9,8 +9,8 @@ const FOLDERS = ['lib', 'proto', 'model', 'engine', 'raft', 'manager', 'agent', 
 
 export const compiled = ({ file }: Change, dist = DIST): string => join(dist, file.replace(/\.ts$/, '.js'));
 
-/** Copies the compiled code into `dir` with all mistakes. Returns its simulator, with the one to switch on. */
-export async function plantInClusters(dir: string): Promise<(mutation: ClusterMutation) => typeof simulateCluster> {
+/** Copies the compiled code into `dir` with all mistakes. Returns its simulator, with at most one switched on. */
+export async function plantInClusters(dir: string): Promise<(mutation?: ClusterMutation) => typeof simulateCluster> {
   const dist = join(dir, 'dist');
   const filter = (path: string): boolean => !/\.(map|test\.js)$/.test(path);
   for (const folder of FOLDERS) cpSync(join(DIST, folder), join(dist, folder), { recursive: true, filter });
@@ -28,8 +28,8 @@ export async function plantInClusters(dir: string): Promise<(mutation: ClusterMu
   }
   const url = pathToFileURL(join(dist, 'sim/cluster/world.js')).href;
   const mutant = (await import(url)) as { simulateCluster: typeof simulateCluster };
-  return ({ title }) => {
-    Object.assign(globalThis, { mistake: title });
+  return (mutation) => {
+    Object.assign(globalThis, { mistake: mutation?.title });
     return mutant.simulateCluster;
   };
 }
