@@ -19,6 +19,7 @@ for (const mutation of clusterMutations) {
   test(`sim: finds a daemon that ${mutation.title}`, async (t) => {
     const simulate = simulatorWith(mutation);
     for (let seed = mutation.seed; seed < mutation.seed + SEEDS; seed++) {
+      process.send?.({ type: 'waiting', news: true }); // or the runner takes a long search for a hang
       const { failure } = await simulate(seed, { seconds: SECONDS });
       if (!failure || mutation.rules?.includes(failure.rule) === false) continue;
       t.diagnostic(`seed ${seed}: ${failure.rule}: ${failure.message}`);

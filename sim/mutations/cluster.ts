@@ -173,14 +173,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
     replace: '[]',
     also: { file: RECORDS, find: '!hadSeveral && !this.#suits(other, service)', replace: 'true' },
     rules: LEDGER,
-    seed: 43,
+    seed: 28,
   },
   {
     title: 'spreads the replicas of a shared volume',
     file: 'model/volume/binding.ts',
     find: 'isSharedBy(spec, source) || isSoleUser(spec, source, task)',
     replace: 'isSoleUser(spec, source, task)',
-    seed: 1,
+    seed: 19,
   },
   {
     title: 'takes any volume of the name for the data',
@@ -196,7 +196,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: "operation.replace && !isGone(view, stored.node_id) ? stale(now) : split('lost')",
     replace: 'stale(now)',
     rules: LEDGER,
-    seed: 201,
+    seed: 30,
   },
   {
     title: 'overlooks writes to a copy that was replaced',
@@ -217,7 +217,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
       replace: "!has_data || !isFollowed(volume) || survey === 'after_recovery'",
     },
     rules: LEDGER,
-    seed: 214,
+    seed: 15,
   },
   {
     title: "forgets that a task has written to a project's files",
