@@ -164,7 +164,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/cluster/sessions/uplink.ts',
     find: 'this.#patience + 2 * delay()',
     replace: 'Infinity',
-    seed: 157,
+    seed: 215,
   },
   {
     title: 'forgets the true copy of a service that had several tasks',
@@ -204,7 +204,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     find: 'modified > until',
     replace: 'false',
     rules: LEDGER,
-    seed: 493,
+    seed: 503,
   },
   {
     title: 'does not wait for a node with data after a recovery',
