@@ -75,6 +75,10 @@ export const backupRuns = {
   standby_silence_ms: 5_000,
   /** Commits begin to wait for a standby only when it lacks no more WAL than this. */
   standby_join_lag_bytes: 16 * 2 ** 20,
+  /** The WAL that each turn hashes, to notice a primary that has gone back in time. Stored histories depend on it. */
+  standby_fingerprint_bytes: 256 * 1024,
+  /** For the names of a primary's logical slots. Its whole answer must fit into `backup_detail_bytes_max`. */
+  standby_slot_names_bytes_max: 80,
   /** For a checkpoint or a promotion. It is then tried again. */
   standby_call_ms: 10 * 60_000,
 } as const;

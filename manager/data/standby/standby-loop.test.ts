@@ -10,6 +10,7 @@ import { RebootLoop } from '../../services/reboots/reboot-loop.js';
 import { servePlanReboot } from '../../services/reboots/requests.js';
 import { VolumeCluster } from '../../testing/volume-cluster.js';
 import { standbyTask } from './facts.js';
+import { EXAMINED_FIELDS } from './postgres/statements.js';
 import { StandbyLoop } from './standby-loop.js';
 
 /** The leader's loops with the service db, whose servers are nothing but their synchronous_standby_names. */
@@ -23,10 +24,27 @@ async function setUp() {
   const psql = (node: string, input: string): string => {
     const setting = /SET synchronous_standby_names = E?'(.*)'/.exec(input)?.[1];
     if (setting ?? input.includes('RESET synchronous_standby_names')) settings.set(node, setting ?? '');
-    if (!input.includes('json_build_object')) return '0/1';
+    if (!input.includes('json_build_array')) return '0/1';
     const clone = standbyTask(cluster.view, cluster.volume()) ? `${cluster.volume().standby?.id}_1` : null;
     const server = { weak_mode: '', folder: '/0', mount: '/0', port: 5432, position: '0/1', is_slot_lost: false };
-    return JSON.stringify({ ...server, setting: settings.get(node) ?? '', clone, flushed: clone && '0/1' });
+    const wal = {
+      system: '1',
+      segment: '0'.repeat(24),
+      end: 1,
+      digest: '0'.repeat(64),
+      matches: true,
+      is_ahead: false,
+    };
+    const found = {
+      ...server,
+      ...wal,
+      data_bytes: 0,
+      logical_slots: [],
+      setting: settings.get(node) ?? '',
+      clone,
+      flushed: clone && '0/1',
+    };
+    return JSON.stringify(EXAMINED_FIELDS.map((field) => found[field]));
   };
   const callNode = (node: string, name: string, { input = '' }): Promise<object> =>
     Promise.resolve(

@@ -82,8 +82,12 @@ export interface Examined {
 /** Newer versions take the end of a segment for a part of the next one, which no receiver has yet. 13 cannot subtract. */
 const LAST_BYTE = `(SELECT to_hex(at >> 32) || '/' || to_hex(at & 4294967295) FROM (SELECT (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint AS at) AS last)::pg_lsn`;
 
+/** Sets the variables `position`, `segment` and `end`. */
+export const READ_WAL_END = `SELECT pg_current_wal_flush_lsn() AS position \\gset
+SELECT pg_walfile_name(${LAST_BYTE}) AS segment, (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint % ${SEGMENT_BYTES} + 1 AS end \\gset`;
+
 /** Its arguments are SQL. */
-const digestOf = (segment: string, start: string | number, length: string | number): string =>
+export const digestOf = (segment: string, start: string | number, length: string | number): string =>
   `encode(sha256(pg_read_binary_file('pg_wal/' || ${segment}, ${start}, ${length}, true)), 'hex')`;
 
 /** Gives the receiver some seconds to get all that is written now. */
@@ -95,8 +99,7 @@ export function examination(receiver: string, known: Fingerprint | undefined): s
     ? `${digestOf(literal(known.segment), rangeOf(known).start, rangeOf(known).length)} = ${literal(known.digest)}`
     : 'true';
   return `
-SELECT pg_current_wal_flush_lsn() AS position \\gset
-SELECT pg_walfile_name(${LAST_BYTE}) AS segment, (:'position'::pg_lsn - '0/1'::pg_lsn)::bigint % ${SEGMENT_BYTES} + 1 AS end \\gset
+${READ_WAL_END}
 \\if :{?limit_mb}
 \\else
   SELECT setting AS limit_mb FROM ${LIMIT} \\gset

@@ -7,6 +7,7 @@ import type { ContainerSpec } from '../../../../proto/types.js';
 import type { Database } from '../../backups/driver.js';
 import { admitting, dismissing, QUERY, shell } from '../../backups/postgres/scripts.js';
 import type { Answer, PrimaryReport, SyncRule } from '../pair.js';
+import { continues, historyText, parseHistory, type History } from './history.js';
 import { EXAMINE_OFFLINE, FOLLOW, GUARDED_QUERY, PROMOTE, RELEASE_OFFLINE } from './scripts.js';
 import * as sql from './statements.js';
 
@@ -22,6 +23,14 @@ export interface Examination extends PrimaryReport {
   hasGap: boolean;
   /** Why no standby could have all confirmed commits, or "". */
   obstacle: string;
+  /** An opaque proof of the primary's history up to now, for a later examination. "": unknown. */
+  history: string;
+  /** The primary lacks the known history, or its standby is ahead. There is no `replica` then. */
+  hasDiverged: boolean;
+  /** About what a clone needs on disk. 0: not measured, since a standby streams or the primary has a rule. */
+  dataBytes: number;
+  /** The first few logical replication slots that outlast their session. A standby has none of them. */
+  logicalSlots: string[];
 }
 
 const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
@@ -39,23 +48,33 @@ export async function admitStandby(exec: Exec, id: string, password: string): Pr
   await query(exec, admitting(STANDBY_ROLE), sql.admission(id, password));
 }
 
-export async function examine(exec: Exec, id: string): Promise<Examination> {
-  const answer = await exec(shell(GUARDED_QUERY), sql.READ_COMMIT_MODE + sql.examination(id));
-  return (answer.code === 0 ? undefined : await examineOffline(exec)) ?? examinationOf(parsed(outputOf(answer)));
+/** `known`: the `history` of an earlier examination of this primary. */
+export async function examine(exec: Exec, id: string, known = ''): Promise<Examination> {
+  const earlier = parseHistory(known);
+  const answer = await exec(shell(GUARDED_QUERY), sql.READ_COMMIT_MODE + sql.examination(id, earlier));
+  return (
+    (answer.code === 0 ? undefined : await examineOffline(exec)) ?? examinationOf(parsed(outputOf(answer)), earlier)
+  );
 }
 
 async function examineOffline(exec: Exec): Promise<Examination | undefined> {
   const [port, setting = ''] = (await exec(shell(EXAMINE_OFFLINE), '')).output.split('|');
   const rule = sql.parseRule(setting);
-  return rule && { rule, replica: undefined, port: Number(port), lagBytes: 0, hasGap: false, obstacle: '' };
+  const unknown = { lagBytes: 0, hasGap: false, history: '', hasDiverged: false, dataBytes: 0, logicalSlots: [] };
+  return rule && { rule, replica: undefined, port: Number(port), obstacle: '', ...unknown };
 }
 
-function examinationOf(found: sql.Examined): Examination {
+const isName = (text: string): boolean => /^\w{1,63}$/.test(text);
+
+function examinationOf(found: sql.Examined, known: History | undefined): Examination {
   const { clone, port, folder, mount } = found;
+  const present = { ...found, digest: found.digest ?? '' };
+  const hasDiverged = found.is_ahead || (known !== undefined && !continues(present, known, found.matches));
   const flushed = offsetOf(found.flushed ?? found.position);
+  // The standby's position was read last, so it may be the higher one.
   const lagBytes = Math.max(0, Number(offsetOf(found.position) - flushed));
   const isCaughtUp = lagBytes <= limits.standby_join_lag_bytes;
-  const replica = clone && /^\w{1,63}$/.test(clone) ? { clone, flushed, isCaughtUp } : undefined;
+  const replica = clone && isName(clone) && !hasDiverged ? { clone, flushed, isCaughtUp } : undefined;
   const rule = sql.parseRule(found.setting);
   return {
     rule,
@@ -65,6 +84,10 @@ function examinationOf(found: sql.Examined): Examination {
     lagBytes,
     hasGap: found.is_slot_lost,
     obstacle: obstacleIn(found),
+    history: historyText(present),
+    hasDiverged,
+    dataBytes: found.data_bytes,
+    logicalSlots: found.logical_slots.filter(isName),
   };
 }
 
@@ -78,17 +101,26 @@ function obstacleIn({ setting, weak_mode: mode }: sql.Examined): string {
 /** The image is the user's, so its psql may print anything. */
 function parsed(output: string): sql.Examined {
   try {
-    const found = JSON.parse(output) as sql.Examined;
+    const values = JSON.parse(output) as unknown[];
+    const found = Object.fromEntries(
+      sql.EXAMINED_FIELDS.map((field, i) => [field, values[i]]),
+    ) as unknown as sql.Examined;
     const texts = [
       found.setting,
       found.weak_mode,
       found.folder,
       found.mount,
       found.position,
+      found.system,
+      found.segment,
+      found.digest ?? '',
+      ...found.logical_slots,
       found.clone ?? '',
       found.flushed ?? '',
     ];
-    if (Number.isSafeInteger(found.port) && texts.every((text) => typeof text === 'string')) return found;
+    const hasNumbers = [found.port, found.end, found.data_bytes].every(Number.isSafeInteger);
+    const hasOthers = Array.isArray(found.logical_slots) && typeof found.is_ahead === 'boolean';
+    if (hasNumbers && hasOthers && texts.every((text) => typeof text === 'string')) return found;
     throw new Error('a value is missing');
   } catch (cause) {
     throw swarmError('STANDBY_FAILED', { why: `psql has printed something else than was asked: ${output}` }, { cause });

@@ -1,7 +1,8 @@
 /** The input of psql on the primary. Each statement changes only what is not yet as it should be. Pure. */
 import { limits } from '../../../../lib/limits.js';
 import { STANDBY_ROLE as ROLE } from '../../../../model/volume/standby.js';
-import { literal, replicationRole } from '../../backups/postgres/statements.js';
+import { FINGERPRINT_BYTES_MAX, type Fingerprint } from '../../../../model/volume/wal.js';
+import { digestOf, literal, READ_WAL_END, replicationRole } from '../../backups/postgres/statements.js';
 import type { SyncRule } from '../pair.js';
 
 const SETTING = 'synchronous_standby_names';
@@ -38,9 +39,20 @@ export interface Examined {
   mount: string;
   port: number;
   position: string;
+  system: string;
+  /** The segment with `position`, and the offset in that segment. */
+  segment: string;
+  end: number;
+  /** Of the WAL before `position`, and whether the WAL has the known fingerprint. Null: there is no such file. */
+  digest: string | null;
+  matches: boolean | null;
   is_slot_lost: boolean;
   clone: string | null;
   flushed: string | null;
+  /** The standby has WAL that the primary has not written. */
+  is_ahead: boolean;
+  data_bytes: number;
+  logical_slots: string[];
 }
 
 /** The innermost mount point above the data. The task's specification does not know a VOLUME of the image. */
@@ -48,26 +60,67 @@ const MOUNT = `(SELECT max(point COLLATE "C")
   FROM regexp_split_to_table(pg_read_file('/proc/self/mounts'), chr(10)) AS line, split_part(line, ' ', 2) AS point
   WHERE starts_with(current_setting('data_directory') || '/', rtrim(point, '/') || '/'))`;
 
-/** A server that has just started gives its standby the time to connect. */
-export function examination(id: string): string {
+/** A switch fills the rest of a segment with zeros, which prove nothing. Segments end at whole MiB. */
+function digestBefore(segment: string, end: string | number): string {
+  const length = `least(${end}, CASE ${end} % ${2 ** 20} WHEN 0 THEN ${FINGERPRINT_BYTES_MAX} ELSE ${limits.standby_fingerprint_bytes} END)`;
+  return digestOf(segment, `${end} - ${length}`, length);
+}
+
+/** Visits every file, so it is skipped while a clone streams, and while commits wait for a lost standby. */
+const DATA_BYTES = `CASE WHEN current_setting('${SETTING}') <> '' OR EXISTS (SELECT FROM pg_stat_replication WHERE usename = '${ROLE}') THEN 0
+  ELSE (SELECT sum(pg_database_size(oid)) FROM pg_database) + pg_size_bytes(current_setting('min_wal_size')) END`;
+
+const LOGICAL_SLOTS = `ARRAY(SELECT slot_name FROM (
+  SELECT slot_name, sum(length(slot_name) + 3) OVER (ORDER BY slot_name) AS printed
+  FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary
+) AS slots WHERE printed <= ${limits.standby_slot_names_bytes_max} ORDER BY slot_name)`;
+
+/**
+ * Sets the variables `sender`, the process that serves the standby, and `reached`, the standby's furthest position.
+ * A server that has just started gives its standby the time to connect. A standby that cannot replay the WAL still
+ * acknowledges some, hangs up and connects again. So a new connection counts only if it outlasts a wait.
+ */
+function readSender(id: string): string {
   const session = `pg_stat_replication WHERE usename = '${ROLE}' AND starts_with(application_name, ${literal(`${id}_`)}) AND flush_lsn IS NOT NULL`;
   const isYoung = `now() < pg_postmaster_start_time() + '${limits.standby_silence_ms} ms' AND current_setting('${SETTING}') <> ''`;
-  return `
-\\o /dev/null
+  return `\\o /dev/null
 SELECT pg_sleep(1) WHERE ${isYoung} AND NOT EXISTS (SELECT FROM ${session});
-\\o
-SELECT json_build_object(
-  'setting', coalesce(nullif(${STORED}, ''), current_setting('${SETTING}')),
-  'weak_mode', :'weak_mode',
-  'folder', current_setting('data_directory'),
-  'mount', coalesce(${MOUNT}, '/'),
-  'port', current_setting('port')::int,
-  'position', pg_current_wal_flush_lsn(),
-  'is_slot_lost', EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${literal(`${ROLE}_${id}`)} AND wal_status = 'lost'),
-  'clone', application_name,
-  'flushed', flush_lsn)
-FROM (SELECT) AS one LEFT JOIN (SELECT * FROM ${session} ORDER BY backend_start DESC LIMIT 1) AS latest ON true;`;
+SELECT coalesce(pid, 0) AS sender, greatest(flush_lsn, replay_lsn, '0/0') AS reached
+FROM (SELECT) AS one LEFT JOIN (SELECT * FROM ${session} ORDER BY backend_start DESC LIMIT 1) AS latest ON true \\gset
+SELECT pg_sleep(1) FROM pg_stat_replication WHERE pid = :sender AND now() < backend_start + '2 s';
+\\o`;
 }
+
+const expressions = (id: string, known: Fingerprint | undefined): Record<keyof Examined, string> => ({
+  setting: `coalesce(nullif(${STORED}, ''), current_setting('${SETTING}'))`,
+  weak_mode: ":'weak_mode'",
+  folder: "current_setting('data_directory')",
+  mount: `coalesce(${MOUNT}, '/')`,
+  port: "current_setting('port')::int",
+  position: ":'position'",
+  system: '(SELECT system_identifier::text FROM pg_control_system())',
+  segment: ":'segment'",
+  end: ':end',
+  digest: digestBefore(":'segment'", ':end'),
+  matches: known ? `${digestBefore(literal(known.segment), known.end)} = ${literal(known.digest)}` : 'true',
+  is_slot_lost: `EXISTS (SELECT FROM ${SLOTS} AND slot_name = ${literal(`${ROLE}_${id}`)} AND wal_status = 'lost')`,
+  clone: 'application_name',
+  flushed: 'flush_lsn',
+  // The primary's position is read after the standby's. It is the insert position, since the replay of a switch jumps
+  // to the end of a segment that the primary may still be flushing.
+  is_ahead: ":'reached' > pg_current_wal_insert_lsn()",
+  data_bytes: DATA_BYTES,
+  logical_slots: LOGICAL_SLOTS,
+});
+
+/** The order in which `examination` prints the values. With their names, they would exceed `backup_detail_bytes_max`. */
+export const EXAMINED_FIELDS = Object.keys(expressions('', undefined)) as (keyof Examined)[];
+
+export const examination = (id: string, known: Fingerprint | undefined): string => `
+${readSender(id)}
+${READ_WAL_END}
+SELECT json_build_array(${Object.values(expressions(id, known)).join(',\n')})
+FROM (SELECT) AS one LEFT JOIN pg_stat_replication ON pid = :sender;`;
 
 /** Reads a value with which commits do not wait for the standby's disk, or "". The session has overridden its own. */
 export const READ_COMMIT_MODE = `
