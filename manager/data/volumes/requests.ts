@@ -125,7 +125,13 @@ export class VolumeApi {
       const volume = this.#stored(known.id);
       if (volume.node_id === nodeId)
         return [
-          updated({ ...withChainEnded(volume, 'files were copied into it'), has_data: true, missing: 'present', mark }),
+          updated({
+            ...withChainEnded(volume, 'files were copied into it'),
+            generation: volume.generation + 1,
+            has_data: true,
+            missing: 'present',
+            mark,
+          }),
         ];
       const now = rfc3339(this.#clock.now());
       const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark });
