@@ -1,7 +1,8 @@
 /** The copies of a volume: how the true one changes, and what becomes of the others. */
-import { makeVolumeCopy } from '../../proto/blank.js';
+import { makeStandbyStatus, makeVolumeCopy } from '../../proto/blank.js';
 import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
+import { cloneVolume } from './standby.js';
 
 /** Returns the other copy that has the volume's own name on the node. A task there would use it. */
 export const copyOn = ({ copies }: Volume, nodeId: string): VolumeCopy | undefined =>
@@ -61,6 +62,31 @@ export function withCopiesOf(volume: Volume, other: Volume, leaves: Fate, now: s
   return has_data ? withCopy(merged, { node_id, mark, former_id, since: now, ...leaves }) : merged;
 }
 
+/** What becomes of the volumes of standbys. `redundant`: the true copy has all their data, so the leader deletes them. */
+export type CloneFate = Fate | 'redundant';
+
+/**
+ * Every change of the true copy, or of the data in it, goes through here. The standby ends at once, since it has
+ * followed other data. The new generation begins a new WAL chain, and fails the work that began before it.
+ */
+export function withNextGeneration(volume: Volume, clones: CloneFate, now: string): Volume {
+  return { ...withoutStandby(volume, clones, now), generation: volume.generation + 1 };
+}
+
+export function withoutStandby(volume: Volume, fate: CloneFate, now: string): Volume {
+  const { standby } = volume;
+  if (!standby) return volume;
+  const clones = standby.id === '' ? standby.left : { ...standby.left, [standby.id]: standby.node_id };
+  const { generation, epoch, service, failovers, switchovers } = standby;
+  const rest = makeStandbyStatus({ generation, epoch, service, failovers, switchovers });
+  if (fate === 'redundant') return { ...volume, standby: { ...rest, left: clones } };
+  // Without `settled_at`, what its server writes while it stops does not split a stale copy.
+  const kept = Object.entries(clones).map(([id, node_id]) =>
+    makeVolumeCopy({ node_id, name: cloneVolume(id, node_id), since: now, ...fate, settled_at: '' }),
+  );
+  return { ...volume, standby: rest, copies: [...volume.copies, ...kept] };
+}
+
 export interface Succession {
   /** The node of the next true copy. "": the next task chooses one, and starts with an empty volume. */
   nodeId: string;
@@ -68,6 +94,8 @@ export interface Succession {
   mark?: string;
   /** What becomes of the present true copy, if it has data and is on another node. */
   leaves: Fate;
+  /** Default: they are split. */
+  clones?: CloneFate;
   /** The name under which the node has set aside what it had before. "": it had nothing, or that is the new copy. */
   setAside?: string;
   /** RFC 3339. */
@@ -75,7 +103,9 @@ export interface Succession {
 }
 
 /** Returns the volume after another copy has become the true one. No other function changes `node_id`. */
-export function withTrueCopy(volume: Volume, { nodeId, mark, leaves, setAside = '', now }: Succession): Volume {
+export function withTrueCopy(stored: Volume, succession: Succession): Volume {
+  const { nodeId, mark, leaves, clones = split('lost'), setAside = '', now } = succession;
+  const volume = withNextGeneration(stored, clones, now);
   const replaced = copyOn(volume, nodeId);
   const copies = volume.copies.filter((copy) => copy !== replaced).map(outdated);
   const isLeft = volume.has_data && volume.missing !== 'gone' && volume.node_id !== '' && volume.node_id !== nodeId;
@@ -87,7 +117,6 @@ export function withTrueCopy(volume: Volume, { nodeId, mark, leaves, setAside = 
   return {
     ...volume,
     node_id: nodeId,
-    generation: volume.generation + 1,
     // A task that goes to a node without a copy has yet to start there.
     has_data: replaced !== undefined,
     mark: mark ?? replaced?.mark ?? '',

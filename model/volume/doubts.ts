@@ -9,6 +9,7 @@ import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeArgument } from '../node/name.js';
 import { isReturned, isSplit, mayLackData } from './copies.js';
 import { namesIn, volumeRef } from './refs.js';
+import { isClone } from './standby.js';
 
 /** The parts of the store that the words depend on. */
 export interface DoubtView {
@@ -102,7 +103,8 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
     const copies = volume.copies.filter(({ state }) => state === 'split');
     const returned = copies.find((copy) => isReturned(volume, copy));
     const told = copies.map(
-      (copy) => `${say.copy(copy)} (${copy === returned ? 'its host has joined again' : CAUSES[copy.cause]})`,
+      (copy) =>
+        `${say.copy(copy)} (${copy === returned ? 'its host has joined again' : isClone(copy) ? 'it was the standby of the former data' : CAUSES[copy.cause]})`,
     );
     const hasHome = say.has(volume.node_id);
     const lacking = hasHome ? `the copy in use on ${say.node(volume.node_id)} lacks` : 'its tasks lack';

@@ -1,5 +1,5 @@
 /** What the record of a volume says about the standby of its database. */
-import type { Volume } from '../../proto/types.js';
+import type { Volume, VolumeCopy } from '../../proto/types.js';
 import { STACK_LABEL, STANDBY_LABEL } from '../labels.js';
 
 /** The standby's role in the database. The name of its replication slot begins with it. */
@@ -17,3 +17,9 @@ export const isPromoting = ({ operation }: Volume): boolean => operation !== nul
 /** Whether these labels are those of a standby's service or its secret. They belong to no stack. */
 export const isStandby = (labels: Record<string, string>): boolean =>
   labels[STANDBY_LABEL] !== undefined && labels[STACK_LABEL] === undefined;
+
+/** Of a standby's service and of its secret. `id`: that of the standby. */
+export const followerName = (id: string): string => `swarm-standby-${id}`;
+/** With the node in its name, the volume gets no record. */
+export const cloneVolume = (id: string, nodeId: string): string => `${followerName(id)}-${nodeId}`;
+export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(followerName(''));

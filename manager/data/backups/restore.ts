@@ -77,6 +77,7 @@ export const withRestoredData =
       mark,
       setAside,
       leaves,
+      clones: stored.missing === 'present' ? leaves : split('lost'),
       now,
     });
     return withStatus(withChainEnded(filled, 'it was restored'), { restored: staged.choice, restore_failure: '' });

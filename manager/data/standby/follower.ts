@@ -8,7 +8,7 @@ import { STANDBY_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
 import { filesetStackOf, withCopiesOnly } from '../../../model/project/mounts.js';
 import { lastingName } from '../../../model/volume/names.js';
-import { isStandby } from '../../../model/volume/standby.js';
+import { cloneVolume, followerName, isStandby } from '../../../model/volume/standby.js';
 import { makeSecret } from '../../../proto/objects.js';
 import type { Mount, Secret, Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import { creation, readSpec } from '../../rules/specs/service-writes.js';
@@ -20,12 +20,6 @@ import { standbyOf } from './record.js';
 /** Has a digest of all that the service was made from. With another one, it is made again. */
 const PLAN_LABEL = `${STANDBY_LABEL}.plan`;
 const PASSWORD_FILE = 'password';
-
-/** Of the service and of the secret. `id`: that of the standby. */
-export const followerName = (id: string): string => `swarm-standby-${id}`;
-
-/** With the node in its name, the volume gets no record. */
-export const cloneVolume = (id: string, nodeId: string): string => `${followerName(id)}-${nodeId}`;
 
 /** Returns the id of the volume for which the leader has made it. */
 export const ownerOf = ({ spec: { name, labels } }: Service | Secret): string | undefined =>

@@ -1,7 +1,7 @@
 /** A `Pair` as a part of its volume's record, and what else changes with it. Pure. */
 import { millisToNanos, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { split, stale, withFilledCopy } from '../../../model/volume/copies.js';
+import { split, stale, withFilledCopy, withoutStandby } from '../../../model/volume/copies.js';
 import { epochOf, withEpoch } from '../../../model/volume/marks.js';
 import { isPromoting } from '../../../model/volume/standby.js';
 import { makeStandbyStatus } from '../../../proto/blank.js';
@@ -51,7 +51,9 @@ function withFields(volume: Volume, { epoch, standby, phase }: Pair): Volume {
 }
 
 /** After a restore, a move or a user's choice. The new true copy must outrank all that the pair has had. */
-export function withNewData(volume: Volume): Volume {
+export function withNewData(stored: Volume, { now }: Context): Volume {
+  // A leader before 0.16.0 leaves the standby in the record.
+  const volume = standbyOf(stored).id === '' ? stored : withoutStandby(stored, split('lost'), rfc3339(now));
   const found = epochOf(volume.mark);
   const epoch = Math.max(found, standbyOf(volume).epoch) + 2;
   return withFields(volume, { epoch, primary: volume.node_id, standby: undefined, phase: { is: 'reclaiming', found } });
@@ -100,7 +102,14 @@ function held(stored: Volume, context: Context): Volume {
 function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Context, setAside: string): Volume {
   const isPlanned = stored.operation?.promotion === 'switchover' && isUp(view, stored.node_id);
   const leaves = isPlanned ? stale(rfc3339(now)) : split('failed_over');
-  const succession = { nodeId: primary, mark: promotedMark(stored, epoch), leaves, setAside, now: rfc3339(now) };
+  const succession = {
+    nodeId: primary,
+    mark: promotedMark(stored, epoch),
+    leaves,
+    clones: 'redundant',
+    setAside,
+    now: rfc3339(now),
+  } as const;
   const [from, to] = [shownNode(view, stored.node_id), shownNode(view, primary)];
   const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}. The copy on ${from} is ${leaves.state}`;
   const counter = isPlanned ? 'switchovers' : 'failovers';

@@ -10,11 +10,13 @@ import { swarmError } from '../../../lib/errors.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
 import { volumesUsedBy } from '../../../model/volume/binding.js';
 import { wantsStandby } from '../../../model/volume/standby.js';
+import { sameMessage } from '../../../proto/objects.js';
 import type { Secret, Service, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
 import { isVacated } from './facts.js';
 import { followerRemoval, ownerOf } from './follower.js';
+import { withStandby } from './record.js';
 import { Turn, type TurnOptions } from './turn.js';
 
 const isConcerned = (volume: Volume): boolean => volume.standby !== null || (wantsStandby(volume) && volume.has_data);
@@ -44,9 +46,10 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
   }
   protected readonly watches: Watches = {
     volume: (event) => {
-      // The loop's own notes for users call for no turn.
-      const isNote = event.action === 'update' && noteOf(event.old) !== noteOf(event.object);
-      if (isConcerned(event.object) && !isNote) this.enqueue(event.object.id);
+      if (!isConcerned(event.object)) return;
+      // The loop's own notes call for no turn.
+      const isNote = event.action === 'update' && sameMessage(withoutNotes(event.old), withoutNotes(event.object));
+      if (!isNote) this.enqueue(event.object.id);
     },
     service: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object),
     node: (event) => {
@@ -74,4 +77,8 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
   }
 }
 
-const noteOf = ({ standby }: Volume): string => `${standby?.waits_for} ${standby?.lag_bytes}`;
+const withoutNotes = (volume: Volume): object => ({
+  ...withStandby(volume, { waits_for: '', lag_bytes: 0 }),
+  version: null,
+  updated_at: '',
+});

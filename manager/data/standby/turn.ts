@@ -8,7 +8,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { inTime } from '../../../lib/within.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import { withEpoch } from '../../../model/volume/marks.js';
-import { isPromoting, wantsStandby } from '../../../model/volume/standby.js';
+import { cloneVolume, isPromoting, wantsStandby } from '../../../model/volume/standby.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -21,7 +21,7 @@ import type { StoreView } from '../../store/types.js';
 import { containerOf } from '../backups/backup-plan.js';
 import { isUp } from '../backups/nodes.js';
 import { factsOf, needsSwitchover, obstacleOf, primaryService, primaryTask, standbyTask, waitText } from './facts.js';
-import { cloneVolume, followerTasks, followerUpkeep, passwordOf } from './follower.js';
+import { followerTasks, followerUpkeep, passwordOf } from './follower.js';
 import type { Answer, Call, Wait } from './pair.js';
 import * as server from './postgres/server.js';
 import {

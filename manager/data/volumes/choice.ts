@@ -9,9 +9,11 @@ import {
   isFollowed,
   isOfReplica,
   isReturned,
+  split,
   stale,
   withCopiesOf,
   withCopy,
+  withNextGeneration,
   withoutTrueCopy,
   withTrueCopy,
   type Fate,
@@ -108,15 +110,19 @@ function chosen(view: StoreView, volume: Volume, choice: Choice, now: Millis): V
   const returned = copyOn(volume, nodeId);
   // A host that has joined again has left nothing on the node that it was.
   const isLeft = view.nodes.get(volume.node_id) !== undefined && !(returned && isReturned(volume, returned));
-  const succession = { ...choice, leaves: givenUp(volume.node_id), now: rfc3339(now) };
-  const next: Volume =
-    nodeId === volume.node_id
-      ? { ...volume, mark, missing: 'present' }
-      : { ...withTrueCopy({ ...volume, has_data: volume.has_data && isLeft }, succession), has_data: nodeId !== '' };
-  const copies = next.copies.map((copy) => (copy.state === 'stale' ? copy : { ...copy, ...givenUp(copy.node_id) }));
-  // A standby has followed the data that was missing, not what the user has accepted in its place.
-  const standby = next.standby && volume.missing !== 'present' ? { ...next.standby, generation: 0 } : next.standby;
-  return decided({ ...next, copies, standby });
+  const time = rfc3339(now);
+  const copies = volume.copies.map((copy) => (copy.state === 'stale' ? copy : { ...copy, ...givenUp(copy.node_id) }));
+  const settled = decided({ ...volume, copies });
+  if (keepsCopy(volume, nodeId)) return { ...settled, mark };
+  // Without its primary, a standby may have the only copy of the latest commits.
+  const hasPrimary = volume.missing === 'present' && view.nodes.get(volume.node_id)?.status.state === 'ready';
+  const clones = hasPrimary ? stale(time) : split('lost');
+  if (nodeId === volume.node_id)
+    return nodeId === ''
+      ? { ...settled, missing: 'present' }
+      : { ...withNextGeneration(settled, clones, time), mark, missing: 'present' };
+  const succession = { ...choice, leaves: givenUp(volume.node_id), clones, now: time };
+  return { ...withTrueCopy({ ...settled, has_data: volume.has_data && isLeft }, succession), has_data: nodeId !== '' };
 }
 
 /**

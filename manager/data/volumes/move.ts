@@ -63,7 +63,13 @@ class Move {
       change: (volume, view) => {
         if (tasksOn(view, volume).some((task) => !isLost(task, view))) throw this.#refused('a task has started on it');
         const now = rfc3339(run.clock.now());
-        const succession = { nodeId: this.#nodeId, ...adopted.get(volume.id), leaves: stale(now), now };
+        const succession = {
+          nodeId: this.#nodeId,
+          ...adopted.get(volume.id),
+          leaves: stale(now),
+          clones: 'redundant',
+          now,
+        } as const;
         return withSameChain(volume, withFilledCopy(this.#withoutStaleCopy(volume), succession));
       },
     };

@@ -8,8 +8,10 @@ import {
   copyOn,
   emptied,
   isOfReplica,
+  split,
   stale,
   withCopy,
+  withNextGeneration,
   withoutTrueCopy,
   withTrueCopy,
 } from '../../../model/volume/copies.js';
@@ -123,17 +125,18 @@ export class VolumeApi {
     const mark = await this.#mark(known, nodeId, signal);
     await this.#store.update((view) => {
       const volume = this.#stored(known.id);
-      if (volume.node_id === nodeId)
+      const now = rfc3339(this.#clock.now());
+      if (volume.node_id === nodeId) {
+        const replaced = withNextGeneration(volume, volume.missing === 'present' ? stale(now) : split('lost'), now);
         return [
           updated({
-            ...withChainEnded(volume, 'files were copied into it'),
-            generation: volume.generation + 1,
+            ...withChainEnded(replaced, 'files were copied into it'),
             has_data: true,
             missing: 'present',
             mark,
           }),
         ];
-      const now = rfc3339(this.#clock.now());
+      }
       const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark });
       const isFirst = !volume.has_data && !volume.operation && tasksOn(view, volume).length === 0;
       return [updated(isFirst ? withTrueCopy(noted, { nodeId, leaves: stale(now), now }) : noted)];

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { HOUR, millisToNanos, rfc3339, type Millis } from '../../../../lib/clock.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
-import { isInSync } from '../../../../model/volume/standby.js';
+import { cloneVolume, isInSync } from '../../../../model/volume/standby.js';
 import type { BackupPolicyInput } from '../../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { VolumePolicyInput } from '../../../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeBackupTarget, makeNode } from '../../../../proto/objects.js';
@@ -19,7 +19,6 @@ import { FakeNodes } from '../../backups/testing/fake-nodes.js';
 import { VolumeOperations } from '../../volumes/operations.js';
 import { VolumeApi } from '../../volumes/requests.js';
 import { standbyTask } from '../facts.js';
-import { cloneVolume } from '../follower.js';
 import type { Examined } from '../postgres/statements.js';
 import { StandbyLoop } from '../standby-loop.js';
 
