@@ -4,6 +4,7 @@ import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { onLossOf } from '../../../model/volume/binding.js';
 import { copyOn, isReturned } from '../../../model/volume/copies.js';
+import { isInSync } from '../../../model/volume/standby.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
@@ -18,6 +19,7 @@ const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => ki
 export function needsRestore(view: StoreView, volume: Volume): boolean {
   const { in_use, has_data, shared, services, node_id } = volume;
   if (!in_use || !has_data || shared || services.length === 0) return false;
+  if (isInSync(volume) && isUp(view, volume.standby?.node_id ?? '')) return false;
   return onLossOf(volume, view.cluster()) === 'restore' && (isGone(view, node_id) || isLeftBehind(view, volume));
 }
 

@@ -14,7 +14,6 @@ import { nodeLevel } from '../../rules/objects/levels.js';
 import { fitsOn } from '../../rules/placement/place.js';
 import { returnsUntil, serves, takesTasks } from '../../rules/tasks/task.js';
 import { boundServices, tasksOn } from '../../rules/volumes/find.js';
-import { isRelocating } from '../../rules/volumes/needs.js';
 import type { StoreView } from '../../store/types.js';
 import { servingTask } from '../backups/backup-plan.js';
 import { first } from '../backups/nodes.js';
@@ -76,8 +75,8 @@ export function factsOf(volume: Volume, found: Examination | undefined, context:
 
 function absenceOf(view: StoreView, volume: Volume): Facts['primary'] {
   const isGone = (view.nodes.get(volume.node_id)?.status.state ?? 'down') === 'down' || volume.missing !== 'present';
-  // A user's restore is about to replace the data.
-  if (isGone) return isRelocating(volume) && !isPromoting(volume) ? 'silent' : 'lost';
+  // A restore may be replacing the data.
+  if (isGone) return volume.hold && !isPromoting(volume) ? 'silent' : 'lost';
   return tasksOn(view, volume).length === 0 ? 'stopped' : 'silent';
 }
 
