@@ -10,6 +10,8 @@ import { SystemRandom } from '../../lib/random.js';
 import { readFileset } from '../../model/project/fileset.js';
 import { filesetOf, type Tree } from '../../model/project/testing/filesets.js';
 import type { CallContext } from '../server/calls.js';
+import { writeMark } from '../volumes/marks.js';
+import { surveyCalls } from '../volumes/survey.js';
 import type { VolumeWork } from '../volumes/work.js';
 import { SeededVolumes, type Seed } from './seeded-volumes.js';
 
@@ -36,19 +38,20 @@ function rig(t: TestContext) {
   const marks: string[] = [];
   const work = {
     engine: { named: () => Promise.resolve(volume) },
-    mark: (_: string, mark: string) => Promise.resolve(void marks.push(mark)),
-  };
-  const volumes = new SeededVolumes(work as object as VolumeWork, {
-    clock: new SystemClock(),
-    random: new SystemRandom(),
-  });
+    mark: (_: string, mark: string, replaces?: string) => {
+      marks.push(mark);
+      return writeMark(volume, mark, replaces);
+    },
+  } as object as VolumeWork;
+  const volumes = new SeededVolumes(work, { clock: new SystemClock(), random: new SystemRandom() });
   const context = {} as CallContext;
   const seedOf = (tree: Tree): Seed => {
     const { digest, pack } = filesetOf(tree);
     return { digest, isData: false, read: (use) => readFileset(pack(), digest, use) };
   };
   return {
-    ...{ top, outside, marks, volumes, volume, seedOf },
+    ...{ top, outside, marks, volumes, volume, seedOf, context },
+    survey: surveyCalls(work, new SystemClock(), (found) => volumes.isWritten(found)),
     files: () => treeOf(top),
     isWritten: () => volumes.isWritten(volume),
     /** As a task does. */
@@ -134,6 +137,19 @@ test('seed: only content counts as a write, and the first one marks the volume',
   await other.deploy({ a: '1', b: '1' });
   fs.rmSync(join(other.top, 'b'));
   assert.equal(await other.isWritten(), true);
+});
+
+test('seed: writes from before a copy lost its mark do not mark the copy again, but later ones do', async (t) => {
+  for (const when of ['before', 'after']) {
+    const { deploy, write, survey, context } = rig(t);
+    await deploy({});
+    await survey['volume-mark']({ name: 'v', mark: 'true' }, context);
+    if (when === 'before') write('rows', '1');
+    await survey['volume-mark']({ name: 'v', mark: '', replaces: 'true' }, context);
+    if (when === 'after') write('rows', '1');
+    const [[, finding] = []] = (await survey['volume-survey']({ names: ['v'], unread: ['v'] }, context)).found;
+    assert.deepEqual([finding?.empty, finding?.mark !== ''], [false, when === 'after'], when);
+  }
 });
 
 test('seed: data that has come by a restore is taken as it is, and later edits arrive', async (t) => {

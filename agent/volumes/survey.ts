@@ -46,6 +46,10 @@ export function surveyCalls(
       return { found: await Promise.all(present.filter(isWanted).map(find)), now };
     },
     'volume-mark': async ({ name, mark, replaces }) => {
+      // Writes so far are those of the true copy. If a later survey were the first to find them, it would mark the
+      // replaced copy again, which managers take for a split.
+      const replaced = mark === '' ? await engine.named(name) : undefined;
+      if (replaced && readMark(replaced).mark) await isWritten(replaced).catch(explained);
       const marked = await work.mark(name, mark, replaces);
       if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
       return marked;
