@@ -67,10 +67,12 @@ export function troublesOf(traced: readonly Traced[], facts: Facts): Trouble[] {
     if (incident && subject.kind === 'service' && cause === changeKeyOf(subject, facts)) byService.set(cause, incident);
   }
   const groups = groupBy(traced, (problem) => {
-    const known = [problem, ...problem.behind].find(({ key }) => byProblem.has(key));
-    if (known) return byProblem.get(known.key) ?? problem.cause;
     const root = problem.behind.at(-1) ?? problem;
     const ofCause = (byCause.get(problem.cause) ?? []).map(({ incident }) => incident);
+    // Each such database has its own remedy, which an earlier incident of several databases would hide.
+    if (isBlockedFailover(root)) return ofCause.at(-1) ?? problem.cause;
+    const known = [problem, ...problem.behind].find(({ key }) => byProblem.has(key));
+    if (known) return byProblem.get(known.key) ?? problem.cause;
     if (isOutcome(root)) return ofCause.at(-1) ?? problem.cause;
     const related = [...ofCause, byService.get(problem.cause) ?? []].flat();
     return related.find((incident) => isPartOf(incident, root, facts)) ?? problem.cause;
@@ -180,7 +182,7 @@ class Tracer {
     // The same nodes are missing for all volumes. Any other doubt has its own remedy, which must not be hidden.
     if (problem.rule.code === 'volume_unanswered') return this.#firstWith(problem);
     if (isDoubt(problem)) return problem.rule.topic === 'split' ? this.#doubtAbout(id) : undefined;
-    if (problem.rule.code === 'failover_blocked') return this.#doubtAbout(id);
+    if (isBlockedFailover(problem)) return this.#doubtAbout(id);
     if (problem.rule.topic === 'standby') return this.#lossOf(this.#facts.view.volumes.get(id)?.standby?.node_id ?? '');
     if (kind === 'volume') return this.#doubtAbout(id) ?? this.#lossOf(this.#facts.view.volumes.get(id)?.node_id ?? '');
     if (kind === 'stack') return isOutcome(problem) ? this.#lossDuringDeploy(problem) : this.#lossOfSet(problem);
@@ -188,7 +190,7 @@ class Tracer {
     if (!state) return undefined;
     const lack = problem.rule.topic === 'requests' && state.up === 0 ? this.#lackOfTasks(id) : undefined;
     if (lack) return lack;
-    const direct = problem.rule.topic === 'tasks' ? (this.#doubtOfTasks(state) ?? this.#lossOfTasks(id)) : undefined;
+    const direct = problem.rule.topic === 'tasks' ? (this.#volumeProblemOf(state) ?? this.#lossOfTasks(id)) : undefined;
     if (direct) return direct;
     const external = this.#externalCauseOf(problem);
     if (external?.kind === 'gone') return this.#lossOf(external.nodeId);
@@ -228,11 +230,17 @@ class Tracer {
     return this.#bySubject.get(keyOf({ kind: 'volume', id }))?.find(({ rule }) => rule.topic === 'data');
   }
 
-  #doubtOfTasks({ service, slots }: ServiceState): Problem | undefined {
+  #blockedFailoverOf(id: string): Problem | undefined {
+    return this.#bySubject.get(keyOf({ kind: 'volume', id }))?.find(isBlockedFailover);
+  }
+
+  /** Returns the problem of a volume for which a task of the service waits. */
+  #volumeProblemOf({ service, slots }: ServiceState): Problem | undefined {
     const names = slots.flatMap(({ state, task }) => (state === 'awaits_data' ? volumeNamesOf(task) : []));
     return names
       .flatMap((name) => [...this.#facts.view.volumes.byName(name)])
-      .flatMap(({ id, services }) => (services.includes(service.spec.name) && this.#doubtAbout(id)) || [])[0];
+      .filter(({ services }) => services.includes(service.spec.name))
+      .flatMap(({ id }) => this.#doubtAbout(id) ?? this.#blockedFailoverOf(id) ?? [])[0];
   }
 
   #lackOfTasks(serviceId: string): Problem | undefined {
@@ -328,6 +336,7 @@ class Tracer {
 }
 
 const isDoubt = ({ rule }: Problem): boolean => rule.topic === 'data' || rule.topic === 'split';
+const isBlockedFailover = ({ rule }: Problem): boolean => rule.code === 'failover_blocked';
 const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
 /** Such a problem may last for weeks, and says nothing about the tasks of its service. */
 const isOfCertificate = ({ rule }: Problem): boolean => rule.topic === 'https';
