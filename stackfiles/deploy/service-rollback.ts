@@ -1,7 +1,9 @@
 /** Returns one service to an earlier specification. */
 import { hasCode, swarmError } from '../../lib/errors.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
+import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
 import { isSameVersion, restoredSpec } from '../../model/revision/version.js';
+import { differsInPolicies } from '../../model/volume/policy.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
 
 export interface ServiceRollback {
@@ -12,6 +14,8 @@ export interface ServiceRollback {
   target: ServiceSpec;
   /** Whether it has the version of this revision already. */
   isNeedless: boolean;
+  /** About the policies that do not go back. */
+  warnings: string[];
 }
 
 /**
@@ -40,12 +44,16 @@ export function planServiceRollback(
   const { spec, previous_spec: previous } = service;
   if (number === undefined) {
     if (!previous) throw swarmError('NO_PREVIOUS_SPEC', { name: spec.name });
-    return { service, number, target: previous, isNeedless: false };
+    // A change of policies alone is in the history, but is also written into the previous specification.
+    const [before, last] = history.slice(-2).map((revision) => revision.spec);
+    const warnings = before && last && differsInPolicies(before, last) ? keptPolicyWarnings([before], [previous]) : [];
+    return { service, number, target: previous, isNeedless: false, warnings };
   }
   const revision = history.find((each) => each.number === number);
   if (!revision) throw swarmError('SERVICE_REVISION_UNKNOWN', { name: spec.name, number });
   const target = restoredSpec(revision.spec, spec);
-  return { service, number, target, isNeedless: isSameVersion(target, spec) };
+  const warnings = keptPolicyWarnings([revision.spec], [spec]);
+  return { service, number, target, isNeedless: isSameVersion(target, spec), warnings };
 }
 
 export function rollBackService(

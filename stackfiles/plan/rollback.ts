@@ -3,6 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
 import { staleFolders } from '../../model/project/mounts.js';
+import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
 import { hasProvedItself, hasVersion } from '../../model/revision/stack-history.js';
 import { restoredSpec } from '../../model/revision/version.js';
 import { secretsOf } from '../../model/route/secrets.js';
@@ -48,10 +49,11 @@ export function planRollback(input: RollbackInput): Plan {
     ...removal(added),
     ...inDeployOrder(restored).map(({ current, spec }) => changeTo(current, spec, networks)),
   ];
+  const live = services.map(({ spec }) => spec);
   return {
     stack,
     restores: number,
-    warnings: rollbackWarnings(target, revisions),
+    warnings: [...rollbackWarnings(target, revisions), ...keptPolicyWarnings(target.services, live)],
     operations: operations.map((operation) => ({ ...operation, why: otherChange(operation, revisions) })),
   };
 }

@@ -43,6 +43,7 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   const history = await historyForRollback(context, service, number);
   const networks = await listNetworks(app);
   const rollback = planServiceRollback(service, history, number);
+  app.io.err(asLines(rollback.warnings.map((text) => `Warning: ${text}`)));
   if (rollback.isNeedless) {
     app.io.out(`${ref}\n`);
     if (!options.quiet)

@@ -2,14 +2,17 @@
 import { parseTime } from '../../../lib/clock.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { stackWayBack, withWayBack } from '../../../model/health/way-back.js';
+import { keptPolicyWarnings } from '../../../model/revision/kept-policies.js';
 import { concernsServices, isUnderWay } from '../../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { followRevision, type FollowProgress } from '../../../stackfiles/deploy/follow.js';
 import { readHistory } from '../../../stackfiles/deploy/history.js';
+import { readObjects } from '../../../stackfiles/deploy/make-plan.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { VerdictView } from '../../progress/verdicts.js';
+import { asLines } from '../../render/visible.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import { showLastLines } from './last-lines.js';
 
@@ -57,6 +60,7 @@ export async function awaitRevision(
     await showLastLines(app, deployed, failure);
     const target = rollback.restores === 0 ? 'removing its services' : `returning to revision ${rollback.restores}`;
     io.err(`Rolling back stack ${stack}: ${target}\n`);
+    await warnOfKeptPolicies(app, rollback);
     const code = await awaitRevision(app, rollback, [], flags);
     return code === exitCodes.interrupted ? code : exitCodes.failed;
   }
@@ -90,6 +94,15 @@ export async function warnOfFault(app: App, { stack, fault }: StackRevision): Pr
   const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
   const advice = withWayBack(`Use "swarm service logs ${fault.service}" to see why`, back);
   app.io.err(`Warning: ${fault.text}. ${advice}\n`);
+}
+
+/** An automatic rollback has no plan that could say which policies of the failed deploy stay. */
+async function warnOfKeptPolicies(app: App, { stack, restores }: StackRevision): Promise<void> {
+  const context = contextOf(app);
+  const target = (await readHistory(context, stack)).revisions.find(({ number }) => number === restores);
+  if (!target) return;
+  const live = (await readObjects(context)).services.map(({ spec }) => spec);
+  app.io.err(asLines(keptPolicyWarnings(target.services, live).map((text) => `Warning: ${text}`)));
 }
 
 async function howToEnd(app: App, stack: string): Promise<string> {

@@ -97,3 +97,22 @@ test('a release is named by its git commit, or by --message', async (t) => {
   assert.equal(out, `\n${hash} Größere Körbe\n${hash}+ Größere Körbe\nTuesday\n`);
   assert.match((await deploy(file('5'), '--rollback-within 2h')).err, /--rollback-within.*at most 1h/);
 });
+
+const database = (tag: string, volume: string): string =>
+  `{ services: { db: { image: "postgres:${tag}", volumes: ["db:/data"] } }, volumes: { db: { ${volume} } } }`;
+const NO_STANDBY = /Warning: a rollback does not bring back x-standby of volume shop_db/;
+
+test('each kind of rollback says that it does not bring back the policy of a volume', async (t) => {
+  const { world, run, deploy } = await liveSwarm(t);
+  for (const id of ['n1', 'n2', 'n3'])
+    await world.setNode(id, { spec: { role: 'manager' }, manager_status: { reachability: 'reachable' } });
+  for (const tag of ['1', '2']) assert.match((await deploy(database(tag, 'x-standby: true'))).err, /is deployed/);
+  assert.doesNotMatch((await run('swarm stack rollback --dry-run shop')).out, /a rollback/);
+  await deploy(database('2', ''));
+  assert.match((await run('swarm stack rollback --dry-run shop')).out, NO_STANDBY);
+  for (const command of ['stack rollback shop', 'service rollback --to 2 shop_db', 'service rollback shop_db'])
+    assert.match((await run(`swarm ${command}`)).err, NO_STANDBY, command);
+
+  await deploy(database('3', 'x-standby: true'));
+  assert.match((await deploy(database('bad', ''), '--rollback-on-failure')).err, NO_STANDBY);
+});

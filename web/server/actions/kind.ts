@@ -49,7 +49,7 @@ export function planOf(command: string, facts: unknown, parts: Partial<Omit<Plan
 }
 
 /** `why`: the sentence that says how the cluster is already. */
-export const needless = (command: string, why: string): Prepared => ({
-  plan: planOf(command, 'needless', { isNothing: true, notes: [why] }),
+export const needless = (command: string, why: string, warnings: readonly string[] = []): Prepared => ({
+  plan: planOf(command, 'needless', { isNothing: true, notes: [why], warnings: [...warnings] }),
   run: () => Promise.resolve({ text: why }),
 });

@@ -35,14 +35,21 @@ export const rollbackKinds: Kinds<'roll-back' | 'roll-back-stack'> = {
       const { number, target: spec } = rollback;
       const command = swarm('service', 'rollback', ...(number === undefined ? [] : ['--to', number]), spec.name);
       if (rollback.isNeedless)
-        return needless(command, `service ${spec.name} has the version of revision ${number} already`);
+        return needless(
+          command,
+          `service ${spec.name} has the version of revision ${number} already`,
+          rollback.warnings,
+        );
       const hasFailed = history.some((each) => each.number === number && each.outcome === 'failed');
       const why = number === undefined ? 'undoes its last change' : `back to revision ${number}`;
       const notes = [
         ...(awaitsPromotion(service) ? ['the canaries stop'] : []),
         ...(isNewRun(spec, service.spec) ? ['the job runs again'] : []),
       ];
-      const warnings = hasFailed ? [`the version of revision ${number} has failed before`] : [];
+      const warnings = [
+        ...(hasFailed ? [`the version of revision ${number} has failed before`] : []),
+        ...rollback.warnings,
+      ];
       const text = `service ${spec.name} is being rolled back${number === undefined ? '' : ` to revision ${number}`}`;
       return {
         plan: await servicePlanOf(context, { command, service, spec, why, notes, warnings }),
@@ -79,7 +86,8 @@ async function stackRollback(context: Context, stack: string, to?: number): Prom
   const number = must(planned.plan.restores, 'the revision of a rollback');
   const command = swarm('stack', 'rollback', stack, number);
   const plan = await stackPlanOf(context, planned, command);
-  if (plan.isNothing) return needless(command, `stack ${stack} is as in revision ${number} already`);
+  if (plan.isNothing)
+    return needless(command, `stack ${stack} is as in revision ${number} already`, planned.plan.warnings);
   const note = `the stack returns to revision ${number}. Numbers of replicas and the data of volumes stay`;
   // The leader carries out the revision, so there is no need to watch it.
   const onInterrupt = (interrupt: () => void) => context.clock.after(0, interrupt);
