@@ -6,6 +6,7 @@ import { checkNamedFiles } from './tidy/named-files.js';
 import { checkImports } from './tidy/imports.js';
 import { checkLinks } from './tidy/links.js';
 import { checkMessages } from './tidy/messages.js';
+import { checkOperations } from './tidy/operations.js';
 import { checkPages } from './tidy/pages.js';
 import { checkPrinted } from './tidy/printed.js';
 import { projectFiles } from './tidy/project.js';
@@ -26,6 +27,7 @@ const checks = [
   checkCalls,
   checkAssertions,
   checkMessages,
+  checkOperations,
   checkUnfinished,
   checkPages,
   checkNamedFiles,

@@ -5,7 +5,7 @@ import type { Received } from '../../model/volume-copy.js';
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
 import type { App } from '../app.js';
-import { noteCopy, sourceWarnings } from '../commands/volume/copy-records.js';
+import { checkDestination, noteCopy, sourceWarnings } from '../commands/volume/copy-records.js';
 import { bytesSize } from '../../lib/human.js';
 import { Copied } from './copied.js';
 import { NodeEngine } from './engine.js';
@@ -70,6 +70,7 @@ export class VolumeCopy {
     const target = 'node' in to ? await this.#volumeAt({ ...to, name: to.name || volume?.name || '' }) : undefined;
     if (target) checkNewVolumeName(target.name);
     if (volume && target?.name === volume.name && target.node.nodeId === volume.node.nodeId) throw ontoItself(volume);
+    if (target) await checkDestination(this.#app, target);
     const labels = (volume && (await volumeOf(engine, volume)).Labels) ?? {};
     for (const text of volume ? await sourceWarnings(this.#app, volume) : []) this.#app.io.err(`Warning: ${text}\n`);
     const opened = volume

@@ -10,6 +10,10 @@ export const volumes = {
     'a {kind} of the volume {name} is under way. Wait for it, or stop it with "swarm volume cancel {name}"',
     'FAILED_PRECONDITION',
   ),
+  DATA_IN_TRANSITION: row(
+    'a {kind} is putting the data of the {subject} in place, which must not end halfway. Try again in a moment',
+    'FAILED_PRECONDITION',
+  ),
   VOLUME_IDLE: row('no move, backup or restore of the volume {name} is under way', 'FAILED_PRECONDITION'),
   VOLUME_CHANGED: row('another copy of the volume {name} has become the true one meanwhile', 'ABORTED'),
   VOLUME_PAUSE_OVER: row(

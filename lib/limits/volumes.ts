@@ -14,6 +14,8 @@ export const volumes = {
   volume_watch_ms: 60_000,
   /** A task whose copy a user has replaced has this long to stop, besides its grace period. Later writes split it. */
   volume_stop_ms: 30_000,
+  /** Of one operation. Each volume of a set stores those of all. */
+  volume_warnings_max: 5,
   /** `swarm volume rm` waits this long for a node to delete the files of a volume. */
   volume_removal_ms: 3600_000,
   /** An anonymous volume that a task has written to is kept this long after its end: a loss is noticed within a week. */

@@ -134,7 +134,9 @@ export class VolumeCluster extends VolumeStore {
   }
 
   begin(kind: VolumeOperation['kind'], id = 'data'): Promise<void> {
-    return this.change(updated(withOperation(this.volume(id), { id: 'op', kind }, this.clock.now())));
+    return this.change(
+      updated(withOperation({ view: this.view, now: this.clock.now() }, this.volume(id), kind, { id: 'op', kind })),
+    );
   }
   hold(id = 'data'): Promise<void> {
     const hold = { since: rfc3339(this.clock.now()), max: millisToNanos(60_000) };

@@ -6,6 +6,7 @@ import { leftOn } from '../convergence/drain.js';
 import { nodeName } from '../node/name.js';
 import { taskName } from '../task/name.js';
 import { isWanted } from '../task/state.js';
+import { isBeingMoved } from '../volume/activity.js';
 import { volumesUsedBy } from '../volume/binding.js';
 import type { Facts, Finding } from './problem.js';
 
@@ -15,7 +16,7 @@ export function drainBlocked(node: Node, { view }: Facts): Finding | undefined {
   const [name, nodes] = [nodeName(node), [...view.nodes.values()]];
   for (const task of leftOn(node.id, [...view.tasks.byNode(node.id)])) {
     if (!isWanted(task) || !isReplacedByDrain(task)) continue;
-    if (volumesUsedBy(task, view).some(({ operation }) => operation?.kind === 'move')) continue;
+    if (volumesUsedBy(task, view).some(isBeingMoved)) continue;
     const obstacle = obstacleTo(task, [...view.tasks.byService(task.service_id)], nodes);
     if (!obstacle) continue;
     const title = `node ${name} cannot be drained`;

@@ -8,6 +8,7 @@ import { isMet, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
 import { isWanted } from '../task/state.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
+import { activityOf } from '../volume/activity.js';
 import { volumeNamesOf } from '../volume/names.js';
 import type { Facts } from './problem.js';
 import { hasNoPlace, type ServiceState, type Slot } from './slots.js';
@@ -46,7 +47,8 @@ export const isStranded = ({ service, slots, up }: ServiceState, facts: Facts): 
   up === 0 &&
   slots.some((slot) => {
     const volume = volumeOf(slot.task, facts);
-    const lacksData = volume !== undefined && (volume.missing !== 'present' || volume.operation !== null);
+    const lacksData =
+      volume !== undefined && (volume.missing !== 'present' || activityOf(volume, facts.view) !== undefined);
     return lacksData || whyUnplaced(slot, service, facts) !== undefined;
   });
 

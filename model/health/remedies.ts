@@ -8,6 +8,7 @@ import { STACK_LABEL } from '../labels.js';
 import { nodeArgument, nodeName } from '../node/name.js';
 import { factOf, matches, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
+import { isBeingRestored } from '../volume/activity.js';
 import { isReturned } from '../volume/copies.js';
 import { waysWithout } from '../volume/doubts.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
@@ -125,8 +126,8 @@ function unpin(service: Service, nodes: readonly Node[]): string[] {
 }
 
 function recover(volume: Volume, { view, now }: Facts): string {
-  const { name, operation, copies, backup_status: status } = volume;
-  if (operation?.kind === 'restore') return `wait for the restore of volume ${name}`;
+  const { name, copies, backup_status: status } = volume;
+  if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
   const [way = ''] = waysWithout(volume, view);
   if (copies.some((copy) => isReturned(volume, copy))) return way;
   if (status.last_good_at === '') return `${way} (volume ${name} has no backup)`;

@@ -1,9 +1,10 @@
 /** The rules about databases with `x-standby`. */
 import type { Volume } from '../../proto/types.js';
 import { wantsNoTasks } from '../service/stopped.js';
+import { isBeingRestored, isPromoting } from '../volume/activity.js';
 import { waysWithout } from '../volume/doubts.js';
 import { namesIn } from '../volume/refs.js';
-import { isInSync, isPromoting, wantsStandby } from '../volume/standby.js';
+import { isInSync, wantsStandby } from '../volume/standby.js';
 import type { Facts, Finding, HealthView } from './problem.js';
 
 const hasLostNode = ({ node_id }: Volume, view: HealthView): boolean =>
@@ -16,7 +17,7 @@ export function failoverBlocked(volume: Volume, { view, now }: Facts): Finding |
   if (!wantsStandby(volume) || !hasLostNode(volume, view) || !shouldRun(volume, view)) return undefined;
   const isPossible = isInSync(volume) || isPromoting(volume);
   const why = volume.standby?.waits_for ?? '';
-  if ((isPossible && why === '') || volume.operation?.kind === 'restore') return undefined;
+  if ((isPossible && why === '') || isBeingRestored(volume)) return undefined;
   const title = `database in volume ${volume.id} does not fail over`;
   const node = namesIn(view).get(volume.node_id);
   const back = node === undefined ? 'Its node was removed' : `Bring ${node} back, and no commit is lost`;

@@ -14,6 +14,7 @@ import { isOnTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { isOnlyWatched, isPutOff, isRollingBack, isUpdating } from '../service/update-state.js';
 import { isTerminal, isWanted } from '../task/state.js';
+import { operationName } from '../volume/operation-words.js';
 import type { Facts } from './problem.js';
 import type { StackState } from './releases.js';
 import type { Survey } from './rules.js';
@@ -56,7 +57,9 @@ function ofNode(node: Node, { view }: Facts): string | undefined {
 }
 
 function ofVolume({ id, operation, hold }: Volume): string | undefined {
-  return operation ? `a ${operation.kind} of volume ${id} runs${hold ? ', and its tasks wait for it' : ''}` : undefined;
+  return operation
+    ? `a ${operationName(operation)} of volume ${id} runs${hold ? ', and its tasks wait for it' : ''}`
+    : undefined;
 }
 
 function ofService({ service, slots, up, wanted }: ServiceState): string | undefined {

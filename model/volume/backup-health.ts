@@ -4,6 +4,7 @@ import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { ArchiveStatus, BackupStatus, BackupTarget, Volume } from '../../proto/types.js';
 import { nextTime } from '../service/schedule.js';
+import { isBeingBackedUp } from './activity.js';
 import { testProblem, type TestProblem } from './restore-tests.js';
 import { toSecond } from './spans.js';
 import { suspectAdvice, suspectSizes } from './suspect.js';
@@ -28,9 +29,9 @@ export interface BackupProblem {
 
 /** A volume that no service uses does not change, so it misses no backup. `ref`: how commands name it. */
 export function volumeBackupProblems(volume: Volume, now: Millis, ref = volume.id): BackupProblem[] {
-  const { policy, in_use, has_data, operation, backup_status: status } = volume;
+  const { policy, in_use, has_data, backup_status: status } = volume;
   if (!in_use) return [];
-  const isDue = has_data && operation?.kind !== 'backup';
+  const isDue = has_data && !isBeingBackedUp(volume);
   const problems = policy.backup ? problemsOf(status, isDue ? policy.backup.schedule : '', now) : [];
   // The stack reports a suspect set.
   if (policy.backup && status.suspect && !volume.history.findLast(({ suspect }) => suspect)?.stack) {

@@ -8,6 +8,7 @@ import { nodeName } from '../node/name.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import { boundTo, volumeRecords } from '../warnings/data-left.js';
 import { hasLocalData } from '../warnings/volume-facts.js';
+import { isBeingMoved } from './activity.js';
 import { tracksVolumes } from './binding.js';
 import { exactRef, volumeNamesOf, writesTo } from './names.js';
 import { placeOfData } from './sharing.js';
@@ -75,7 +76,7 @@ export async function withMoves(access: Access, node: Node, drain: () => Promise
       const volume = await access.cluster.moveVolume({ ref: exactRef(record), node: '', max_pause: 0 }, access.call);
       const isAlone = volumes.every(({ id, name }) => id === record.id || name !== record.name);
       moves.push({ volume, ref: isAlone ? record.name : `${nodeName(node)}:${record.name}` });
-      if (record.operation?.kind !== 'move') begun.push(record);
+      if (!isBeingMoved(record)) begun.push(record);
     }
   } catch (error) {
     await cancel(access, begun);

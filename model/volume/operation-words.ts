@@ -1,6 +1,6 @@
 /** The words for an operation on a volume. Pure. */
 import { nanosToMillis, type Nanos } from '../../lib/clock.js';
-import type { VolumeOperation, VolumeProgress } from '../../proto/types.js';
+import type { Volume, VolumeOperation, VolumeProgress } from '../../proto/types.js';
 import { bytesSize } from '../../lib/human.js';
 
 export type OperationName = VolumeOperation['kind'] | Exclude<VolumeOperation['promotion'], 'none'>;
@@ -51,3 +51,7 @@ export function duration(nanos: Nanos): string {
   if (seconds >= 120) return `${Math.round(seconds / 60)} minutes`;
   return `${seconds >= 10 ? Math.round(seconds) : Number(seconds.toFixed(1))} s`;
 }
+
+/** Returns for example "a backup". */
+export const operationOf = ({ operation }: Volume): string =>
+  operation ? `a ${operationName(operation)}` : 'an operation';

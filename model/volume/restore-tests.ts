@@ -4,7 +4,6 @@ import { limits } from '../../lib/limits.js';
 import type { Volume, VolumeOperation } from '../../proto/types.js';
 import { nextTime } from '../service/schedule.js';
 
-/** Nobody waits for such a test, so it gives way to all other operations. */
 export const isScheduledTest = ({ kind, automatic }: VolumeOperation): boolean => kind === 'test' && automatic;
 
 export interface TestProblem {

@@ -1,7 +1,8 @@
 /** The words for the standby of a database, which the plan, the CLI and the web UI share. Pure. */
 import { bytesSize } from '../../lib/human.js';
 import type { Volume } from '../../proto/types.js';
-import { isInSync, isPromoting, STANDBY_ROLE } from './standby.js';
+import { isPromoting } from './activity.js';
+import { isInSync, STANDBY_ROLE } from './standby.js';
 
 export const STANDBY_EFFECTS = [
   `PostgreSQL gets the role ${STANDBY_ROLE}, a replication slot and two lines in pg_hba.conf. ` +

@@ -11,9 +11,6 @@ export const wantsStandby = ({ in_use, policy }: Volume): boolean => in_use && p
 export const isInSync = ({ standby, generation }: Volume): boolean =>
   standby?.phase === 'in_sync' && standby.generation === generation;
 
-/** Whether its operation is a switchover or a failover. */
-export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
-
 /** Whether these labels are those of a standby's service or its secret. They belong to no stack. */
 export const isStandby = (labels: Record<string, string>): boolean =>
   labels[STANDBY_LABEL] !== undefined && labels[STACK_LABEL] === undefined;

@@ -8,6 +8,7 @@ import { nodeName } from '../node/name.js';
 import { matches, parseConstraint } from '../service/constraint.js';
 import { volumesOn } from '../service/local-volumes.js';
 import { isTerminal } from '../task/state.js';
+import { isBeingMoved } from '../volume/activity.js';
 import { isReceiver } from '../volume/archive.js';
 import { onLossOf, tracksVolumes } from '../volume/binding.js';
 import type { Cluster, Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
@@ -205,8 +206,7 @@ function recordsOf(node: Node, task: Task, { volumes }: VolumeRecords): Volume[]
   );
 }
 
-const isMoving = ({ name, operation }: Volume, { moving }: Outlook): boolean =>
-  operation?.kind === 'move' || moving.includes(name);
+const isMoving = (volume: Volume, { moving }: Outlook): boolean => isBeingMoved(volume) || moving.includes(volume.name);
 
 /** Whether the task will find the data on another node without a move. */
 const reachesOtherNodes = ({ shared, copies }: Volume): boolean =>

@@ -3142,6 +3142,11 @@ export const schema: object = {
         "promotion": {
          "type": "Promotion",
          "id": 21
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 22
         }
        },
        "nested": {
@@ -3215,6 +3220,20 @@ export const schema: object = {
         "expected_pause": {
          "type": "int64",
          "id": 4
+        },
+        "phase": {
+         "type": "Phase",
+         "id": 5
+        }
+       },
+       "nested": {
+        "Phase": {
+         "values": {
+          "working": 0,
+          "searching": 1,
+          "staged": 2,
+          "adopting": 3
+         }
         }
        }
       },

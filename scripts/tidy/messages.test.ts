@@ -10,6 +10,8 @@ test('messages: product code may not decide by their text', () => {
     'BEGINNINGS.some((begin) => message.startsWith(begin))',
     "messageOf(error).endsWith('gone')",
     'task.status.err === STOPPED',
+    'operation.progress?.step === STAGED',
+    "message.split('. Warning: ')",
     "'created' !== message",
     '/^managers may not /.test(error.message)',
     '[A, ...B].includes(status.err)',

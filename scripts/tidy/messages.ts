@@ -10,8 +10,8 @@ import { isForTests, isGenerated, isTypeScript, lineOf, parse, walk } from './pr
 const EXEMPT = /^((e2e|bench|scripts|sim|stackfiles\/examples)\/|(model\/reasons|lib\/suggestion)\.ts$)/;
 
 /** Names of variables and fields with text for people. */
-const MESSAGE = /^(message|err|why|said|absence|notice|problem|warning)$/;
-const SEARCHES = new Set(['startsWith', 'endsWith', 'includes', 'match', 'search']);
+const MESSAGE = /^(message|err|why|said|absence|notice|problem|warning|waits_for)$/;
+const SEARCHES = new Set(['startsWith', 'endsWith', 'includes', 'match', 'search', 'split']);
 const LOOKUPS = new Set(['test', 'exec', 'includes', 'has']);
 const EQUALITIES = new Set([ts.SyntaxKind.EqualsEqualsEqualsToken, ts.SyntaxKind.ExclamationEqualsEqualsToken]);
 const CONSTANT = /^[A-Z][A-Z\d_]+$/;
@@ -70,6 +70,7 @@ function textComparedIn(node: ts.Node): ts.Node | undefined {
   const { expression: target, name } = node.expression;
   const [argument] = node.arguments;
   if (!argument) return undefined;
+  if (name.text === 'split' && !/[a-z]{2}/i.test(argument.getText())) return undefined; // into lines or words
   // Only another message may be searched for, as when a line is left out that repeats one.
   if (SEARCHES.has(name.text) && isMessage(target)) return isMessage(argument) ? undefined : argument;
   return LOOKUPS.has(name.text) && isMessage(argument) && isFixed(target) ? target : undefined;
@@ -77,7 +78,7 @@ function textComparedIn(node: ts.Node): ts.Node | undefined {
 
 function isMessage(node: ts.Node): boolean {
   if (ts.isIdentifier(node)) return MESSAGE.test(node.text);
-  if (ts.isPropertyAccessExpression(node)) return isMessage(node.name);
+  if (ts.isPropertyAccessExpression(node)) return isMessage(node.name) || /\bprogress\??\.step$/.test(node.getText());
   return ts.isCallExpression(node) && ts.isIdentifier(node.expression) && node.expression.text === 'messageOf';
 }
 

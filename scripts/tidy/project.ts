@@ -38,7 +38,7 @@ export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
 export const folderOf = (path: string): string => path.split('/')[0] ?? '';
 
 export function parse(file: ProjectFile): ts.SourceFile {
-  return ts.createSourceFile(file.path, file.text, ts.ScriptTarget.Latest, false);
+  return ts.createSourceFile(file.path, file.text, ts.ScriptTarget.Latest, true);
 }
 
 export function lineOf(source: ts.SourceFile, node: ts.Node): number {

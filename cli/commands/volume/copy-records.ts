@@ -1,5 +1,7 @@
 /** What `swarm volume cp` has to do with the managers' records of volumes. */
 import { hasCode, messageOf, SwarmError } from '../../../lib/errors.js';
+import { involvesNode } from '../../../model/volume/activity.js';
+import { checkAdmits } from '../../../model/volume/arbiter.js';
 import type { App } from '../../app.js';
 import type { NodeVolume } from '../../containers/volume.js';
 import { copiesOf, copyRef, volumeRef } from '../../../model/volume/refs.js';
@@ -14,6 +16,13 @@ export async function sourceWarnings(app: App, { node, name }: NodeVolume): Prom
   const current = copies.find(({ volume, state }) => volume === source.volume && state === 'true');
   const where = current ? `: the true one is ${copyRef(current, await nodeNames(app, true))}` : '';
   return [`${node.name}:${name} is a stale copy${where}`];
+}
+
+/** Throws as `checkAdmits`. The phase of a stack's restore makes no difference to a copy, so it is not fetched. */
+export async function checkDestination(app: App, { node, name }: NodeVolume): Promise<void> {
+  for (const volume of await listVolumes(app))
+    if (volume.name === name && involvesNode(volume, node.nodeId))
+      checkAdmits({ stackBackups: new Map() }, volume, 'copy');
 }
 
 /** Tells the managers of the new copy. Returns warnings, and throws nothing, since the copy itself has succeeded. */

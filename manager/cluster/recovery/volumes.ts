@@ -1,28 +1,43 @@
 /** A recovered store may lack the latest moves, restores and volumes. So the nodes are asked for their copies again. */
 import type { Millis } from '../../../lib/clock.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
+import { activityOf } from '../../../model/volume/activity.js';
+import { stackAdmits } from '../../../model/volume/arbiter.js';
 import { tracksVolumes, volumesUsedBy } from '../../../model/volume/binding.js';
 import { epochOf } from '../../../model/volume/marks.js';
-import type { Cluster, Task, Volume } from '../../../proto/types.js';
-import { ended, updated } from '../../rules/volumes/operation.js';
+import type { Cluster, StackBackup, Task, Volume } from '../../../proto/types.js';
+import { clearedFor, updated } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+
+const RECOVERY = 'recovery of the managers';
 
 /**
  * Returns the changes that keep tasks from the volumes until then. Operations end, since one that was finished meanwhile
  * would replace newer data. They come first. Tasks that have a node but do not run yet are replaced.
  */
 export function doubtVolumes(view: StoreView, now: Millis): StoreChange[] {
-  const end = { state: 'cancelled', message: 'the swarm was recovered meanwhile' } as const;
+  const isBusy = (volume: Volume): boolean => activityOf(volume, view) !== undefined;
   const volumes = [...view.volumes.values()]
-    .filter(({ survey, operation }) => operation !== null || survey !== 'after_recovery')
-    .sort((a, b) => Number(b.operation !== null) - Number(a.operation !== null))
-    .map((volume) => updated({ ...ended(volume, end, now), survey: 'after_recovery', standby: inDoubt(volume) }));
+    .filter((volume) => isBusy(volume) || volume.survey !== 'after_recovery')
+    .sort((a, b) => Number(isBusy(b)) - Number(isBusy(a)))
+    .map((volume) =>
+      updated({ ...clearedFor({ view, now }, volume, RECOVERY), survey: 'after_recovery', standby: inDoubt(volume) }),
+    );
   const isAboutToStart = (task: Task): boolean =>
     isWanted(task) && isAtLeast(task.status.state, 'assigned') && !isAtLeast(task.status.state, 'running');
   const tasks = [...view.tasks.values()]
     .filter((task) => isAboutToStart(task) && (task.run !== null || volumesUsedBy(task, view).length > 0))
     .map((task): StoreChange => ({ action: 'update', kind: 'task', object: { ...task, desired_state: 'shutdown' } }));
-  return [...volumes, ...tasks];
+  return [...[...view.stackBackups.values()].flatMap(cancellation), ...volumes, ...tasks];
+}
+
+/** The leader then ends the operation, and removes the copy of a test. */
+function cancellation(record: StackBackup): StoreChange[] {
+  const { operation } = record;
+  if (!operation || operation.cancelled || !stackAdmits(record, RECOVERY)) return [];
+  return [
+    { action: 'update', kind: 'stack_backup', object: { ...record, operation: { ...operation, cancelled: true } } },
+  ];
 }
 
 /** Returns the cluster with all its nodes as those that may have volumes without a record. */

@@ -37,7 +37,8 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
   const done = `stored the backup ${shortSnapshot(snapshot)} in ${policy.target}`;
   const doubt = suspect ? `, but it is suspect: ${suspectSizes(backup.recorded(volume, confirmed).backup_status)}` : '';
   return {
-    message: [done + doubt, ...new Set(backup.warnings)].join('. Warning: '),
+    message: done + doubt,
+    warnings: backup.warnings,
     change: (stored) => ({
       ...withStatus(stored, found),
       operation: stored.operation && { ...stored.operation, suspect },

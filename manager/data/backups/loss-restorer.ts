@@ -10,6 +10,8 @@
 import type { Millis } from '../../../lib/clock.js';
 import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
+import { activityOf } from '../../../model/volume/activity.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
@@ -63,7 +65,7 @@ export class LossRestorer extends KeyedLoop {
     if (!needsRestore(view, volume)) return withStatus(this.#givenUp(volume), { restore_failure: '' });
     const now = clock.now();
     const patience = isLeftBehind(view, volume) ? 0 : this.#patienceWith(volume.node_id);
-    if (volume.operation) return volume;
+    if (!admits(view, volume, 'automatic restore')) return volume;
     const wait = Math.max(patience, nextTryAt(volume, now) - now);
     this.enqueueAfter(volume.id, wait > 0 ? wait : LOOK_AGAIN);
     if (wait > 0 || volume.survey !== 'done') return volume;
@@ -72,9 +74,9 @@ export class LossRestorer extends KeyedLoop {
 
   /** Once tasks are held, the procedure itself gives up, since it knows what it has left on the other node. */
   #givenUp(volume: Volume): Volume {
-    const { operation, hold, node_id } = volume;
-    if (operation?.kind !== 'restore' || !operation.automatic || hold) return volume;
+    const { hold, node_id } = volume;
     const { store, clock } = this.options;
+    if (activityOf(volume, store.view) !== 'automatic restore' || hold) return volume;
     const why = isGone(store.view, node_id) ? 'it is no longer wanted' : `${shownNode(store.view, node_id)} is back`;
     return ended(volume, { state: 'cancelled', message: why }, clock.now());
   }

@@ -58,7 +58,13 @@ export function withAutomaticRestore({ view, now, newId }: Context, volume: Volu
     checkRestorable(view, volume);
     const { id: node_id } = nodeForRestore(view, volume);
     const backup = volume.backup_status.restored;
-    return withOperation(volume, { id: newId(), kind: 'restore', automatic: true, node_id, backup }, now);
+    return withOperation({ view, now }, volume, 'automatic restore', {
+      id: newId(),
+      kind: 'restore',
+      automatic: true,
+      node_id,
+      backup,
+    });
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
     return { ...volume, backup_status: { ...volume.backup_status, restore_failure: error.message } };

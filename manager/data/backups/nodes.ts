@@ -5,6 +5,7 @@ import { knownFeatures } from '../../../model/features/features.js';
 import { VOLUMES_LEVEL } from '../../../model/features/table.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isWanted } from '../../../model/task/state.js';
+import { futureNodeOf, involvesNode } from '../../../model/volume/activity.js';
 import { bindingsOf } from '../../../model/volume/binding.js';
 import { copyOn } from '../../../model/volume/copies.js';
 import { hasStore, reservedFor } from '../../../model/volume/target-passwords.js';
@@ -100,7 +101,7 @@ export function whyUnfit(view: StoreView, volume: Volume, node: Node): string | 
   if (node.id === volume.node_id) return whyNoRestart(view, volume);
   if (node.spec.availability !== 'active') return `${name} takes no new tasks`;
   const owner = [...view.volumes.byName(volume.name)].find(
-    ({ id, node_id, operation }) => id !== volume.id && (node_id === node.id || operation?.node_id === node.id),
+    (other) => other.id !== volume.id && involvesNode(other, node.id),
   );
   if (owner) return `${name} has separate data under this name, as ${owner.id}`;
   const refusing = boundServices(view, volume)
@@ -139,10 +140,6 @@ function needsReservedPassword(view: StoreView, { policy, backup_status: status 
   const target = view.backupTargets.byName(status.restored?.target ?? policy.backup?.target ?? '');
   return target !== undefined && reservedFor(view, target) !== undefined;
 }
-
-/** Returns the node on which the true copy is after the operation that runs. */
-export const futureNodeOf = ({ node_id, operation }: Volume): string =>
-  operation?.kind === 'restore' || operation?.kind === 'move' ? operation.node_id || node_id : node_id;
 
 /** Returns the node with the lowest rank. Earlier numbers count more, and the id decides a tie. */
 export function first(nodes: readonly Node[], rank: (node: Node) => number[]): Node | undefined {

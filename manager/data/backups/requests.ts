@@ -4,6 +4,7 @@ import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
 import { stackOfRepository } from '../../../model/stack/backup.js';
+import { checkAdmits } from '../../../model/volume/arbiter.js';
 import { archiveOf } from '../../../model/volume/archive.js';
 import type { ArchivePart } from '../../../model/volume/calls/archive.js';
 import type { Repository } from '../../../model/volume/calls/backup.js';
@@ -20,7 +21,7 @@ import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../../prot
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { formerRecordOf, resolveVolume, shownNode } from '../../rules/volumes/find.js';
-import { checkFree, updated, withOperation } from '../../rules/volumes/operation.js';
+import { updated, withOperation } from '../../rules/volumes/operation.js';
 import { withIdleServices } from '../../rules/volumes/records.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { planBackup } from './backup-plan.js';
@@ -52,9 +53,9 @@ export class BackupApi {
     const { clock, random } = this.#options;
     return this.#write((view) => {
       const volume = resolveVolume(view, ref);
-      checkFree(volume);
+      checkAdmits(view, volume, 'backup');
       planBackup(view, volume);
-      return withOperation(volume, { id: newId(random), kind: 'backup', accept }, clock.now());
+      return withOperation({ view, now: clock.now() }, volume, 'backup', { id: newId(random), kind: 'backup', accept });
     });
   }
 
@@ -78,7 +79,13 @@ export class BackupApi {
       const { id: node_id } = placeOf(view, volume, request);
       if (needsConsent(view, volume, request))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
-      return withOperation(volume, { id: newId(random), kind, node_id, backup, replace }, clock.now());
+      return withOperation({ view, now: clock.now() }, volume, kind, {
+        id: newId(random),
+        kind,
+        node_id,
+        backup,
+        replace,
+      });
     });
   }
   /** Completes a user's choice. Asks the target unless this cluster has made the repository. */
@@ -237,7 +244,7 @@ function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: Re
 
 /** Returns the node for the restore. Throws VOLUME_BUSY and RESTORE_IMPOSSIBLE. */
 function placeOf(view: StoreView, volume: Volume, { node: ref, test }: RestoreVolumeRequest): Node {
-  checkFree(volume);
+  checkAdmits(view, volume, test ? 'test' : 'restore');
   if (volume.shared && !test)
     throw impossible(volume, 'it was created with a driver or options, so its data is not in a folder of a node');
   const wish = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');

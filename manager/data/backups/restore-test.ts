@@ -8,7 +8,7 @@ import { shownNode } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import { clusterIdOf, withStatus } from './repository.js';
-import { described, discard, SEARCHING, stage, type StageOptions } from './stage.js';
+import { described, discard, stage, type StageOptions } from './stage.js';
 
 export const testProcedure = (options: StageOptions & { store: { view: StoreView } }): Procedure => ({
   run: (run) => test(run, options),
@@ -39,7 +39,7 @@ async function test(run: Run, options: StageOptions): Promise<Outcome> {
 function counts(view: StoreView, volume: Volume): boolean {
   if (!volume.policy.backup || clusterLevel(view) < RESTORE_TESTS_LEVEL) return false;
   // A snapshot or a time that is not found says nothing about the backups.
-  return isOfLatest(view, volume) || (isOfOwn(view, volume) && volume.operation?.progress?.step !== SEARCHING);
+  return isOfLatest(view, volume) || (isOfOwn(view, volume) && volume.operation?.progress?.phase !== 'searching');
 }
 
 /** Whether the volume's test takes what a restore after the loss of its node would. */

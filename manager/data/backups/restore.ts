@@ -4,6 +4,7 @@ import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { futureNodeOf } from '../../../model/volume/activity.js';
 import { copyOn, split, stale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
 import { lastingName } from '../../../model/volume/names.js';
 import { firstTaskOf } from '../../../model/volume/policy.js';
@@ -18,7 +19,7 @@ import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volume
 import type { Adopted } from '../volumes/transfer.js';
 import { flushArchive } from './archive/flush.js';
 import { needsRestore } from './loss.js';
-import { companionsOf, futureNodeOf, isGone, isUp, whyUnfit } from './nodes.js';
+import { companionsOf, isGone, isUp, whyUnfit } from './nodes.js';
 import { withStatus } from './repository.js';
 import { described, discard, reservations, stage, type Staged, type StageOptions } from './stage.js';
 
@@ -43,7 +44,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   checkFit(view, volume, nodeId);
   run.report({ step: 'stopping the tasks' });
   await run.hold(limits.restore_pause_ms);
-  run.report({ step: ADOPTING });
+  await run.enter('adopting', ADOPTING);
   const { setAside, mark } = await adopt(run, staged.staging, options);
   const done = `restored on ${shownNode(view, nodeId)} from ${described(staged, clock.now())}`;
   const earlier = volume.hold && setAside !== '' ? [`An earlier attempt was cut off: ${mayHaveReplaced(run)}`] : [];
@@ -134,7 +135,7 @@ function checkNeeded(view: StoreView, volume: Volume): void {
 export function afterFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');
   const { automatic, node_id, progress, requested_at: since } = operation;
-  const mayHaveCopy = progress?.step === ADOPTING && node_id !== volume.node_id && !copyOn(volume, node_id);
+  const mayHaveCopy = progress?.phase === 'adopting' && node_id !== volume.node_id && !copyOn(volume, node_id);
   const next = mayHaveCopy ? withCopy(volume, { node_id, state: 'stale', since, mark: markOf(operation) }) : volume;
   return withStatus(next, automatic ? { restore_failure: message } : {});
 }

@@ -2,6 +2,8 @@
 import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { nextTime } from '../../../model/service/schedule.js';
+import { isBeingBackedUp } from '../../../model/volume/activity.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { methodOf, runsCommands } from '../../../model/volume/methods/table.js';
 import type { BackupPolicy, BackupStatus, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { Context } from '../../rules/tasks/plan.js';
@@ -33,10 +35,14 @@ export const waitFor = (time: Millis, now: Millis): Millis | undefined =>
 export const isScheduled = ({ in_use, policy }: Volume): boolean => in_use && Boolean(policy.backup?.schedule);
 
 /** Returns the next value of the record, or how long to wait. With neither, only a change in the store matters. */
-export function followSchedule(context: Context, volume: Volume): { next?: Volume; wait?: Millis | undefined } {
+export function followSchedule(
+  context: Context,
+  volume: Volume,
+  request: 'scheduled backup' | 'urgent backup' = 'scheduled backup',
+): { next?: Volume; wait?: Millis | undefined } {
   const { view, now, newId } = context;
   const { backup: policy } = volume.policy;
-  if (!policy || !isScheduled(volume) || volume.operation) return {};
+  if (!policy || !isScheduled(volume) || !admits(view, volume, request)) return {};
   const turn = turnAfter(policy.schedule, volume.backup_status.last_turn, now);
   const handled = withStatus(volume, { last_turn: rfc3339(now) });
   if (turn === undefined) return { next: handled };
@@ -48,7 +54,8 @@ export function followSchedule(context: Context, volume: Volume): { next?: Volum
   if (!isUp(view, volume.node_id) || volume.survey !== 'done') return {};
   if (methodOf(policy).stopsTasks && stopsService(view, policy.service)) return { wait: LOOK_SOON };
   if (awaitsStart(view, volume, policy)) return { wait: LOOK_SOON };
-  return { next: withOperation(turn <= now ? handled : volume, { id: newId(), kind: 'backup', automatic: true }, now) };
+  const wish = { id: newId(), kind: 'backup', automatic: true } as const;
+  return { next: withOperation(context, turn <= now ? handled : volume, request, wish) };
 }
 
 type Attempt = Pick<VolumeOperation, 'kind' | 'state' | 'automatic' | 'requested_at' | 'ended_at' | 'paused'>;
@@ -71,10 +78,9 @@ export function retryAt(
 
 /** Whether a backup may be about to stop a task of the service. Its replicas must not all stop at the same time. */
 function stopsService(view: StoreView, service: string): boolean {
-  return [...view.volumes.values()].some(
-    ({ operation, policy: { backup } }) =>
-      operation?.kind === 'backup' && backup?.service === service && methodOf(backup).stopsTasks,
-  );
+  return [...view.volumes.values()]
+    .filter(isBeingBackedUp)
+    .some(({ policy: { backup } }) => backup?.service === service && methodOf(backup).stopsTasks);
 }
 
 /** Whether the backup runs commands in a service that is stopped, or has not come up since. Then it keeps its turn. */

@@ -66,10 +66,8 @@ class SetBackup {
       return [volume.id, await about(volume, this.#complete(backup, moment))] as const;
     });
     return {
-      message: [
-        `stored its part of the backup set ${run.operation.id}`,
-        ...new Set(backups.flatMap(({ warnings }) => warnings)),
-      ].join('. Warning: '),
+      message: `stored its part of the backup set ${run.operation.id}`,
+      warnings: backups.flatMap(({ warnings }) => warnings),
       change: (volume, view) => must(new Map(changes).get(volume.id), 'the result of a volume')(volume, view),
     };
   }

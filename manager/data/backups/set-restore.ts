@@ -9,9 +9,6 @@ import { adopt, ADOPTING, afterFailure, keepLastCommits, oldPlaces, withRestored
 import { about } from './set-backup.js';
 import { discard, stage, type StageOptions } from './stage.js';
 
-/** This step tells the stack's operation that it may stop the services. */
-export const STAGED = 'waiting for the services to stop';
-
 export const setRestoreProcedure = (options: StageOptions): Procedure => ({
   run: (run) => restore(run, options),
   failed: afterFailure,
@@ -29,8 +26,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
     return { part, staged: await about(part.volume, stage(part, options)) };
   });
   await Promise.all(all.map(({ part }) => keepLastCommits(part, options)));
-  run.report({ step: STAGED });
-  await run.update((volume) => volume);
+  await run.enter('staged', 'waiting for the services to stop');
   // The hold ends with the commit. From then on, only the stop keeps the present version from the restored data.
   await run.until(
     () =>
@@ -38,7 +34,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
       [...view.services.byStack(operation.stack)].every(({ stopped }) => stopped),
   );
   await run.hold(limits.restore_pause_ms);
-  run.report({ step: ADOPTING });
+  await run.enter('adopting', ADOPTING);
   const changes = new Map<string, VolumeChange>();
   const old: string[] = [];
   for (const { part, staged } of all) {

@@ -35,8 +35,6 @@ export interface Staged extends Found, Completeness {
   checked: string | undefined;
 }
 
-export const SEARCHING = 'looking for the backup';
-
 const FILES = { step: 'restoring the files' };
 const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }> = {
   files: FILES,
@@ -51,7 +49,7 @@ export function stage(run: VolumeRun, { callNode, random }: StageOptions): Promi
   const { volume, operation, view, clock } = run;
   const wish = { ...operation, backup: operation.backup ?? makeBackupChoice() };
   return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {
-    run.report({ step: SEARCHING });
+    run.report({ phase: 'searching', step: 'looking for the backup' });
     const found = await searchBackup({ view, callNode, clock, signal }, volume, wish);
     const { repository, backup, log } = found;
     const { step, loaderOf } = KINDS[backup.kind];

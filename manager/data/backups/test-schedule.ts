@@ -2,6 +2,8 @@
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
+import { isBeingBackedUp } from '../../../model/volume/activity.js';
+import { admits, preemptedBy } from '../../../model/volume/arbiter.js';
 import { isScheduledTest } from '../../../model/volume/restore-tests.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
@@ -22,7 +24,8 @@ export const hasTests = ({ in_use, policy }: Volume): boolean => in_use && Boole
 export function followTests(context: Context, volume: Volume): Step {
   const { view, now, newId } = context;
   const { operation, policy, node_id, backup_status: status } = volume;
-  if (operation) return isScheduledTest(operation) ? giveWay(context, volume, operation) : {};
+  if (operation && isScheduledTest(operation)) return giveWay(context, volume, operation);
+  if (!admits(view, volume, 'scheduled test')) return {};
   if (!policy.backup || !hasTests(volume) || !hasGoodBackup(view, volume)) return {};
   const turn = turnAfter(policy.backup.test_schedule, status.test_turn, now) ?? now;
   const due = Math.min(turn, retryAt(volume, now));
@@ -32,7 +35,9 @@ export function followTests(context: Context, volume: Volume): Step {
   if (!hasRoom(view, node_id)) return { wait: LOOK_SOON };
   const test_turn = turn <= now ? rfc3339(now) : status.test_turn;
   const handled = withStatus(volume, { test_turn, untested_since: status.untested_since || test_turn });
-  return { next: withOperation(handled, { id: newId(), kind: 'test', automatic: true, node_id }, now) };
+  return {
+    next: withOperation(context, handled, 'scheduled test', { id: newId(), kind: 'test', automatic: true, node_id }),
+  };
 }
 
 /** A good backup in an earlier target does not count. A log that lacks its base backup gets that first. */
@@ -65,8 +70,8 @@ function giveWay(context: Context, volume: Volume, { requested_at }: VolumeOpera
   const ms = limits.restore_test_undisturbed_ms;
   const until = waitsUntil(parseTime(requested_at), ms, now);
   if (until > now) return { wait: waitFor(until, now) };
-  const { next, wait } = followSchedule(context, { ...volume, operation: null });
-  if (!next?.operation) return { wait };
-  const message = `it has given way to a backup, since it took more than ${formatWait(ms)}`;
-  return { next: ended(volume, { state: 'cancelled', message }, now) };
+  const { next, wait } = followSchedule(context, volume, 'urgent backup');
+  if (!next || !isBeingBackedUp(next)) return { wait };
+  const { state, message } = preemptedBy('urgent backup');
+  return { next: ended(volume, { state, message: `${message}, since it took more than ${formatWait(ms)}` }, now) };
 }

@@ -4,11 +4,13 @@ import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isLeaving } from '../../../model/node/reboot.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
+import { isPromoting } from '../../../model/volume/activity.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { volumesUsedBy } from '../../../model/volume/binding.js';
 import { copyOn } from '../../../model/volume/copies.js';
 import { epochOf } from '../../../model/volume/marks.js';
 import { boundByVolume } from '../../../model/volume/standby-requirements.js';
-import { followerName, isInSync, isPromoting, wantsStandby } from '../../../model/volume/standby.js';
+import { followerName, isInSync, wantsStandby } from '../../../model/volume/standby.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import { fitsOn } from '../../rules/placement/place.js';
@@ -44,7 +46,7 @@ export const isVacated = (node: Node | undefined): boolean =>
 
 /** Also if the primary has stopped already, as at the deadline of a drain. */
 export const needsSwitchover = (view: StoreView, volume: Volume, { standby }: Facts): boolean =>
-  isInSync(volume) && standby === 'up' && !volume.operation && isVacated(view.nodes.get(volume.node_id));
+  isInSync(volume) && standby === 'up' && admits(view, volume, 'drain') && isVacated(view.nodes.get(volume.node_id));
 
 /** Returns why the database cannot have a standby, or "". */
 export function obstacleOf(view: StoreView, volume: Volume, found: Examination | undefined): string {
@@ -75,8 +77,7 @@ export function factsOf(volume: Volume, found: Examination | undefined, context:
 
 function absenceOf(view: StoreView, volume: Volume): Facts['primary'] {
   const isGone = (view.nodes.get(volume.node_id)?.status.state ?? 'down') === 'down' || volume.missing !== 'present';
-  // A restore may be replacing the data.
-  if (isGone) return volume.hold && !isPromoting(volume) ? 'silent' : 'lost';
+  if (isGone) return admits(view, volume, 'failover') ? 'lost' : 'silent';
   return tasksOn(view, volume).length === 0 ? 'stopped' : 'silent';
 }
 

@@ -1,11 +1,11 @@
 /** A `Pair` as a part of its volume's record, and what else changes with it. Pure. */
 import { millisToNanos, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { isPromoting } from '../../../model/volume/activity.js';
 import { split, stale, withFilledCopy, withoutStandby } from '../../../model/volume/copies.js';
 import { epochOf, withEpoch } from '../../../model/volume/marks.js';
-import { isPromoting } from '../../../model/volume/standby.js';
 import { makeStandbyStatus } from '../../../proto/blank.js';
-import type { StandbyStatus, Volume, VolumeOperation } from '../../../proto/types.js';
+import type { StandbyStatus, Volume } from '../../../proto/types.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { ended, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
@@ -68,15 +68,15 @@ export interface Context {
   unusedId: string;
 }
 
-/** Any other operation has lost its node, or gives way. */
-export function withPromotion(
-  volume: Volume,
-  promotion: VolumeOperation['promotion'],
-  { now, unusedId }: Context,
-): Volume {
-  const free = ended(volume, { state: 'cancelled', message: `it has given way to a ${promotion}` }, now);
-  const { node_id } = standbyOf(volume);
-  return withOperation(free, { id: unusedId, kind: 'move', promotion, node_id, automatic: true }, now);
+export function withPromotion(volume: Volume, promotion: 'switchover' | 'failover', context: Context): Volume {
+  const wish = {
+    id: context.unusedId,
+    kind: 'move',
+    promotion,
+    node_id: standbyOf(volume).node_id,
+    automatic: true,
+  } as const;
+  return withOperation(context, volume, promotion === 'failover' ? 'failover' : 'drain', wish);
 }
 
 /** Returns the record with the pair. An operation shows a promotion to users, and its hold stops the primary. */
@@ -95,7 +95,10 @@ function held(stored: Volume, context: Context): Volume {
   return {
     ...volume,
     hold: hold ?? { since: rfc3339(context.now), max: millisToNanos(limits.standby_call_ms) },
-    operation: operation && { ...operation, progress: { step, bytes: 0, total_bytes: 0, expected_pause: 0 } },
+    operation: operation && {
+      ...operation,
+      progress: { step, phase: 'working', bytes: 0, total_bytes: 0, expected_pause: 0 },
+    },
   };
 }
 

@@ -3,6 +3,7 @@ import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { graceOf } from '../../../model/service/defaults.js';
+import { admits, checkAdmits, type DataRequest } from '../../../model/volume/arbiter.js';
 import {
   copyOn,
   decided,
@@ -22,7 +23,7 @@ import { makeBackupChoice } from '../../../proto/blank.js';
 import type { Volume } from '../../../proto/types.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { formerRecordOf, resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { checkIdle } from '../../rules/volumes/operation.js';
+import { clearedFor } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 
 /** `nodeId`: "" for an empty volume. `mark`: the one that the copy has now, if it got a new one. */
@@ -47,17 +48,19 @@ export function recordToChooseIn(view: StoreView, ref: string, nodeId: string): 
 export const keepsCopy = ({ node_id, missing }: Volume, nodeId: string): boolean =>
   nodeId !== '' && nodeId === node_id && missing === 'present';
 
+const requestFor = (volume: Volume, nodeId: string): DataRequest =>
+  keepsCopy(volume, nodeId) ? 'choice of the true copy' : 'choice of another copy';
+
 /** Throws VOLUME_BUSY, VOLUME_UNBOUND and VOLUME_TAKEN. */
 export function checkChoice(view: StoreView, stored: Volume, nodeId: string): void {
   const volume = withReplicas(view, stored, nodeId);
-  const { name, spread_services, shared, operation } = volume;
-  // A backup only reads the true copy, and one begins by itself after the restore that has caused a split.
-  if (operation?.kind !== 'backup' || !keepsCopy(volume, nodeId)) checkIdle(volume);
+  const { name, spread_services, shared } = volume;
+  checkAdmits(view, volume, requestFor(volume, nodeId));
   if (shared || isOfReplica(volume)) throw swarmError('VOLUME_UNBOUND', { name });
   const rival = rivalOf(view, volume, nodeId);
   if (rival?.in_use && !(isOfReplica(rival) && spread_services.length > 0))
     throw swarmError('VOLUME_TAKEN', { name, node: shownNode(view, nodeId), id: rival.id });
-  if (rival) checkIdle(rival);
+  if (rival) checkAdmits(view, rival, 'change of records');
 }
 
 /** Returns all records that change. */
@@ -66,8 +69,11 @@ export function recordsAfter(view: StoreView, stored: Volume, choice: Choice, no
   const time = rfc3339(now);
   // Two records must not claim the same data.
   const rival = rivalOf(view, stored, nodeId);
-  const unused = isAmongReplicas(view, stored, nodeId) ? othersOf(view, stored).filter(isUnusedCopy) : [];
-  const gathered = unused.reduce((each, other) => withCopiesOf(each, other, stale(time), time), stored);
+  const unused = isAmongReplicas(view, stored, nodeId)
+    ? othersOf(view, stored).filter((other) => isUnusedCopy(view, other))
+    : [];
+  const free = clearedFor({ view, now }, stored, requestFor(stored, nodeId));
+  const gathered = unused.reduce((each, other) => withCopiesOf(each, other, stale(time), time), free);
   const next = chosen(view, withReplicas(view, gathered, nodeId), choice, now);
   const origin = rival ?? view.volumes.get(copyOn(stored, nodeId)?.former_id ?? '');
   return [
@@ -84,8 +90,8 @@ const othersOf = (view: StoreView, { id, name }: Volume): Volume[] =>
 const rivalOf = (view: StoreView, volume: Volume, nodeId: string): Volume | undefined =>
   othersOf(view, volume).find(({ node_id }) => nodeId !== '' && node_id === nodeId);
 
-const isUnusedCopy = ({ node_id, in_use, operation, shared }: Volume): boolean =>
-  node_id !== '' && !in_use && !operation && !shared;
+const isUnusedCopy = (view: StoreView, volume: Volume): boolean =>
+  volume.node_id !== '' && !volume.in_use && !volume.shared && admits(view, volume, 'change of records');
 
 /** Whether the user chooses the copy of one replica, and no service has ever been bound to any. */
 const isAmongReplicas = (view: StoreView, volume: Volume, nodeId: string): boolean =>

@@ -5,6 +5,7 @@ import { VOLUMES_LEVEL } from '../../../model/features/table.js';
 import { portsOf } from '../../../model/network/needs.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isTerminal, isWanted } from '../../../model/task/state.js';
+import { activityOf, futureNodeOf } from '../../../model/volume/activity.js';
 import { bindingsOf, sharesName } from '../../../model/volume/binding.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
 import { placeOfData } from '../../../model/volume/sharing.js';
@@ -16,6 +17,7 @@ import type { NodeInfo } from '../../rules/placement/node-info.js';
 import { nodeWithout } from '../../rules/placement/place.js';
 import { peersOf } from '../../rules/tasks/pods.js';
 import { boundServices, shownNode } from '../../rules/volumes/find.js';
+import { sharingOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 
 export interface MovePlan {
@@ -173,7 +175,10 @@ function verdictOn(
 function comingTo(view: StoreView, nodeId: string, own: readonly Volume[]): Follower[] {
   return [...view.volumes.values()]
     .filter(
-      ({ id, operation }) => operation?.kind === 'move' && operation.node_id === nodeId && operation.volumes[0] === id,
+      (volume) =>
+        activityOf(volume, view) === 'move' &&
+        futureNodeOf(volume) === nodeId &&
+        sharingOperation(view, volume)[0] === volume,
     )
     .filter(({ id }) => !own.some((volume) => volume.id === id))
     .flatMap((volume) => groupOf(view, volume).followers)

@@ -3,6 +3,8 @@ import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { taskName } from '../../../model/task/name.js';
+import { futureNodeOf, isBeingMoved } from '../../../model/volume/activity.js';
+import { checkAdmits } from '../../../model/volume/arbiter.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import { moveWarnings } from '../../../model/warnings/volume-move.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
@@ -10,7 +12,7 @@ import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRe
 import type { Volume } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { checkFree, updated, withOperation } from '../../rules/volumes/operation.js';
+import { updated, withOperation } from '../../rules/volumes/operation.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { planMove } from './move-plan.js';
 
@@ -26,16 +28,17 @@ export async function moveVolume(
     answer = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
     if (isMovingTo(answer, nodeId)) return [];
-    checkFree(answer);
+    checkAdmits(view, answer, 'move');
+    const moment = { view, now: clock.now() };
     const standby = standbyFor(answer, nodeId);
     if (standby) {
       const wish = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: standby } as const;
-      answer = withOperation(answer, wish, clock.now());
+      answer = withOperation(moment, answer, 'move', wish);
       return [updated(answer)];
     }
     const { volumes, nodeId: node_id } = planMove(view, answer, nodeId);
     const wish = { id: newId(random), kind: 'move' as const, node_id, max_pause, volumes: volumes.map(({ id }) => id) };
-    const moving = volumes.map((volume) => withOperation(volume, wish, clock.now()));
+    const moving = volumes.map((volume) => withOperation(moment, volume, 'move', wish));
     answer = moving[0] ?? answer;
     return moving.map(updated);
   });
@@ -47,7 +50,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
   const volume = resolveVolume(view, ref);
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
-  if (!isUnderWay) checkFree(volume);
+  if (!isUnderWay) checkAdmits(view, volume, 'move');
   const standby = standbyFor(volume, asked);
   if (standby)
     return {
@@ -56,7 +59,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
       tasks: tasksOn(view, volume).map(taskName),
       warnings: [],
     };
-  const { nodeId, volumes, followers } = planMove(view, volume, (isUnderWay && volume.operation?.node_id) || asked);
+  const { nodeId, volumes, followers } = planMove(view, volume, isUnderWay ? futureNodeOf(volume) : asked);
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
   const tasks = followers.map(({ task }) => task);
   const move = { to: asked || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
@@ -69,8 +72,8 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
 }
 
 /** `nodeId` "": to any node. */
-const isMovingTo = ({ operation }: Volume, nodeId: string): boolean =>
-  operation?.kind === 'move' && [operation.node_id, ''].includes(nodeId);
+const isMovingTo = (volume: Volume, nodeId: string): boolean =>
+  isBeingMoved(volume) && [futureNodeOf(volume), ''].includes(nodeId);
 
 /** Returns the node of the standby, if the move is a switchover. */
 function standbyFor(volume: Volume, nodeId: string): string | undefined {

@@ -1,10 +1,11 @@
 /** What a node is asked about all its volumes, and what follows from its answer. Pure. */
+import { isRelocating } from '../../../model/volume/activity.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import type { RequestOf } from '../../../model/volume/calls/calls.js';
 import { copyOn, isFollowed, isReturned } from '../../../model/volume/copies.js';
 import { makeVolume, sameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import { freeId, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { isRelocating } from '../../rules/volumes/needs.js';
 import { updated } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { isAsAsked, isUnclaimed, namesOn, suits, withAnswer, type Answer } from './answer.js';
@@ -71,7 +72,7 @@ export function takeAnswer(view: StoreView, name: string, { answer, asked, now }
     volume.node_id === nodeId || volume.copies.some(({ node_id }) => node_id === nodeId);
   const concerned = records.filter((volume) => isKnownThere(volume) || found.has(name));
   const isCurrent = (volume: Volume): boolean =>
-    volume.survey === 'done' && !isRelocating(volume) && isAsAsked(volume, asked.get(volume.id), nodeId);
+    volume.survey === 'done' && admits(view, volume, 'survey') && isAsAsked(volume, asked.get(volume.id), nodeId);
   if (!concerned.every(isCurrent)) return undefined;
   const mark = found.get(name)?.mark ?? '';
   const owner = ownerOf(view, records, nodeId, mark);

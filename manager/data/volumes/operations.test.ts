@@ -30,7 +30,11 @@ async function requested(procedure: Procedure, prepare?: (world: VolumeStore) =>
   await prepare?.(world);
   const loop = new VolumeOperations({ ...world.options, procedures: { move: procedure } });
   loop.start();
-  await world.write(updated(withOperation(world.volume(), { id: 'o', kind: 'move' }, world.clock.now())));
+  await world.write(
+    updated(
+      withOperation({ view: world.view, now: world.clock.now() }, world.volume(), 'move', { id: 'o', kind: 'move' }),
+    ),
+  );
   const changeLeader = async (): Promise<void> => {
     await loop.stop();
     loop.start();

@@ -9,10 +9,11 @@
 import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { unlessAborted } from '../../../lib/within.js';
-import { isPromoting } from '../../../model/volume/standby.js';
+import { isPromoting } from '../../../model/volume/activity.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { released, sharingOperation, updated } from '../../rules/volumes/operation.js';
+import { ended, released, sharingOperation, updated } from '../../rules/volumes/operation.js';
+import type { StoreChange } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { Run, type Procedure } from './run.js';
 
@@ -32,6 +33,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
+    if (this.#orphansOf(id).length > 0) await store.update(() => this.#orphansOf(id));
     const stored = store.view.volumes.get(id);
     const operation = stored?.operation;
     const present = this.#runs.get(id);
@@ -55,8 +57,27 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
     for (const { id, operation } of this.options.store.view.volumes.values()) if (operation) this.enqueue(id);
   }
   protected readonly watches: Watches = {
-    volume: ({ object }) => (object.operation || this.#runs.has(object.id)) && this.enqueue(object.id),
+    volume: (event) => {
+      const { id, operation } = event.object;
+      if (operation || this.#runs.has(id)) this.enqueue(id);
+      const before = event.action === 'update' ? event.old.operation : null;
+      if (before && before.id !== operation?.id) for (const other of before.volumes) this.enqueue(other);
+    },
   };
+
+  /** An operation that was preempted on one of its volumes ends on all. */
+  #orphansOf(id: string): StoreChange[] {
+    const {
+      store: { view },
+      clock,
+    } = this.options;
+    const volume = view.volumes.get(id);
+    const operation = volume?.operation;
+    const end = operation?.volumes
+      .flatMap((each) => view.volumes.get(each)?.history ?? [])
+      .find((past) => past.id === operation.id);
+    return volume && end ? sharingOperation(view, volume).map((each) => updated(ended(each, end, clock.now()))) : [];
+  }
 
   /**
    * Scheduled backups and tests each have their own turns, so that no restore waits for them. An operation that has

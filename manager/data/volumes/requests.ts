@@ -2,6 +2,7 @@ import { rfc3339, type Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
+import { admits, checkAdmits } from '../../../model/volume/arbiter.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import {
@@ -26,7 +27,7 @@ import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
 import { refOf, resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { checkIdle, ended, sharingOperation, updated } from '../../rules/volumes/operation.js';
+import { clearedFor, sharingOperation, updated } from '../../rules/volumes/operation.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { isAsAsked, isWrittenLate, namesOn, withAnswer, type Answer } from './answer.js';
 import { surveyNode } from './ask-node.js';
@@ -127,7 +128,8 @@ export class VolumeApi {
       const volume = this.#stored(known.id);
       const now = rfc3339(this.#clock.now());
       if (volume.node_id === nodeId) {
-        const replaced = withNextGeneration(volume, volume.missing === 'present' ? stale(now) : split('lost'), now);
+        const free = clearedFor({ view, now: this.#clock.now() }, volume, 'replacement of the data');
+        const replaced = withNextGeneration(free, volume.missing === 'present' ? stale(now) : split('lost'), now);
         return [
           updated({
             ...withChainEnded(replaced, 'files were copied into it'),
@@ -138,7 +140,8 @@ export class VolumeApi {
         ];
       }
       const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark });
-      const isFirst = !volume.has_data && !volume.operation && tasksOn(view, volume).length === 0;
+      const isFirst =
+        !volume.has_data && admits(view, volume, 'change of records') && tasksOn(view, volume).length === 0;
       return [updated(isFirst ? withTrueCopy(noted, { nodeId, leaves: stale(now), now }) : noted)];
     });
   }
@@ -150,7 +153,7 @@ export class VolumeApi {
     const closed = whyVolumeClosed(view, name);
     if (closed) throw swarmError('VOLUME_CLOSED', { name, why: closed });
     const owner = ownerOf(view, name, nodeId);
-    if (owner) checkIdle(owner.volume);
+    if (owner) checkAdmits(view, owner.volume, owner.copy ? 'removal of a copy' : 'removal of the true copy');
     const why = force ? undefined : (whyNeeded(view, owner) ?? (await this.#whyNeededStill(owner, signal)));
     if (why !== undefined) throw swarmError('VOLUME_NEEDED', { name, node: shownNode(view, nodeId), why });
     if (!owner) await this.#find(name, nodeId, signal);
@@ -166,7 +169,9 @@ export class VolumeApi {
     const [home, other] = await Promise.all([ask(volume.node_id), ask(copy.node_id)]);
     await this.#store.update((view) => {
       const stored = this.#stored(volume.id);
-      const current = [home, other].filter(({ nodeId }) => isAsAsked(stored, volume, nodeId) && !stored.operation);
+      const current = [home, other].filter(
+        ({ nodeId }) => isAsAsked(stored, volume, nodeId) && admits(view, stored, 'survey'),
+      );
       const now = rfc3339(this.#clock.now());
       const next = current.reduce((each, answer) => withAnswer(view, each, answer, now), stored);
       return sameMessage(stored, next) ? [] : [updated(next)];
@@ -194,13 +199,9 @@ export class VolumeApi {
     let volume = this.get(ref);
     await this.#store.update((view) => {
       volume = resolveVolume(view, ref);
-      if (!volume.operation) throw swarmError('VOLUME_IDLE', { name: volume.name });
-      if (volume.standby?.phase === 'promoting')
-        throw swarmError('STANDBY_FAILED', {
-          why: `the standby of ${volume.name} may be promoted already, which cannot be undone`,
-        });
-      const end = { state: 'cancelled', message: 'a user has cancelled it' } as const;
-      return sharingOperation(view, volume).map((each) => updated(ended(each, end, this.#clock.now())));
+      const parts = sharingOperation(view, volume);
+      if (parts.length === 0) throw swarmError('VOLUME_IDLE', { name: volume.name });
+      return parts.map((each) => updated(clearedFor({ view, now: this.#clock.now() }, each, 'cancel')));
     });
     return this.#store.view.volumes.get(volume.id) ?? volume;
   }

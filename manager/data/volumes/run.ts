@@ -28,6 +28,7 @@ export type VolumeChange = (volume: Volume, view: StoreView) => Volume;
 export interface Outcome {
   /** For the user: what was done. */
   message: string;
+  warnings?: readonly string[];
   /** Committed together with the end of the operation and of its hold. If it throws, the operation has failed. */
   change?: VolumeChange;
 }
@@ -97,7 +98,11 @@ export class Run {
   report(progress: Partial<VolumeProgress>): void {
     const isNewStep = progress.step !== undefined && progress.step !== this.#progress.step;
     if (isNewStep) this.#parts.clear();
-    this.#progress = { ...this.#progress, ...(isNewStep && { bytes: 0, total_bytes: 0 }), ...progress };
+    this.#progress = {
+      ...this.#progress,
+      ...(isNewStep && { bytes: 0, total_bytes: 0, phase: 'working' }),
+      ...progress,
+    };
     // Nobody watches a scheduled backup, which may take hours.
     const isWorthIt = isNewStep || !this.operation.automatic;
     if (!isWorthIt || this.#cancelReport || this.signal.aborted) return;
@@ -107,6 +112,12 @@ export class Run {
         this.log.debug({ volume: this.volume.id, reason: messageOf(error) }, 'progress was not stored'),
       );
     });
+  }
+
+  /** Resolves when the store has the phase, so that all later decisions see it. */
+  enter(phase: VolumeProgress['phase'], step: string): Promise<void> {
+    this.report({ phase, step });
+    return this.update((volume) => volume);
   }
 
   /** Changes the record, unless the operation is over. Throws VOLUME_CHANGED if the true copy is another one by now. */
@@ -166,10 +177,10 @@ export class Run {
     };
   }
 
-  succeed({ message, change = (volume) => volume }: Outcome): Promise<void> {
-    return this.update((volume, view) =>
-      ended(change(volume, view), { state: 'succeeded', message }, this.clock.now()),
-    );
+  succeed({ message, warnings: all = [], change = (volume) => volume }: Outcome): Promise<void> {
+    const warnings = [...new Set(all)];
+    const end = { state: 'succeeded', message: [message, ...warnings].join('. Warning: '), warnings } as const;
+    return this.update((volume, view) => ended(change(volume, view), end, this.clock.now()));
   }
   /** Does nothing if the operation has ended in another way. */
   fail(message: string, procedure: Procedure): Promise<void> {

@@ -12,10 +12,12 @@ import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { updated } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/kinds.js';
 import type { EventOf } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { isAsAsked, namesOn, type Answer } from './answer.js';
@@ -45,7 +47,7 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
 
   protected async reconcile(key: string): Promise<void> {
     const { store, clock, onSkipped } = this.options;
-    const volumes = [...store.view.volumes.values()].filter((volume) => keyOf(volume) === key);
+    const volumes = [...store.view.volumes.values()].filter((volume) => keyOf(this.options.store.view, volume) === key);
     if (volumes.length === 0) return;
     if (volumes.some(({ survey }) => survey === 'after_recovery')) this.#recoveredAt ??= clock.monotonic();
     const answersFor = await this.jobs.run((signal) => this.#ask(volumes, signal));
@@ -79,7 +81,7 @@ export class VolumeSurveyor extends KeyedLoop<SurveyorOptions> {
     node: (event) => hasComeOrGone(event) && this.enqueue(DUE),
   };
   #enqueueFor(volume: Volume): void {
-    const key = keyOf(volume);
+    const key = keyOf(this.options.store.view, volume);
     if (key === DUE) this.enqueue(DUE);
     else if (key === UNUSED) this.enqueueAfter(UNUSED, limits.volume_recheck_ms);
   }
@@ -114,7 +116,7 @@ const hasComeOrGone = (event: EventOf<'node'>): boolean =>
   event.old.status.state !== event.object.status.state ||
   canBeAsked(event.old) !== canBeAsked(event.object);
 
-function keyOf({ survey, in_use, operation }: Volume): string | undefined {
-  if (survey !== 'done') return DUE;
-  return in_use || operation ? undefined : UNUSED;
+function keyOf(view: StoreView, volume: Volume): string | undefined {
+  if (volume.survey !== 'done') return DUE;
+  return volume.in_use || !admits(view, volume, 'change of records') ? undefined : UNUSED;
 }

@@ -3,6 +3,7 @@ import { MARKS_LEVEL } from '../../../model/features/table.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isWanted } from '../../../model/task/state.js';
+import { isRelocating } from '../../../model/volume/activity.js';
 import { tracksVolumes, volumesUsedBy } from '../../../model/volume/binding.js';
 import { copyOn, isFork, split, stale, withCopy, withTrueCopy } from '../../../model/volume/copies.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
@@ -17,7 +18,6 @@ import {
   hasHome,
   withHoldOn,
   isKnown,
-  isRelocating,
   mayTakeCopy,
   needsOf,
   type KnownNeed,

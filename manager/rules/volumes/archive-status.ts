@@ -1,10 +1,11 @@
 /** How the archive of a volume's log changes in its record. Pure. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import type { Base } from '../../../model/volume/calls/backup.js';
-import { isScheduledTest } from '../../../model/volume/restore-tests.js';
 import { makeArchiveStatus } from '../../../proto/blank.js';
 import type { ArchiveStatus, Volume } from '../../../proto/types.js';
+import type { Moment } from '../tasks/plan.js';
 import { waitsUntil } from '../tasks/wait.js';
 
 const BLANK = makeArchiveStatus();
@@ -58,9 +59,9 @@ export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): 
 });
 
 /** Returns when the chain's first base backup is tried next. Unlike a turn of the schedule, it is never given up. */
-export function baseDueAt(volume: Volume, now: Millis): Millis {
+export function baseDueAt({ view, now }: Moment, volume: Volume): Millis {
   const { has_base, began_at } = statusOf(volume);
-  if (has_base || (volume.operation && !isScheduledTest(volume.operation))) return Infinity;
+  if (has_base || !admits(view, volume, 'urgent backup')) return Infinity;
   const tries = volume.history.filter(({ kind, requested_at }) => kind === 'backup' && requested_at >= began_at);
   const last = tries.at(-1);
   const pause = limits.backup_retry_ms.slice(0, tries.length).at(-1) ?? 0;

@@ -3,6 +3,8 @@ import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { effectivePolicy } from '../../../model/stack/backup.js';
 import { isWanted } from '../../../model/task/state.js';
+import { isRelocating } from '../../../model/volume/activity.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { bindingsOf, onLossOf, sharesName, type Binding } from '../../../model/volume/binding.js';
 import { copyOn, isReplacedOn } from '../../../model/volume/copies.js';
 import { lastingName, writesTo, type Mounter } from '../../../model/volume/names.js';
@@ -47,10 +49,6 @@ function isStrict({ name, volume }: Binding, task: Mounter, { spec }: Service, v
   return policies.some((policy) => onLossOf({ policy }, view.cluster()) !== 'empty');
 }
 
-/** Whether an operation is about to make another copy the true one. It fails if a task does so first. */
-export const isRelocating = ({ operation }: Volume): boolean =>
-  operation?.kind === 'move' || operation?.kind === 'restore';
-
 /** Whether the data is that of a service, which may have been removed, and not only of jobs. */
 export function isOfService(volume: Volume, view: StoreView): boolean {
   const isService = (name: string): boolean => {
@@ -77,7 +75,7 @@ export function hasHome(volume: Volume, view: StoreView): boolean {
  */
 export function mayTakeCopy(volume: Volume, nodeId: string, service: Service, view: StoreView): boolean {
   const home = view.nodes.get(volume.node_id);
-  if (!home || copyOn(volume, nodeId)?.state !== 'copied' || volume.operation) return false;
+  if (!home || copyOn(volume, nodeId)?.state !== 'copied' || !admits(view, volume, 'change of records')) return false;
   if (isJob(service.spec) && isOfService(volume, view)) return false;
   if (tasksOn(view, volume).some(isWanted)) return false;
   return home.spec.availability === 'drain' || !fitsPlacement(home, service);

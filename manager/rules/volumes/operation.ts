@@ -1,13 +1,15 @@
 /** How an operation begins and ends in a volume's record. Pure. */
+import { assert } from '../../../lib/assert.js';
 import { millisToNanos, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
-import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { isScheduledTest } from '../../../model/volume/restore-tests.js';
+import { activityOf } from '../../../model/volume/activity.js';
+import { checkAdmits, preemptedBy, verdictOn, type DataRequest } from '../../../model/volume/arbiter.js';
 import { makeVolumeOperation } from '../../../proto/blank.js';
 import type { VolumeOperationInput } from '../../../proto/gen/swarm/v1/VolumeOperation.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+import type { Moment } from '../tasks/plan.js';
 
 export const updated = (object: Volume): StoreChange => ({ action: 'update', kind: 'volume', object });
 
@@ -22,22 +24,23 @@ export function sharingOperation(view: StoreView, { id, operation }: Volume): Vo
 /** Returns the mark for the copy that the present attempt fills. */
 export const markOf = ({ id, attempts }: VolumeOperation): string => `${id}-${attempts}`;
 
-/** Throws VOLUME_BUSY while an operation runs. */
-export function checkIdle({ name, operation }: Volume): void {
-  if (operation) throw swarmError('VOLUME_BUSY', { name, kind: operation.kind });
+/** Returns the volume without the operation that the request preempts. Throws as `checkAdmits`. */
+export function clearedFor({ view, now }: Moment, volume: Volume, request: DataRequest): Volume {
+  checkAdmits(view, volume, request);
+  return verdictOn(request, activityOf(volume, view)) === 'preempt' ? ended(volume, preemptedBy(request), now) : volume;
 }
 
-/** Throws VOLUME_BUSY unless a new operation can begin. */
-export function checkFree(volume: Volume): void {
-  if (volume.operation && !isScheduledTest(volume.operation)) checkIdle(volume);
-}
-
-/** Returns the volume with a new operation, which the leader then begins. Ends a scheduled test. Throws VOLUME_BUSY. */
-export function withOperation(volume: Volume, wish: VolumeOperationInput & { id: string }, now: Millis): Volume {
-  checkFree(volume);
-  const free = ended(volume, { state: 'cancelled', message: `it has given way to a ${wish.kind ?? 'move'}` }, now);
+/** Returns the volume with a new operation, which the leader then begins. Throws as `checkAdmits`. */
+export function withOperation(
+  moment: Moment,
+  volume: Volume,
+  request: DataRequest,
+  wish: VolumeOperationInput & { id: string },
+): Volume {
+  const free = clearedFor(moment, volume, request);
+  assert(!free.operation, 'a volume has one operation at a time');
   const progress = { step: 'waiting for its turn' };
-  return { ...free, operation: makeVolumeOperation({ ...wish, requested_at: rfc3339(now), progress }) };
+  return { ...free, operation: makeVolumeOperation({ ...wish, requested_at: rfc3339(moment.now), progress }) };
 }
 
 /** Returns the volume with its tasks free to run. */
@@ -51,11 +54,18 @@ export function released(volume: Volume, now: Millis): Volume {
 }
 
 /** Returns the volume after its operation. */
-export function ended(volume: Volume, end: Pick<VolumeOperation, 'state' | 'message'>, now: Millis): Volume {
+export function ended(
+  volume: Volume,
+  end: Pick<VolumeOperation, 'state' | 'message'> & { warnings?: readonly string[] },
+  now: Millis,
+): Volume {
   const { operation, history, ...rest } = released(volume, now);
   if (!operation) return volume;
   // The message may be a node's. If the store refused it as too large, the hold would never end.
   const message = cut(end.message, limits.status_text_bytes_max);
-  const all = [...history, { ...operation, state: end.state, message, ended_at: rfc3339(now) }];
+  const warnings = (end.warnings ?? [])
+    .slice(0, limits.volume_warnings_max)
+    .map((text) => cut(text, limits.status_text_bytes_max));
+  const all = [...history, { ...operation, state: end.state, message, warnings, ended_at: rfc3339(now) }];
   return { ...rest, operation: null, history: all.slice(-limits.volume_history_max) };
 }

@@ -7,6 +7,7 @@ import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { boundNamesOf, mayMissWrites, onLossOf, sharesName } from '../../../model/volume/binding.js';
 import {
   copyOn,
@@ -164,7 +165,8 @@ class Records {
     const known = this.all.find((volume) => volume.node_id === nodeId || copyOn(volume, nodeId));
     const copy = known && copyOn(known, nodeId);
     const takesOver = copy && copy.state !== 'split' && isWanted(task) && writesTo(task, this.#name);
-    if (!this.#view.nodes.get(nodeId) || (known && (!takesOver || known.operation))) return;
+    if (!this.#view.nodes.get(nodeId) || (known && (!takesOver || !admits(this.#view, known, 'change of records'))))
+      return;
     if (known) this.#put({ ...known, copies: known.copies.filter((each) => each !== copy) });
     const id = freeId(`${this.#name}@${shownNode(this.#view, nodeId)}`, this.#isTaken);
     this.#put(makeVolume({ id, name: this.#name, node_id: nodeId, generation: 1, has_data: true, survey: 'due' }));
@@ -181,9 +183,10 @@ class Records {
   gather(service: Service, hadSeveral: boolean, now: string): void {
     for (const other of this.all) {
       const own = this.#of(service.spec.name);
-      const { node_id, in_use, operation, shared } = other;
+      const { node_id, in_use, shared } = other;
       if (!own || own.node_id === '' || own.node_id === node_id || own.shared || isJob(service.spec)) continue;
-      if (isFollowed(other) || in_use || operation || shared || !this.#view.nodes.get(node_id)) continue;
+      if (isFollowed(other) || in_use || shared || !this.#view.nodes.get(node_id)) continue;
+      if (!admits(this.#view, other, 'change of records')) continue;
       if (!hadSeveral && !this.#suits(other, service)) continue;
       this.#put(withCopiesOf(own, other, split('replica'), now));
       this.#put({ ...withoutTrueCopy(other, now), copies: [] });
@@ -347,8 +350,8 @@ function purposesOf({ name, purposes }: Volume, users: readonly User[]): string[
 
 /** A record goes when nothing uses it and no data is known, or when a bound service has taken over its copy. */
 function isWorthKeeping(view: StoreView, volume: Volume, all: readonly Volume[]): boolean {
-  const { node_id, in_use, has_data, copies, operation, backup_status } = volume;
-  if (operation) return true;
+  const { node_id, in_use, has_data, copies, backup_status } = volume;
+  if (!admits(view, volume, 'change of records')) return true;
   // The command that has tried a backup of an unknown volume reads the result here. The next survey forgets it.
   if (volume.generation === 0 && volume.history.length > 0) return true;
   const isTakenOver = node_id !== '' && all.some((other) => other.node_id === node_id && isFollowed(other));

@@ -2,6 +2,7 @@
 import type { TaskError } from '../../../model/reasons.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isWanted } from '../../../model/task/state.js';
+import { isBeingMoved } from '../../../model/volume/activity.js';
 import { onLossOf, volumesUsedBy } from '../../../model/volume/binding.js';
 import { isReplacedOn } from '../../../model/volume/copies.js';
 import { isNamedBySlot, volumeNamesOf, type Mounter } from '../../../model/volume/names.js';
@@ -96,6 +97,6 @@ export function rankByData(slot: number, tasks: readonly Task[], service: Servic
 export const movesWithVolume = (task: Task, view: StoreView): boolean =>
   [task, ...peerTasksOf(task, view)]
     .flatMap((each) => volumesUsedBy(each, view))
-    .some((volume) => volume.operation?.kind === 'move' || isInSync(volume));
+    .some((volume) => isBeingMoved(volume) || isInSync(volume));
 
 const nextOf = (task: Task, { spec }: Service): Mounter => ({ ...task, spec: spec.task_template });

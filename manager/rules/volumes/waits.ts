@@ -2,20 +2,13 @@
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import type { TaskError } from '../../../model/reasons.js';
+import { isRelocating } from '../../../model/volume/activity.js';
 import { copyOn } from '../../../model/volume/copies.js';
 import { doubtsOf, waysWithout } from '../../../model/volume/doubts.js';
-import type { Node, Volume, VolumeOperation } from '../../../proto/types.js';
+import { operationOf } from '../../../model/volume/operation-words.js';
+import type { Node, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { refOf, shownNode } from './find.js';
-import { isRelocating } from './needs.js';
-
-const OPERATIONS: Record<VolumeOperation['kind'], string> = {
-  move: 'a move',
-  backup: 'a backup',
-  restore: 'a restore',
-  test: 'a test',
-};
-const operationOf = ({ operation }: Volume): string => (operation ? OPERATIONS[operation.kind] : 'an operation');
 
 export const stoppedForHold = (volume: Volume): TaskError => ({
   err: `stopped for ${operationOf(volume)} of volume ${volume.name}`,
@@ -44,7 +37,7 @@ export const whereIs = (view: StoreView, { name, node_id }: Volume): string =>
 /** `refusals`: why the task cannot run on the node with the true copy, if that node is ready and active. */
 export function awaitsVolume(view: StoreView, volume: Volume, refusals: readonly string[] = []): TaskError {
   const node = view.nodes.get(volume.node_id);
-  const ways = volume.operation
+  const ways = isRelocating(volume)
     ? `Waiting for ${operationOf(volume)} of the volume`
     : `${restoreNote(volume, node)}To end the wait, ${waysOut(view, volume, node).join(', or ')}`;
   return { err: `${whereIs(view, volume)}, which ${troubleOf(node, refusals)}. ${ways}`, reason_code: 'awaits_volume' };

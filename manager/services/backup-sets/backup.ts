@@ -9,8 +9,8 @@ import { limits } from '../../../lib/limits.js';
 import { inTime } from '../../../lib/within.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { setsToKeep } from '../../../model/stack/backup.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { repositoryFolder } from '../../../model/volume/repository.js';
-import { isScheduledTest } from '../../../model/volume/restore-tests.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
 import type { SetManifest, Volume } from '../../../proto/types.js';
@@ -66,11 +66,11 @@ async function requestVolumes(run: StackRun): Promise<void> {
   const areAll = (test: (volume: Volume) => boolean) => () => volumesOf(view, stack).every(test);
   await run.until(() => !view.stackRevisions.byStack(stack).some(isUnderWay), limits.set_deploy_wait_ms);
   await run.until(
-    areAll((volume) => volume.operation !== null || canBackUp(view, volume)),
+    areAll((volume) => !admits(view, volume, 'urgent backup') || canBackUp(view, volume)),
     limits.archive_patience_ms,
   );
   for (const deadline = run.context.now + timeoutOf(policy); run.isIn('preparing');) {
-    const areFree = areAll(({ operation }) => !operation || isScheduledTest(operation));
+    const areFree = areAll((volume) => admits(view, volume, 'urgent backup'));
     const isLate = !(await run.until(areFree, Math.max(0, deadline - run.context.now)));
     await run.advance(() => {
       if (!areFree() && !isLate) return {};
@@ -92,7 +92,7 @@ async function requestVolumes(run: StackRun): Promise<void> {
       }));
       return {
         operation: { phase: 'copying', set, volumes, kept_sets: kept.map((each) => each.id) },
-        changes: members.map((volume) => updated(withOperation(volume, wish, run.context.now))),
+        changes: members.map((volume) => updated(withOperation(run.context, volume, 'urgent backup', wish))),
       };
     });
   }
@@ -108,7 +108,7 @@ async function collectResults(run: StackRun): Promise<void> {
     .filter((_, at) => results[at]?.suspect)
     .map(({ name }) => `the data in the volume ${name} has shrunk or was replaced`);
   const { number: revision = 0, name: release = '' } = run.view.stackRevisions.byStack(run.stack).at(-1) ?? {};
-  const { moment: time = rfc3339(run.context.now), message = '' } = results[0] ?? {};
+  const { moment: time = rfc3339(run.context.now), warnings: ofVolumes = [] } = results[0] ?? {};
   const suspect = doubts.length > 0;
   const set = {
     ...run.operation.set,
@@ -118,7 +118,7 @@ async function collectResults(run: StackRun): Promise<void> {
     suspect,
     bytes: volumes.reduce((sum, { bytes }) => sum + bytes, 0),
   };
-  const warnings = [...doubts, ...message.split('. Warning: ').slice(1)];
+  const warnings = [...doubts, ...ofVolumes];
   await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 

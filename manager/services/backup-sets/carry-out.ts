@@ -1,6 +1,7 @@
 /** Takes the operation of a stack from its stored phase to its end. */
 import { messageOf, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { preemptedBy } from '../../../model/volume/arbiter.js';
 import { backUp } from './backup.js';
 import { cancelVolumes, ending, type OperationResult } from './record.js';
 import { removeCopy } from './remove-copy.js';
@@ -33,8 +34,15 @@ export async function carryOut(options: SetOptions, assignment: StackAssignment)
   }
 }
 
+const AFTER_RECOVERY =
+  'The restore may have got further than the managers know: check the data, and start the stack or restore again';
+
 async function verdictOf(run: StackRun): Promise<OperationResult> {
-  const { kind, cancelled } = run.operation;
+  const { kind, cancelled, requested_at } = run.operation;
+  if (cancelled && (run.view.cluster()?.recovered_at ?? '') >= requested_at) {
+    const { state, message } = preemptedBy('recovery of the managers');
+    return { state, message: kind === 'restore' ? `${message}. ${AFTER_RECOVERY}` : message };
+  }
   if (cancelled) return { state: 'cancelled', message: `a user has cancelled it${aftermathOf(run)}` };
   try {
     return { state: 'succeeded', message: await (kind === 'backup' ? backUp(run) : restore(run)) };

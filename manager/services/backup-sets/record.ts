@@ -1,10 +1,10 @@
 /** How an operation begins and ends in a stack's record, and in those of its volumes. Pure. */
-import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { rfc3339 } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
-import { swarmError } from '../../../lib/errors.js';
 import { randomBase36 } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
+import { checkStackAdmits, preemptedBy, type DataRequest } from '../../../model/volume/arbiter.js';
 import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
 import { makeStackBackup, makeStackOperation } from '../../../proto/stack-backup-objects.js';
 import type { BackupStatus, StackBackup, StackOperation, Volume } from '../../../proto/types.js';
@@ -32,10 +32,18 @@ export const withStatus = (record: StackBackup, status: Partial<BackupStatus>): 
   status: { ...record.status, ...status },
 });
 
-/** Throws STACK_BUSY. */
-export function begun(record: StackBackup, wish: StackOperationInput, now: Millis): StackBackup {
-  if (record.operation) throw swarmError('STACK_BUSY', { stack: record.id, kind: record.operation.kind });
-  return { ...record, operation: makeStackOperation({ ...wish, requested_at: rfc3339(now) }) };
+/** Begins an operation, and ends the one that it preempts. Throws as `checkStackAdmits`. */
+export function beginning(
+  moment: Moment,
+  record: StackBackup,
+  request: DataRequest,
+  wish: StackOperationInput,
+): StoreChange[] {
+  checkStackAdmits(record, request);
+  const operation = makeStackOperation({ ...wish, requested_at: rfc3339(moment.now) });
+  return record.operation
+    ? ending(moment, record, preemptedBy(request), operation)
+    : [written(moment.view, { ...record, operation })];
 }
 
 /** Returns the volumes that still work for the operation. */
@@ -54,7 +62,12 @@ export const withoutWork = (operation: StackOperation): StackOperation => ({
 });
 
 /** Ends the record's operation, and frees its volumes. */
-export function ending(moment: Moment, record: StackBackup, verdict: OperationResult): StoreChange[] {
+export function ending(
+  moment: Moment,
+  record: StackBackup,
+  verdict: OperationResult,
+  next: StackOperation | null = null,
+): StoreChange[] {
   const { view, now } = moment;
   if (!record.operation) return [];
   const message = cut(verdict.message, limits.status_text_bytes_max);
@@ -63,7 +76,7 @@ export function ending(moment: Moment, record: StackBackup, verdict: OperationRe
   const history = [...record.history, last].slice(-limits.volume_history_max);
   const failure = last.kind === 'backup' && last.state === 'failed' ? message : record.status.failure;
   return [
-    written(view, withStatus({ ...record, operation: null, history }, { failure })),
+    written(view, withStatus({ ...record, operation: next, history }, { failure })),
     ...cancelVolumes(moment, record.operation, message),
     ...testResult(view, last),
   ];

@@ -5,6 +5,7 @@ import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
 import type { Call } from '../../../model/cluster-api.js';
 import { rehearsalOf } from '../../../model/stack/backup.js';
+import { checkStackAdmits } from '../../../model/volume/arbiter.js';
 import type { BackupStackRequest } from '../../../proto/gen/swarm/v1/BackupStackRequest.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
@@ -20,7 +21,7 @@ import { checkBindSources } from './bind-sources.js';
 import { listSets, targetsFor } from './catalog.js';
 import { chooseSet } from './choice.js';
 import { checkVolumes, policyOf, volumesOf } from './contents.js';
-import { begun, ending, newOperationId, recordOf, volumesAtWork, withoutWork, written } from './record.js';
+import { beginning, newOperationId, recordOf, volumesAtWork, withoutWork, written } from './record.js';
 
 interface Options {
   store: Store;
@@ -59,7 +60,7 @@ export class BackupSetApi {
         stack,
         volumesOf(view, stack).filter(({ node_id }) => isGone(view, node_id)),
       );
-      return [written(view, begun(recordOf(view, stack), wish, clock.now()))];
+      return beginning({ view, now: clock.now() }, recordOf(view, stack), 'backup', wish);
     });
     return this.#shown(stack);
   }
@@ -69,8 +70,7 @@ export class BackupSetApi {
     const { view } = store;
     const { allow_egress, drop_constraints, test } = request;
     const stack = destinationOf(request);
-    const { kind: busy = 'backup' } = recordOf(view, stack).operation ?? {};
-    if (busy !== 'backup') throw swarmError('STACK_BUSY', { stack, kind: busy });
+    checkStackAdmits(recordOf(view, stack), 'restore');
     const [{ planRestore }, { readSet }] = await Promise.all([import('./restore-plan.js'), import('./set-archive.js')]);
     const { set, warnings } = await this.#choose(request, signal);
     const { steps, replaces, ...plan } = await readSet(view, this.#caller(signal), set, (manifest) =>
@@ -79,11 +79,7 @@ export class BackupSetApi {
     await checkBindSources(this.#options, { stack, services: plan.services }, signal);
     const answer = { set, stack, steps, replaces, warnings: [...warnings, ...plan.warnings], operation_id: '' };
     if (request.dry_run || (replaces && !request.replace && !test)) return answer;
-    await store.update((view) => {
-      const record = recordOf(view, stack);
-      const verdict = { state: 'cancelled', message: 'it has given way to a restore' } as const;
-      return record.operation?.kind === 'backup' ? ending({ view, now: clock.now() }, record, verdict) : [];
-    });
+
     const wish = {
       id: newOperationId(random),
       kind: test ? 'test' : 'restore',
@@ -92,7 +88,7 @@ export class BackupSetApi {
       drop_constraints,
       author,
     } as const;
-    await store.update((view) => [written(view, begun(recordOf(view, stack), wish, clock.now()))]);
+    await store.update((view) => beginning({ view, now: clock.now() }, recordOf(view, stack), 'restore', wish));
     return { ...answer, operation_id: wish.id };
   }
 
@@ -103,10 +99,7 @@ export class BackupSetApi {
     await store.update((view) => {
       const { operation, ...record } = recordOf(view, stack);
       if (!operation) throw swarmError('STACK_IDLE', { stack });
-      if (operation.phase === 'replacing')
-        throw swarmError('USAGE', {
-          why: `the data of ${stack} is being put in place, which must not end halfway. Try again in a moment`,
-        });
+      checkStackAdmits(recordOf(view, stack), 'cancel');
       return [written(view, { ...record, operation: { ...operation, cancelled: true } })];
     });
     return this.#shown(stack);

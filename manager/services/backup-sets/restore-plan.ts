@@ -10,6 +10,7 @@ import { matches, parseConstraint } from '../../../model/service/constraint.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import { rehearsalOf } from '../../../model/stack/backup.js';
+import { checkAdmits } from '../../../model/volume/arbiter.js';
 import { lastingName, writesTo } from '../../../model/volume/names.js';
 import { firstTaskOf, namedVolumes, slotsOf } from '../../../model/volume/policy.js';
 import type { Service, ServiceSpec, SetManifest, StackOperation } from '../../../proto/types.js';
@@ -19,7 +20,6 @@ import type { Context } from '../../rules/tasks/plan.js';
 import { ofService } from '../../rules/validate/problem.js';
 import { checkSites } from '../../rules/validate/routes.js';
 import { shownNode } from '../../rules/volumes/find.js';
-import { checkFree } from '../../rules/volumes/operation.js';
 import { draftOf } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { servicesOf } from '../deploys/stack.js';
@@ -189,8 +189,7 @@ function checkVolume(view: StoreView, stack: string, { source, record }: VolumeP
     !record.backup_status.restored
   )
     throw impossible(stack, `a test removes the volume ${record.name}, but that has data which no test has put there`);
-  // A backup gives way.
-  if (record.operation?.kind !== 'backup') checkFree(record);
+  checkAdmits(view, record, 'restore');
 }
 
 const imageSteps = ({ images }: SetManifest): RestoreStep[] =>

@@ -7,10 +7,9 @@ import { graceOf } from '../../../model/service/defaults.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import type { BackupSet, StackOperation, StackRevision } from '../../../proto/types.js';
 import { clusterIdOf } from '../../data/backups/repository.js';
-import { STAGED } from '../../data/backups/set-restore.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { hasEnded, isLost } from '../../rules/tasks/task.js';
-import { ended, withOperation } from '../../rules/volumes/operation.js';
+import { updated, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreChange } from '../../store/types.js';
 import { accept } from '../deploys/request.js';
 import { confinementsOf, write } from '../deploys/revision.js';
@@ -74,14 +73,13 @@ async function lastSet({ view, caller }: StackRun, place: BackupSet): Promise<Ba
 }
 
 function volumeRequests(
-  { view, stack, operation: { id }, context: { now } }: StackRun,
+  { view, stack, operation: { id }, context }: StackRun,
   placements: readonly VolumePlacement[],
 ): StoreChange[] {
   const volumes = placements.map(({ record }) => record.id);
   return placements.map(({ source, record, nodeId }) => {
-    const free = ended(record, { state: 'cancelled', message: 'it has given way to a restore' }, now);
-    const services = [...new Set([...free.services, ...source.services])].filter(
-      (name) => !free.spread_services.includes(name),
+    const services = [...new Set([...record.services, ...source.services])].filter(
+      (name) => !record.spread_services.includes(name),
     );
     const wish = {
       id,
@@ -95,19 +93,25 @@ function volumeRequests(
     return {
       action: view.volumes.get(record.id) ? 'update' : 'create',
       kind: 'volume',
-      object: withOperation({ ...free, services }, wish, now),
+      object: withOperation(context, { ...record, services }, 'restore', wish),
     };
   });
 }
 
 async function awaitStaging(run: StackRun): Promise<void> {
   const { view, operation } = run;
-  await run.until(() => volumesAtWork(view, operation).every((volume) => volume.operation?.progress?.step === STAGED));
-  if (volumesAtWork(view, operation).length < operation.volumes.length) await run.volumeResults();
+  await run.until(() =>
+    volumesAtWork(view, operation).every((volume) => volume.operation?.progress?.phase === 'staged'),
+  );
   await run.advance(() => {
     if (run.operation.cancelled) throw swarmError('CANCELLED', { why: 'a user has cancelled it' });
-    return { operation: { phase: 'replacing' } };
+    const staged = volumesAtWork(view, operation);
+    // The volumes are written too, so that a request which preempts them at this moment cannot also succeed.
+    return staged.length < operation.volumes.length
+      ? {}
+      : { operation: { phase: 'replacing' }, changes: staged.map(updated) };
   });
+  if (run.isIn('copying')) await run.volumeResults();
 }
 
 async function replace(run: StackRun): Promise<void> {

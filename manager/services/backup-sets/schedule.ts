@@ -2,12 +2,13 @@
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { rehearsalOf, stackPolicyOf } from '../../../model/stack/backup.js';
+import { stackAdmits } from '../../../model/volume/arbiter.js';
 import type { StackBackup, StackBackupPolicy } from '../../../proto/types.js';
 import { clusterIdOf } from '../../data/backups/repository.js';
 import { LOOK_SOON, retryAt, turnAfter, waitFor } from '../../data/backups/schedule.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
-import { begun, recordOf, withStatus, written } from './record.js';
+import { beginning, recordOf, withStatus, written } from './record.js';
 
 export interface ScheduleDecision {
   changes?: StoreChange[];
@@ -21,7 +22,7 @@ export function followSchedules(context: Context, stack: string): ScheduleDecisi
   const policy = stackPolicyOf(services);
   const record = view.stackBackups.get(stack);
   if (!record) return policy ? { changes: [written(view, recordOf(view, stack))] } : {};
-  if (record.operation) return {};
+  if (!stackAdmits(record, 'scheduled backup')) return {};
   if (!policy) {
     const until = parseTime(record.history.at(-1)?.ended_at ?? '') + limits.set_result_kept_ms;
     return until > now
@@ -47,7 +48,7 @@ function followBackups(
   const due = Math.min(turn, retryAt(record.history, record.status, policy, now));
   if (due > now) return { wait: waitFor(due, now) };
   const wish = { id: newId(), kind: 'backup', automatic: true } as const;
-  return { changes: [written(view, begun(turn <= now ? handled : record, wish, now))] };
+  return { changes: beginning({ view, now }, turn <= now ? handled : record, 'scheduled backup', wish) };
 }
 
 /** The first test follows the first set. */
@@ -57,11 +58,9 @@ function followTests({ view, now, newId }: Context, record: StackBackup, policy:
   const turn = turnAfter(policy.test_schedule, test_turn, now) ?? now;
   if (turn > now) return { wait: waitFor(turn, now) };
   const copy = recordOf(view, rehearsalOf(record.id));
-  if (copy.operation) return { wait: LOOK_SOON };
+  if (!stackAdmits(copy, 'scheduled test')) return { wait: LOOK_SOON };
   const set = { stack: record.id, target: policy.target, cluster_id: clusterIdOf(view) };
-  const records = [
-    withStatus(record, { test_turn: rfc3339(now), untested_since: untested_since || rfc3339(now) }),
-    begun(copy, { id: newId(), kind: 'test', automatic: true, set }, now),
-  ];
-  return { changes: records.map((each) => written(view, each)) };
+  const handled = withStatus(record, { test_turn: rfc3339(now), untested_since: untested_since || rfc3339(now) });
+  const wish = { id: newId(), kind: 'test', automatic: true, set } as const;
+  return { changes: [written(view, handled), ...beginning({ view, now }, copy, 'scheduled test', wish)] };
 }

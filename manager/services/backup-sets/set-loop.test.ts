@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import test, { before } from 'node:test';
-import { MINUTE } from '../../../lib/clock.js';
+import { MINUTE, rfc3339 } from '../../../lib/clock.js';
 import { stackBackupProblems } from '../../../model/stack/backup-health.js';
+import { doubtVolumes } from '../../cluster/recovery/volumes.js';
+import { VolumeApi } from '../../data/volumes/requests.js';
+import { clearedFor, updated } from '../../rules/volumes/operation.js';
 import { RECOVERY_KEY, SetWorld } from './testing/set-world.js';
 
 // Virtual time would run away while another thread hashes, or while modules load. seal.test.ts has the real cost.
@@ -172,4 +175,51 @@ test('a pause that is too short ends in time, and is not repeated before the nex
   await world.cluster.settle(10 * MINUTE);
   assert.deepEqual([world.record().operation, world.record().history.length], [null, 1]);
   assert.deepEqual(world.serving(), both('app:1 first'));
+});
+
+const volumesOf = ({ cluster, nodes }: SetWorld) => new VolumeApi({ ...cluster.options, callNode: nodes.call });
+
+test('whenever one of its volumes is cancelled, a restore replaces all of them or none, and the stack runs', async () => {
+  const results = new Set<string>();
+  for (let after = 0; after < 5000; after += 700) {
+    const world = await afterRelease();
+    await world.beginRestore();
+    await world.until(() => world.record().operation?.phase === 'copying');
+    const time = world.cluster.clock.now() + after;
+    await world.until(() => world.cluster.clock.now() >= time);
+    const [{ status }] = await Promise.allSettled([volumesOf(world).cancel('shop_b')]);
+    await world.result();
+    assert.deepEqual(
+      world.serving(),
+      both(status === 'fulfilled' ? 'app:2 later' : 'app:1 first'),
+      `after ${after} ms`,
+    );
+    results.add(status);
+  }
+  assert.equal(results.size, 2);
+});
+
+test('a backup that is preempted on one volume frees the others at once', async () => {
+  const world = await afterRelease();
+  world.nodes.before = (_, request) => ('onCue' in request ? 60 * MINUTE : undefined);
+  await world.beginBackup();
+  await world.until(() => world.serving().length === 0);
+  const { cluster } = world;
+  await cluster.change(
+    updated(clearedFor({ view: cluster.view, now: cluster.clock.now() }, cluster.volume('shop_b'), 'failover')),
+  );
+  assert.match(await world.result(), /^failed: it has given way to a failover/);
+  assert.deepEqual(world.serving(), both('app:2 later'));
+});
+
+test('a recovery of the managers does not repeat the restore that their backup has', async () => {
+  const world = await afterRelease();
+  await world.beginRestore();
+  assert.equal(world.record().operation?.phase, 'preparing');
+  await world.changeLeader();
+  const { view, clock } = world.cluster;
+  const object = { ...view.cluster()!, recovered_at: rfc3339(clock.now()) };
+  await world.cluster.change({ action: 'update', kind: 'cluster', object }, ...doubtVolumes(view, clock.now()));
+  assert.match(await world.result(), /^cancelled: the swarm was recovered/);
+  assert.deepEqual(world.serving(), both('app:2 later'));
 });

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { checkStackAdmits } from '../../../model/volume/arbiter.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ListStackRevisionsRequest } from '../../../proto/gen/swarm/v1/ListStackRevisionsRequest.js';
 import { sameMessage } from '../../../proto/objects.js';
@@ -40,7 +40,7 @@ export class StackApi {
     let needless: StackRevision | undefined;
     await this.#store.update((view) => {
       if (own()) return [];
-      checkNoRestore(view, request.stack);
+      checkStackAdmits(view.stackBackups.get(request.stack), 'deploy');
       const { changes, asked } = accept({ view, now: this.#clock.now() }, request, { author, holder });
       needless = changes.length === 0 ? asked : undefined;
       return changes;
@@ -70,12 +70,4 @@ export class StackApi {
 function historyOf(view: StoreView, stack: string): StackRevision[] {
   checkAvailable(knownFeatures, view, 'Change', { stack_revision: {} });
   return view.stackRevisions.byStack(stack);
-}
-
-/** A restore ends by replacing all services. Once it has, a deploy may repair one that does not start. */
-function checkNoRestore(view: StoreView, stack: string): void {
-  const operation = view.stackBackups.get(stack)?.operation;
-  if (!operation || operation.kind === 'backup' || (operation.kind === 'restore' && operation.phase === 'starting'))
-    return;
-  throw swarmError('STACK_BUSY', { stack, kind: operation.kind });
 }

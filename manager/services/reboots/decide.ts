@@ -6,6 +6,9 @@ import { someOf } from '../../../lib/some-of.js';
 import { dnsWait } from '../../../model/dns/withdrawal.js';
 import { wantedReplicas, wantsNoTasks } from '../../../model/service/stopped.js';
 import { isWanted } from '../../../model/task/state.js';
+import { involvesNode } from '../../../model/volume/activity.js';
+import { admits } from '../../../model/volume/arbiter.js';
+import { operationOf } from '../../../model/volume/operation-words.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node, Task } from '../../../proto/types.js';
@@ -39,9 +42,9 @@ function waitBefore(view: StoreView, node: Node): string | undefined {
   if (stuck) return `${stuck.service.spec.name} runs only there, and its task has not started on another node`;
   const working = tasks.filter((task) => task.job_iteration !== null || task.run);
   if (working.length > 0) return `jobs or commands of ${namesOf(working)} run there`;
-  for (const { name, node_id, operation } of view.volumes.values())
-    if (operation && [node_id, operation.node_id].includes(node.id))
-      return `a ${operation.kind} of volume ${name} runs`;
+  for (const volume of view.volumes.values())
+    if (involvesNode(volume, node.id) && !admits(view, volume, 'reboot'))
+      return `${operationOf(volume)} of volume ${volume.name} runs`;
   const paired = [...view.volumes.values()].find(
     (volume) =>
       isInSync(volume) &&

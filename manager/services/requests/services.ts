@@ -3,7 +3,9 @@ import { newId } from '../../../lib/id.js';
 import { mapLazily } from '../../../lib/listing.js';
 import type { Random } from '../../../lib/random.js';
 import { knownFeatures } from '../../../model/features/features.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { taskCounts, type TaskCounts } from '../../../model/service/task-counts.js';
+import { checkStackAdmits } from '../../../model/volume/arbiter.js';
 import type { CreateServiceRequestInput } from '../../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
 import type { PromoteRequest } from '../../../proto/gen/swarm/v1/PromoteRequest.js';
@@ -89,7 +91,11 @@ export class ServiceApi {
 
   async remove(request: RemoveServiceRequest): Promise<void> {
     const { id } = this.get(request.ref);
-    await this.#store.update((view) => [{ action: 'remove', kind: 'service', object: resolveService(view, id) }]);
+    await this.#store.update((view) => {
+      const object = resolveService(view, id);
+      checkStackAdmits(view.stackBackups.get(object.spec.labels[STACK_LABEL] ?? ''), 'removal of a service');
+      return [{ action: 'remove', kind: 'service', object }];
+    });
   }
 
   list(request: ListRequest): Iterable<{ service: Service } & TaskCounts> {

@@ -4,13 +4,14 @@ import { isJob } from '../../../model/service/job-runs.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { taskName } from '../../../model/task/name.js';
 import { isTerminal } from '../../../model/task/state.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import { bindingsOf } from '../../../model/volume/binding.js';
 import { lastingName, volumeNamesOf, writesTo, type Mounter } from '../../../model/volume/names.js';
+import { operationOf } from '../../../model/volume/operation-words.js';
 import { firstTaskOf } from '../../../model/volume/policy.js';
 import type { Mount, Service, Task } from '../../../proto/types.js';
 import type { Origin } from '../../rules/tasks/run-origin.js';
 import { shownNode } from '../../rules/volumes/find.js';
-import { isRelocating } from '../../rules/volumes/needs.js';
 import { awaitsCertainty } from '../../rules/volumes/waits.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -41,8 +42,8 @@ export function homeOf({ service, task }: Origin, view: StoreView): Home {
   const records = expected_volumes.flatMap((each) => [...view.volumes.byName(each)]);
   const here = records.filter((volume) => volume.node_id === node_id);
   for (const volume of here) {
-    if (volume.hold || isRelocating(volume))
-      throw refused(`a ${volume.operation?.kind} of ${volume.name} is under way`);
+    if (volume.hold || !admits(view, volume, 'run'))
+      throw refused(`${operationOf(volume)} of ${volume.name} is under way`);
     const doubt = awaitsCertainty(view, volume, true);
     if (doubt) throw refused(doubt.err);
   }

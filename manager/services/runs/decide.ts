@@ -2,10 +2,11 @@
 import { hasAddresses } from '../../../model/network/needs.js';
 import { sourceOf } from '../../../model/task/run.js';
 import { isTerminal, isWanted } from '../../../model/task/state.js';
+import { admits } from '../../../model/volume/arbiter.js';
 import type { Task } from '../../../proto/types.js';
 import { PENDING_MESSAGE } from '../../rules/tasks/plan.js';
 import { shownNode } from '../../rules/volumes/find.js';
-import { isRelocating, staysDuringHold } from '../../rules/volumes/needs.js';
+import { staysDuringHold } from '../../rules/volumes/needs.js';
 import { leftCopy, stoppedForHold } from '../../rules/volumes/waits.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -40,7 +41,7 @@ function whyOver(task: Task, view: StoreView): string | undefined {
     if (!volume && Object.hasOwn(task.volume_marks, name)) return leftCopy({ name }).err;
     if (!volume?.hold || staysDuringHold(task, volume)) continue;
     // While no service waits for the volume, a backup can wait for the run, as it does for a job.
-    if (isRelocating(volume) || !task.run?.exclusive) return stoppedForHold(volume).err;
+    if (!admits(view, volume, 'run') || !task.run?.exclusive) return stoppedForHold(volume).err;
   }
   return undefined;
 }

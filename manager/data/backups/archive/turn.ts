@@ -8,6 +8,7 @@ import { newId, newTokenSecret } from '../../../../lib/id.js';
 import { limits } from '../../../../lib/limits.js';
 import { VERIFIED_LEVEL } from '../../../../model/features/table.js';
 import { isTerminal } from '../../../../model/task/state.js';
+import { admits } from '../../../../model/volume/arbiter.js';
 import { archiveOf } from '../../../../model/volume/archive.js';
 import { parseFingerprint } from '../../../../model/volume/wal.js';
 import { sameMessage } from '../../../../proto/objects.js';
@@ -132,9 +133,9 @@ function seal(state: State): Maybe {
     : undefined;
 }
 
-function examine({ volume, status }: State, policy: BackupPolicy, task: Task, secret: Secret): Step {
+function examine({ view, volume, status }: State, policy: BackupPolicy, task: Task, secret: Secret): Step {
   // A base backup needs the WAL of all the time that it takes.
-  const mayFree = task.id === status.task_id && volume.operation?.kind !== 'backup';
+  const mayFree = task.id === status.task_id && admits(view, volume, 'advance of the slot');
   const [oldest = ''] = [status.next_segment, parseFingerprint(status.fingerprint)?.segment].sort();
   const password = Buffer.from(secret.spec.data).toString();
   const wish = { password, logBytes: policy.max_log_size, keepFrom: mayFree ? oldest : '' };
@@ -197,9 +198,14 @@ function runReceiver(state: State, database: Task, report: Report, secret: Secre
   return { changes: creation({ view, now }, newId(random), spec, { author: '', confinement: database.confinement }) };
 }
 
-function requestBase({ volume, now, random }: State): Maybe {
-  if (baseDueAt(volume, now) > now) return undefined;
-  return { changes: [updated(withOperation(volume, { id: newId(random), kind: 'backup', automatic: true }, now))] };
+function requestBase(state: State): Maybe {
+  const { volume, now, random } = state;
+  if (baseDueAt(state, volume) > now) return undefined;
+  return {
+    changes: [
+      updated(withOperation(state, volume, 'urgent backup', { id: newId(random), kind: 'backup', automatic: true })),
+    ],
+  };
 }
 
 function noteReceived(state: State, { receiver, recordEnd }: Report): Maybe {
@@ -252,8 +258,8 @@ function tidy(state: State): Maybe {
 }
 
 /** Restores take no lock, and may read the WAL of another volume. */
-const isAnyRead = ({ volumes }: StoreView): boolean =>
-  [...volumes.values()].some(({ operation }) => operation?.kind === 'restore' || operation?.kind === 'test');
+const isAnyRead = (view: StoreView): boolean =>
+  [...view.volumes.values()].some((volume) => !admits(view, volume, 'removal of WAL'));
 
 const endOnSchedule = ({ turn, now }: State): Step => ({
   memory: { waitsSince: undefined },

@@ -19,7 +19,7 @@ import { FakeNodes } from '../../backups/testing/fake-nodes.js';
 import { VolumeOperations } from '../../volumes/operations.js';
 import { VolumeApi } from '../../volumes/requests.js';
 import { standbyTask } from '../facts.js';
-import type { Examined } from '../postgres/statements.js';
+import { EXAMINED_FIELDS, type Examined } from '../postgres/statements.js';
 import { StandbyLoop } from '../standby-loop.js';
 
 /** Its servers are nothing but their synchronous_standby_names. */
@@ -141,16 +141,20 @@ export class StandbyWorld {
   #psql(node: string, input: string): string {
     const setting = /SET synchronous_standby_names = E?'(.*)'/.exec(input)?.[1];
     if (setting ?? input.includes('RESET synchronous_standby_names')) this.settings.set(node, setting ?? '');
-    if (!input.includes('json_build_object')) return '0/1';
+    if (!input.includes('json_build_array')) return '0/1';
     const volume = this.cluster.volume();
     const clone = standbyTask(this.cluster.view, volume) ? `${volume.standby?.id}_1` : null;
     const server = { weak_mode: '', folder: '/0', mount: '/0', port: 5432, position: '0/1', is_slot_lost: false };
-    return JSON.stringify({
-      ...server,
-      setting: this.settings.get(node) ?? '',
-      clone,
-      flushed: clone && '0/1',
-      ...this.answers,
-    });
+    const wal = {
+      system: '1',
+      segment: '0'.repeat(24),
+      end: 1,
+      digest: '0'.repeat(64),
+      matches: true,
+      is_ahead: false,
+    };
+    const pair = { setting: this.settings.get(node) ?? '', clone, flushed: clone && '0/1' };
+    const found = { ...server, ...wal, ...pair, data_bytes: 0, logical_slots: [], ...this.answers };
+    return JSON.stringify(EXAMINED_FIELDS.map((field) => found[field]));
   }
 }

@@ -1,7 +1,8 @@
 /** Operations on volumes, and the targets of backups. */
 import { STACK_LABEL } from '../../../../model/labels.js';
+import { isPromoting } from '../../../../model/volume/activity.js';
 import { operationName } from '../../../../model/volume/operation-words.js';
-import { isInSync, isPromoting, wantsStandby } from '../../../../model/volume/standby.js';
+import { isInSync, wantsStandby } from '../../../../model/volume/standby.js';
 import { differences } from '../../../../model/words/differences.js';
 import { hidden, message } from '../../../../model/words/rows.js';
 import { sameMessage } from '../../../../proto/objects.js';

@@ -86,6 +86,7 @@ export interface VolumeOperationInput {
   'moment'?: (string);
   'bytes'?: (number | string | Long);
   'promotion'?: (_swarm_v1_VolumeOperation_PromotionInput);
+  'warnings'?: (string)[];
 }
 
 export interface VolumeOperation {
@@ -110,4 +111,5 @@ export interface VolumeOperation {
   'moment': (string);
   'bytes': (number);
   'promotion': (_swarm_v1_VolumeOperation_Promotion);
+  'warnings': (string)[];
 }

@@ -1,0 +1,70 @@
+/** What is happening to a volume or a stack, derived from their records. arbiter.ts decides what may happen beside it. */
+import type { StackBackup, Volume } from '../../proto/types.js';
+
+/** In the order of the arbiter's columns, each with its words for the manual. */
+export const ACTIVITIES = [
+  ['backup', 'the backup of a volume'],
+  ['test', '`volume restore --test`'],
+  ['scheduled test', "a test by the volume's `test_schedule`"],
+  ['move', 'a move that copies files'],
+  ['switchover', 'a switchover or `volume use --standby`, until the promotion'],
+  ['promotion', 'the standby is being promoted'],
+  ['restore', '`volume restore`, while it stages the data'],
+  ['automatic restore', 'the same by `x-on-loss: restore`'],
+  ['adoption', 'a restore puts the data in place'],
+  ['stack backup', 'a backup set is being made'],
+  ['stack restore', '`stack restore`, while it stages the data'],
+  ['stack adoption', 'the services are stopped, and the data of the set is put in place'],
+  ['stack start', 'the restored services start'],
+  ['stack test', "the test of a stack's restore, for its temporary copy"],
+] as const;
+export type Activity = (typeof ACTIVITIES)[number][0];
+
+export interface StackLookup {
+  stackBackups: { get(stack: string): StackBackup | undefined };
+}
+
+export function activityOf({ operation, standby }: Volume, view: StackLookup): Activity | undefined {
+  if (!operation) return undefined;
+  const { id, kind, automatic, stack, promotion, progress } = operation;
+  if (stack !== '') {
+    const record = view.stackBackups.get(stack);
+    if (record?.operation?.id === id) return stackActivityOf(record);
+    return kind === 'backup' ? 'stack backup' : 'stack restore';
+  }
+  switch (kind) {
+    case 'backup':
+      return 'backup';
+    case 'test':
+      return automatic ? 'scheduled test' : 'test';
+    case 'move':
+      if (promotion === 'none') return 'move';
+      return standby?.phase === 'promoting' ? 'promotion' : 'switchover';
+    case 'restore':
+      if (progress?.phase === 'adopting') return 'adoption';
+      return automatic ? 'automatic restore' : 'restore';
+  }
+}
+
+export function stackActivityOf(record: StackBackup | undefined): Activity | undefined {
+  if (!record?.operation) return undefined;
+  const { kind, phase } = record.operation;
+  if (phase === 'replacing') return 'stack adoption';
+  return kind === 'restore' && phase === 'starting' ? 'stack start' : `stack ${kind}`;
+}
+
+/** Whether tasks follow the data to another node: by a move, a switchover or a failover. */
+export const isBeingMoved = ({ operation }: Volume): boolean => operation?.kind === 'move';
+export const isBeingRestored = ({ operation }: Volume): boolean => operation?.kind === 'restore';
+export const isBeingBackedUp = ({ operation }: Volume): boolean => operation?.kind === 'backup';
+/** Whether an operation is about to make another copy the true one. It fails if a task does so first. */
+export const isRelocating = (volume: Volume): boolean => isBeingMoved(volume) || isBeingRestored(volume);
+/** Whether its operation is a switchover or a failover. */
+export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
+
+/** Returns the node on which the true copy is after the operation that runs. */
+export const futureNodeOf = (volume: Volume): string =>
+  (isRelocating(volume) && volume.operation?.node_id) || volume.node_id;
+/** Whether the node has the true copy, or an operation puts data there. */
+export const involvesNode = ({ node_id, operation }: Volume, nodeId: string): boolean =>
+  node_id === nodeId || operation?.node_id === nodeId;

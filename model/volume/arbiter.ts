@@ -1,0 +1,112 @@
+/**
+ * The one place that decides whether something may happen to a volume or a stack while something else does. Pure.
+ * docs/reference/conflicts.md is generated from the table, and explains each row.
+ */
+import { must } from '../../lib/assert.js';
+import { swarmError } from '../../lib/errors.js';
+import type { StackBackup, Volume, VolumeOperation } from '../../proto/types.js';
+import { ACTIVITIES, activityOf, stackActivityOf, type Activity, type StackLookup } from './activity.js';
+import { operationName } from './operation-words.js';
+
+/**
+ * - `allow`: both go on.
+ * - `wait`: the loop that has asked does so again after the next change.
+ * - `refuse`: the request fails.
+ * - `preempt`: the running activity is cancelled, in the transaction of the request.
+ */
+export type Verdict = 'allow' | 'wait' | 'refuse' | 'preempt';
+const [_, W, R, P] = ['allow', 'wait', 'refuse', 'preempt'] as const;
+
+type OneForEach<Columns> = { readonly [Column in keyof Columns]: Verdict };
+
+// Only a recovery preempts a promotion or an adoption, since a node may have replaced the data already.
+// prettier-ignore
+const TABLE = {
+  //                            backup
+  //                            |  test
+  //                            |  |  scheduled test
+  //                            |  |  |  move
+  //                            |  |  |  |  switchover
+  //                            |  |  |  |  |  promotion
+  //                            |  |  |  |  |  |  restore
+  //                            |  |  |  |  |  |  |  automatic restore
+  //                            |  |  |  |  |  |  |  |  adoption
+  //                            |  |  |  |  |  |  |  |  |  stack backup
+  //                            |  |  |  |  |  |  |  |  |  |  stack restore
+  //                            |  |  |  |  |  |  |  |  |  |  |  stack adoption
+  //                            |  |  |  |  |  |  |  |  |  |  |  |  stack start
+  //                            |  |  |  |  |  |  |  |  |  |  |  |  |  stack test
+  // Users
+  'backup':                    [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
+  'test':                      [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
+  'move':                      [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
+  'restore':                   [P, R, P, R, R, R, R, R, R, P, R, R, R, R],
+  'choice of another copy':    [R, R, P, R, R, R, R, R, R, R, R, R, R, R],
+  'choice of the true copy':   [_, _, _, R, R, R, R, R, R, _, R, R, R, R],
+  'forced failover':           [P, P, P, P, R, R, R, P, R, P, R, R, R, R],
+  'copy':                      [_, _, _, R, R, R, R, R, R, _, R, R, R, R],
+  'removal of a copy':         [_, _, _, R, R, R, R, R, R, _, R, R, R, R],
+  'removal of the true copy':  [R, R, R, R, R, R, R, R, R, R, R, R, R, R],
+  'cancel':                    [P, P, P, P, P, R, P, P, R, P, P, R, P, P],
+  'run':                       [_, _, _, R, R, R, R, R, R, _, R, R, _, R],
+  'deploy':                    [_, _, _, _, _, _, _, _, _, _, R, R, _, R],
+  'removal of a service':      [_, _, _, _, _, _, _, _, _, _, _, R, _, _],
+  'drain':                     [W, P, P, W, W, W, W, W, W, W, W, W, W, W],
+  'reboot':                    [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
+  'recovery of the managers':  [P, P, P, P, P, P, P, P, P, P, P, P, P, P],
+  // The leader
+  'failover':                  [P, P, P, P, _, _, P, P, W, P, P, W, W, W],
+  'automatic restore':         [W, W, P, W, W, W, W, W, W, W, W, W, W, W],
+  'replacement of the data':   [P, P, P, P, P, R, P, P, R, P, P, R, R, R],
+  'scheduled backup':          [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
+  'urgent backup':             [W, W, P, W, W, W, W, W, W, W, W, W, W, W],
+  'scheduled test':            [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
+  'survey':                    [_, _, _, W, W, W, W, W, W, _, W, W, _, W],
+  'change of records':         [W, W, W, W, W, W, W, W, W, W, W, W, W, W],
+  'advance of the slot':       [W, _, _, _, _, _, _, _, _, W, _, _, _, _],
+  'removal of WAL':            [_, W, W, _, _, _, W, W, W, _, W, W, _, W],
+} as const satisfies Record<string, OneForEach<typeof ACTIVITIES>>;
+
+export type DataRequest = keyof typeof TABLE;
+export const DATA_REQUESTS = Object.keys(TABLE) as DataRequest[];
+
+export function verdictOn(request: DataRequest, running: Activity | undefined): Verdict {
+  if (running === undefined) return 'allow';
+  return must(TABLE[request][ACTIVITIES.findIndex(([name]) => name === running)], 'a cell of the table');
+}
+
+const isGranted = (verdict: Verdict): boolean => verdict === 'allow' || verdict === 'preempt';
+
+export const admits = (view: StackLookup, volume: Volume, request: DataRequest): boolean =>
+  isGranted(verdictOn(request, activityOf(volume, view)));
+export const stackAdmits = (record: StackBackup | undefined, request: DataRequest): boolean =>
+  isGranted(verdictOn(request, stackActivityOf(record)));
+
+/** For a caller that cannot wait. Throws VOLUME_BUSY and DATA_IN_TRANSITION. */
+export function checkAdmits(view: StackLookup, volume: Volume, request: DataRequest): void {
+  const { name, operation } = volume;
+  if (!operation || admits(view, volume, request)) return;
+  const kind = operationName(operation);
+  if (admits(view, volume, 'cancel')) throw swarmError('VOLUME_BUSY', { name, kind });
+  throw swarmError('DATA_IN_TRANSITION', { kind, subject: `volume ${name}` });
+}
+
+/** Throws STACK_BUSY and DATA_IN_TRANSITION. */
+export function checkStackAdmits(record: StackBackup | undefined, request: DataRequest): void {
+  if (!record?.operation || stackAdmits(record, request)) return;
+  const { kind } = record.operation;
+  if (stackAdmits(record, 'cancel')) throw swarmError('STACK_BUSY', { stack: record.id, kind });
+  throw swarmError('DATA_IN_TRANSITION', { kind, subject: `stack ${record.id}` });
+}
+
+const PREEMPTIONS: Partial<Record<DataRequest, string>> = {
+  cancel: 'a user has cancelled it',
+  'recovery of the managers': 'the swarm was recovered meanwhile',
+  'automatic restore': 'it has given way to a restore',
+  'urgent backup': 'it has given way to a backup',
+};
+/** Returns how an operation ends that the request has preempted. */
+export const preemptedBy = (request: DataRequest): Pick<VolumeOperation, 'state' | 'message'> => ({
+  state: 'cancelled',
+  message: PREEMPTIONS[request] ?? `it has given way to a ${request}`,
+});

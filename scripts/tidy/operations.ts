@@ -1,0 +1,75 @@
+/** Finds code that reads the operation of a volume or a stack, where it should ask model/volume/arbiter.ts. */
+import ts from 'typescript';
+import { isForTests, isTypeScript, lineOf, parse, walk, type Finding, type ProjectFile } from './project.js';
+
+const CHECKED = /^(manager|model|api)\//;
+/** Beginnings of paths, by their reason to read it. */
+const READERS = {
+  'the arbiter, and what applies its verdicts': [
+    'model/volume/activity.ts',
+    'model/volume/arbiter.ts',
+    'manager/rules/volumes/operation.ts',
+    'manager/services/backup-sets/record.ts',
+    'manager/services/backup-sets/requests.ts',
+    'manager/cluster/recovery/volumes.ts',
+  ],
+  'they carry out or follow an operation of their own': [
+    'manager/data/volumes/operations.ts',
+    'manager/data/volumes/run.ts',
+    'manager/data/backups/backup.ts',
+    'manager/data/backups/restore.ts',
+    'manager/data/backups/restore-test.ts',
+    'manager/data/backups/set-',
+    'manager/data/backups/loss.ts',
+    'manager/data/backups/test-schedule.ts',
+    'manager/data/standby/record.ts',
+    'manager/data/standby/turn.ts',
+    'manager/services/backup-sets/set-loop.ts',
+    'manager/services/backup-sets/stack-run.ts',
+    'manager/services/backup-sets/restore.ts',
+    'manager/services/backup-sets/carry-out.ts',
+    'model/volume/drain-moves.ts',
+  ],
+  'they keep what an operation uses, or look for what it has left': [
+    'manager/data/filesets/needed.ts',
+    'manager/data/backups/target-requests.ts',
+    'manager/data/volumes/node-surveyor.ts',
+  ],
+  'they report it': [
+    'manager/monitoring/',
+    'manager/metrics/',
+    'model/health/under-way.ts',
+    'model/stack/backup-health.ts',
+    'model/volume/operation-words.ts',
+    'model/volume/restore-tests.ts',
+  ],
+};
+
+export function checkOperations(files: readonly ProjectFile[]): Finding[] {
+  const readers = Object.values(READERS).flat();
+  const findings: Finding[] = [];
+  for (const file of files) {
+    const { path } = file;
+    if (!CHECKED.test(path) || !isTypeScript(path) || isForTests(path) || readers.some((each) => path.startsWith(each)))
+      continue;
+    const source = parse(file);
+    walk(source, (node) => {
+      const owner = ownerOfOperation(node);
+      // A procedure may read the operation of its own run.
+      if (!owner || /\brun$/.test(owner.getText(source))) return;
+      findings.push({
+        path,
+        line: lineOf(source, node),
+        message: 'reads `operation`: ask model/volume/arbiter.ts or activity.ts',
+      });
+    });
+  }
+  return findings;
+}
+
+function ownerOfOperation(node: ts.Node): ts.Node | undefined {
+  if (ts.isPropertyAccessExpression(node)) return node.name.text === 'operation' ? node.expression : undefined;
+  if (!ts.isObjectBindingPattern(node)) return undefined;
+  const hasField = node.elements.some(({ propertyName, name }) => (propertyName ?? name).getText() === 'operation');
+  return hasField ? (node.parent.initializer ?? node) : undefined;
+}
