@@ -212,7 +212,11 @@ export class Agent {
     // If the administrator has moved the engine's socket, something else may be at the usual path.
     const dockerApi = isDockersSocket(engine.addr.replace('unix://', '')) ? this.#options.dockerApi : undefined;
     const volumes = { volumes: this.#tunnels?.volumeWork, driverOptions: () => this.#tunnels?.driverOptions };
-    const files = { folder: this.#folder, projectMounts: this.#tunnels?.projectMounts };
+    const files = {
+      folder: this.#folder,
+      projectMounts: this.#tunnels?.projectMounts,
+      chownClone: this.#tunnels?.chownClone,
+    };
     const preparer = new Preparer({ nodeId, allowed, info, store, networks, dockerApi, ...volumes, ...files });
     const reporter = new Reporter({ clock });
     const worker: Worker = new Worker(

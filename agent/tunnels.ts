@@ -2,6 +2,7 @@
 import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
 import type { TaskHost } from './backups/deps.js';
 import type { TaskProjectMounts } from './project/project-mounts.js';
+import type { ChownClone } from './volumes/clone-owner.js';
 import type { CallHandlers } from './server/calls.js';
 import { NodeTunnels, type NodeTunnelsOptions } from './server/tunnels.js';
 import type { AnonymousSurvey } from './volumes/anonymous-survey.js';
@@ -17,6 +18,7 @@ export interface Tunnels {
   /** These are missing if the engine has no volumes, as in some tests. */
   readonly driverOptions?: TaskMounts;
   readonly projectMounts?: TaskProjectMounts;
+  readonly chownClone?: ChownClone;
   readonly keptVolumes?: Pick<KeptVolumes, 'around'>;
   readonly anonymousVolumes?: Pick<AnonymousSurvey, 'written'>;
   close(): void;

@@ -19,6 +19,7 @@ import { promotionCalls } from '../volumes/promotion.js';
 import { receiverCalls } from '../volumes/receiver.js';
 import { Sender } from '../volumes/sender.js';
 import { imageCalls } from './prepare-image.js';
+import { cloneChowner, type ChownClone } from '../volumes/clone-owner.js';
 import { DriverOptions } from '../volumes/driver-options.js';
 import { Staging } from '../volumes/staging.js';
 import { surveyCalls } from '../volumes/survey.js';
@@ -62,6 +63,7 @@ export class NodeTunnels {
   readonly keptVolumes: KeptVolumes;
   readonly anonymousVolumes: AnonymousSurvey;
   readonly projectMounts: ProjectMounts;
+  readonly chownClone: ChownClone;
   readonly #options: NodeTunnelsOptions;
   readonly #engine: EngineProxy;
   readonly #volumes: Volumes;
@@ -79,6 +81,7 @@ export class NodeTunnels {
     this.driverOptions = new DriverOptions(work.engine, options.random);
     this.keptVolumes = new KeptVolumes({ engine: work.engine, disk: diskSpace, clock, log });
     this.anonymousVolumes = new AnonymousSurvey({ engine: this.#engine.client, kept: this.keptVolumes, clock, log });
+    this.chownClone = cloneChowner(work.engine);
     const seeded = new SeededVolumes(work, options);
     this.projectMounts = new ProjectMounts({
       ...options,

@@ -138,6 +138,7 @@ export class Effects {
     if (runner.awaitsManager() && !(await preparer.hasFiles(runner.task()))) return this.#awaitManager();
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
     await preparer.writeProjectFiles(runner.task(), id);
+    await preparer.chownClone(runner.task(), id);
     await this.#lookAtVolumes();
     for (const { network, endpoint } of await preparer.connections(runner.task())) {
       await engine.connectNetwork(network, id, endpoint);

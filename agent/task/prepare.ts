@@ -16,6 +16,7 @@ import { containerConfig } from '../engine/container-config.js';
 import type { Container, ContainerConfig, EngineInfo } from '../engine/engine.js';
 import { addressesOf } from '../network/task-networking.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
+import type { ChownClone } from '../volumes/clone-owner.js';
 import type { TaskMounts } from '../volumes/driver-options.js';
 import type { VolumeWork } from '../volumes/work.js';
 import { checkHostname, checkMountPaths } from '../../model/service/names-and-paths.js';
@@ -37,6 +38,7 @@ export interface PreparerOptions {
   volumes?: Pick<VolumeWork, 'check' | 'mark'> | undefined;
   driverOptions?: () => TaskMounts | undefined;
   projectMounts?: TaskProjectMounts | undefined;
+  chownClone?: ChownClone | undefined;
 }
 
 /** The part of the node's networks that tasks use (agent/network/networks.ts). */
@@ -125,6 +127,10 @@ export class Preparer {
   /** Writes the files of the project. Call this after `beforeStart`. */
   async writeProjectFiles(task: Task, containerId: string): Promise<void> {
     await this.#projectMountsOf(task)?.beforeStart(task, this.#expanded(task), containerId, this.#options.info());
+  }
+  /** Gives the volume of a standby to the user of its container. */
+  async chownClone(task: Task, containerId: string): Promise<void> {
+    await this.#options.chownClone?.(task, containerId, this.#options.info().containerRoot);
   }
   /** See `TaskStatus.written_volumes`. */
   async writtenVolumes(task: Task): Promise<string[]> {
