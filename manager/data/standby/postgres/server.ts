@@ -7,6 +7,7 @@ import type { ContainerSpec } from '../../../../proto/types.js';
 import type { Database } from '../../backups/driver.js';
 import { admitting, dismissing, QUERY, shell } from '../../backups/postgres/scripts.js';
 import type { Answer, PrimaryReport, SyncRule } from '../pair.js';
+import { needsEntryPoint } from './entry-point.js';
 import { continues, historyText, parseHistory, type History } from './history.js';
 import { EXAMINE_OFFLINE, FOLLOW, GUARDED_QUERY, PROMOTE, RELEASE_OFFLINE } from './scripts.js';
 import * as sql from './statements.js';
@@ -147,12 +148,11 @@ export const promotionCommand = (id: string, clone: string): string[] => shell(P
 
 /** Returns what the standby's container has in the place of the primary's. It creates no database, so it needs no login. */
 export function followerOf(
-  { args, env }: ContainerSpec,
+  primary: ContainerSpec,
   { id, host, port, passwordFile }: { id: string; host: string; port: number; passwordFile: string },
 ): Pick<ContainerSpec, 'command' | 'args' | 'env'> {
-  return {
-    command: shell(FOLLOW, id, host, port, limits.standby_silence_ms, passwordFile),
-    args: args.length > 0 ? args : ['postgres'],
-    env: env.filter((variable) => !variable.startsWith('POSTGRES_')),
-  };
+  const follow = shell(FOLLOW, id, host, port, limits.standby_silence_ms, passwordFile);
+  const args = primary.args.length > 0 ? primary.args : ['postgres'];
+  const env = primary.env.filter((variable) => !variable.startsWith('POSTGRES_'));
+  return needsEntryPoint(primary) ? { command: [], args: [...follow, ...args], env } : { command: follow, args, env };
 }
