@@ -19,17 +19,37 @@ SELECT format('SELECT count(*) FROM ONLY %s', oid::regclass) FROM pg_class
   WHERE relkind = 'r' AND relpersistence = 'p'
   AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema') \\gexec`;
 
+const LIBRARIES = `SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND probin <> ''`;
+
+/**
+ * Restarts the server with each library of an extension that refuses to load later, such as VectorChord. The service
+ * may preload it by its command, or by a file outside the data. A library that fails then too is left out: the test
+ * fails if a table needs it.
+ */
+const PRELOAD = `
+preloaded=$(sql -c 'SHOW shared_preload_libraries')
+while IFS= read -r name; do PGDATABASE=$name sql -c "${LIBRARIES}"; done <test.databases | sort -u >test.libraries
+while IFS= read -r library <&3; do
+  ! echo "LOAD :'library'" | sql -v library="$library" 2>/dev/null || continue
+  stop
+  wanted="\${preloaded:+$preloaded,}\\"$library\\""
+  if (serve -c shared_preload_libraries="$wanted" && stop) 2>/dev/null; then preloaded=$wanted; fi
+  serve -c shared_preload_libraries="$preloaded"
+done 3<test.libraries >&2`;
+
 /**
  * Takes the superuser, its database and the query. Prints the numbers of tables and rows, and the query's first row, or
  * "failed" and its error. No client but this one can reach the server, and its folder is discarded.
  */
 const CHECK = `${SERVER}
-export PGUSER="$1" PGHOST=127.0.0.1 PGHOSTADDR=127.0.0.1 PGPORT=5432 PGSSLMODE=disable
+export PGUSER="$1" PGHOST=127.0.0.1 PGHOSTADDR=127.0.0.1 PGPORT=5432 PGSSLMODE=disable PGDATABASE=template1
 export PGOPTIONS='-c statement_timeout=0 -c enable_indexonlyscan=off'
 sql() { psql -XqAt -v ON_ERROR_STOP=1 -v VERBOSITY=terse "$@"; }
 echo 'host all all 127.0.0.1/32 trust' >test.hba
-start -p 5432 -c hba_file="$PWD/test.hba" ${MODEST.join(' ')} -c synchronous_standby_names= >&2
-PGDATABASE=template1 sql -c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2' >test.databases
+serve() { start -p 5432 -c hba_file="$PWD/test.hba" ${MODEST.join(' ')} -c synchronous_standby_names= "$@" >&2; }
+serve
+sql -c 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2' >test.databases
+${PRELOAD}
 : >test.counts
 while IFS= read -r name; do
   PGDATABASE=$name sql >>test.counts <<'SQL'${COUNT_ROWS}
