@@ -96,6 +96,7 @@ function baseOf(snapshot: Snapshot): Base {
     version: tag('version'),
     system: tag('system'),
     folder: tag('folder'),
+    ...(tag('libc') !== '' && { libc: tag('libc') }),
     ended,
   };
 }

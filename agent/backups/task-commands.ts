@@ -35,11 +35,21 @@ export async function runHook(
   await inTime(deps.clock, { ms, late, signal }, (signal) => executeToEnd(deps, inTask(deps, role, hook), signal));
 }
 
+const sourceOf =
+  (text: string): Source =>
+  () =>
+    Readable.from([Buffer.from(text)]);
+
 /** The output of a command that prints a backup. It fails before its end if the command fails, or prints nothing. */
-export const outputOf = (deps: BackupDeps, role: Role, command: ContainerCommand): Source =>
+export const outputOf = (
+  deps: BackupDeps,
+  role: Role,
+  { input, ...command }: ContainerCommand & { input?: string },
+): Source =>
   async function* (signal) {
     let isEmpty = true;
-    for await (const data of execute(deps, inTask(deps, role, command), signal)) {
+    const exec = { ...inTask(deps, role, command), ...(input && { input: sourceOf(input) }) };
+    for await (const data of execute(deps, exec, signal)) {
       isEmpty = false;
       yield data;
     }
@@ -57,7 +67,7 @@ export async function answerOf(
     ended = { code, output };
     return exitFailure('archive')(code, output);
   };
-  const input = (): Readable => Readable.from([Buffer.from(text)]);
+  const input = sourceOf(text);
   try {
     return {
       code: 0,

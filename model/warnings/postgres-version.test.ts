@@ -30,3 +30,17 @@ test('a minor version, another program and a client get no such warning', async 
   const client = (image: string) => database(image, [named('dumps', '/dumps')]);
   assert.doesNotMatch(await warnings(client('postgres:16'), { before: client('postgres:15') }), /cannot read/);
 });
+
+test('a plan warns of a change between Alpine and Debian, which sort text differently', async () => {
+  for (const [alpine, debian] of [
+    ['postgres:17-alpine', 'postgres:17'],
+    ['postgres:17.2-alpine3.21@sha256:a', 'pgvector/pgvector:pg17'],
+    ['timescale/timescaledb:latest-pg17', 'postgis/postgis:17-3.5'],
+    ['postgres:alpine', 'postgres'],
+  ] as const) {
+    assert.match(await change(alpine, debian), /with musl .* has glibc .* REINDEX/);
+    assert.match(await change(debian, alpine), /with glibc .* has musl .* REINDEX/);
+  }
+  for (const image of ['postgres:17.5-alpine', 'timescale/timescaledb:latest-pg17', 'postgres:16', 'postgres@sha256:a'])
+    assert.doesNotMatch(await change('postgres:17-alpine', image), /REINDEX/);
+});

@@ -1,6 +1,7 @@
-/** Warns of a new major version of PostgreSQL, which cannot read the files of the old one. */
+/** Warns of an image of PostgreSQL that cannot read the files of the old one, or sorts their text differently. */
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
-import { POSTGRES_HOME, postgresMajorOf, postgresVolumeOf } from '../image/postgres.js';
+import { libcWarning } from '../image/libc.js';
+import { POSTGRES_HOME, postgresLibcOf, postgresMajorOf, postgresVolumeOf } from '../image/postgres.js';
 import { digestOf, withoutDigest } from '../image/reference.js';
 import { isWithin } from '../volume/shadows.js';
 
@@ -12,12 +13,15 @@ export function postgresVersionWarnings(spec: ServiceSpec, before: ServiceSpec):
   if (from === undefined || to === undefined || isSameImage(old.image, next.image)) return [];
   const data = dataSourcesOf(old).find((source) => next.mounts.some((mount) => mount.source === source));
   if (data === undefined) return [];
+  const libc = libcWarning(postgresLibcOf(old.image), postgresLibcOf(next.image));
+  const sorting = libc === '' ? [] : [`${spec.name}: ${libc}`];
   if (from === 'floating' || to === 'floating')
     return [
       `${spec.name}: ${withoutDigest((to === 'floating' ? next : old).image)} names no major version of PostgreSQL, so the new image may not read the data in ${data}. ` +
         'Use a tag with the major version that runs now, which the file PG_VERSION in its data names',
+      ...sorting,
     ];
-  if (from === to) return [];
+  if (from === to) return sorting;
   const path = postgresVolumeOf(to);
   const mount = path === postgresVolumeOf(from) ? '' : `, mounted at ${path}`;
   return [

@@ -6,6 +6,7 @@ import { posix } from 'node:path';
 import { must } from '../../../lib/assert.js';
 import { parseTime } from '../../../lib/clock.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { libcWarning, PRINT_LIBC } from '../../../model/image/libc.js';
 import { archiveOf, PART_PATH } from '../../../model/volume/archive.js';
 import type { Base, Replayed } from '../../../model/volume/calls/backup.js';
 import { repositoryFolder } from '../../../model/volume/repository.js';
@@ -24,10 +25,12 @@ import { runScript, type Place } from './run-script.js';
 /** Whether the replay has come far enough is for the leader to judge. Throws BACKUP_NOT_LOADED, and restic's errors. */
 export const recoverDatabase: Restorer = (restoring) =>
   withLoader(restoring, { isIdle: true }, async (loader) => {
-    const { folder, path } = await findFolder(restoring, loader, must(restoring.backup.base, 'its base backup'));
+    const base = must(restoring.backup.base, 'its base backup');
+    const { folder, path } = await findFolder(restoring, loader, base);
     const { user, hole } = await withStaged(restoring, (sandbox) => unpack(restoring, sandbox, path));
     const database = { containerId: loader.containerId, folder, user };
-    const replayed = await replay(restoring, database, hole);
+    const warning = libcWarning(base.libc, (await runScript(restoring, database, { script: PRINT_LIBC })).trim());
+    const replayed = { ...(await replay(restoring, database, hole)), ...(warning && { warning }) };
     const { test } = restoring.request;
     return test ? { replayed, checked: await checkDatabase(restoring, database, test.query) } : { replayed };
   });

@@ -11,6 +11,7 @@ import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { serves } from '../../rules/tasks/task.js';
 import { refOf, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
+import { receiverOf } from './archive/receiver.js';
 import { driverOf } from './methods.js';
 import { isUp, whyNoRestart } from './nodes.js';
 import { ownRepository } from './repository.js';
@@ -86,8 +87,9 @@ function passOf(view: StoreView, volume: Volume, policy: BackupPolicy): BackupPl
     if (status?.task_id === runnerOf(view, volume, policy).id && status.generation === volume.generation) return status;
     throw impossible(volume, status?.failure || 'its database has only just started. Try again in a moment');
   };
+  const password = Buffer.from(receiverOf(view, volume.id).secret?.spec.data ?? []).toString();
   return {
-    source: driverOf(policy).source({ volume, policy, inTask, archive }),
+    source: driverOf(policy).source({ volume, policy, inTask, archive, password }),
     ...(policy.before.length > 0 && { before: inTask(policy.before) }),
     ...(policy.after.length > 0 && { after: inTask(policy.after) }),
   };

@@ -10,6 +10,8 @@ export interface Occasion {
   inTask: (command: string[]) => ContainerCommand;
   /** Returns what the archive of the log knows about the database in that task. Throws BACKUP_IMPOSSIBLE. */
   archive: () => ArchiveStatus;
+  /** The password with which the database admits the receiver of its log, or "". */
+  password: string;
 }
 
 export interface MethodDriver {

@@ -30,7 +30,9 @@ async function test(run: Run, options: StageOptions): Promise<Outcome> {
       ...(isOfLatest(view, stored) && { test_failure: '', untested_since: '' }),
     });
   return {
-    message: [done, shortfall && `It is partial: ${shortfall}`, checked].filter(Boolean).join('. '),
+    message: [done, shortfall && `It is partial: ${shortfall}`, checked, staged.replayed?.warning]
+      .filter(Boolean)
+      .join('. '),
     change: (stored) => (backup.suspect || shortfall !== '' ? stored : passed(stored)),
   };
 }

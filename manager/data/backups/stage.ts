@@ -127,5 +127,6 @@ export function reservations({ passedOver, log, replayed, shortfall }: Staged, a
       log?.leftAt &&
       `What was committed since ${toSecond(log.leftAt)} is missing: it had no base backup yet`,
     log?.unflushed,
+    replayed?.warning,
   ].flatMap((sentence) => sentence || []);
 }

@@ -27,6 +27,8 @@ export interface Base {
   system: string;
   /** Where the container has the data. */
   folder: string;
+  /** The C library of the image (model/image/libc.ts). Older backups do not have it. */
+  libc?: string;
   /** RFC 3339: the first moment that it can restore. */
   ended: string;
 }
@@ -36,8 +38,8 @@ export type BackupSource =
   | { kind: 'files'; volume: string; atRest: boolean; mark?: string }
   /** The output of a command, which must print something and end with 0. */
   | ({ kind: 'dump' } & ContainerCommand)
-  /** The same, for a command that prints a base backup. */
-  | ({ kind: 'base'; base: Omit<Base, 'ended'> } & ContainerCommand)
+  /** The same, for a command that prints a base backup. `input` may be secret. An older node ignores it. */
+  | ({ kind: 'base'; base: Omit<Base, 'ended'>; input?: string } & ContainerCommand)
   /** A backup of the managers, which follows as the upload of the call. */
   | { kind: 'upload' }
   /** The same for the archive of a stack's backup set. */
@@ -98,6 +100,8 @@ export interface Replayed {
   missing: string;
   /** A node below VERIFIED_LEVEL does not tell. */
   end?: ReplayEnd;
+  /** What the user must know before clients use the data. */
+  warning?: string;
 }
 
 export interface ReplayEnd {

@@ -70,7 +70,7 @@ export const admitting = (role: string): string => `${SESSION}
 edited=false
 if ! grep -Eq '^host[a-z]*[[:space:]]+replication[[:space:]]+${role}[[:space:]]' "$hba"; then
   rules=$(cat "$hba") && rewrite '${admit(role)}' '${reject(role)}' "$rules" ||
-    fail "cannot change $hba. Begin it with the lines \\"${admit(role)}\\" and \\"${reject(role)}\\". Base backups also need a line such as \\"local replication all scram-sha-256\\""
+    fail "cannot change $hba. Begin it with the lines \\"${admit(role)}\\" and \\"${reject(role)}\\""
   edited=true
 fi
 set -- $(df -Pk "\${PGDATA:-/}" | tail -n 1)
@@ -80,8 +80,14 @@ export const dismissing = (role: string): string => `${SESSION}
 if rules=$(grep -vxF -e '${admit(role)}' -e '${reject(role)}' "$hba"); then rewrite "$rules"; fi
 finish`;
 
-/** With the log of its own time, it can be restored even without the archive. */
-export const BASE_BACKUP = `${CONNECT}
+/**
+ * With the log of its own time, it can be restored even without the archive. If pg_hba.conf does not let the superuser
+ * replicate, it takes the receiver's role, whose password is its input. An older node gives it no input.
+ */
+export const BASE_BACKUP = `password=$(cat)
+${CONNECT}
+[ -z "$password" ] || psql --no-psqlrc --no-password --dbname replication=true --command IDENTIFY_SYSTEM >/dev/null 2>&1 ||
+  PGHOST=127.0.0.1 PGUSER=${RECEIVER} PGPASSWORD=$password
 exec pg_basebackup --no-password --pgdata - --format tar --wal-method fetch --checkpoint fast --label swarm`;
 
 /**

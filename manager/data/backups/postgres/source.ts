@@ -1,6 +1,7 @@
 /** The method `postgres` on the leader: the side that writes. */
 import { swarmError, type SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
+import { isLibc } from '../../../../model/image/libc.js';
 import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
 import { lastingName } from '../../../../model/volume/names.js';
 import { fingerprintText, isPosition, offsetOf, parseFingerprint } from '../../../../model/volume/wal.js';
@@ -63,7 +64,7 @@ function reportOf({ task, volume, fingerprint: known }: Database, found: Examine
   const fingerprint = fingerprintText({ segment, end: found.end, digest: found.digest ?? '' });
   return {
     identity: `${version} ${system} ${timeline}`,
-    facts: { version, system, folder },
+    facts: { version, system, folder, ...(isLibc(found.libc) && { libc: found.libc }) },
     position,
     recordEnd: offsetOf(position) % PAGE_BYTES_MIN === 0n ? '' : position,
     fingerprint: parseFingerprint(fingerprint) ? fingerprint : '',
@@ -88,10 +89,11 @@ function historyOf({ segment, matches }: Examined, fingerprint: string): Report[
 
 export const postgres: MethodDriver = {
   step: 'storing the base backup',
-  source({ inTask, archive }) {
+  source({ inTask, archive, password }) {
     const { chain, next_segment: first, facts } = archive();
-    const { version = '', system = '', folder = '' } = facts;
-    return { kind: 'base', base: { chain, first, version, system, folder }, ...inTask(shell(BASE_BACKUP)) };
+    const { version = '', system = '', folder = '', libc } = facts;
+    const base = { chain, first, version, system, folder, ...(libc && { libc }) };
+    return { kind: 'base', base, input: password, ...inTask(shell(BASE_BACKUP)) };
   },
   archiver,
 };

@@ -1,6 +1,7 @@
 /** The input of psql for the scripts of scripts.ts. Each statement changes only what is not yet as it should be. Pure. */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { limits } from '../../../../lib/limits.js';
+import { PRINT_LIBC } from '../../../../model/image/libc.js';
 import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
 import { FINGERPRINT_BYTES_MAX, rangeOf, type Fingerprint } from '../../../../model/volume/wal.js';
 import type { Wish } from '../driver.js';
@@ -63,6 +64,8 @@ export interface Examined {
   version: number;
   system: string;
   folder: string;
+  /** Only a warning depends on it, so the answer may lack it. */
+  libc?: string;
   port: number;
   position: string;
   segment: string;
@@ -100,6 +103,7 @@ export function examination(receiver: string, known: Fingerprint | undefined): s
     : 'true';
   return `
 ${READ_WAL_END}
+\\set libc \`${PRINT_LIBC}\`
 \\if :{?limit_mb}
 \\else
   SELECT setting AS limit_mb FROM ${LIMIT} \\gset
@@ -111,6 +115,7 @@ SELECT json_build_object(
   'version', current_setting('server_version_num')::int / 10000,
   'system', (SELECT system_identifier::text FROM pg_control_system()),
   'folder', current_setting('data_directory'),
+  'libc', :'libc',
   'port', current_setting('port')::int,
   'position', :'position',
   'segment', :'segment',
