@@ -131,14 +131,16 @@ export class Ledger implements DiskObserver {
     const story = `${host.id}:${name} was removed without force, and had the only copy of ${account.told(lost)}`;
     this.#around.onFatal('a rule', new Violation('no last copy is removed', story));
   }
+  /** No manager can withdraw a task from a host that was removed by force. Its writes count once it joins again. */
   noteStart(host: Machine, names: readonly string[]): void {
+    const isRemoved = !this.#cluster.view.nodes.get(host.id);
     for (const name of names) {
       const account = this.#accountOf(name);
       this.#around.trace(`a container starts on ${host.id}:${name}`);
       if (this.#isSpread(name)) account.unsettle();
       const missing = this.#missingOn(host, account);
       const story = (): string => `a task starts on ${host.id} without ${account.told(missing)}`;
-      rule(missing === 0n || !account.isCertain, 'no start without the data', story);
+      rule(missing === 0n || !account.isCertain || isRemoved, 'no start without the data', story);
       this.#write(host, account);
     }
   }
