@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { SystemClock } from '../lib/clock.js';
 import { renderOutcome, renderTally } from './cluster/report.js';
 import { sweepClusters, type Tally } from './cluster/sweep.js';
-import { simulateCluster } from './cluster/world.js';
+import { simulateCluster, WORLDS, type WorldName } from './cluster/simulate.js';
 import { renderFailure, renderSummary, SECONDS } from './report.js';
 import { spread } from './failover.js';
 import { simulateStandby } from './standby/world.js';
@@ -26,6 +26,7 @@ npm run sim -- --standby …
 --failover N  how long N groups of three are without a leader when it is lost
 --trace       print what happens in it
 --clusters    whole clusters, with agents and engines, instead of raft groups; with the options of the first two lines
+--world W     of clusters: services or data (services for odd seeds, data for even seeds)
 --standby     the model of a database with a standby; with the same options, on one thread
 `;
 const PROGRESS_EVERY = 1000; // seeds
@@ -42,7 +43,9 @@ function readOptions(): Map<string, string | boolean | undefined> {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean' } as const;
   const options = { seed: text, seeds: text, failover: text, first: text, jobs: text, failures: text, seconds: text };
-  const { values } = parseArgs({ options: { ...options, trace: flag, help: flag, clusters: flag, standby: flag } });
+  const { values } = parseArgs({
+    options: { ...options, world: text, trace: flag, help: flag, clusters: flag, standby: flag },
+  });
   return new Map(Object.entries(values));
 }
 
@@ -52,6 +55,14 @@ function number(name: string, otherwise: number): number {
   if (value === undefined) return otherwise;
   if (!/^[1-9]\d{0,8}$/.test(String(value))) throw new Error(`--${name} takes a whole number from 1 on`);
   return Number(value);
+}
+
+function world(): WorldName | undefined {
+  const name = options.get('world');
+  const names = Object.keys(WORLDS) as WorldName[];
+  const found = names.find((each) => each === name);
+  if (name !== found) throw new Error(`--world takes ${names.join(' or ')}`);
+  return found;
 }
 
 const seconds = number('seconds', SECONDS);
@@ -89,7 +100,11 @@ async function many(): Promise<void> {
 }
 
 async function oneCluster(seed: number): Promise<void> {
-  const outcome = await simulateCluster(seed, { seconds, trace: options.get('trace') ? print : undefined });
+  const outcome = await simulateCluster(seed, {
+    seconds,
+    world: world(),
+    trace: options.get('trace') ? print : undefined,
+  });
   print(outcome.failure ? renderOutcome(outcome, seconds) : `cluster ${seed} is well`);
   if (outcome.failure) process.exitCode = 1;
 }
@@ -99,7 +114,7 @@ async function manyClusters(): Promise<void> {
     const { user, system } = process.cpuUsage();
     return `${renderTally(tally)} (${((user + system) / 1e6).toFixed(0)} s of processor time)`;
   };
-  const tally = await sweepClusters(range(100), (outcome, sofar) => {
+  const tally = await sweepClusters({ ...range(100), world: world() }, (outcome, sofar) => {
     if (outcome.failure) print(renderOutcome(outcome, seconds));
     if (sofar.seeds % CLUSTERS_PROGRESS_EVERY === 0) process.stderr.write(`${told(sofar)}\n`);
   });

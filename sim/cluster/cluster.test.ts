@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { renderOutcome, renderTally } from './report.js';
 import { sweepClusters } from './sweep.js';
-import { simulateCluster } from './world.js';
+import { simulateCluster } from './simulate.js';
 
 const SEEDS = 6;
 const SECONDS = 60;
@@ -11,7 +11,7 @@ const SECONDS = 60;
 test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults end`, async () => {
   const failures: string[] = [];
   const tally = await sweepClusters(
-    { first: 1, seeds: SEEDS, seconds: SECONDS, jobs: 1, failuresMax: 3 },
+    { first: 1, seeds: SEEDS, seconds: SECONDS, jobs: 1, failuresMax: 3, world: 'services' },
     (outcome) => {
       if (outcome.failure) failures.push(renderOutcome(outcome, SECONDS));
     },
@@ -25,7 +25,7 @@ test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults e
 test('sim: the seed of a cluster replays exactly', async () => {
   const run = async (seed: number): Promise<string[]> => {
     const lines: string[] = [];
-    await simulateCluster(seed, { seconds: 10, trace: (line) => lines.push(line) });
+    await simulateCluster(seed, { seconds: 10, world: 'services', trace: (line) => lines.push(line) });
     return lines;
   };
   const first = await run(1);

@@ -26,25 +26,25 @@ export class Faults {
     switch (dice.int(12)) {
       case 0:
         host.kill();
-        return this.#lasts(`swarmd is killed on ${id}`, () => host.start());
+        return void this.#lasts(`swarmd is killed on ${id}`, () => host.start());
       case 1:
         host.stop();
-        return this.#lasts(`swarmd stops on ${id}`, () => host.start());
+        return void this.#lasts(`swarmd stops on ${id}`, () => host.start());
       case 2:
-        return this.turnOff(host);
+        return void this.turnOff(host);
       case 3:
-        return this.isolate(host);
+        return void this.isolate(host);
       case 4:
-        return this.#lasts(`${id} is cut off from the managers`, this.#cut(host, managers));
+        return void this.#lasts(`${id} is cut off from the managers`, this.#cut(host, managers));
       case 5:
       case 6: {
         const serving = members.find(({ addr }) => addr === host.daemon?.inbox.session?.addr);
         const other = serving && serving !== host && dice.chance(500) ? serving : dice.pick(managers);
-        return this.#lasts(`${id} is cut off from ${other.id}`, this.#cut(host, [other]));
+        return void this.#lasts(`${id} is cut off from ${other.id}`, this.#cut(host, [other]));
       }
       case 7:
         engine.disconnect();
-        return this.#lasts(`the engine of ${id} does not answer`, () => host.isOn && engine.connect());
+        return void this.#lasts(`the engine of ${id} does not answer`, () => host.isOn && engine.connect());
       case 8: {
         const running = engine.containers.filter(({ state }) => state === 'running');
         if (running.length === 0) return;
@@ -71,24 +71,27 @@ export class Faults {
         const call = dice.pick(['create', 'start', 'stop', 'inspect', 'remove', 'list'] as const);
         const usual = Math.min(engine.latency[call] ?? 0, 50);
         engine.latency[call] = dice.pick([1, 900, 4_000]);
-        return this.#lasts(`"${call}" takes ${engine.latency[call]} ms on ${id}`, () => (engine.latency[call] = usual));
+        return void this.#lasts(
+          `"${call}" takes ${engine.latency[call]} ms on ${id}`,
+          () => (engine.latency[call] = usual),
+        );
       }
     }
   }
 
-  /** `ms`: for how long. Default: as any other fault. */
-  turnOff(host: Host, ms?: Millis): void {
-    if (!host.isOn) return;
+  /** `ms`: for how long. Default: as any other fault. Returns a function that ends the fault sooner. */
+  turnOff(host: Host, ms?: Millis): Cancel {
+    if (!host.isOn) return () => undefined;
     const heal = this.#cut(host, this.#cluster.hosts);
     const undo = (): void => {
       heal();
       host.powerOn();
     };
     host.powerOff();
-    this.#lasts(`${host.id} is off`, undo, ms);
+    return this.#lasts(`${host.id} is off`, undo, ms);
   }
-  isolate(host: Host, ms?: Millis): void {
-    this.#lasts(`${host.id} is cut off from all`, this.#cut(host, this.#cluster.hosts), ms);
+  isolate(host: Host, ms?: Millis): Cancel {
+    return this.#lasts(`${host.id} is cut off from all`, this.#cut(host, this.#cluster.hosts), ms);
   }
 
   end(): void {
@@ -102,11 +105,15 @@ export class Faults {
       others.map((other) => other.ip),
     );
   }
-  #lasts(what: string, undo: () => unknown, ms: Millis = this.#around.dice.pick([100, 2_000, 20_000])): void {
+  #lasts(what: string, undo: () => unknown, ms: Millis = this.#around.dice.pick([100, 2_000, 20_000])): Cancel {
     const { clock, trace } = this.#around;
     const end = (): void => void (this.#lasting.delete(end) && undo());
     trace(`fault: ${what} for ${ms} ms`);
     this.#lasting.add(end);
     clock.after(ms, end);
+    return () => {
+      trace(`no longer: ${what}`);
+      end();
+    };
   }
 }

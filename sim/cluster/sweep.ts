@@ -1,7 +1,7 @@
 /** Runs a range of clusters on several threads. */
 import { Worker } from 'node:worker_threads';
 import type { Sweep } from '../sweep.js';
-import type { Outcome } from './world.js';
+import type { Outcome, Settings } from './simulate.js';
 
 /** Nearly all objects of a cluster die young. With room for them, the collector has little to copy. */
 const YOUNG_MB = 192;
@@ -23,7 +23,7 @@ export class Tally {
  * fails.
  */
 export async function sweepClusters(
-  { first, seeds, seconds, jobs, failuresMax }: Sweep,
+  { first, seeds, seconds, jobs, failuresMax, world }: Sweep & Pick<Settings, 'world'>,
   onOutcome: (outcome: Outcome, tally: Tally) => void,
 ): Promise<Tally> {
   const tally = new Tally();
@@ -31,7 +31,10 @@ export async function sweepClusters(
   const work = (): Promise<void> =>
     new Promise((resolve, reject) => {
       const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB };
-      const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: seconds, resourceLimits });
+      const worker = new Worker(new URL('./worker.js', import.meta.url), {
+        workerData: { seconds, world },
+        resourceLimits,
+      });
       const feed = (): void => {
         if (next < first + seeds && tally.failed.length < failuresMax) worker.postMessage(next++);
         else void worker.terminate();

@@ -12,8 +12,6 @@ import type { Millis } from '../../lib/clock.js';
 import type { Manager } from '../../manager/manager.js';
 import type { Commit, StoreView } from '../../manager/store/types.js';
 import { rule, Violation } from '../context.js';
-import { Dice } from '../dice.js';
-import { ClusterClock } from './clock.js';
 import { Cluster } from './cluster.js';
 import { Faults } from './faults.js';
 import { NodeCalls } from './host/node-calls.js';
@@ -24,6 +22,7 @@ import { NodeRules } from './rules/nodes.js';
 import { ReleaseRules } from './rules/releases.js';
 import { Ledger } from './rules/ledger.js';
 import { VolumeRules } from './rules/volumes.js';
+import type { Run } from './run.js';
 import type { Surroundings } from './surroundings.js';
 import { Admin } from './users/admin.js';
 import { DataOwner } from './users/data-owner.js';
@@ -33,21 +32,6 @@ import { ReleaseTeam } from './users/release-team.js';
 import { createSite, routeSite } from './users/site-owner.js';
 import { Specs } from './users/specs.js';
 import { Workload } from './users/workload.js';
-
-export interface Outcome {
-  readonly seed: number;
-  /** How often things have happened, by their names. */
-  readonly counts: Readonly<Record<string, number>>;
-  /** The broken rule with details, or undefined. */
-  readonly failure: { readonly rule: string; readonly message: string; readonly at: Millis } | undefined;
-}
-
-export interface Settings {
-  /** Simulated time with faults. */
-  seconds: number;
-  /** Receives a line for each event, and what the daemons log. */
-  trace?: ((line: string) => void) | undefined;
-}
 
 /**
  * Time for the cluster to come to rest. Crash loops are slowed down to one start a minute, and updates monitor their
@@ -60,10 +44,9 @@ const PROMPT_PATIENCE: Millis = 60_000;
 /** How long it must stay at rest. */
 const QUIET: Millis = 10_000;
 const LOOK: Millis = 2_000;
-const BURST_MAX = 2_000;
 
-class World {
-  readonly clock = new ClusterClock();
+export class ServiceWorld {
+  readonly #run: Run;
   readonly around: Surroundings;
   readonly #cluster: Cluster;
   readonly #faults: Faults;
@@ -79,23 +62,16 @@ class World {
   readonly #database: Database | undefined;
   /** Half of those restore their managers. Two of three other worlds have a stack. */
   readonly #team: ReleaseTeam | undefined;
-  #burst = { at: 0, commits: 0 };
-  #broken: Violation | undefined;
 
-  constructor(seed: number, { trace }: Settings) {
-    const around: Surroundings = {
-      clock: this.clock,
-      dice: new Dice(seed),
-      trace: (line) => trace?.(`${this.clock.monotonic().toFixed(0).padStart(7)} ${line}`),
-      showsLogs: trace !== undefined,
-      onFatal: (where, error) => void (this.#broken ??= violationOf(where, error)),
-    };
+  constructor(run: Run) {
+    const { around } = run;
     const cluster: Cluster = new Cluster(around, {
       nodeCalls: (host, caller) => calls.from(host, caller),
-      onStart: (host, volumes) => this.#judge(() => this.#ledger.noteStart(host, volumes)),
-      onCommit: (commit, view) => this.#judge(() => this.#checkCommit(commit, view)),
-      onAssignments: (host, assignments) => this.#judge(() => this.#nodes.noteAssignments(host, assignments)),
+      onStart: (host, volumes) => run.judge(() => this.#ledger.noteStart(host, volumes)),
+      onCommit: (commit, view) => run.judge(() => this.#checkCommit(commit, view)),
+      onAssignments: (host, assignments) => run.judge(() => this.#nodes.noteAssignments(host, assignments)),
     });
+    this.#run = run;
     this.around = around;
     this.#cluster = cluster;
     this.#faults = new Faults(cluster, around);
@@ -116,19 +92,18 @@ class World {
     this.#team = !restores && around.dice.chance(667) ? new ReleaseTeam(this.#releases, around) : undefined;
   }
 
-  get counts(): Outcome['counts'] {
+  get counts(): Record<string, number> {
     const starts = this.#cluster.hosts.flatMap(({ engine }) => engine.calls.filter((call) => call === 'start')).length;
-    const seconds = Math.round(this.clock.monotonic() / 1000);
     const parts = [this.#nodes, this.#hostAdmin, this.#ledger, this.#owner, this.#releases];
-    return parts.reduce((all, { counts }) => ({ ...all, ...counts }), { seconds, starts });
+    return parts.reduce((all, { counts }) => ({ ...all, ...counts }), { starts });
   }
 
   async run(seconds: number): Promise<void> {
     const { dice, trace } = this.around;
     const team = this.#team;
     await this.#begin();
-    const end = this.clock.monotonic() + seconds * 1000;
-    while (this.clock.monotonic() < end) {
+    const end = this.#run.now + seconds * 1000;
+    while (this.#run.now < end) {
       await this.#pass(dice.pick([1, 20, 100, 500, 2_000, 5_000]));
       this.#act();
     }
@@ -185,9 +160,9 @@ class World {
    * `PATIENCE`. `promoter` promotes canaries meanwhile.
    */
   async #until(quiet: Millis, check: () => void, promoter?: ReleaseTeam): Promise<void> {
-    const begun = this.clock.monotonic();
+    const begun = this.#run.now;
     let broken: { rule: string; since: Millis } | undefined;
-    for (let goodSince = Infinity; this.clock.monotonic() - goodSince < quiet;) {
+    for (let goodSince = Infinity; this.#run.now - goodSince < quiet;) {
       const leader = this.#cluster.leader?.manager;
       if (leader) {
         this.#hostAdmin.repair();
@@ -202,11 +177,11 @@ class World {
         this.#leader();
         check();
         broken = undefined;
-        goodSince = Math.min(goodSince, this.clock.monotonic());
+        goodSince = Math.min(goodSince, this.#run.now);
       } catch (error) {
         goodSince = Infinity;
         if (!(error instanceof Violation)) throw error;
-        const now = this.clock.monotonic();
+        const now = this.#run.now;
         if (broken?.rule !== error.rule) broken = { rule: error.rule, since: now };
         if (now - begun > PATIENCE || (PROMPT.includes(error.rule) && now - broken.since > PROMPT_PATIENCE))
           throw error;
@@ -220,8 +195,7 @@ class World {
   }
   async #pass(ms: Millis): Promise<void> {
     for (let left = ms; left > 0; left -= 1_000) {
-      await this.clock.advance(Math.min(left, 1_000), () => !this.#broken);
-      if (this.#broken) throw this.#broken;
+      await this.#run.advance(Math.min(left, 1_000));
       await this.#hostAdmin.whileTimeStands();
       this.#nodes.look();
       this.#volumes.look();
@@ -234,49 +208,12 @@ class World {
     this.#ledger.checkAtRest();
   }
   #checkCommit(commit: Commit, view: StoreView): void {
-    this.#countCommit();
+    this.#run.countCommit(this.#cluster);
     checkAddresses(commit, view);
     checkClaims(commit, view);
     this.#nodes.noteCommit(commit);
     this.#ledger.noteCommit(commit);
     this.#volumes.noteCommit(commit, view);
     this.#releases.noteCommit(commit, view);
-  }
-  /** A loop that writes without end would keep the virtual time from passing. Only a crash of the managers ends it. */
-  #countCommit(): void {
-    const at = this.clock.monotonic();
-    this.#burst = { at, commits: at === this.#burst.at ? this.#burst.commits + 1 : 1 };
-    if (this.#burst.commits !== BURST_MAX) return;
-    for (const host of this.#cluster.hosts) host.kill();
-    throw new Violation('no endless writes', `${BURST_MAX} commits at one moment`);
-  }
-  /** Runs a check inside the product, which must not see its failure. */
-  #judge(check: () => void): void {
-    try {
-      check();
-    } catch (error) {
-      this.around.onFatal('a rule', error);
-    }
-  }
-}
-
-function violationOf(where: string, error: unknown): Violation {
-  if (error instanceof Violation) return error;
-  return new Violation('no surprises', `${where}: ${String(error instanceof Error ? error.stack : error)}`);
-}
-
-/** Simulates one seed. The outcome depends only on the seed, the seconds and the sources. One at a time in a thread. */
-export async function simulateCluster(seed: number, settings: Settings): Promise<Outcome> {
-  const world = new World(seed, settings);
-  const onUncaught = (error: Error): void => world.around.onFatal('uncaught', error);
-  process.on('uncaughtException', onUncaught);
-  try {
-    await world.run(settings.seconds);
-    return { seed, counts: world.counts, failure: undefined };
-  } catch (error) {
-    const { rule: name, message } = violationOf('a timer', error);
-    return { seed, counts: world.counts, failure: { rule: name, message, at: world.clock.monotonic() } };
-  } finally {
-    process.off('uncaughtException', onUncaught);
   }
 }

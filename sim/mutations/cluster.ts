@@ -1,4 +1,5 @@
 /** Mistakes for the simulated clusters to find. */
+import type { WorldName } from '../cluster/simulate.js';
 
 /** A change of one expression. */
 export interface Change {
@@ -19,6 +20,8 @@ export interface ClusterMutation extends Change {
   readonly also?: Change;
   /** The rules of which one must find it. Default: any. */
   readonly rules?: readonly string[];
+  /** Default: `services`. */
+  readonly world?: WorldName;
   /** The search begins here. Any change of the product may move the first seed that finds it. */
   readonly seed: number;
 }

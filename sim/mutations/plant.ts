@@ -1,11 +1,25 @@
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { simulateCluster } from '../cluster/world.js';
+import type { simulateCluster } from '../cluster/simulate.js';
 import { changesOf, clusterMutations, type Change, type ClusterMutation } from './cluster.js';
 
 const DIST = join(import.meta.dirname, '../..');
-const FOLDERS = ['lib', 'proto', 'model', 'engine', 'raft', 'manager', 'agent', 'node', 'sim'];
+const FOLDERS = [
+  'lib',
+  'proto',
+  'model',
+  'engine',
+  'raft',
+  'manager',
+  'agent',
+  'node',
+  'host',
+  'stackfiles',
+  'web',
+  'cli',
+  'sim',
+];
 
 export const compiled = ({ file }: Change, dist = DIST): string => join(dist, file.replace(/\.ts$/, '.js'));
 
@@ -26,7 +40,7 @@ export async function plantInClusters(dir: string): Promise<(mutation?: ClusterM
       );
     }
   }
-  const url = pathToFileURL(join(dist, 'sim/cluster/world.js')).href;
+  const url = pathToFileURL(join(dist, 'sim/cluster/simulate.js')).href;
   const mutant = (await import(url)) as { simulateCluster: typeof simulateCluster };
   return (mutation) => {
     Object.assign(globalThis, { mistake: mutation?.title });

@@ -80,6 +80,7 @@ export class Daemon {
     return new Agent({
       ...this.#shared,
       nodeId: host.id,
+      bootId: host.bootId,
       transport: this.inbox.tap(agentTransport(this.#party, start)),
       managers: () => (this.manager ? [...new Set([...host.managers, host.addr])] : host.managers),
       engine: process.reach(host.engine),

@@ -1,6 +1,7 @@
 /** The volumes of a host. They outlive its engine's containers, and its node. */
 import type { Millis } from '../../../lib/clock.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
+import type { DataFolder, Spool } from '../postgres/files.js';
 
 /** A set of writes to the volumes of one name. Each write has its own bit. */
 export type Writes = bigint;
@@ -9,7 +10,12 @@ export interface Content {
   writes: Writes;
   /** When the last of them was made. A move and a restore keep that time. */
   modified: Millis;
+  /** `writes` are its rows. */
+  database?: DataFolder | undefined;
 }
+
+export const contentOf = ({ writes, modified, database }: Content): Content => ({ writes, modified, database });
+const isEmpty = ({ writes, database }: Content): boolean => writes === 0n && !database;
 
 export interface Copy extends Content {
   /** The name under which its writes were made. That in the engine is another one if it was set aside. */
@@ -18,6 +24,7 @@ export interface Copy extends Content {
   mark: string;
   /** It has got a project's files, and the node has not yet noticed a write. */
   isPristine?: boolean;
+  spool?: Spool;
 }
 
 /** The data of a staging volume. */
@@ -56,18 +63,18 @@ export class Disk {
     return copy !== undefined && !copy.isPristine;
   }
   /** Puts the content in the place of the volume's. Returns the name of a new volume with the old one, or "". */
-  adopt(name: string, { writes, modified }: Content): string {
+  adopt(name: string, content: Content): string {
     const copy = this.mount(name);
-    const aside = copy.writes === 0n ? '' : `${name}.old-${++this.#asides}`;
+    const aside = isEmpty(copy) ? '' : `${name}.old-${++this.#asides}`;
     if (aside !== '') this.volumes.set(aside, { ...copy, mark: '', isPristine: false });
-    Object.assign(copy, { writes, modified, isPristine: false });
+    Object.assign(copy, contentOf(content), { isPristine: false });
     return aside;
   }
 }
 
-export const findingOf = ({ writes, modified, mark }: Copy): VolumeFinding => ({
+export const findingOf = (copy: Copy): VolumeFinding => ({
   shared: false,
-  empty: writes === 0n,
-  modified,
-  mark,
+  empty: isEmpty(copy),
+  modified: copy.modified,
+  mark: copy.mark,
 });

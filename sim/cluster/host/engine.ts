@@ -2,6 +2,7 @@
 import type { ContainerConfig, Created } from '../../../agent/engine/engine.js';
 import { FakeEngine } from '../../../agent/testing/fake-engine.js';
 import type { Clock } from '../../../lib/clock.js';
+import { POSTGRES_IMAGE } from '../postgres/files.js';
 import { IMAGES } from '../users/specs.js';
 import type { Disk } from './disk.js';
 
@@ -23,7 +24,7 @@ export class DiskEngine extends FakeEngine {
   #isUp = true;
 
   constructor(options: Options) {
-    super({ clock: options.clock, images: IMAGES });
+    super({ clock: options.clock, images: { ...IMAGES, [POSTGRES_IMAGE]: {} } });
     this.#options = options;
   }
 

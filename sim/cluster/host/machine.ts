@@ -43,6 +43,8 @@ export class Machine {
   readonly world: HostWorld;
   engine: DiskEngine;
   kernel: FakeHost;
+  /** "": its node reports none, and so cannot be rebooted by the managers. */
+  bootId = '';
   readonly checks = new FakeProbes();
   /** Ids of the tasks whose secrets are in its tmpfs. */
   readonly filesOfTasks = new Set<string>();
@@ -86,6 +88,7 @@ export class Machine {
   }
   powerOn(): void {
     this.#isOn = true;
+    this.bootId &&= `boot-${this.world.around.clock.now()}`;
     this.engine.connect();
   }
 

@@ -1,37 +1,33 @@
 /** The nodes' side of model/volume/calls/, on the simulated disks. All that the managers do with it is real. */
 import { must } from '../../../lib/assert.js';
-import { rfc3339, sleep } from '../../../lib/clock.js';
-import { swarmError } from '../../../lib/errors.js';
-import type { CallNode, CallOptions } from '../../../manager/access/tunnels/node-calls.js';
+import { sleep, type Millis } from '../../../lib/clock.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
 import { UNKNOWN } from '../../../model/host-paths/calls.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
-import { isSameCopy } from '../../../model/volume/marks.js';
 import type { Cluster } from '../cluster.js';
+import { Archive } from '../postgres/archive.js';
+import { promotionCalls } from '../postgres/promotion.js';
+import { runScript } from '../postgres/scripts.js';
+import { Servers } from '../postgres/servers.js';
 import type { Surroundings } from '../surroundings.js';
-import { findingOf, type Content, type Copy, type Staged } from './disk.js';
+import { backupCalls } from './backup-calls.js';
+import { contentOf, findingOf, type Content, type Staged } from './disk.js';
+import { checkAtRest, inUse, sourceOn, type CallContext, type DiskObserver, type Handlers } from './handlers.js';
 import type { Host } from './host.js';
 import type { Machine } from './machine.js';
 import type { Process } from './process.js';
 import { BYTES, Vault } from './vault.js';
 
-/** Learns what calls have done to the data. */
-export interface DiskObserver {
-  noteRestored(host: Host, name: string): void;
-  noteRemoved(host: Host, name: string, copy: Copy): void;
-}
-
-type Handlers = {
-  [Name in CallName]: (
-    request: RequestOf<Name>,
-    host: Host,
-    options: CallOptions,
-  ) => ResultOf<Name> | Promise<ResultOf<Name>>;
-};
-
 /** For a request to arrive, and again for its answer. */
 const DELAYS = [2, 2, 5, 20, 50, 500];
+/** They would fill the trace. */
+const FREQUENT = ['volume-survey', 'archive-command'];
 
 export class NodeCalls {
+  readonly servers: Servers;
+  readonly vault: Vault;
+  readonly archive: Archive;
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
   readonly #handlers: Handlers;
@@ -39,18 +35,19 @@ export class NodeCalls {
   constructor(cluster: Cluster, around: Surroundings, observer: DiskObserver) {
     this.#cluster = cluster;
     this.#around = around;
-    const vault = new Vault(around.clock);
+    const { clock } = around;
+    const servers = (this.servers = new Servers(cluster, around));
+    const vault = (this.vault = new Vault(clock));
+    const archive = (this.archive = new Archive(clock));
     this.#handlers = {
       ...volumeCalls(around, observer),
-      ...transferCalls,
-      ...backupCalls(vault),
-      'backup-clock': () => ({ time: rfc3339(around.clock.now()) }),
-      'backup-read': ({ repository }) => {
-        throw swarmError('REPOSITORY_MISSING', { address: repository.volumeId }); // the vault has no backup sets
-      },
+      ...transferCalls([]),
+      ...backupCalls({ clock, vault, archive, servers }),
+      ...archive.calls,
+      ...promotionCalls(servers, observer),
+      'archive-command': (request, host) => runScript(servers, host, request),
       ...logCalls,
       ...previewCalls,
-      'standby-promote': () => ({ refused: true }), // no host has a clone: sim/standby/ has its own
       'image-clean': () => ({}),
       'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
       ...routeCalls,
@@ -69,12 +66,30 @@ export class NodeCalls {
       if (!host || !daemon?.inbox.session || !isReached())
         throw swarmError('NODE_AWAY', { node, why: 'it does not answer' });
       if (!host.engine.isUp) throw swarmError('ENGINE_UNREACHABLE', { addr: node, detail: 'connection refused' });
-      if (name !== 'volume-survey') trace(`call: ${name} on ${node} ${JSON.stringify(request).slice(0, 100)}`);
-      const result = await this.#handlers[name](request, host, options);
-      await sleep(clock, dice.pick(DELAYS), options.signal);
-      if (!isReached()) throw swarmError('NODE_CALL_BROKEN', { node, detail: 'the answer ended early' });
+      if (!FREQUENT.includes(name)) trace(`call: ${name} on ${node} ${JSON.stringify(request).slice(0, 100)}`);
+      const work = async (...times: Millis[]): Promise<void> => {
+        await sleep(clock, dice.pick(times), options.signal);
+        if (!isReached()) throw swarmError('NODE_CALL_BROKEN', { node, detail: 'the answer ended early' });
+      };
+      const result = await this.#handle(name, request, host, { ...options, work });
+      await work(...DELAYS);
       return result;
     };
+  }
+
+  /** The product would take an error of the model for a call that has failed, and go on. */
+  async #handle<Name extends CallName>(
+    name: Name,
+    request: RequestOf<Name>,
+    host: Host,
+    context: CallContext,
+  ): Promise<ResultOf<Name>> {
+    try {
+      return await this.#handlers[name](request, host, context);
+    } catch (error) {
+      if (!(error instanceof SwarmError) && !context.signal.aborted) this.#around.onFatal(name, error);
+      throw error;
+    }
   }
 }
 
@@ -105,6 +120,7 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
       }),
     }),
     'volume-mark': ({ name, mark, replaces }, { disk }) => {
+      if (mark === '' && disk.volumes.get(name)?.mark) disk.isWritten(name);
       const marked = disk.mark(name, mark, replaces);
       if (!marked) throw swarmError('NOT_FOUND', { kind: 'volume', ref: name });
       return marked;
@@ -132,78 +148,41 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
     },
   }) satisfies Partial<Handlers>;
 
-/** Each pass carries the whole content. */
-const transferCalls = {
-  'transfer-open': ({ staging }, { daemon }) => {
-    daemon?.staged.set(staging, { writes: 0n, modified: 0, isBackup: false });
-    return { root: { uid: 0, gid: 0 }, freeBytes: 1_000 * BYTES };
-  },
-  'transfer-scan': ({ volume, last, mark }, host) => {
-    sourceOn(host, volume, mark);
-    if (last) checkAtRest(host, volume);
-    return { bytes: 1, files: 1, others: 0 };
-  },
-  'transfer-send': async ({ volume }, host, { download }) => {
-    const digest = encoded(sourceOn(host, volume));
-    await download?.(Buffer.from(digest));
-    return { digest, labels: {} };
-  },
-  'transfer-receive': async (names, host, { upload = [] }) => {
-    const staged = stagedOn(host, names);
-    for await (const piece of upload) Object.assign(staged, decoded(Buffer.from(piece).toString()));
-    return { digest: encoded(staged) };
-  },
-  'transfer-close': () => ({}),
-  'image-layers': () => ({ present: 0, image: '' }),
-  'image-remove-partial': () => ({}),
-  'image-prepare': ({ image }, { engine }) => {
-    if (!engine.images.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });
-    return {};
-  },
-} satisfies Partial<Handlers>;
-
-const backupCalls = (vault: Vault) =>
+/** Each pass carries the whole content, as its index in `sent`. */
+const transferCalls = (sent: Content[]) =>
   ({
-    'target-check': () => ({ warnings: [] }),
-    'target-list': () => ({ repositories: vault.repositories() }),
-    'backup-store': (request, host) => {
-      const source = must(request.source.kind === 'files' ? request.source : undefined, 'a backup of files');
-      if (source.atRest) checkAtRest(host, source.volume);
-      const snapshot = vault.store(request, sourceOn(host, source.volume, source.mark));
-      return { snapshot, bytes: BYTES, addedBytes: BYTES, warnings: [] };
+    'transfer-open': ({ staging }, { daemon }) => {
+      daemon?.staged.set(staging, { writes: 0n, modified: 0, isBackup: false });
+      return { root: { uid: 0, gid: 0 }, freeBytes: 1_000 * BYTES };
     },
-    'backup-confirm': ({ snapshot }) => ({ backup: vault.confirm(snapshot), warnings: [] }),
-    'backup-list': ({ repository }) => ({ backups: vault.list(repository) }),
-    'backup-check': () => ({ damage: '' }),
-    'archive-command': () => ({ code: 127, output: 'there is no database' }),
-    'archive-ship': () => ({ next: '' }),
-    'archive-list': () => ({ parts: [] }),
-    'archive-fingerprint': () => ({ fingerprint: '' }),
-    'archive-forget': () => ({}),
-    'backup-restore': ({ backup, staging }, { daemon }) => {
-      const { writes, modified } = vault.get(backup.snapshot);
-      daemon?.staged.set(staging, { writes, modified, isBackup: true });
-      return { bytes: BYTES };
+    'transfer-scan': ({ volume, last, mark }, host) => {
+      sourceOn(host, volume, mark);
+      if (last) checkAtRest(host, volume);
+      return { bytes: 1, files: 1, others: 0 };
+    },
+    'transfer-send': async ({ volume }, host, { download }) => {
+      const digest = String(sent.push(contentOf(sourceOn(host, volume))) - 1);
+      await download?.(Buffer.from(digest));
+      return { digest, labels: {} };
+    },
+    'transfer-receive': async (names, host, { upload = [] }) => {
+      const staged = stagedOn(host, names);
+      let digest = '';
+      for await (const piece of upload) digest += Buffer.from(piece).toString();
+      if (digest !== '') Object.assign(staged, must(sent[Number(digest)], 'the content of a pass'));
+      return { digest };
+    },
+    'transfer-close': () => ({}),
+    'image-layers': () => ({ present: 0, image: '' }),
+    'image-remove-partial': () => ({}),
+    'image-prepare': ({ image }, { engine }) => {
+      if (!engine.images.has(image)) throw swarmError('IMAGE_NOT_FOUND', { image, detail: 'manifest unknown' });
+      return {};
     },
   }) satisfies Partial<Handlers>;
 
-const encoded = ({ writes, modified }: Content): string => `${writes} ${modified}`;
-function decoded(text: string): Content {
-  const [writes = '', modified = ''] = text.split(' ');
-  return { writes: BigInt(writes), modified: Number(modified) };
-}
-
-function sourceOn({ disk }: Host, name: string, mark?: string): Copy {
-  const copy = disk.volumes.get(name);
-  if (!copy || !isSameCopy(copy, mark)) throw swarmError('VOLUME_MISSING', { name });
-  return copy;
-}
 function stagedOn({ daemon }: Host, { volume, staging }: { volume: string; staging: string }): Staged {
   const staged = daemon?.staged.get(staging);
   if (!staged) throw swarmError('STAGING_GONE', { name: volume });
   return staged;
 }
-function checkAtRest({ engine }: Host, name: string): void {
-  if (engine.runsOn(name)) throw inUse(name);
-}
-const inUse = (name: string): Error => swarmError('IN_USE', { kind: 'volume', name, users: 'containers' });

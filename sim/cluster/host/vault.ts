@@ -1,6 +1,6 @@
 /** The backup target. It keeps every backup. */
 import { must } from '../../../lib/assert.js';
-import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { rfc3339, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Repository, StoredBackup } from '../../../model/volume/calls/backup.js';
 import type { RequestOf } from '../../../model/volume/calls/calls.js';
 import type { Content } from './disk.js';
@@ -9,13 +9,21 @@ import { CLUSTER_ID } from './machine.js';
 /** Of each backup, so that none is suspect. */
 export const BYTES = 1_000_000;
 
-interface Snapshot extends Content {
+/** The data of a volume, or the archive of a backup set. */
+export interface Payload {
+  content?: Content;
+  upload?: Buffer;
+}
+
+interface Snapshot extends Payload {
   volumeId: string;
   backup: StoredBackup;
   counts: boolean;
 }
 
 export class Vault {
+  /** Confirmed backups, by their kinds. */
+  readonly counts = { files: 0, dump: 0, base: 0, set: 0, upload: 0 };
   readonly #clock: Clock;
   /** By their ids, oldest first. */
   readonly #snapshots = new Map<string, Snapshot>();
@@ -25,15 +33,23 @@ export class Vault {
   }
 
   /** Returns the id of a snapshot that does not count yet. */
-  store({ repository: { volumeId }, node, generation }: RequestOf<'backup-store'>, content: Content): string {
+  store(
+    { repository, source, node, generation, set }: RequestOf<'backup-store'>,
+    payload: Payload,
+    began: Millis,
+  ): string {
     const snapshot = String(this.#snapshots.size).padStart(8, '0');
-    const time = rfc3339(this.#clock.now());
-    const backup = { snapshot, time, kind: 'files', bytes: BYTES, node, generation } as const;
-    this.#snapshots.set(snapshot, { ...content, volumeId, backup, counts: false });
+    const backup: StoredBackup = { snapshot, time: rfc3339(began), kind: source.kind, bytes: BYTES, node, generation };
+    if (source.kind === 'base') backup.base = { ...source.base, ended: rfc3339(this.#clock.now()) };
+    if (set) backup.set = set;
+    this.#snapshots.set(snapshot, { ...payload, volumeId: repository.volumeId, backup, counts: false });
     return snapshot;
   }
-  confirm(id: string): StoredBackup {
-    return Object.assign(this.get(id), { counts: true }).backup;
+  confirm(id: string, isSuspect: boolean): StoredBackup {
+    const { backup } = Object.assign(this.get(id), { counts: true });
+    if (isSuspect) backup.suspect = true;
+    this.counts[backup.kind]++;
+    return backup;
   }
   get(id: string): Snapshot {
     return must(this.#snapshots.get(id), 'a snapshot');

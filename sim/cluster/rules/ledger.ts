@@ -19,7 +19,7 @@ import type { Copy, Writes } from '../host/disk.js';
 import { volumesOf } from '../host/engine.js';
 import type { Host } from '../host/host.js';
 import type { Machine } from '../host/machine.js';
-import type { DiskObserver } from '../host/node-calls.js';
+import type { DiskObserver } from '../host/handlers.js';
 import type { Surroundings } from '../surroundings.js';
 import type { Answer } from '../users/ask.js';
 import { GRACE, hasOwnCopies, LOOSE, PER_SLOT } from '../users/specs.js';

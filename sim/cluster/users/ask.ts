@@ -11,6 +11,9 @@ type Request = (call: Call) => Promise<unknown>;
 const PATIENCE: Millis = 20_000;
 const UNCLEAR = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'CANCELLED', 'UNKNOWN'];
 
+/** Whether the request may have taken effect all the same. */
+export const isUnclear = ({ grpcStatus }: SwarmError): boolean => UNCLEAR.includes(grpcStatus);
+
 /** Sends a user's request. A refusal is only traced, and any other error ends the simulation. */
 export function ask(around: Surroundings, what: string, request: Request): void {
   void send(around, what, request, new AbortController().signal);
@@ -39,6 +42,6 @@ async function send(around: Surroundings, what: string, request: Request, signal
       return 'unknown';
     }
     around.trace(`refused: ${what}: ${error.code}`);
-    return UNCLEAR.includes(error.grpcStatus) ? 'unknown' : 'refused';
+    return isUnclear(error) ? 'unknown' : 'refused';
   }
 }

@@ -1,0 +1,56 @@
+/** The client of a command, which calls a manager directly and in virtual time. */
+import type { ClusterClient } from '../../../cli/cluster-client.js';
+import type { Millis } from '../../../lib/clock.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import type { Listing } from '../../../lib/listing.js';
+import { whole } from '../../../manager/testing/roles.js';
+import { methodsFrom, type AnyMethod } from '../../../model/cluster-api.js';
+import type { Cluster } from '../cluster.js';
+import type { Surroundings } from '../surroundings.js';
+import { isUnclear } from '../users/ask.js';
+
+/** A manager that was killed never answers. */
+const PATIENCE: Millis = 20_000;
+
+/** Calls `onUnclear` after a failure that leaves open what the managers do. */
+export function clientOf(cluster: Cluster, around: Surroundings, onUnclear: () => void): ClusterClient {
+  const { clock, dice, onFatal } = around;
+  const methods = methodsFrom(({ method }) => async (request, call, sink) => {
+    const late = new AbortController();
+    const unanswered = (): Error => swarmError('UNREACHABLE', { addr: 'the managers', detail: 'no answer' });
+    const cancel = clock.after(PATIENCE, () => late.abort(unanswered()));
+    try {
+      const managers = cluster.managers.filter(({ standing }) => standing.quorum);
+      if (managers.length === 0) throw unanswered();
+      const { signal } = late;
+      if (sink) call.signal.addEventListener('abort', () => late.abort(call.signal.reason));
+      const send = dice.pick(managers).api[method] as AnyMethod;
+      return await Promise.race([
+        send(whole(method, request), { caller: { kind: 'local' }, signal }, sink).then(withArrays),
+        new Promise((_, reject) => signal.addEventListener('abort', () => reject(unanswered()))),
+      ]);
+    } catch (error) {
+      if (sink && call.signal.aborted) return {};
+      if (!(error instanceof SwarmError)) onFatal('a command', error);
+      else if (isUnclear(error)) onUnclear();
+      throw error;
+    } finally {
+      cancel();
+    }
+  });
+  return methods as ClusterClient;
+}
+
+const isLazyList = (value: unknown): value is Listing<unknown> =>
+  value instanceof Object && !('length' in value) && (Symbol.iterator in value || Symbol.asyncIterator in value);
+
+async function withArrays(answer: unknown): Promise<object> {
+  const fields: Record<string, unknown> = { ...(answer as object) };
+  for (const [name, value] of Object.entries(fields)) {
+    if (!isLazyList(value)) continue;
+    const items = [];
+    for await (const item of value) items.push(item);
+    fields[name] = items;
+  }
+  return fields;
+}

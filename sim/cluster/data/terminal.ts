@@ -1,0 +1,107 @@
+/** Runs real `swarm` commands in virtual time, so that a seed replays with them. */
+import { Command } from 'commander';
+import { App, type Handler, type Io } from '../../../cli/app.js';
+import type { ClusterClient } from '../../../cli/cluster-client.js';
+import type { AddCommand } from '../../../cli/commands/shared.js';
+import { exitCodes } from '../../../cli/exit-codes.js';
+import { parseWords } from '../../../cli/flags/words.js';
+import { nouns } from '../../../cli/registry.js';
+import { withFiles } from '../../../cli/testing/stack-files.js';
+import { must } from '../../../lib/assert.js';
+import type { Millis } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
+import type { Cluster } from '../cluster.js';
+import type { Surroundings } from '../surroundings.js';
+import type { Answer } from '../users/ask.js';
+import { clientOf } from './client.js';
+
+/** Then the user presses Ctrl-C. */
+const PATIENCE: Millis = 60_000;
+
+const COMMANDS = new Map<string, AddCommand>();
+for (const noun of nouns.filter(({ name }) => ['volume', 'stack', 'service', 'node'].includes(name)))
+  for (const verb of noun.verbs) COMMANDS.set(`${noun.name} ${verb.name}`, await verb.load());
+
+export interface Result {
+  answer: Answer;
+  /** Of both streams. */
+  output: string;
+}
+export interface Input {
+  files?: Record<string, string>;
+  /** Answers a question of the command. Default: yes. */
+  agrees?: () => boolean;
+}
+
+class SimulatedApp extends App {
+  readonly #client: ClusterClient;
+
+  constructor(io: Io, client: ClusterClient) {
+    super(io);
+    this.#client = client;
+  }
+  override get cluster(): ClusterClient {
+    return this.#client;
+  }
+  override action<Options>(handler: Handler<Options>): (...args: unknown[]) => Promise<void> {
+    return this.direct(handler);
+  }
+}
+
+export class Terminal {
+  readonly #cluster: Cluster;
+  readonly #around: Surroundings;
+
+  constructor(cluster: Cluster, around: Surroundings) {
+    this.#cluster = cluster;
+    this.#around = around;
+  }
+
+  /** `line`: without "swarm". Rejects if it is no valid command. */
+  run(line: string, input: Input = {}): Promise<Result> {
+    const [noun = '', verb = '', ...args] = parseWords('the command', line);
+    const work = async (app: App): Promise<void> => {
+      const command = new Command(verb).exitOverride();
+      must(COMMANDS.get(`${noun} ${verb}`), `the command ${line}`)(command, app);
+      await command.parseAsync(args, { from: 'user' });
+    };
+    return this.standIn(line, work, input);
+  }
+
+  /** Runs `work` in the place of a command that needs a tunnel, SSH or the local daemon. */
+  async standIn(line: string, work: (app: App) => Promise<unknown>, input: Input = {}): Promise<Result> {
+    const { trace } = this.#around;
+    const seen = { output: '', isUnclear: false };
+    const io = this.#io(input, (data) => (seen.output += String(data)));
+    const app = new SimulatedApp(
+      io,
+      clientOf(this.#cluster, this.#around, () => (seen.isUnclear = true)),
+    );
+    trace(`user: swarm ${line}`);
+    await work(app).catch((error: unknown) => {
+      if (!(error instanceof SwarmError)) throw error;
+      io.err(`Error: ${error.message}\n`);
+      app.exitCode = exitCodes.failed;
+    });
+    const failure = seen.isUnclear || app.exitCode === exitCodes.interrupted ? 'unknown' : 'refused';
+    const answer = app.exitCode === exitCodes.done ? 'done' : failure;
+    trace(`${answer}: swarm ${line}: ${seen.output.trim().replaceAll(/\s*\n\s*/g, ' | ')}`);
+    return { answer, output: seen.output };
+  }
+
+  /** A command that needs more of its host fails the seed. */
+  #io({ files = {}, agrees = () => true }: Input, print: Io['out']): Io {
+    const { clock, dice: random } = this.#around;
+    const io: Partial<Io> = {
+      ...{ clock, random, out: print, err: print, env: { TZ: 'UTC' }, cwd: '/nonexistent' },
+      ...withFiles(files),
+      readLine: (question) => {
+        print(`${question}\n`);
+        return Promise.resolve(agrees() ? 'y' : 'n');
+      },
+      runHelper: (program) => Promise.resolve({ code: undefined, output: `spawn ${program} ENOENT` }),
+      onInterrupt: (listener) => clock.after(PATIENCE, listener),
+    };
+    return io as Io;
+  }
+}

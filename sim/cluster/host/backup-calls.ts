@@ -1,0 +1,93 @@
+/** The calls that store and restore backups. Files take no time, but a database does. */
+import { must } from '../../../lib/assert.js';
+import { rfc3339, type Clock } from '../../../lib/clock.js';
+import { BASE_BACKUP } from '../../../manager/data/backups/postgres/scripts.js';
+import type { RequestOf } from '../../../model/volume/calls/calls.js';
+import type { Archive } from '../postgres/archive.js';
+import { recover } from '../postgres/recovery.js';
+import { programIn } from '../postgres/scripts.js';
+import type { Servers } from '../postgres/servers.js';
+import { contentOf } from './disk.js';
+import { checkAtRest, sourceOn, type CallContext, type Handlers } from './handlers.js';
+import type { Host } from './host.js';
+import { BYTES, type Payload, type Vault } from './vault.js';
+
+/** The command `dump` of simulated stacks. */
+export const DUMP = 'pg_dump';
+const STORE_MS = [300, 2_000, 10_000];
+const RESTORE_MS = [1_000, 8_000, 40_000];
+const CUE = Buffer.from('.');
+
+interface Parts {
+  clock: Clock;
+  vault: Vault;
+  archive: Archive;
+  servers: Servers;
+}
+
+export const backupCalls = ({ clock, vault, archive, servers }: Parts) =>
+  ({
+    'target-check': () => ({ warnings: [] }),
+    'target-list': () => ({ repositories: vault.repositories() }),
+    'backup-clock': () => ({ time: rfc3339(clock.now()) }),
+    'backup-store': async (request, host, context) => {
+      const began = clock.now();
+      const snapshot = vault.store(request, await read(servers, request, host, context), began);
+      return { snapshot, bytes: BYTES, addedBytes: BYTES, warnings: [] };
+    },
+    'backup-confirm': ({ snapshot, suspect = false }) => ({ backup: vault.confirm(snapshot, suspect), warnings: [] }),
+    'backup-list': ({ repository, withSuspect = false }) => ({
+      backups: vault.list(repository).filter(({ suspect }) => withSuspect || !suspect),
+    }),
+    'backup-check': () => ({ damage: '' }),
+    'backup-read': async ({ snapshot }, _host, { download }) => {
+      await download?.(must(vault.get(snapshot).upload, 'the archive of a set'));
+      return {};
+    },
+    'backup-restore': async ({ backup, staging, replay }, { daemon }, { work }) => {
+      const content = must(vault.get(backup.snapshot).content, 'the backup of a volume');
+      if (backup.kind === 'files') {
+        daemon?.staged.set(staging, { ...content, isBackup: true });
+        return { bytes: BYTES };
+      }
+      await work(...RESTORE_MS);
+      const base = must(content.database, 'the backup of a database');
+      const { head, replayed } = recover(base, archive.fetch(replay?.parts ?? []), replay?.at ?? '');
+      const data =
+        backup.kind === 'dump'
+          ? servers.created(content.writes)
+          : servers.promoted({ ...base, head, setting: '', slots: {} });
+      daemon?.staged.set(staging, { ...servers.contentOf(data), isBackup: true });
+      return { bytes: BYTES, ...(replay && { replayed }) };
+    },
+  }) satisfies Partial<Handlers>;
+
+async function read(
+  servers: Servers,
+  { source, onCue }: RequestOf<'backup-store'>,
+  host: Host,
+  context: CallContext,
+): Promise<Payload> {
+  if (source.kind === 'set' || source.kind === 'upload') return { upload: await uploadOf(context) };
+  if (source.kind === 'files') {
+    if (onCue) await context.download?.(CUE).then(() => uploadOf(context));
+    if (source.atRest) checkAtRest(host, source.volume);
+    const content = contentOf(sourceOn(host, source.volume, source.mark));
+    if (onCue) await context.download?.(CUE);
+    return { content };
+  }
+  if (!source.command.includes(source.kind === 'dump' ? DUMP : BASE_BACKUP))
+    throw new Error(`the model of PostgreSQL does not know this backup: ${source.command.join(' ')}`);
+  const first = contentOf(programIn(servers, host, source.containerId).copy);
+  await context.work(...STORE_MS);
+  const last = contentOf(programIn(servers, host, source.containerId).copy);
+  // A dump has the rows of its start. A base backup has the WAL up to its end.
+  return { content: source.kind === 'dump' ? first : last };
+}
+
+async function uploadOf({ upload, work }: CallContext): Promise<Buffer> {
+  const pieces = [];
+  for await (const piece of upload ?? []) pieces.push(piece);
+  await work(20, 500);
+  return Buffer.concat(pieces);
+}

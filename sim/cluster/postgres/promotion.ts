@@ -1,0 +1,35 @@
+/** The call `standby-promote`, with the steps of agent/volumes/promotion.ts. It can break between them. */
+import { REFUSED } from '../../../model/volume/calls/standby.js';
+import { epochOf } from '../../../model/volume/marks.js';
+import type { Copy } from '../host/disk.js';
+import { checkAtRest, type DiskObserver, type Handlers } from '../host/handlers.js';
+import { runScript } from './scripts.js';
+import type { Servers } from './servers.js';
+
+export function promotionCalls(servers: Servers, observer: DiskObserver): Pick<Handlers, 'standby-promote'> {
+  /** By the clone: where the data is that it has replaced. */
+  const asides = new WeakMap<Copy, string>();
+  return {
+    'standby-promote': async ({ volume, clone, mark, promotion }, host, { work }) => {
+      const { disk } = host;
+      const [source, present] = [disk.volumes.get(clone), disk.volumes.get(volume)?.mark];
+      if (present === mark) return { setAside: (source && asides.get(source)) ?? '' };
+      if (!source || epochOf(present) >= epochOf(mark)) return { refused: true };
+      if (source.mark !== mark) {
+        checkAtRest(host, volume);
+        if (runScript(servers, host, { ...promotion, input: '' }).code === REFUSED) return { refused: true };
+        await work(100, 100, 3_000);
+        source.mark = mark;
+      }
+      if (source.database) {
+        checkAtRest(host, volume);
+        asides.set(source, disk.adopt(volume, source));
+        Object.assign(source, { writes: 0n, database: undefined });
+        observer.notePromoted?.(host, volume);
+        await work(10);
+      }
+      disk.mark(volume, mark);
+      return { setAside: asides.get(source) ?? '' };
+    },
+  };
+}
