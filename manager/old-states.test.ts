@@ -8,7 +8,7 @@ import { parseTime, SystemClock } from '../lib/clock.js';
 import { collect, mapListing, type Listing } from '../lib/listing.js';
 import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
 import type { ListRequest } from '../proto/gen/swarm/v1/ListRequest.js';
-import { startCluster, type TestHost } from './testing/managers.js';
+import { startCluster, until, type TestHost } from './testing/managers.js';
 import { whole } from './testing/roles.js';
 import { localCall, readTimeline } from './testing/timeline.js';
 
@@ -16,6 +16,8 @@ interface OldState {
   written_at: string;
   /** By kind: the id, and the name or the image. */
   objects: Record<string, string[]>;
+  /** The id, the node and the generation, and the phase and the clone of a standby. */
+  volumes?: string[];
   timeline?: string[];
   usage?: { request: Partial<GetUsageRequest>; answer: string };
   files: Record<string, string>;
@@ -55,7 +57,7 @@ async function objectsOf({ manager: { api } }: TestHost): Promise<OldState['obje
   };
 }
 
-for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd']) {
+for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd', 'a78100d7']) {
   test(`the state of ${commit} opens with all that it had, and takes a change`, async (t) => {
     const { host, state } = await open(t, commit);
     const { api } = host.manager;
@@ -65,7 +67,7 @@ for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd']) {
 
     const { services = [], ...others } = await objectsOf(host);
     assert.deepEqual({ services: services.filter((text) => !text.endsWith(' mail')), ...others }, state.objects);
-    assert.equal(services.length, 4);
+    assert.equal(services.filter((text) => text.endsWith(' mail')).length, 1);
     if (state.usage)
       assert.equal(JSON.stringify(await api.getUsage(state.usage.request, localCall())), state.usage.answer);
     if (state.timeline) {
@@ -76,3 +78,23 @@ for (const commit of ['7fda28f', '446f7d0f', '4d6771e6', '38317acd']) {
     }
   });
 }
+
+test('the state of a78100d7 keeps its standby in sync, and the leader takes up the restore of a stack', async (t) => {
+  const { host, state } = await open(t, 'a78100d7');
+  const { api } = host.manager;
+  const record = async () => (await api.listStackBackups(whole('listStackBackups', {}), localCall())).stacks[0];
+  const volumes = async () => (await api.listVolumes(whole('listVolumes', {}), localCall())).volumes;
+  // The second attempt waits for the nodes, which never connect.
+  const resumed = async () => (await volumes()).filter(({ operation }) => operation?.attempts === 2);
+  await until('the leader stages both volumes again', async () => (await resumed()).length === 2);
+  assert.equal((await record())?.operation?.phase, 'copying');
+
+  await api.cancelStackOperation({ ref: 'shop' }, localCall());
+  await until('the restore has ended', async () => !(await record())?.operation);
+  const last = (await record())?.history.at(-1);
+  assert.deepEqual([last?.kind, last?.state, await resumed()], ['restore', 'cancelled', []]);
+  const lines = (await volumes()).map(({ id, node_id, generation, standby }) =>
+    [id, node_id, generation, standby?.phase, standby?.clone].join(' ').trim(),
+  );
+  assert.deepEqual(lines.sort(), state.volumes);
+});
