@@ -1,6 +1,6 @@
 /**
- * A database with a standby on three managers. It runs on h2 or h3, and commands go to h1. Each host has a client, which
- * notes its confirmed rows in a file outside the cluster.
+ * A database with a standby on three managers. It runs on any host but h1, where commands go. Each host has a client,
+ * which notes its confirmed rows in a file outside the cluster.
  */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -34,6 +34,7 @@ export interface Roles {
 export class Bank extends PostgresStack {
   readonly #version: PostgresVersion;
   readonly #ledger: string;
+  readonly #givenUp = new Set<string>();
 
   private constructor(t: TestContext, cluster: Cluster, version: PostgresVersion) {
     super(t, cluster);
@@ -42,8 +43,12 @@ export class Bank extends PostgresStack {
   }
 
   /** The database has rows before it gets its standby. Returns undefined if the test is skipped. */
-  static async open(t: TestContext, version: PostgresVersion): Promise<Bank | undefined> {
-    const cluster = await clusterWith(t, [postgresImage(version)], () => Cluster.up(t, 3, 3, 3));
+  static async open(
+    t: TestContext,
+    version: PostgresVersion,
+    up = () => Cluster.up(t, 3, 3, 3),
+  ): Promise<Bank | undefined> {
+    const cluster = await clusterWith(t, [postgresImage(version)], up);
     if (!cluster) return undefined;
     await cluster.agreed(HOSTS);
     const bank = new Bank(t, cluster, version);
@@ -114,19 +119,34 @@ export class Bank extends PostgresStack {
     const before = this.confirmed([host]).length;
     await until(`the client on ${host} writes`, () => this.confirmed([host]).length > before + 2, { everyMs: 200 });
   }
+  confirmedIds(): Set<string> {
+    return new Set(this.confirmed().map(({ id }) => id));
+  }
+  /** The user accepts the loss of the rows that are confirmed by now, except these. */
+  giveUpAllBut(kept: ReadonlySet<string>): void {
+    for (const id of this.confirmedIds()) if (!kept.has(id)) this.#givenUp.add(id);
+  }
   async hasAllRows(): Promise<void> {
     await this.confirms();
-    const confirmed = this.confirmed();
+    const owed = [...this.confirmedIds()].filter((id) => !this.#givenUp.has(id));
     const stored = new Set((await this.sql('SELECT id FROM orders')).split('\n'));
-    assert.deepEqual(
-      confirmed.filter(({ id }) => !stored.has(id)),
-      [],
-    );
+    const lost = owed.filter((id) => !stored.has(id));
+    assert.equal(lost.length, 0, `${lost.length} of ${owed.length} confirmed rows are lost, such as ${lost[0]}`);
   }
 
   /** Asks the engine. */
   async serves(host: string): Promise<boolean> {
     return (await this.cluster.containers(host, 'shop_db')).some(({ running }) => running);
+  }
+
+  /** Returns the output of `swarm status` as soon as it matches. */
+  async statusSays(text: RegExp): Promise<string> {
+    let status = '';
+    const look = async () => text.test((status = (await this.cluster.trySwarm('status', '--no-trunc')).stdout));
+    await until(`status says ${text.source}`, look, { everyMs: 1_000 }).catch((cause: unknown) => {
+      throw new Error(`status does not say ${text.source}:\n${status}`, { cause });
+    });
+    return status;
   }
 
   /** Runs a statement as an app would, by the service's name, until it succeeds. */

@@ -9,6 +9,12 @@ import type { Bank } from './bank.js';
 /** Takes the primary's host away, and returns how to bring it back. */
 type Strike = (bank: Bank, host: string) => Promise<() => Promise<unknown>>;
 
+/** The call of `swarm node reboot`, since these hosts have no sshd. */
+export const planReboot = ({ cluster }: Bank, ref: string, action: 'begin' | 'cancel'): Promise<unknown> =>
+  withControl(cluster.lab, (control) =>
+    unary(control, 'PlanReboot', { ref, action, time: millisToNanos(15 * MINUTE) }),
+  );
+
 export const STRIKES = {
   'a command': async ({ cluster }) => {
     await cluster.swarm('volume', 'move', 'shop_db');
@@ -30,18 +36,13 @@ export const STRIKES = {
     await cluster.swarm('node', 'update', '--availability', 'drain', '--wait', host);
     return () => cluster.swarm('node', 'update', '--availability', 'active', host);
   },
-  // The calls of `swarm node reboot`, since these hosts have no sshd.
   'a planned reboot': async (bank, host) => {
     const { cluster } = bank;
-    const plan = (action: 'begin' | 'cancel') =>
-      withControl(cluster.lab, (control) =>
-        unary(control, 'PlanReboot', { ref: host, action, time: millisToNanos(15 * MINUTE) }),
-      );
-    await plan('begin');
+    await planReboot(bank, host, 'begin');
     await cluster.until(`${host} may reboot`, () => cluster.node(host).reboot?.state === 'prepared');
     assert.equal(await bank.serves(host), false);
     await cluster.lab.powerOff(host);
-    return () => bank.boot(host).then(() => plan('cancel'));
+    return () => bank.boot(host).then(() => planReboot(bank, host, 'cancel'));
   },
 } satisfies Record<string, Strike>;
 
