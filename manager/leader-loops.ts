@@ -72,7 +72,7 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new RevisionCopier({ ...asLeader, engines, measured: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),
     new HostPathSurveyor({ ...asLeader, callNode }),
-    ...volumeLoops({ ...asLeader, callNode, dial, own: { nodeId, backup } }),
+    ...volumeLoops({ ...asLeader, callNode, dial, lines, measured: recentUse, own: { nodeId, backup } }),
     new BackupSetLoop({ ...asLeader, callNode, cache: images.cache, filesets, nodeId }),
     new CertificateLoop({
       ...asLeader,

@@ -11,6 +11,7 @@ import { testProcedure } from './data/backups/restore-test.js';
 import { restoreProcedure } from './data/backups/restore.js';
 import { setBackupProcedure } from './data/backups/set-backup.js';
 import { setRestoreProcedure } from './data/backups/set-restore.js';
+import type { ObserverOptions } from './data/standby/observer.js';
 import { StandbyLoop } from './data/standby/standby-loop.js';
 import { askNode } from './data/volumes/ask-node.js';
 import { moveProcedure } from './data/volumes/move.js';
@@ -19,7 +20,7 @@ import { VolumeOperations, type Procedures } from './data/volumes/operations.js'
 import { VolumeSurveyor } from './data/volumes/surveyor.js';
 import type { LeaderLoop } from './store/types.js';
 
-export interface VolumeLoopOptions extends ManagersBackupOptions {
+export interface VolumeLoopOptions extends ManagersBackupOptions, ObserverOptions {
   callNode: CallNode;
   dial: TaskContainers['dial'];
 }

@@ -81,4 +81,19 @@ export const backupRuns = {
   standby_slot_names_bytes_max: 80,
   /** For a checkpoint or a promotion. It is then tried again. */
   standby_call_ms: 10 * 60_000,
+  /** A switchover that cannot begin within this time fails, so that it does not stop the primary when nobody expects that. */
+  switchover_wait_ms: 20_000,
+  /** The same for a forced failover, whose standby may have to start first. */
+  forced_failover_wait_ms: 3 * 60_000,
+  /** A standby moves to another node after so many failed tasks, or if it runs for this long without streaming. */
+  standby_failures_max: 3,
+  standby_stall_ms: 3 * 60_000,
+  /** A trouble of a standby is shown after this time, which a restart or a change of the leader does not take. */
+  standby_trouble_ms: 10_000,
+  /** How often the primary's history is written to raft. In between, only the leader knows it. */
+  standby_history_ms: 60_000,
+  /** A node gets a clone only with so many times the database's size free, since WAL arrives meanwhile. */
+  standby_room_factor: 1.2,
+  /** So many stale copies of a database are a problem. One round of reboots leaves up to three. */
+  standby_stale_copies: 3,
 } as const;

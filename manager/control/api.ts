@@ -295,6 +295,7 @@ function handlers(options: Options): Handlers {
     findImageVolumes: (request, { signal }) => findings.imageVolumes(request, signal),
     findComposeProjects: (request, { signal }) => findings.composeProjects(request, signal),
     useVolume: (request, { signal }) => volumes.use(request, signal),
+    promoteStandby: ({ ref }) => volumes.promoteStandby(ref),
     noteVolumeCopy: (request, { signal }) => volumes.noteCopy(request, signal),
     removeVolumeCopy: (request, { signal }) => volumes.removeCopy(request, signal),
     moveVolume: (request) => moveVolume(options, request),

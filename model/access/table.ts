@@ -121,6 +121,7 @@ export const CLUSTER_CALLS = {
   findImageVolumes: 'deploy',
   findComposeProjects: 'admin', // it shows the hosts' other containers, and their folders
   useVolume: 'admin',
+  promoteStandby: 'admin',
   noteVolumeCopy: 'admin',
   removeVolumeCopy: 'admin',
   moveVolume: 'admin',

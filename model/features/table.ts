@@ -145,6 +145,7 @@ export const FEATURES: readonly Feature[] = [
     level: 14,
     indicators: ['VolumePolicy.standby', 'Volume.standby', 'VolumeOperation.promotion', 'VolumeCopy.cause=failed_over'],
   },
+  { name: 'swarm volume use --standby', level: 15, indicators: ['VolumeOperation.forced', 'VolumeCopy.cause=ahead'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -207,3 +208,5 @@ export const BACKUP_SETS_LEVEL = 13;
 export const QUICK_CHECKS_LEVEL = 14;
 /** From this level on, a node can promote the standby of a database. */
 export const STANDBY_LEVEL = 14;
+/** From this level on, the leader can promote a lagging standby. */
+export const FORCED_FAILOVER_LEVEL = 15;

@@ -1,5 +1,6 @@
 /** The rules in plain words, for those who want to know what they will be told. */
 import { formatSpan } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
 import type { Incident } from '../../proto/types.js';
 import { FULL } from '../usage/disks.js';
 import { percent } from './nodes.js';
@@ -51,7 +52,9 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   volume_bypassed: 'a service was scaled up, and none of its tasks runs on the data that it had before',
   volume_split: 'another copy of a volume may have data that the one in use lacks',
   failover_blocked: 'the primary of a database is lost, and no standby can take over',
-  database_unprotected: 'a database with x-standby has no standby in sync',
+  database_unprotected: 'a database with x-standby has no standby in sync that can take over',
+  logical_slots_at_risk: 'a database with x-standby has logical replication slots, which a promotion drops',
+  stale_copies: `a database with x-standby has ${limits.standby_stale_copies} or more stale copies`,
   volume_shadowed: 'a VOLUME of the image lies inside a named volume, and takes the data that is meant for it',
   volume_copy_left: 'a failover has left a copy, or a volume is split that is unused or may start without its data',
   restore_failed: 'a volume could not be restored',

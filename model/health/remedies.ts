@@ -1,6 +1,4 @@
 /** The words for external causes. Each command can be pasted as it is, and they come in the order in which they work. */
-import { parseTime } from '../../lib/clock.js';
-import { formatSpan } from '../../lib/format.js';
 import { capital } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
@@ -8,11 +6,12 @@ import { STACK_LABEL } from '../labels.js';
 import { nodeArgument, nodeName } from '../node/name.js';
 import { factOf, matches, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
-import { isBeingRestored } from '../volume/activity.js';
-import { isReturned } from '../volume/copies.js';
+import { isBeingRestored, isPromoting } from '../volume/activity.js';
+import { isReceiver } from '../volume/archive.js';
 import { waysWithout } from '../volume/doubts.js';
+import { fallbacksOf } from '../volume/fallbacks.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
-import { restorableOf } from '../volume/restorable.js';
+import { isStandby } from '../volume/standby.js';
 import type { ExternalCause } from './external-cause.js';
 import type { Facts, HealthView } from './problem.js';
 
@@ -107,6 +106,8 @@ export function stepsWithout(nodeIds: readonly string[], facts: Facts): string[]
   ]);
   const pinned = [...ids]
     .flatMap((id) => view.services.get(id) ?? [])
+    // The managers give their own services another node.
+    .filter(({ spec: { labels } }) => !isStandby(labels) && !isReceiver(labels))
     .filter((service) => service.spec.mode.replicated && !others.some((node) => fitsPlacement(node, service)));
   return [...pinned.flatMap((service) => unpin(service, others)), ...volumes.map((one) => recover(one, facts))];
 }
@@ -126,14 +127,14 @@ function unpin(service: Service, nodes: readonly Node[]): string[] {
 }
 
 function recover(volume: Volume, { view, now }: Facts): string {
-  const { name, copies, backup_status: status } = volume;
+  const { name } = volume;
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
-  const [way = ''] = waysWithout(volume, view);
-  if (copies.some((copy) => isReturned(volume, copy))) return way;
-  if (status.last_good_at === '') return `${way} (volume ${name} has no backup)`;
-  const age = formatSpan(now - parseTime(restorableOf(status)?.until ?? status.last_good_at));
-  const choice = status.suspect ? `--snapshot ${status.last_snapshot} ` : '';
-  return `restore the data of ${age} ago with "swarm volume restore ${choice}${refOf(volume, view)}"`;
+  if (isPromoting(volume)) return `wait for the failover of volume ${name}`;
+  const [ways, fallbacks] = [waysWithout(volume, view, now), fallbacksOf(volume, view)];
+  // Nobody is advised to lose data while a complete copy is at hand, or to lose all while some is.
+  if (fallbacks[0]?.asOf === Infinity) return ways.at(-1 - fallbacks.length) ?? '';
+  const lack = fallbacks.some(({ kind }) => kind === 'backup') ? '' : ` (volume ${name} has no backup)`;
+  return (fallbacks.length > 0 ? ways.slice(0, -1) : ways).join(', or ') + lack;
 }
 
 /** The next deploy would undo a change by hand. */

@@ -38,7 +38,7 @@ import { MOST_FAIL, requestsFail, SOME_FAIL } from './requests.js';
 import { sharedPassword } from './shared-password.js';
 import { siteCertificateRule as site } from './site-certificates.js';
 import { stateOf, type ServiceState } from './slots.js';
-import { databaseUnprotected, failoverBlocked } from './standby.js';
+import { databaseUnprotected, failoverBlocked, logicalSlotsAtRisk, staleCopiesPiledUp } from './standby.js';
 import { networkOverlap, subnetOverlaps, type Overlap } from './subnet-overlaps.js';
 import { awaitsData, crashLoop, jobFailed, noTask, outOfMemory, taskPending, tooFewTasks } from './tasks.js';
 import { doubtRule, preciousSplit, shadowedVolume } from './volumes.js';
@@ -93,6 +93,8 @@ const VOLUME_RULES = [
   { code: 'volume_split', topic: 'split', severity: 'critical', waits: 1, find: preciousSplit },
   { code: 'failover_blocked', topic: 'standby', severity: 'critical', waits: 1, find: failoverBlocked },
   { code: 'database_unprotected', topic: 'standby', severity: 'warning', waits: 10, find: databaseUnprotected },
+  { code: 'logical_slots_at_risk', topic: 'slots', severity: 'warning', waits: 10, find: logicalSlotsAtRisk },
+  { code: 'stale_copies', topic: 'stale', severity: 'warning', waits: 10, find: staleCopiesPiledUp },
   { code: 'volume_shadowed', topic: 'mount', severity: 'warning', waits: 1, find: shadowedVolume },
   { code: 'volume_copy_left', topic: 'split', severity: 'warning', waits: 1, find: doubtRule('split') },
 ] as const satisfies readonly Rule<Volume>[];

@@ -1,8 +1,12 @@
 /** The rules about databases with `x-standby`. */
-import type { Volume } from '../../proto/types.js';
+import { parseTime } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import type { StandbyStatus, Volume } from '../../proto/types.js';
+import { nodeArgument } from '../node/name.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { isBeingRestored, isPromoting } from '../volume/activity.js';
 import { waysWithout } from '../volume/doubts.js';
+import { isTrueCopyLost } from '../volume/fallbacks.js';
 import { namesIn } from '../volume/refs.js';
 import { isInSync, wantsStandby } from '../volume/standby.js';
 import type { Facts, Finding, HealthView } from './problem.js';
@@ -20,26 +24,76 @@ export function failoverBlocked(volume: Volume, { view, now }: Facts): Finding |
   if ((isPossible && why === '') || isBeingRestored(volume)) return undefined;
   const title = `database in volume ${volume.id} does not fail over`;
   const node = namesIn(view).get(volume.node_id);
+  const remedy = volume.standby?.trouble === 'cannot_take_over' ? `${takeoverAdvice(volume, view)}. ` : '';
   const back = node === undefined ? 'Its node was removed' : `Bring ${node} back, and no commit is lost`;
   return {
     title,
     text: `${title}: ${isPossible ? 'its standby cannot be promoted' : 'no standby is known to have all confirmed commits'}`,
     detail: why,
     since: now,
-    advice: `${back}. To do without it, ${waysWithout(volume, view).join(', or ')}`,
+    advice: `${remedy}${back}. To do without it, ${waysWithout(volume, view, now).join(', or ')}`,
   };
 }
 
 export function databaseUnprotected(volume: Volume, { view, now }: Facts): Finding | undefined {
-  if (!wantsStandby(volume) || isInSync(volume) || isPromoting(volume)) return undefined;
+  if (!wantsStandby(volume) || (isPromoting(volume) && volume.hold)) return undefined;
   if (hasLostNode(volume, view) || !volume.has_data || !shouldRun(volume, view)) return undefined;
+  const { trouble = 'none', trouble_since = '', waits_for = '' } = volume.standby ?? {};
+  const isLasting = trouble !== 'none' && now - parseTime(trouble_since) >= limits.standby_trouble_ms;
+  if (isInSync(volume) && !isLasting) return undefined;
   const title = `database in volume ${volume.id} is unprotected`;
+  const ofPair =
+    trouble === 'error'
+      ? 'the managers cannot check its standby, so it cannot switch over'
+      : 'its standby cannot take over';
+  const inspect = `"swarm volume inspect --pretty ${volume.id}"`;
+  const advice: Record<StandbyStatus['trouble'], string> = {
+    none: `The managers set up a standby by themselves. ${inspect} shows what they wait for`,
+    impossible: `Remove the cause that ${inspect} shows. The managers then set up a standby`,
+    failing: `Correct the error that ${inspect} shows. A standby that keeps failing moves, if another node is free`,
+    cannot_take_over: takeoverAdvice(volume, view),
+    error: `Correct the error that ${inspect} shows. The managers log in with the POSTGRES_USER and POSTGRES_PASSWORD of the service`,
+  };
   return {
     title,
-    text: `${title}: no standby is in sync, so it cannot fail over`,
+    text: `${title}: ${isInSync(volume) ? ofPair : 'no standby is in sync, so it cannot fail over'}`,
     // It may quote what PostgreSQL has printed.
-    detail: volume.standby?.waits_for ?? '',
+    detail: waits_for,
     since: now,
-    advice: `The managers set up a standby by themselves. "swarm volume inspect --pretty ${volume.id}" shows what they wait for`,
+    advice: advice[trouble],
+  };
+}
+
+function takeoverAdvice({ standby }: Volume, { nodes }: HealthView): string {
+  const node = nodes.get(standby?.node_id ?? '');
+  if (!node || node.spec.availability === 'active')
+    return "Let the standby's node meet the needs of the database's service";
+  return `Let the standby's node take tasks with "swarm node update --availability active ${nodeArgument(node, nodes)}"`;
+}
+
+export function logicalSlotsAtRisk(volume: Volume, { now }: Facts): Finding | undefined {
+  const slots = volume.standby?.logical_slots ?? [];
+  if (!wantsStandby(volume) || slots.length === 0) return undefined;
+  const title = `database in volume ${volume.id} has logical replication slots`;
+  return {
+    title,
+    text: `${title}: a switchover or a failover drops them, so their consumers stop or miss changes`,
+    detail: slots.join(', '),
+    since: now,
+    advice:
+      'Remove x-standby, or synchronize the consumers again after each promotion. A drain or a reboot promotes too',
+  };
+}
+
+export function staleCopiesPiledUp(volume: Volume, { view, now }: Facts): Finding | undefined {
+  const stale = volume.copies.filter(({ state }) => state === 'stale');
+  // Nobody is advised to delete a copy that may be needed soon.
+  if (stale.length < limits.standby_stale_copies || !isInSync(volume) || isTrueCopyLost(volume, view)) return undefined;
+  const title = `volume ${volume.id} has ${stale.length} stale copies`;
+  return {
+    title,
+    text: `${title}: each switchover leaves a full copy of the database`,
+    since: now,
+    advice: `"swarm volume ls" shows their sizes. Free the space with "swarm volume rm --stale ${volume.id}"`,
   };
 }

@@ -10,6 +10,8 @@ import { isJob } from '../service/mode.js';
 import { taskName } from '../task/name.js';
 import { wasNeverHealthy } from '../task/never-healthy.js';
 import { isTerminal, isWanted } from '../task/state.js';
+import { volumesUsedBy } from '../volume/binding.js';
+import { isInSync } from '../volume/standby.js';
 import { alertSettingsOf } from './labels.js';
 import type { Facts, Finding } from './problem.js';
 import { hasEndedByItself, hasFailed, hasNoPlace, isDone, type ServiceState, type Slot } from './slots.js';
@@ -53,13 +55,18 @@ export function crashLoop(state: ServiceState, facts: Facts): Finding | undefine
   const last = loops[0]?.at(-1);
   if (!last) return undefined;
   const since = earliest(loops.flat().map(endOf));
+  // If this version has worked, the cause is most likely on its host.
+  const paired = last.ran_well ? volumesUsedBy(last, facts.view).find(isInSync) : undefined;
+  const switchover =
+    paired &&
+    `If the cause is on its host, such as a full disk, switch over to its standby with "swarm volume move ${paired.id}"`;
   return {
     title: `${service.spec.name} fails again and again`,
     text: `${runs(state)}, and fails again and again: ${failureOf(last)}`,
     detail: last.status.err,
     since,
-    advice: seeWhy(service),
-    suspectsChange: true,
+    advice: switchover ? `${seeWhy(service)}. ${switchover}` : seeWhy(service),
+    ...(switchover ? { clearsChange: true } : { suspectsChange: true }),
   };
 }
 

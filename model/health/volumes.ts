@@ -18,7 +18,7 @@ const TITLES: Record<DoubtKind, string> = {
 export const doubtRule =
   (kind: DoubtKind) =>
   (volume: Volume, { view, now }: Facts): Finding | undefined => {
-    const doubt = doubtsOf(volume, view).find((one) => one.kind === kind);
+    const doubt = doubtsOf(volume, view, now).find((one) => one.kind === kind);
     if (!doubt) return undefined;
     const splits = volume.copies.flatMap(({ state, since }) => (kind === 'split' && state === 'split' && since) || []);
     const since = splits.sort()[0] ?? volume.updated_at;

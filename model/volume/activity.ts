@@ -62,6 +62,9 @@ export const isRelocating = (volume: Volume): boolean => isBeingMoved(volume) ||
 /** Whether its operation is a switchover or a failover. */
 export const isPromoting = ({ operation }: Volume): boolean => operation !== null && operation.promotion !== 'none';
 
+/** Whether a lagging standby is about to take over. */
+export const isForcingFailover = ({ operation }: Volume): boolean => operation?.forced ?? false;
+
 /** Returns the node on which the true copy is after the operation that runs. */
 export const futureNodeOf = (volume: Volume): string =>
   (isRelocating(volume) && volume.operation?.node_id) || volume.node_id;

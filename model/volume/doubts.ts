@@ -2,13 +2,17 @@
  * What is uncertain about the data of a volume, and what a user can do about it. `swarm status`, the alerts, the lists,
  * the page and waiting tasks all get their words here. Pure.
  */
+import { rfc3339, type Millis } from '../../lib/clock.js';
+import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeArgument } from '../node/name.js';
 import { isReturned, isSplit, mayLackData } from './copies.js';
+import { fallbacksOf, standbyFallback, type Fallback } from './fallbacks.js';
 import { namesIn, volumeRef } from './refs.js';
+import { toSecond } from './spans.js';
 import { isClone } from './standby.js';
 
 /** The parts of the store that the words depend on. */
@@ -46,8 +50,8 @@ const HOLDS: Record<DoubtKind, (volume: Volume) => boolean> = {
 export const doubtKinds = (volume: Volume): DoubtKind[] =>
   (Object.keys(HOLDS) as DoubtKind[]).filter((kind) => HOLDS[kind](volume));
 
-export const doubtsOf = (volume: Volume, view: DoubtView): Doubt[] =>
-  doubtKinds(volume).map((kind) => ({ kind, ...WORDS[kind](volume, new Phrases(volume, view)) }));
+export const doubtsOf = (volume: Volume, view: DoubtView, now?: Millis): Doubt[] =>
+  doubtKinds(volume).map((kind) => ({ kind, ...WORDS[kind](volume, new Phrases(volume, view, now)) }));
 
 export const doubtLine = ({ text, advice }: Doubt): string => `The ${text}. ${advice}`;
 
@@ -55,11 +59,16 @@ export const doubtLine = ({ text, advice }: Doubt): string => `The ${text}. ${ad
 export const doubtLines = (volumes: readonly Volume[], view: DoubtView): string[] =>
   volumes.flatMap((volume) => doubtsOf(volume, view)).map(doubtLine);
 
-/** Returns how tasks can go on without the true copy. The ways that lose the least come first. */
-export const waysWithout = (volume: Volume, view: DoubtView): string[] => new Phrases(volume, view).waysWithout();
+/**
+ * Returns how tasks can go on without the true copy. The ways that lose the least come first, and the last one gives up
+ * all data. Without `now`, they name times and not ages, as a text must that is stored.
+ */
+export const waysWithout = (volume: Volume, view: DoubtView, now?: Millis): string[] =>
+  new Phrases(volume, view, now).waysWithout();
 
 const CAUSES: Record<VolumeCopy['cause'], string> = {
   failed_over: 'it was the primary until a failover',
+  ahead: 'it was the primary until a lagging standby was promoted',
   forked: 'tasks went on without it',
   guessed: 'the other copy had changed later',
   lost: 'a backup was restored in place of newer data',
@@ -130,8 +139,10 @@ class Phrases {
   readonly #volume: Volume;
   readonly #view: DoubtView;
   readonly #ref: string;
+  readonly #now: Millis | undefined;
 
-  constructor(volume: Volume, view: DoubtView) {
+  constructor(volume: Volume, view: DoubtView, now: Millis | undefined) {
+    this.#now = now;
     this.#volume = volume;
     this.#view = view;
     this.#ref = shellQuote(volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view)));
@@ -156,20 +167,34 @@ class Phrases {
 
   waysWithout(): string[] {
     const volume = this.#volume;
-    const { node_id, has_data, missing, awaited_nodes, backup_status } = volume;
-    const isReady = (id: string): boolean => this.#view.nodes.get(id)?.status.state === 'ready';
-    const rank = (copy: VolumeCopy): number => (isReturned(volume, copy) ? 2 : Number(copy.state !== 'stale'));
-    const copy = volume.copies
-      .filter((each) => each.name === '' && isReady(each.node_id))
-      .sort((a, b) => rank(a) - rank(b))
-      .at(-1);
-    const isUsable = awaited_nodes.length > 0 && has_data && missing === 'present' && isReady(node_id);
-    const what = (each: VolumeCopy): string => ['the older copy', 'the copy', 'the same data'][rank(each)] ?? '';
+    const { node_id, has_data, missing, awaited_nodes } = volume;
+    const stateOf = (id: string) => this.#view.nodes.get(id)?.status.state;
+    const isUsable = awaited_nodes.length > 0 && has_data && missing === 'present' && stateOf(node_id) === 'ready';
+    const standby = standbyFallback(volume);
+    const away = standby && stateOf(standby.nodeId) === 'down' ? [standby] : [];
     return [
       ...(isUsable ? [`go on with the copy on ${this.node(node_id)} by ${this.use(node_id)}`] : []),
-      ...(copy ? [`go on with ${what(copy)} on ${this.node(copy.node_id)} by ${this.use(copy.node_id)}`] : []),
-      ...(backup_status.last_good_at ? [`restore the last backup with "swarm volume restore ${this.#ref}"`] : []),
+      ...away.map((each) => `bring back ${this.node(each.nodeId)}, whose standby has ${this.#dataOf(each)}`),
+      ...fallbacksOf(volume, this.#view).map((each) => this.#wayTo(each)),
       `start without the data by "swarm volume use --empty ${this.#ref}"`,
     ];
+  }
+
+  #wayTo(fallback: Fallback): string {
+    const data = this.#dataOf(fallback);
+    if (fallback.kind === 'backup') {
+      const { suspect, last_snapshot } = this.#volume.backup_status;
+      return `restore ${data} with "swarm volume restore ${suspect ? `--snapshot ${last_snapshot} ` : ''}${this.#ref}"`;
+    }
+    const [node, isComplete] = [this.node(fallback.nodeId), fallback.asOf === Infinity];
+    if (fallback.kind === 'copy')
+      return `go on with ${isComplete ? `the same data on ${node}` : `the copy on ${node} (${data})`} by ${this.use(fallback.nodeId)}`;
+    if (isComplete) return `let the standby on ${node} take over, which has ${data}`;
+    return `promote the standby on ${node} (${data}) with "swarm volume use --standby ${this.#ref}"`;
+  }
+
+  #dataOf({ asOf }: Fallback): string {
+    if (!Number.isFinite(asOf)) return asOf > 0 ? 'every confirmed commit' : 'data of unknown age';
+    return `the data of ${this.#now === undefined ? toSecond(rfc3339(asOf)) : `${formatSpan(Math.max(0, this.#now - asOf))} ago`}`;
   }
 }

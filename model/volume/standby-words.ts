@@ -24,3 +24,8 @@ export function standbyLag(volume: Volume): string {
   if (bytes > 0) return `${bytesSize(bytes)} of WAL`;
   return isInSync(volume) ? `under ${bytesSize(2 ** 20)} of WAL` : '';
 }
+
+export const slotWarnings = ({ name, standby }: Volume): string[] =>
+  standby?.logical_slots.length
+    ? [`a switchover of ${name} drops its logical replication slots: ${standby.logical_slots.join(', ')}`]
+    : [];

@@ -20,3 +20,7 @@ export const followerName = (id: string): string => `swarm-standby-${id}`;
 /** With the node in its name, the volume gets no record. */
 export const cloneVolume = (id: string, nodeId: string): string => `${followerName(id)}-${nodeId}`;
 export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(followerName(''));
+
+/** Whether no standby is in sync, but the managers are working on one. */
+export const awaitsSync = (volume: Volume): boolean =>
+  wantsStandby(volume) && volume.has_data && !isInSync(volume) && volume.standby?.trouble !== 'impossible';

@@ -2781,6 +2781,27 @@ export const schema: object = {
          "type": "string",
          "id": 11
         },
+        "last_clone": {
+         "type": "StandbyClone",
+         "id": 16
+        },
+        "history": {
+         "type": "string",
+         "id": 17
+        },
+        "failed_nodes": {
+         "keyType": "string",
+         "type": "string",
+         "id": 18
+        },
+        "trouble": {
+         "type": "Trouble",
+         "id": 19
+        },
+        "trouble_since": {
+         "type": "string",
+         "id": 20
+        },
         "waits_for": {
          "type": "string",
          "id": 12
@@ -2796,6 +2817,11 @@ export const schema: object = {
         "switchovers": {
          "type": "uint64",
          "id": 15
+        },
+        "logical_slots": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 21
         }
        },
        "nested": {
@@ -2810,6 +2836,35 @@ export const schema: object = {
           "in_doubt": 6,
           "reclaiming": 7
          }
+        },
+        "Trouble": {
+         "values": {
+          "none": 0,
+          "impossible": 1,
+          "failing": 2,
+          "cannot_take_over": 3,
+          "error": 4
+         }
+        }
+       }
+      },
+      "StandbyClone": {
+       "fields": {
+        "id": {
+         "type": "string",
+         "id": 1
+        },
+        "node_id": {
+         "type": "string",
+         "id": 2
+        },
+        "name": {
+         "type": "string",
+         "id": 3
+        },
+        "complete_until": {
+         "type": "string",
+         "id": 4
         }
        }
       },
@@ -3021,6 +3076,10 @@ export const schema: object = {
         "former_id": {
          "type": "string",
          "id": 8
+        },
+        "undated": {
+         "type": "bool",
+         "id": 9
         }
        },
        "nested": {
@@ -3039,7 +3098,8 @@ export const schema: object = {
           "written": 3,
           "replica": 4,
           "found": 5,
-          "failed_over": 6
+          "failed_over": 6,
+          "ahead": 7
          }
         }
        }
@@ -3147,6 +3207,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 22
+        },
+        "forced": {
+         "type": "bool",
+         "id": 23
         }
        },
        "nested": {
@@ -7624,6 +7688,10 @@ export const schema: object = {
         },
         "UseVolume": {
          "requestType": "UseVolumeRequest",
+         "responseType": "Volume"
+        },
+        "PromoteStandby": {
+         "requestType": "GetRequest",
          "responseType": "Volume"
         },
         "NoteVolumeCopy": {

@@ -143,6 +143,7 @@ const table: Record<string, Record<string, Row>> = {
     FindImageVolumes: reads(USERS),
     FindComposeProjects: reads(USERS),
     UseVolume: acts(USERS),
+    PromoteStandby: acts(USERS),
     NoteVolumeCopy: acts(USERS),
     RemoveVolumeCopy: removes(USERS),
     MoveVolume: acts(USERS),

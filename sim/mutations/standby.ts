@@ -103,7 +103,7 @@ export const standbyMutations: readonly StandbyMutation[] = [
   {
     invariant: 5,
     title: 'trusts a restored record',
-    file: STEP,
+    file: MANAGERS,
     find: "{ ...pair, epoch, phase: { is: 'in_doubt' } }",
     replace: '{ ...pair }',
     seed: 6,

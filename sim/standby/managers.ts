@@ -1,7 +1,7 @@
 /** Raft as one register with a version check, and leaders that run the real decision on it. */
 import type { Millis } from '../../lib/clock.js';
 import type { Call, Facts, Pair } from '../../manager/data/standby/pair.js';
-import { afterAnswer, afterRestore, nextStep } from '../../manager/data/standby/step.js';
+import { afterAnswer, nextStep } from '../../manager/data/standby/step.js';
 import type { EventQueue } from '../event-queue.js';
 import type { Host, Surroundings } from './host.js';
 
@@ -127,4 +127,10 @@ export class Managers {
   #host(name: string | undefined): Host | undefined {
     return this.#setting.hosts.find((host) => host.name === name);
   }
+}
+
+/** Models manager/cluster/recovery/volumes.ts, which the simulation of whole clusters runs. */
+function afterRestore(pair: Pair): Pair {
+  const epoch = pair.phase.is === 'reclaiming' ? pair.phase.found : pair.epoch;
+  return { ...pair, epoch, phase: { is: 'in_doubt' } };
 }

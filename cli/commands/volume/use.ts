@@ -7,10 +7,12 @@ import { asLines } from '../../render/visible.js';
 import { copiesOf, copyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
 import { confirm, nodeNames, type AddCommand } from '../shared.js';
+import { follow } from './follow.js';
 import { VOLUME_REF } from './records.js';
 
 interface Options {
   empty?: boolean;
+  standby?: boolean;
   force?: boolean;
 }
 
@@ -18,6 +20,10 @@ export const addVolumeUse: AddCommand = (command, app) => {
   command
     .argument('<volume>', VOLUME_REF)
     .argument('[node]', 'the node whose copy becomes the true one')
+    .option(
+      '--standby',
+      "Promote the database's lagging standby, and give up the commits that only its lost primary has",
+    )
     .option('--empty', 'Give up the data, and start with an empty volume on a node that has no copy')
     .option('-f, --force', 'Do not ask for confirmation')
     .addHelpText(
@@ -27,8 +33,11 @@ All other copies become stale, and tasks that run on them stop. No data is copie
 run again for another node. It also accepts a volume that you have filled by hand, and ends the wait for nodes after a
 restore of the managers.
 
+When a node is lost, "swarm status" lists the standby, the backup and the copies, with the age of their data.
+
 Examples:
   swarm volume use shop_db host-2
+  swarm volume use --standby shop_db
   swarm volume use --empty shop_cache`,
     )
     .action(app.action<Options>(([ref = '', node], options) => use(app, ref, node, options)));
@@ -42,9 +51,15 @@ async function agreesToEmpty(app: App, ref: string): Promise<boolean> {
   return confirm(app, `The services of ${name} will start without their data. Continue?`);
 }
 
-async function use(app: App, ref: string, node: string | undefined, { empty, force }: Options): Promise<ExitCode> {
-  if ((node !== undefined) === (empty === true))
-    throw swarmError('USAGE', { why: 'name either the node whose copy to use, or --empty' });
+async function use(
+  app: App,
+  ref: string,
+  node: string | undefined,
+  { empty, standby, force }: Options,
+): Promise<ExitCode> {
+  if ([node !== undefined, empty, standby].filter(Boolean).length !== 1)
+    throw swarmError('USAGE', { why: 'name either the node whose copy to use, or --empty, or --standby' });
+  if (standby) return follow(app, [{ volume: await app.cluster.promoteStandby({ ref }), ref }], {});
   const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
   if (empty && !force && !(await agreesToEmpty(app, ref))) {
     app.io.err('Nothing has changed. In a script, add --force.\n');
@@ -61,6 +76,11 @@ async function use(app: App, ref: string, node: string | undefined, { empty, for
         ? `The next task gets an empty volume ${name}, on a node that has no copy of it.`
         : `The true copy of ${name} is on ${names.get(nodeId) ?? nodeId}.`,
       ...(stale.length > 0 ? [`Stale: ${stale.join(', ')}. Their data stays until "${remove}".`] : []),
+      ...copiesOf(volume).flatMap((copy) =>
+        copy.state === 'split'
+          ? `The standby's data may be newer. It stays in ${copyRef(copy, names)}, as a split copy.`
+          : [],
+      ),
       ...(spread.length > 0 ? [spreadNote(spread)] : []),
     ]),
   );

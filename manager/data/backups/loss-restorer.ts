@@ -1,5 +1,6 @@
 /**
- * The loss restorer: restores volumes with `x-on-loss: restore` when their node stays down.
+ * The loss restorer: restores volumes with `x-on-loss: restore` when their node stays down. If a lagging standby has
+ * newer data than the backup, it asks for a forced failover instead.
  *
  * - Owns: `restore_failure` of a volume.
  * - Watches: volumes; nodes that go, come or are removed.
@@ -12,13 +13,13 @@ import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import { activityOf } from '../../../model/volume/activity.js';
 import { admits } from '../../../model/volume/arbiter.js';
+import { standbyFallback } from '../../../model/volume/fallbacks.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { shownNode } from '../../rules/volumes/find.js';
 import { ended, updated } from '../../rules/volumes/operation.js';
 import type { Watches } from '../../store/watches.js';
-import { isLeftBehind, needsRestore, nextTryAt, withAutomaticRestore } from './loss.js';
+import { answerToLoss, isLeftBehind, nextTryAt, whyNoRestore, withAnswerToLoss } from './loss.js';
 import { isGone } from './nodes.js';
 import { withStatus } from './repository.js';
 
@@ -52,33 +53,35 @@ export class LossRestorer extends KeyedLoop {
       if (event.action === 'update' && event.old.status.state === event.object.status.state) return;
       const { view } = this.options.store;
       if (!isGone(view, event.object.id)) this.#goneSince.delete(event.object.id);
-      for (const volume of view.volumes.values()) if (volume.node_id === event.object.id) this.#enqueueFor(volume);
+      for (const volume of view.volumes.values())
+        if ([volume.node_id, standbyFallback(volume)?.nodeId].includes(event.object.id)) this.#enqueueFor(volume);
     },
   };
   #enqueueFor({ id, policy, backup_status }: Volume): void {
     if (policy.on_loss === 'restore' || backup_status.restore_failure !== '') this.enqueue(id);
   }
 
-  #decide(volume: Volume): Volume {
+  #decide(stored: Volume): Volume {
     const { store, clock, random } = this.options;
     const { view } = store;
-    if (!needsRestore(view, volume)) return withStatus(this.#givenUp(volume), { restore_failure: '' });
+    const answer = answerToLoss(view, stored);
+    const volume = this.#givenUp(stored);
+    if (answer === undefined || answer === 'failover') return withStatus(volume, { restore_failure: '' });
     const now = clock.now();
     const patience = isLeftBehind(view, volume) ? 0 : this.#patienceWith(volume.node_id);
-    if (!admits(view, volume, 'automatic restore')) return volume;
-    const wait = Math.max(patience, nextTryAt(volume, now) - now);
+    if (!admits(view, volume, answer)) return volume;
+    const wait = Math.max(patience, answer === 'automatic restore' ? nextTryAt(volume, now) - now : 0);
     this.enqueueAfter(volume.id, wait > 0 ? wait : LOOK_AGAIN);
     if (wait > 0 || volume.survey !== 'done') return volume;
-    return withAutomaticRestore({ view, now, newId: () => newId(random) }, volume);
+    return withAnswerToLoss({ view, now, newId: () => newId(random) }, volume);
   }
 
   /** Once tasks are held, the procedure itself gives up, since it knows what it has left on the other node. */
   #givenUp(volume: Volume): Volume {
-    const { hold, node_id } = volume;
     const { store, clock } = this.options;
-    if (activityOf(volume, store.view) !== 'automatic restore' || hold) return volume;
-    const why = isGone(store.view, node_id) ? 'it is no longer wanted' : `${shownNode(store.view, node_id)} is back`;
-    return ended(volume, { state: 'cancelled', message: why }, clock.now());
+    if (activityOf(volume, store.view) !== 'automatic restore' || volume.hold) return volume;
+    const why = whyNoRestore(store.view, volume);
+    return why === undefined ? volume : ended(volume, { state: 'cancelled', message: why }, clock.now());
   }
 
   /** Returns for how much longer the node is awaited. */

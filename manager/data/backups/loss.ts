@@ -2,25 +2,49 @@
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { FORCED_FAILOVER_LEVEL } from '../../../model/features/table.js';
 import { onLossOf } from '../../../model/volume/binding.js';
 import { copyOn, isReturned } from '../../../model/volume/copies.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { fallbacksOf } from '../../../model/volume/fallbacks.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
+import { withForcedFailover } from '../../rules/volumes/takeover.js';
 import type { StoreView } from '../../store/types.js';
 import { claimsOn, companionsOf, isGone, isUp, nodeForRestore } from './nodes.js';
 
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
-/** Whether the volume asks for restores, and its tasks cannot get its data in another way. */
-export function needsRestore(view: StoreView, volume: Volume): boolean {
+/**
+ * Returns what takes the place of the true copy. Undefined: the volume does not ask for restores, or is not lost. Only a
+ * user chooses an old copy, which may have data that was abandoned.
+ */
+export function answerToLoss(
+  view: StoreView,
+  volume: Volume,
+): 'failover' | 'forced failover' | 'automatic restore' | undefined {
   const { in_use, has_data, shared, services, node_id } = volume;
-  if (!in_use || !has_data || shared || services.length === 0) return false;
-  if (isInSync(volume) && isUp(view, volume.standby?.node_id ?? '')) return false;
-  return onLossOf(volume, view.cluster()) === 'restore' && (isGone(view, node_id) || isLeftBehind(view, volume));
+  if (!in_use || !has_data || shared || services.length === 0) return undefined;
+  if (onLossOf(volume, view.cluster()) !== 'restore' || !(isGone(view, node_id) || isLeftBehind(view, volume)))
+    return undefined;
+  const best = fallbacksOf(volume, view).find(({ kind }) => kind !== 'copy');
+  if (best?.kind !== 'standby') return 'automatic restore';
+  if (best.asOf === Infinity) return 'failover';
+  const wasTried = volume.history.some(({ forced, ended_at }) => forced && parseTime(ended_at) > best.asOf);
+  return wasTried || clusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
+}
+
+/** Returns why an automatic restore that is under way must not replace the data. */
+export function whyNoRestore(view: StoreView, volume: Volume): string | undefined {
+  const answer = answerToLoss(view, volume);
+  if (answer === 'automatic restore') return undefined;
+  if (answer) return 'its standby has newer data than the backup';
+  return isGone(view, volume.node_id)
+    ? 'it is no longer wanted'
+    : `${shownNode(view, volume.node_id)} is back with the data`;
 }
 
 /**
@@ -50,11 +74,13 @@ export function nextTryAt({ history }: Volume, now: Millis): Millis {
   return last ? waitsUntil(parseTime(last.ended_at), pause, now) : now;
 }
 
-/** Returns the volume with an automatic restore, or with the reason why none can begin. */
-export function withAutomaticRestore({ view, now, newId }: Context, volume: Volume): Volume {
+/** Returns the volume with the operation that answers its loss, or with the reason why none can begin. */
+export function withAnswerToLoss({ view, now, newId }: Context, volume: Volume): Volume {
   // Without a task that waits, the node may as well return.
   if (claimsOn(view, volume).length === 0) return volume;
   try {
+    if (answerToLoss(view, volume) === 'forced failover')
+      return withForcedFailover({ view, now }, volume, { id: newId(), automatic: true });
     checkRestorable(view, volume);
     const { id: node_id } = nodeForRestore(view, volume);
     const backup = volume.backup_status.restored;

@@ -18,7 +18,7 @@ import type { StoreView } from '../../store/types.js';
 import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volumes/run.js';
 import type { Adopted } from '../volumes/transfer.js';
 import { flushArchive } from './archive/flush.js';
-import { needsRestore } from './loss.js';
+import { whyNoRestore } from './loss.js';
 import { companionsOf, isGone, isUp, whyUnfit } from './nodes.js';
 import { withStatus } from './repository.js';
 import { described, discard, reservations, stage, type Staged, type StageOptions } from './stage.js';
@@ -40,7 +40,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   if (operation.attempts > 1) await discard(run, options, signal);
   const staged = await stage(run, options);
   await keepLastCommits(run, options);
-  checkNeeded(view, volume);
+  checkNeeded(view, view.volumes.get(volume.id) ?? volume);
   checkFit(view, volume, nodeId);
   run.report({ step: 'stopping the tasks' });
   await run.hold(limits.restore_pause_ms);
@@ -125,10 +125,10 @@ function checkFit(view: StoreView, volume: Volume, nodeId: string): void {
   if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
 }
 
-/** The data on a node that has returned is newer than any backup. */
+/** The node or a standby may have returned, with newer data than the backup's. */
 function checkNeeded(view: StoreView, volume: Volume): void {
-  if (volume.operation?.automatic && !needsRestore(view, volume))
-    throw swarmError('CANCELLED', { why: `${shownNode(view, volume.node_id)} is back with the data` });
+  const why = volume.operation?.automatic ? whyNoRestore(view, volume) : undefined;
+  if (why !== undefined) throw swarmError('CANCELLED', { why });
 }
 
 /** If the last step has begun, the node may have the restored data under the volume's name. No task may start on it. */
@@ -136,7 +136,9 @@ export function afterFailure(volume: Volume, message: string): Volume {
   const operation = must(volume.operation, 'the operation that fails');
   const { automatic, node_id, progress, requested_at: since } = operation;
   const mayHaveCopy = progress?.phase === 'adopting' && node_id !== volume.node_id && !copyOn(volume, node_id);
-  const next = mayHaveCopy ? withCopy(volume, { node_id, state: 'stale', since, mark: markOf(operation) }) : volume;
+  const next = mayHaveCopy
+    ? withCopy(volume, { node_id, state: 'stale', since, mark: markOf(operation), undated: true })
+    : volume;
   return withStatus(next, automatic ? { restore_failure: message } : {});
 }
 

@@ -23,3 +23,59 @@ for (const slow of ['backup-restore', 'staging-adopt'] as const)
     assert.equal(cluster.shown('db'), `running on ${standby}`);
     assert.equal(nodes.requests('standby-promote').length, 1);
   });
+
+test('standby: after a double fault, status lists it before the backup and an old copy, each with its age', async () => {
+  const world = await StandbyWorld.inSync();
+  await world.move();
+  [world.primary, world.standby] = [world.standby, world.spare];
+  await world.pass(5 * MINUTE);
+  await world.after(world.backups.backUp('data'));
+  await world.pass(5 * MINUTE);
+  await world.doubleFault();
+  assert.match(
+    world.problem('failover_blocked'),
+    /standby on h\d \(the data of 2\d seconds ago\) with "swarm volume use --standby data", or restore the data of 6 minutes ago .*, or go on with the copy on h\d \(the data of 11 minutes ago\)/,
+  );
+});
+
+for (const away of [15_000, 2 * MINUTE])
+  test(`standby: a user promotes one that was away for ${away} ms, and the former primary is split`, async () => {
+    const world = await StandbyWorld.inSync();
+    const { cluster, volumes, nodes, clone, primary, standby } = world;
+    await assert.rejects(volumes.promoteStandby('data'), /primary's node is up/);
+    world.answers = { clone: null }; // no successor finishes its clone
+    await world.doubleFault(away);
+    await world.after(volumes.promoteStandby('data'));
+    assert.equal(cluster.shown('db'), `running on ${standby}`);
+    assert.deepEqual(
+      nodes.requests('standby-promote').map((request) => request.clone),
+      [clone],
+    );
+    assert.match(world.problem('volume_split'), new RegExp(`${primary}:data \\(it was the primary until a lagging`));
+  });
+
+for (const isRefused of [false, true])
+  test(`standby: x-on-loss: restore takes ${isRefused ? 'the backup if a lagging one has lost its data' : 'a lagging one that is newer than the backup'}`, async () => {
+    const world = await restorable();
+    const { cluster, nodes } = world;
+    if (isRefused) nodes.more['standby-promote'] = () => ({ refused: true });
+    await world.doubleFault();
+    await world.pass(9 * MINUTE);
+    assert.equal(nodes.requests('standby-promote').length, 0);
+    await world.pass(2 * MINUTE);
+    assert.match(cluster.shown('db'), /^running on h\d$/);
+    assert.deepEqual(
+      [nodes.requests('standby-promote').length, nodes.requests('backup-restore').length],
+      [1, Number(isRefused)],
+    );
+  });
+
+for (const kind of ['move', 'test'] as const)
+  test(`standby: it takes over during a ${kind}`, async () => {
+    const world = await StandbyWorld.inSync();
+    const { cluster, primary, standby } = world;
+    await cluster.begin(kind);
+    await (kind === 'move' ? cluster.setDown(primary) : cluster.setSpec(primary, { availability: 'drain' }));
+    await world.pass(10_000);
+    assert.equal(cluster.shown('db'), `running on ${standby}`);
+  });

@@ -48,8 +48,10 @@ export interface Facts {
   wish: 'standby' | 'switchover' | 'no standby';
   /** `lost`: its node is down. `silent`: it should run, but has not answered. */
   primary: PrimaryReport | 'silent' | 'stopped' | 'lost';
-  /** `unfit`: it should be replaced, as after a long absence. */
-  standby: 'up' | 'down' | 'unfit';
+  /** `unfit`: it should be replaced, as after a long absence. `blocked`: it runs, but no primary could start there. */
+  standby: 'up' | 'blocked' | 'down' | 'unfit';
+  /** A user has accepted the loss of what this clone lacks. It may be that of a former standby. */
+  forced?: { id: string; node: string; clone: string } | undefined;
   /** Where a new standby could run. */
   freeNode: string | undefined;
   /** The copies of present and former primaries. Only needed in doubt. Undefined: a node has not answered. */

@@ -1,10 +1,12 @@
 /** A `Pair` as a part of its volume's record, and what else changes with it. Pure. */
 import { millisToNanos, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { isPromoting } from '../../../model/volume/activity.js';
-import { split, stale, withFilledCopy, withoutStandby } from '../../../model/volume/copies.js';
+import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
+import { split, stale, withFilledCopy, withoutStandby, type CloneFate } from '../../../model/volume/copies.js';
 import { epochOf, withEpoch } from '../../../model/volume/marks.js';
-import { makeStandbyStatus } from '../../../proto/blank.js';
+import { toSecond } from '../../../model/volume/spans.js';
+import { isInSync } from '../../../model/volume/standby.js';
+import { makeStandbyStatus, makeVolumeOperation } from '../../../proto/blank.js';
 import type { StandbyStatus, Volume } from '../../../proto/types.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { ended, withOperation } from '../../rules/volumes/operation.js';
@@ -35,7 +37,8 @@ function phaseOf({ phase: is, clone, token, barrier, found_epoch: found }: Stand
 }
 
 function withFields(volume: Volume, { epoch, standby, phase }: Pair): Volume {
-  const { id, node_id, left } = standbyOf(volume);
+  const { id, node_id, left: earlier, failed_nodes } = standbyOf(volume);
+  const { [standby?.id ?? '']: _, ...left } = id === '' ? earlier : { ...earlier, [id]: node_id };
   return withStandby(volume, {
     generation: volume.generation,
     epoch,
@@ -45,8 +48,11 @@ function withFields(volume: Volume, { epoch, standby, phase }: Pair): Volume {
     ...('rule' in phase ? phase.rule : { clone: '', token: '' }),
     barrier: 'barrier' in phase ? String(phase.barrier) : '',
     found_epoch: 'found' in phase ? phase.found : 0,
-    left: id === '' || id === standby?.id ? left : { ...left, [id]: node_id },
+    left,
+    failed_nodes: phase.is === 'in_sync' ? {} : failed_nodes,
     waits_for: '',
+    trouble: 'none',
+    trouble_since: '',
   });
 }
 
@@ -82,40 +88,64 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
 /** Returns the record with the pair. An operation shows a promotion to users, and its hold stops the primary. */
 export function withPair(stored: Volume, pair: Pair, context: Context, setAside = ''): Volume {
   if (pair.primary !== stored.node_id) return withFields(promoted(stored, pair, context, setAside), pair);
-  const isReclaimed = standbyOf(stored).phase === 'reclaiming' && pair.phase.is === 'async';
-  const volume = withFields(isReclaimed ? { ...stored, mark: withEpoch(stored.mark, pair.epoch) } : stored, pair);
+  const { phase: before } = standbyOf(stored);
+  const isReclaimed = before === 'reclaiming' && pair.phase.is === 'async';
+  const isRefused = before === 'promoting' && pair.phase.is === 'leaving';
+  const noted = isRefused ? withStandby(stored, { last_clone: null }) : withSyncTime(stored, context.now);
+  const volume = withFields(isReclaimed ? { ...noted, mark: withEpoch(stored.mark, pair.epoch) } : noted, pair);
   if (orderFor(pair, pair.primary) === 'stop') return held(volume, context);
-  const end = { state: 'failed', message: 'its standby is no longer in sync, so the primary stays' } as const;
-  return isPromoting(volume) ? ended(volume, end, context.now) : volume;
+  if (!isPromoting(volume) || (isForcingFailover(volume) && !isRefused)) return volume;
+  const message = isRefused
+    ? 'its standby no longer has the copy that the managers knew'
+    : 'its standby is no longer in sync, so the primary stays';
+  return ended(volume, { state: 'failed', message }, context.now);
 }
 
+/** Records that a standby in sync has all commits up to now. */
+export function withSyncTime(volume: Volume, now: Millis): Volume {
+  const { id, node_id, clone: name } = standbyOf(volume);
+  return isInSync(volume)
+    ? withStandby(volume, { last_clone: { id, node_id, name, complete_until: rfc3339(now) } })
+    : volume;
+}
+
+export const withStep = ({ operation, ...volume }: Volume, step: string): Volume => ({
+  ...volume,
+  operation: operation && makeVolumeOperation({ ...operation, progress: { step } }),
+});
+
 function held(stored: Volume, context: Context): Volume {
-  const { operation, hold, ...volume } = isPromoting(stored) ? stored : withPromotion(stored, 'failover', context);
+  const volume = isPromoting(stored) ? stored : withPromotion(stored, 'failover', context);
   const step = standbyOf(stored).phase === 'stopping' ? 'stopping the primary' : 'promoting the standby';
   return {
-    ...volume,
-    hold: hold ?? { since: rfc3339(context.now), max: millisToNanos(limits.standby_call_ms) },
-    operation: operation && {
-      ...operation,
-      progress: { step, phase: 'working', bytes: 0, total_bytes: 0, expected_pause: 0 },
-    },
+    ...withStep(volume, step),
+    hold: volume.hold ?? { since: rfc3339(context.now), max: millisToNanos(limits.standby_call_ms) },
   };
 }
 
 function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Context, setAside: string): Volume {
   const isPlanned = stored.operation?.promotion === 'switchover' && isUp(view, stored.node_id);
-  const leaves = isPlanned ? stale(rfc3339(now)) : split('failed_over');
+  const { id, node_id, last_clone } = standbyOf(stored);
+  const isForced = isForcingFailover(stored);
+  const leaves = isPlanned ? stale(rfc3339(now)) : split(isForced ? 'ahead' : 'failed_over');
+  // Another clone may have got further than the one that lags.
+  const clones: CloneFate = isForced ? split('lost') : 'redundant';
   const succession = {
     nodeId: primary,
     mark: promotedMark(stored, epoch),
     leaves,
-    clones: 'redundant',
+    clones,
     setAside,
     now: rfc3339(now),
-  } as const;
+  };
+  const filled = withFilledCopy(withStandby(stored, { id: '' }), succession);
+  // The promotion has emptied the standby's volume.
+  const left = { ...standbyOf(filled).left, [id]: node_id };
+  const loss =
+    isForced && last_clone ? `, which may lack the commits after ${toSecond(last_clone.complete_until)}` : '';
   const [from, to] = [shownNode(view, stored.node_id), shownNode(view, primary)];
-  const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}. The copy on ${from} is ${leaves.state}`;
+  const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}${loss}. The copy on ${from} is ${leaves.state}`;
   const counter = isPlanned ? 'switchovers' : 'failovers';
-  const volume = withStandby(withFilledCopy(stored, succession), { [counter]: standbyOf(stored)[counter] + 1 });
+  const volume = withStandby(filled, { left, [counter]: standbyOf(stored)[counter] + 1 });
   return isPromoting(volume) ? ended(volume, { state: 'succeeded', message }, now) : volume;
 }

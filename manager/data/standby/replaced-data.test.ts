@@ -31,3 +31,28 @@ for (const [name, choose] of Object.entries(WAYS))
     assert.ok(isInSync(cluster.volume()), 'the new primary has a standby');
     assert.deepEqual([world.stateOf(clone), world.removed], ['split', []]);
   });
+
+for (const [name, answers] of Object.entries({
+  'is behind its standby': { is_ahead: true },
+  'has another history': { matches: false },
+}))
+  test(`standby: a primary that ${name} gets a new one, and the former one is a split copy`, async () => {
+    const world = await StandbyWorld.inSync();
+    const { cluster, clone } = world;
+    world.answers = answers;
+    cluster.store.watch(() => world.clone !== clone && (world.answers = {}));
+    await world.pass(MINUTE);
+    assert.deepEqual([world.stateOf(clone), world.removed, isInSync(cluster.volume())], ['split', [], true]);
+    assert.match(world.problem('volume_split'), /it was the standby/);
+  });
+
+test('standby: the removal of the service deletes its volume only if the true copy is still there', async () => {
+  for (const isPruned of [false, true]) {
+    const world = await StandbyWorld.inSync();
+    const { cluster, clone, nodes } = world;
+    if (isPruned) nodes.more['volume-survey'] = () => ({ found: [] });
+    await cluster.remove('db');
+    await world.pass(10_000);
+    assert.deepEqual(world.removed, isPruned ? [] : [clone]);
+  }
+});

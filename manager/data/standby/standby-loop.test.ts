@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE, rfc3339 } from '../../../lib/clock.js';
 import { isInSync } from '../../../model/volume/standby.js';
+import { doubtVolumes } from '../../cluster/recovery/volumes.js';
 import { checkExecForStandby } from '../../rules/validate/standby.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
@@ -56,4 +57,71 @@ test('standby: exec must stay on until nothing is left of it', async () => {
   const { services, secrets } = cluster.view;
   const names = [...services.values(), ...secrets.values()].map(({ spec }) => spec.name);
   assert.deepEqual([names, settings.get(primary)], [['db'], '']);
+});
+
+test('standby: a reboot ends only when the database is protected again', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster, primary } = world;
+  cluster.store.watch(() => cluster.volume().hold && (world.answers = { clone: null }));
+  await world.reboot(primary);
+  await world.boot(primary);
+  await world.pass(MINUTE);
+  assert.match(cluster.view.nodes.get(primary)?.reboot?.waits_for ?? '', /no standby in sync yet/);
+  world.answers = {};
+  await world.pass(10_000);
+  assert.equal(cluster.view.nodes.get(primary)?.reboot, null);
+});
+
+for (const role of ['standby', 'spare'] as const)
+  test(`standby: the reboot of the new ${role === 'standby' ? 'primary' : 'standby'} waits for the clone`, async () => {
+    const world = await StandbyWorld.inSync();
+    const { cluster } = world;
+    const stop = cluster.store.watch(() => cluster.volume().hold && (world.answers = { clone: null }));
+    await world.move();
+    stop();
+    await world.reboot(world[role]);
+    assert.equal(cluster.view.nodes.get(world[role])?.reboot?.state, 'preparing');
+    world.answers = {};
+    await world.pass(MINUTE);
+    assert.equal(cluster.view.nodes.get(world[role])?.reboot?.state, 'prepared');
+    assert.notEqual(cluster.volume().node_id, world[role]);
+  });
+
+test('standby: an error of the primary is a problem, and fails a switchover for good', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster, primary } = world;
+  world.error = 'password authentication failed';
+  await world.move();
+  assert.match(cluster.volume().operation?.progress?.step ?? '', /password authentication failed/);
+  await world.pass(15_000);
+  assert.match(world.problem('database_unprotected'), /cannot switch over\npassword authentication failed/);
+  world.error = '';
+  await world.pass(10_000);
+  assert.deepEqual([cluster.shown('db'), world.problem('database_unprotected')], [`running on ${primary}`, '']);
+});
+
+test('standby: status names logical slots, and the copies that switchovers have left', async () => {
+  const world = await StandbyWorld.inSync();
+  world.answers = { logical_slots: ['debezium'] };
+  world.nodes.more['standby-promote'] = ({ mark }, node) => ({
+    setAside: world.stateOf(node) ? `data.old-${mark}` : '',
+  });
+  for (let moves = 0; moves < 3; moves++) {
+    assert.equal(world.problem('stale_copies'), '');
+    await world.move();
+  }
+  assert.match(world.problem('stale_copies'), /has 3 stale copies[^]*"swarm volume rm --stale data"/);
+  assert.match(world.problem('logical_slots_at_risk'), /debezium/);
+});
+
+test('standby: none is promoted by a record that a recovery of the managers has put back', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster, nodes, primary } = world;
+  await cluster.change(...doubtVolumes(cluster.view, cluster.clock.now()), {
+    action: 'remove',
+    kind: 'node',
+    object: cluster.view.nodes.get(primary)!,
+  });
+  await world.pass(MINUTE);
+  assert.deepEqual([nodes.requests('standby-promote'), world.removed], [[], []]);
 });

@@ -11,11 +11,11 @@ import { STANDBY_LABEL } from '../../../model/labels.js';
 import { volumesUsedBy } from '../../../model/volume/binding.js';
 import { wantsStandby } from '../../../model/volume/standby.js';
 import { sameMessage } from '../../../proto/objects.js';
-import type { Secret, Service, Volume } from '../../../proto/types.js';
+import type { Node, Secret, Service, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { isVacated } from './facts.js';
 import { followerRemoval, ownerOf } from './follower.js';
+import { PairObserver } from './observer.js';
 import { withStandby } from './record.js';
 import { Turn, type TurnOptions } from './turn.js';
 
@@ -27,7 +27,12 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
   /** No failover may wait for the call to another database. */
   protected override readonly concurrency = Infinity;
   /** Of the last turn of each volume. */
-  readonly #turns = new Map<string, AbortController>();
+  readonly #turns = new Map<string, { controller: AbortController; observer: PairObserver }>();
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#turns.clear();
+  }
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
@@ -35,8 +40,10 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
     const volume = store.view.volumes.get(id);
     if (!volume || !isConcerned(volume)) return void this.#turns.delete(id);
     const controller = new AbortController();
-    this.#turns.set(id, controller);
-    const next = await this.jobs.run((signal) => new Turn(this.options, volume, signal).take(), controller);
+    const last = this.#turns.get(id)?.observer;
+    const observer = last?.generation === volume.generation ? last : new PairObserver(this.options, volume);
+    this.#turns.set(id, { controller, observer });
+    const next = await this.jobs.run((signal) => new Turn(this.options, volume, observer, signal).take(), controller);
     if (next !== 'on change') this.enqueueAfter(id, next);
   }
   protected enqueueAll(): void {
@@ -55,12 +62,12 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
     node: (event) => {
       const { object: node } = event;
       const old = event.action === 'update' ? event.old : undefined;
-      if (old?.status.state === node.status.state && isVacated(old) === isVacated(node)) return;
+      if (old && sameMessage(standingOf(old), standingOf(node))) return;
       for (const [id, turn] of this.#turns) {
         const volume = this.options.store.view.volumes.get(id);
         // A call to a host without power would take until its time limit.
         if (node.status.state === 'down' && [volume?.node_id, volume?.standby?.node_id].includes(node.id))
-          turn.abort(swarmError('CANCELLED', { why: 'a node is down' }));
+          turn.controller.abort(swarmError('CANCELLED', { why: 'a node is down' }));
         this.enqueue(id);
       }
     },
@@ -77,8 +84,9 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
   }
 }
 
+const standingOf = ({ status, spec, reboot }: Node): object => ({ state: status.state, spec, reboot: reboot?.state });
 const withoutNotes = (volume: Volume): object => ({
-  ...withStandby(volume, { waits_for: '', lag_bytes: 0 }),
+  ...withStandby(volume, { waits_for: '', lag_bytes: 0, history: '', last_clone: null }),
   version: null,
   updated_at: '',
 });

@@ -10,6 +10,8 @@ const standbyNode = ({ standby }: Pair): string => must(standby, 'the standby of
 /** A call follows from the record alone, so a deposed leader can only repeat what raft has once agreed to. */
 export function nextStep(pair: Pair, facts: Facts): Step {
   const { phase, primary: node, epoch } = pair;
+  if (facts.forced && facts.primary === 'lost' && phase.is !== 'promoting')
+    return whileForced(pair, facts.forced, facts);
   switch (phase.is) {
     case 'async':
       return withReport(facts, (report) => whileAsync(pair, facts, report));
@@ -49,12 +51,6 @@ export function afterAnswer(pair: Pair, answer: Answer): Pair {
     case 'in_doubt':
       return pair;
   }
-}
-
-/** Returns the record from a backup of the managers, as it must be stored before any leader acts on it. */
-export function afterRestore(pair: Pair): Pair {
-  const epoch = pair.phase.is === 'reclaiming' ? pair.phase.found : pair.epoch;
-  return { ...pair, epoch, phase: { is: 'in_doubt' } };
 }
 
 /** What a node does with the server on its copy. `keep`: it neither starts nor stops one. */
@@ -108,6 +104,12 @@ function whileStopping(pair: Pair, rule: SyncRule, { wish, primary, standby }: F
   return hasEnded ? enter(pair, { is: 'promoting', rule }) : { wait: 'primary stops' };
 }
 
+function whileForced(pair: Pair, { clone, ...standby }: NonNullable<Facts['forced']>, facts: Facts): Step {
+  if (pair.standby?.id !== standby.id) return { record: { ...pair, standby } };
+  const rule = { clone, token: facts.unusedId };
+  return facts.standby === 'up' ? enter(pair, { is: 'promoting', rule }) : { wait: 'both lost' };
+}
+
 /** Any node may have become the primary since the backup, and any standby may have left. */
 function whileInDoubt(pair: Pair, { copies }: Facts): Step {
   if (!copies) return { wait: 'nodes must answer' };
@@ -122,4 +124,4 @@ function whileInDoubt(pair: Pair, { copies }: Facts): Step {
 const hasRule = (report: PrimaryReport, { token }: SyncRule): boolean => report.rule?.token === token;
 
 const canServe = ({ clone }: SyncRule, { wish, standby }: Facts, { replica }: PrimaryReport): boolean =>
-  wish !== 'no standby' && standby === 'up' && replica?.clone === clone;
+  wish !== 'no standby' && (standby === 'up' || standby === 'blocked') && replica?.clone === clone;

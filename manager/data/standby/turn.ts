@@ -1,30 +1,34 @@
 /** One turn for a database with a standby: asks the primary, and takes the step that step.ts decides. */
 import type { Millis } from '../../../lib/clock.js';
-import { cut } from '../../../lib/cut.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { randomBase36 } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { inTime } from '../../../lib/within.js';
-import { isPromoting } from '../../../model/volume/activity.js';
+import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
-import { withEpoch } from '../../../model/volume/marks.js';
-import { cloneVolume, wantsStandby } from '../../../model/volume/standby.js';
+import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
+import { isSameCopy, withEpoch } from '../../../model/volume/marks.js';
+import { cloneVolume, followerName, wantsStandby } from '../../../model/volume/standby.js';
 import { sameMessage } from '../../../proto/objects.js';
-import type { Volume } from '../../../proto/types.js';
+import type { Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
-import { hasEnded, serves } from '../../rules/tasks/task.js';
+import { serves } from '../../rules/tasks/task.js';
 import { shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { updated } from '../../rules/volumes/operation.js';
+import { ended, updated } from '../../rules/volumes/operation.js';
+import { lastPrimaryTask, primaryService } from '../../rules/volumes/takeover.js';
 import type { StoreView } from '../../store/types.js';
 import { containerOf } from '../backups/backup-plan.js';
 import { isUp } from '../backups/nodes.js';
-import { factsOf, needsSwitchover, obstacleOf, primaryService, primaryTask, standbyTask, waitText } from './facts.js';
-import { followerTasks, followerUpkeep, passwordOf } from './follower.js';
+import { needlessClone, withDivergence, withoutClone } from './clones.js';
+import { factsOf, needsSwitchover } from './facts.js';
+import { followerUpkeep, passwordOf } from './follower.js';
+import { noteOn, withNote, withObservation } from './notes.js';
+import { PairObserver, type ObserverOptions } from './observer.js';
 import type { Answer, Call, Wait } from './pair.js';
 import * as server from './postgres/server.js';
+import { primaryTask, standbyTask, type Observation } from './placement.js';
 import {
   pairOf,
   promotedMark,
@@ -33,14 +37,17 @@ import {
   withPair,
   withPromotion,
   withStandby,
+  withSyncTime,
   type Context,
 } from './record.js';
 import { afterAnswer, nextStep } from './step.js';
 
-export type TurnOptions = LoopOptions & { callNode: CallNode };
+export type TurnOptions = ObserverOptions & { callNode: CallNode };
 
 /** When the next turn is due. */
 type Next = Millis | 'on change';
+
+const DEFAULT_PORT = 5432;
 
 const failed = (why: string): SwarmError => swarmError('STANDBY_FAILED', { why });
 
@@ -57,8 +64,10 @@ export class Turn {
   readonly #volume: Volume;
   readonly #view: StoreView;
   readonly #signal: AbortSignal;
+  readonly #observer: PairObserver;
 
-  constructor(options: TurnOptions, volume: Volume, signal: AbortSignal) {
+  constructor(options: TurnOptions, volume: Volume, observer: PairObserver, signal: AbortSignal) {
+    this.#observer = observer;
     this.#options = options;
     this.#volume = volume;
     this.#view = options.store.view;
@@ -71,9 +80,7 @@ export class Turn {
     } catch (error) {
       if (this.#signal.aborted) return 0;
       if (!(error instanceof SwarmError)) throw error;
-      await this.#commit((volume) =>
-        withStandby(volume, { waits_for: cut(error.message, limits.status_text_bytes_max) }),
-      );
+      await this.#commit((volume, { now }) => withNote(volume, { trouble: 'error', waits_for: error.message }, now));
       return limits.standby_look_ms;
     }
   }
@@ -95,59 +102,101 @@ export class Turn {
     if (task && wantsStandby(volume) && status.service !== task.service_name)
       return this.#commit((stored) => withStandby(stored, { service: task.service_name }));
 
+    if (isForcingFailover(volume) && !volume.hold && !isTrueCopyLost(volume, view))
+      return this.#commit((stored, { now }) =>
+        ended(stored, { state: 'cancelled', message: 'its primary is back' }, now),
+      );
     const isAsked = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
-    const found = isAsked ? await server.examine(this.#exec(limits.archive_command_ms), status.id) : undefined;
-    const facts = factsOf(volume, found, this.#context());
+    const found = isAsked
+      ? await server.examine(this.#exec(limits.archive_command_ms), status.id, this.#observer.history)
+      : undefined;
+    if (found?.hasDiverged) return this.#commit(withDivergence);
+    const seen = await this.#observer.observe(volume, found, this.#signal);
+    const facts = factsOf(volume, seen, this.#context());
     const step = nextStep(pair, facts);
-    if ('record' in step) return this.#commit((stored, context) => withPair(stored, step.record, context));
+    if ('record' in step)
+      return this.#commit((stored, context) => withPair(withObservation(view, stored, seen), step.record, context));
     if (needsSwitchover(view, volume, facts))
       return this.#commit((stored, context) => withPromotion(stored, 'switchover', context));
-    if ('wait' in step) return (await this.#upkeep(found)) ?? (await this.#rest(step.wait, found));
+    if ('wait' in step) return (await this.#upkeep(found)) ?? (await this.#rest(step.wait, seen));
     const { answer, setAside } = await this.#perform(step.call);
     return this.#commit((stored, context) => withPair(stored, afterAnswer(pair, answer), context, setAside));
   }
 
   /** The work on which no commit depends. Undefined: there is none. */
   async #upkeep(found: server.Examination | undefined): Promise<Next | undefined> {
-    const [volume, view, { store, clock, random }] = [this.#volume, this.#view, this.#options];
+    const [volume, view] = [this.#volume, this.#view];
+    if (isForcingFailover(volume)) return this.#restartStandby();
     const primary = primaryTask(view, volume);
     if (!found || !primary) return undefined;
     const { id } = standbyOf(volume);
     const password = found.replica ? undefined : passwordOf(view, id);
     if (password) await server.admitStandby(this.#exec(limits.archive_command_ms), id, password);
-    const changes = (view: StoreView) =>
-      followerUpkeep(view, { volume, primary, port: found.port }, clock.now(), random);
-    if (changes(view).length > 0) return store.update(changes).then(() => 0);
+    if (await this.#runStandby(primary, found.port)) return 0;
     if (wantsStandby(volume)) return undefined;
     await server.dismissStandby(this.#exec(limits.archive_command_ms));
-    return this.#commit((stored) => withStandby(stored, { service: '', waits_for: '' }));
+    this.#observer.history = '';
+    return this.#commit((stored) =>
+      withStandby(stored, { service: '', waits_for: '', history: '', logical_slots: [] }),
+    );
   }
 
-  async #rest(wait: Wait, found: server.Examination | undefined): Promise<Next> {
-    const [volume, view] = [this.#volume, this.#view];
-    const removed = isPromoting(volume) ? undefined : await this.#removeClone();
+  /** Only a server that runs can be promoted, and a former standby has none. It has no primary to connect to. */
+  async #restartStandby(): Promise<Next | undefined> {
+    const primary = lastPrimaryTask(this.#view, this.#volume);
+    if (!primary || this.#view.services.byName(followerName(standbyOf(this.#volume).id))) return undefined;
+    return (await this.#runStandby(primary, DEFAULT_PORT)) ? 0 : undefined;
+  }
+
+  /** Returns whether it has changed anything. */
+  async #runStandby(primary: Task, port: number): Promise<boolean> {
+    const { store, clock, random } = this.#options;
+    const changes = (view: StoreView) =>
+      followerUpkeep(view, { volume: this.#volume, primary, port }, clock.now(), random);
+    return changes(this.#view).length > 0 && store.update(changes).then(() => true);
+  }
+
+  async #rest(wait: Wait, seen: Observation): Promise<Next> {
+    const [volume, view, { found }] = [this.#volume, this.#view, seen];
+    // A primary that has not shown its history may have gone back behind a former standby.
+    const isProven = Boolean(found?.history) || standbyOf(volume).service === '';
+    const removed = isProven && !isPromoting(volume) ? await this.#removeClone() : undefined;
     if (removed !== undefined) return removed;
-    const waits_for = wantsStandby(volume) ? obstacleOf(view, volume, found) || waitText(wait, volume) : '';
-    // An exact figure would write to raft in each turn.
-    const lag_bytes = Math.floor((found?.lagBytes ?? 0) / 2 ** 20) * 2 ** 20;
-    await this.#commit((stored) => withStandby(stored, { waits_for, lag_bytes }));
-    if (!found) return 'on change';
-    return wait === 'standby catches up' ? limits.standby_look_ms : limits.standby_turn_ms;
+    const note = noteOn(view, volume, wait, seen);
+    const history = this.#observer.historyToStore(standbyOf(volume), seen);
+    await this.#commit((stored, { now }) => {
+      const observed = withObservation(view, stored, seen);
+      const dated =
+        history === standbyOf(stored).history ? observed : withSyncTime(withStandby(observed, { history }), now);
+      return withNote(dated, note, now);
+    });
+    if (wait === 'standby catches up' || isPromoting(volume)) return limits.standby_look_ms;
+    return found || note.trouble === 'cannot_take_over' ? limits.standby_turn_ms : 'on change';
   }
 
   async #removeClone(): Promise<Next | undefined> {
-    const { left } = standbyOf(this.#volume);
-    // Without the true copy, a former standby may be the best data that is left.
-    if (!isUp(this.#view, this.#volume.node_id) || this.#volume.missing !== 'present') return undefined;
-    for (const [id, nodeId] of Object.entries(left)) {
-      if (this.#view.nodes.get(nodeId)) {
-        if (!isUp(this.#view, nodeId) || !followerTasks(this.#view, id, nodeId).every(hasEnded)) continue;
-        await this.#call(nodeId, 'volume-remove', { name: cloneVolume(id, nodeId) }, limits.standby_turn_ms);
-      }
-      const { [id]: _, ...others } = left;
-      return this.#commit((stored) => withStandby(stored, { left: others }));
+    const [id, nodeId] = needlessClone(this.#view, this.#volume) ?? [];
+    if (id === undefined || nodeId === undefined) return undefined;
+    if (this.#view.nodes.get(nodeId)) {
+      if (!(await this.#hasTrueCopy())) return undefined;
+      await this.#call(nodeId, 'volume-remove', { name: cloneVolume(id, nodeId) }, limits.standby_turn_ms);
     }
-    return undefined;
+    return this.#commit((stored) => withoutClone(stored, id));
+  }
+
+  /** The record may not know yet that the node is lost, or that somebody has removed the volume. */
+  async #hasTrueCopy(): Promise<boolean> {
+    const { id, name, node_id, mark, generation } = this.#volume;
+    const { found } = await this.#call(
+      node_id,
+      'volume-survey',
+      { names: [name], unread: [name] },
+      limits.standby_turn_ms,
+    );
+    const finding = found[0]?.[1];
+    return (
+      finding?.empty === false && isSameCopy(finding, mark) && this.#view.volumes.get(id)?.generation === generation
+    );
   }
 
   async #perform(call: Call): Promise<{ answer: Answer; setAside?: string }> {

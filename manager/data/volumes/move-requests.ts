@@ -5,6 +5,7 @@ import type { Random } from '../../../lib/random.js';
 import { taskName } from '../../../model/task/name.js';
 import { futureNodeOf, isBeingMoved } from '../../../model/volume/activity.js';
 import { checkAdmits } from '../../../model/volume/arbiter.js';
+import { slotWarnings } from '../../../model/volume/standby-words.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import { moveWarnings } from '../../../model/warnings/volume-move.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
@@ -13,6 +14,7 @@ import type { Volume } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { updated, withOperation } from '../../rules/volumes/operation.js';
+import { whyNoTakeover } from '../../rules/volumes/takeover.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { planMove } from './move-plan.js';
 
@@ -30,7 +32,7 @@ export async function moveVolume(
     if (isMovingTo(answer, nodeId)) return [];
     checkAdmits(view, answer, 'move');
     const moment = { view, now: clock.now() };
-    const standby = standbyFor(answer, nodeId);
+    const standby = standbyFor(view, answer, nodeId);
     if (standby) {
       const wish = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: standby } as const;
       answer = withOperation(moment, answer, 'move', wish);
@@ -51,13 +53,13 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
   if (!isUnderWay) checkAdmits(view, volume, 'move');
-  const standby = standbyFor(volume, asked);
+  const standby = standbyFor(view, volume, asked);
   if (standby)
     return {
       to_node: shownNode(view, standby),
       volumes: [volume.name],
       tasks: tasksOn(view, volume).map(taskName),
-      warnings: [],
+      warnings: slotWarnings(volume),
     };
   const { nodeId, volumes, followers } = planMove(view, volume, isUnderWay ? futureNodeOf(volume) : asked);
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
@@ -75,8 +77,11 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
 const isMovingTo = (volume: Volume, nodeId: string): boolean =>
   isBeingMoved(volume) && [futureNodeOf(volume), ''].includes(nodeId);
 
-/** Returns the node of the standby, if the move is a switchover. */
-function standbyFor(volume: Volume, nodeId: string): string | undefined {
+/** Returns the node of the standby, if the move is a switchover. Throws MOVE_REFUSED. */
+function standbyFor(view: StoreView, volume: Volume, nodeId: string): string | undefined {
   const standby = isInSync(volume) ? volume.standby?.node_id : undefined;
-  return [standby, ''].includes(nodeId) ? standby : undefined;
+  if (standby === undefined || ![standby, ''].includes(nodeId)) return undefined;
+  const why = whyNoTakeover(view, volume, standby);
+  if (why !== undefined) throw swarmError('MOVE_REFUSED', { name: volume.name, why });
+  return standby;
 }

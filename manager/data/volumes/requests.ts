@@ -28,6 +28,7 @@ import { resolveNode } from '../../rules/objects/resolve.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
 import { refOf, resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { clearedFor, sharingOperation, updated } from '../../rules/volumes/operation.js';
+import { withForcedFailover } from '../../rules/volumes/takeover.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { isAsAsked, isWrittenLate, namesOn, withAnswer, type Answer } from './answer.js';
 import { surveyNode } from './ask-node.js';
@@ -87,6 +88,16 @@ export class VolumeApi {
     });
     return this.#stored(known.id);
   }
+  async promoteStandby(ref: string): Promise<Volume> {
+    let volume = this.get(ref);
+    await this.#store.update((view) => {
+      const wish = { id: newId(this.#options.random), automatic: false };
+      volume = withForcedFailover({ view, now: this.#clock.now() }, resolveVolume(view, ref), wish);
+      return [updated(volume)];
+    });
+    return volume;
+  }
+
   /** Returns the mark that the node's copy has from now on. Throws VOLUME_NO_COPY and VOLUME_EMPTY. */
   async #accept(volume: Volume, nodeId: string, signal: AbortSignal): Promise<string> {
     const { view } = this.#store;
@@ -139,7 +150,7 @@ export class VolumeApi {
           }),
         ];
       }
-      const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark });
+      const noted = withCopy(volume, { node_id: nodeId, state: 'copied', since: now, mark, undated: true });
       const isFirst =
         !volume.has_data && admits(view, volume, 'change of records') && tasksOn(view, volume).length === 0;
       return [updated(isFirst ? withTrueCopy(noted, { nodeId, leaves: stale(now), now }) : noted)];

@@ -8,11 +8,12 @@ import { wantedReplicas, wantsNoTasks } from '../../../model/service/stopped.js'
 import { isWanted } from '../../../model/task/state.js';
 import { involvesNode } from '../../../model/volume/activity.js';
 import { admits } from '../../../model/volume/arbiter.js';
+import { copyOn } from '../../../model/volume/copies.js';
 import { operationOf } from '../../../model/volume/operation-words.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { awaitsSync, isInSync } from '../../../model/volume/standby.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
-import type { Node, Task } from '../../../proto/types.js';
-import { isAlive } from '../../rules/tasks/task.js';
+import type { Node, Task, Volume } from '../../../proto/types.js';
+import { isAlive, isLost } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { tasksOn } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -45,14 +46,32 @@ function waitBefore(view: StoreView, node: Node): string | undefined {
   for (const volume of view.volumes.values())
     if (involvesNode(volume, node.id) && !admits(view, volume, 'reboot'))
       return `${operationOf(volume)} of volume ${volume.name} runs`;
-  const paired = [...view.volumes.values()].find(
-    (volume) =>
-      isInSync(volume) &&
-      [volume.node_id, volume.standby?.node_id].includes(node.id) &&
-      tasksOn(view, volume).length > 0,
-  );
-  return paired && `the database in volume ${paired.name} still needs the node for its commits`;
+  return databasesOn(view, node)
+    .map((volume) => waitForDatabase(volume, node))
+    .find(Boolean);
 }
+
+/** Returns the running databases with a primary or a standby on the node, or a copy that a switchover may have left. */
+const databasesOn = (view: StoreView, { id }: Node): Volume[] =>
+  [...view.volumes.values()].filter(
+    (volume) =>
+      volume.standby !== null &&
+      ([volume.node_id, volume.standby.node_id].includes(id) || copyOn(volume, id)) &&
+      tasksOn(view, volume).some((task) => !isLost(task, view)),
+  );
+
+function waitForDatabase(volume: Volume, { id }: Node): string | undefined {
+  const { node_id, standby } = volume;
+  if (![node_id, standby?.node_id].includes(id)) return undefined;
+  if (isInSync(volume)) return aboutDatabase(volume, 'still needs the node for its commits');
+  // A complete clone catches up after the boot, but an unfinished one would begin again.
+  const isCloning = standby?.last_clone?.id !== standby?.id && standby?.trouble === 'none';
+  return awaitsSync(volume) && (id === node_id || isCloning) ? aboutDatabase(volume, UNPROTECTED) : undefined;
+}
+
+const UNPROTECTED = 'has no standby in sync yet';
+const aboutDatabase = ({ name, standby }: Volume, what: string): string =>
+  `the database in volume ${name} ${what}${standby && standby.trouble !== 'none' ? `: ${standby.waits_for}` : ''}`;
 
 /** While the host is up, a service that fails on other nodes can return to it. */
 function waitForReplacements(view: StoreView, node: Node, { services }: Reboot, now: Millis): string | undefined {
@@ -78,5 +97,6 @@ function waitAfter(view: StoreView, node: Node, { services, had_proxy }: Reboot)
   }
   const hasRoutes = (): boolean => [...view.services.values()].some(({ spec }) => spec.routes.length > 0);
   if (had_proxy && node.description?.proxy?.state !== 'serving' && hasRoutes()) return 'its proxy does not serve yet';
-  return undefined;
+  const unprotected = databasesOn(view, node).find(awaitsSync);
+  return unprotected && aboutDatabase(unprotected, UNPROTECTED);
 }

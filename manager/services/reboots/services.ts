@@ -1,4 +1,5 @@
 /** What the reboot of a node means for the services that have tasks there. Pure. */
+import { capital } from '../../../lib/human.js';
 import { someOf } from '../../../lib/some-of.js';
 import { isKept } from '../../../model/dns/names.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
@@ -9,7 +10,8 @@ import { isJob } from '../../../model/service/mode.js';
 import { isWanted } from '../../../model/task/state.js';
 import { isReceiver } from '../../../model/volume/archive.js';
 import { volumesUsedBy } from '../../../model/volume/binding.js';
-import { isInSync, isStandby } from '../../../model/volume/standby.js';
+import { slotWarnings } from '../../../model/volume/standby-words.js';
+import { awaitsSync, isInSync, isStandby } from '../../../model/volume/standby.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import { fitsOn } from '../../rules/placement/place.js';
 import { isLost, movesInTurn } from '../../rules/tasks/task.js';
@@ -57,8 +59,14 @@ export function interruptions(view: StoreView, node: Node): string[] {
     if (isReceiver(labels)) return []; // the leader gives it another node
     if (isStandby(labels))
       return `The database in volume ${labels[STANDBY_LABEL]} has no standby while ${nodeName(node)} reboots.`;
-    if (tasks.some((task) => volumesUsedBy(task, view).some(isInSync)))
-      return `${name} switches over to its standby, which closes its connections.`;
+    const paired = tasks
+      .flatMap((task) => volumesUsedBy(task, view))
+      .find((volume) => isInSync(volume) || awaitsSync(volume));
+    if (paired)
+      return [
+        `${name} switches over to its standby, which closes its connections. The next reboot waits for a new standby.`,
+        ...slotWarnings(paired).map((text) => `${capital(text)}.`),
+      ];
     const moving = tasks.find((task) => hasOtherPlace(view, task));
     if (!moving) {
       const hasData = localVolumes(service.spec.task_template).length > 0;

@@ -1,11 +1,18 @@
 /** For tests: the leader's loops with the service db, which has a standby, and dumps in the target "vault". */
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { HOUR, millisToNanos, rfc3339, type Millis } from '../../../../lib/clock.js';
+import { atOnce } from '../../../../lib/slices.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
+import { NOTHING_MEASURED, type Measured } from '../../../../model/health/problem.js';
+import { survey } from '../../../../model/health/rules.js';
+import { timesOf } from '../../../../model/health/times.js';
 import { cloneVolume, isInSync } from '../../../../model/volume/standby.js';
 import type { BackupPolicyInput } from '../../../../proto/gen/swarm/v1/BackupPolicy.js';
+import type { HostSample } from '../../../../proto/gen/swarm/v1/HostSample.js';
 import type { VolumePolicyInput } from '../../../../proto/gen/swarm/v1/VolumePolicy.js';
 import { makeBackupTarget, makeNode } from '../../../../proto/objects.js';
+import type { Volume } from '../../../../proto/types.js';
 import { RebootLoop } from '../../../services/reboots/reboot-loop.js';
 import { servePlanReboot } from '../../../services/reboots/requests.js';
 import type { StoreChange } from '../../../store/types.js';
@@ -16,9 +23,10 @@ import { BackupApi } from '../../backups/requests.js';
 import { restoreProcedure } from '../../backups/restore.js';
 import { VAULT } from '../../backups/testing/backup-world.js';
 import { FakeNodes } from '../../backups/testing/fake-nodes.js';
+import { moveVolume } from '../../volumes/move-requests.js';
 import { VolumeOperations } from '../../volumes/operations.js';
 import { VolumeApi } from '../../volumes/requests.js';
-import { standbyTask } from '../facts.js';
+import { standbyTask } from '../placement.js';
 import { EXAMINED_FIELDS, type Examined } from '../postgres/statements.js';
 import { StandbyLoop } from '../standby-loop.js';
 
@@ -32,6 +40,10 @@ export class StandbyWorld {
   readonly settings = new Map<string, string>();
   /** Replaces what the primary says about itself. */
   answers: Partial<Examined> = {};
+  /** By the node. Default: not measured. */
+  readonly freeBytes = new Map<string, number>();
+  /** What the standby has printed. */
+  log = '';
   /** What psql fails with. */
   error = '';
   /** The nodes at the beginning. */
@@ -59,8 +71,15 @@ export class StandbyWorld {
     this.volumes = new VolumeApi(options);
     this.backups = new BackupApi(options);
     const procedures = { backup: backupProcedure(options.callNode), restore: restoreProcedure(options) };
+    const measured: Pick<Measured, 'ofNode'> = {
+      ofNode: (id) =>
+        this.freeBytes.has(id)
+          ? ({ engine_disk: { used: 0, total: this.freeBytes.get(id) } } as HostSample)
+          : undefined,
+    };
+    const lines = { read: () => Readable.from([[{ data: Buffer.from(this.log) }]]) };
     for (const Loop of [StandbyLoop, RebootLoop, LossRestorer, VolumeOperations])
-      new Loop({ ...options, procedures }).start();
+      new Loop({ ...options, procedures, measured, lines }).start();
   }
 
   static async inSync(policy: VolumePolicyInput = {}): Promise<StandbyWorld> {
@@ -123,6 +142,17 @@ export class StandbyWorld {
     await this.cluster.setDown(this.primary);
     await this.cluster.setUp(this.standby);
     await this.pass(10_000);
+  }
+
+  move(): Promise<Volume> {
+    return this.after(moveVolume(this.cluster.options, { ref: 'data', node: '', max_pause: 0 }));
+  }
+  /** Returns the problem that this rule of `swarm status` finds, or "". */
+  problem(code: string): string {
+    const { view, clock } = this.cluster;
+    const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
+    const found = atOnce(survey(facts)).problems.find(({ rule }) => rule.code === code);
+    return found ? [found.text, found.detail, found.advice].join('\n') : '';
   }
 
   /** The name of the present standby's volume. */

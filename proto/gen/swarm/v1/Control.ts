@@ -809,6 +809,15 @@ export interface ControlClient extends grpc.Client {
   promote(argument: _swarm_v1_PromoteRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   promote(argument: _swarm_v1_PromoteRequestInput, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   
+  PromoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  PromoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  PromoteStandby(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  PromoteStandby(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  promoteStandby(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_Volume>): grpc.ClientUnaryCall;
+  
   PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
   PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
   PurgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
@@ -1283,6 +1292,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   Promote: grpc.handleUnaryCall<_swarm_v1_PromoteRequest, _swarm_v1_PromoteResponseInput>;
   
+  PromoteStandby: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
+  
   PurgeLogs: grpc.handleUnaryCall<_swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponseInput>;
   
   Rebalance: grpc.handleUnaryCall<_swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponseInput>;
@@ -1439,6 +1450,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   PreviewFileset: MethodDefinition<_swarm_v1_PreviewFilesetRequestInput, _swarm_v1_PreviewFilesetResponseInput, _swarm_v1_PreviewFilesetRequest, _swarm_v1_PreviewFilesetResponse>
   PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
+  PromoteStandby: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   PurgeLogs: MethodDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>
   RemoveAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponse>

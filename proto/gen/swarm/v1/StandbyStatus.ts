@@ -1,5 +1,6 @@
 // Original file: proto/volume.proto
 
+import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as _swarm_v1_StandbyClone } from '../../swarm/v1/StandbyClone.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
@@ -35,6 +36,30 @@ export type _swarm_v1_StandbyStatus_PhaseInput =
 
 export type _swarm_v1_StandbyStatus_Phase = typeof _swarm_v1_StandbyStatus_Phase[keyof typeof _swarm_v1_StandbyStatus_Phase]
 
+// Original file: proto/volume.proto
+
+export const _swarm_v1_StandbyStatus_Trouble = {
+  none: 'none',
+  impossible: 'impossible',
+  failing: 'failing',
+  cannot_take_over: 'cannot_take_over',
+  error: 'error',
+} as const;
+
+export type _swarm_v1_StandbyStatus_TroubleInput =
+  | 'none'
+  | 0
+  | 'impossible'
+  | 1
+  | 'failing'
+  | 2
+  | 'cannot_take_over'
+  | 3
+  | 'error'
+  | 4
+
+export type _swarm_v1_StandbyStatus_Trouble = typeof _swarm_v1_StandbyStatus_Trouble[keyof typeof _swarm_v1_StandbyStatus_Trouble]
+
 export interface StandbyStatusInput {
   'generation'?: (number | string | Long);
   'epoch'?: (number | string | Long);
@@ -51,6 +76,12 @@ export interface StandbyStatusInput {
   'lag_bytes'?: (number | string | Long);
   'failovers'?: (number | string | Long);
   'switchovers'?: (number | string | Long);
+  'last_clone'?: (_swarm_v1_StandbyCloneInput | null);
+  'history'?: (string);
+  'failed_nodes'?: ({[key: string]: string});
+  'trouble'?: (_swarm_v1_StandbyStatus_TroubleInput);
+  'trouble_since'?: (string);
+  'logical_slots'?: (string)[];
 }
 
 export interface StandbyStatus {
@@ -69,4 +100,10 @@ export interface StandbyStatus {
   'lag_bytes': (number);
   'failovers': (number);
   'switchovers': (number);
+  'last_clone': (_swarm_v1_StandbyClone | null);
+  'history': (string);
+  'failed_nodes': ({[key: string]: string});
+  'trouble': (_swarm_v1_StandbyStatus_Trouble);
+  'trouble_since': (string);
+  'logical_slots': (string)[];
 }

@@ -11,6 +11,7 @@ export const _swarm_v1_VolumeCopy_Cause = {
   replica: 'replica',
   found: 'found',
   failed_over: 'failed_over',
+  ahead: 'ahead',
 } as const;
 
 export type _swarm_v1_VolumeCopy_CauseInput =
@@ -28,6 +29,8 @@ export type _swarm_v1_VolumeCopy_CauseInput =
   | 5
   | 'failed_over'
   | 6
+  | 'ahead'
+  | 7
 
 export type _swarm_v1_VolumeCopy_Cause = typeof _swarm_v1_VolumeCopy_Cause[keyof typeof _swarm_v1_VolumeCopy_Cause]
 
@@ -58,6 +61,7 @@ export interface VolumeCopyInput {
   'mark'?: (string);
   'settled_at'?: (string);
   'former_id'?: (string);
+  'undated'?: (boolean);
 }
 
 export interface VolumeCopy {
@@ -69,4 +73,5 @@ export interface VolumeCopy {
   'mark': (string);
   'settled_at': (string);
   'former_id': (string);
+  'undated': (boolean);
 }

@@ -87,6 +87,7 @@ export interface VolumeOperationInput {
   'bytes'?: (number | string | Long);
   'promotion'?: (_swarm_v1_VolumeOperation_PromotionInput);
   'warnings'?: (string)[];
+  'forced'?: (boolean);
 }
 
 export interface VolumeOperation {
@@ -112,4 +113,5 @@ export interface VolumeOperation {
   'bytes': (number);
   'promotion': (_swarm_v1_VolumeOperation_Promotion);
   'warnings': (string)[];
+  'forced': (boolean);
 }

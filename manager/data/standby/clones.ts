@@ -1,0 +1,43 @@
+/** What the record knows of the volumes of standbys, and when one may be deleted. Pure. */
+import { rfc3339 } from '../../../lib/clock.js';
+import { split, withNextGeneration } from '../../../model/volume/copies.js';
+import { followerName } from '../../../model/volume/standby.js';
+import type { Volume } from '../../../proto/types.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import { hasEnded } from '../../rules/tasks/task.js';
+import { clearedFor } from '../../rules/volumes/operation.js';
+import type { StoreView } from '../../store/kinds.js';
+import { isUp } from '../backups/nodes.js';
+import { followerTasks } from './follower.js';
+import { standbyOf, withStandby } from './record.js';
+
+/** Records a clone that streams for the first time. It has at least the commits from before its standby was created. */
+export function withClone(view: StoreView, volume: Volume, name: string | undefined): Volume {
+  const { id, node_id, last_clone } = standbyOf(volume);
+  if (name === undefined || name === last_clone?.name) return volume;
+  const complete_until = view.secrets.byName(followerName(id))?.created_at ?? '';
+  return withStandby(volume, { last_clone: { id, node_id, name, complete_until } });
+}
+
+/** The primary has gone back in time, or has other data. Its clones may have the only copy of confirmed commits. */
+export const withDivergence = (volume: Volume, moment: Moment): Volume =>
+  withNextGeneration(clearedFor(moment, volume, 'replacement of the data'), split('lost'), rfc3339(moment.now));
+
+/** Returns a former standby whose volume can go now. */
+export function needlessClone(view: StoreView, volume: Volume): [id: string, nodeId: string] | undefined {
+  // Without the true copy, a former standby may be the best data that is left.
+  if (!isUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
+  const { left, last_clone, node_id: present } = standbyOf(volume);
+  return Object.entries(left).find(([id, nodeId]) => {
+    if (!view.nodes.get(nodeId)) return true;
+    // It stays until its successor is complete, unless that needs its room.
+    if (id === last_clone?.id && present !== '' && present !== nodeId) return false;
+    return isUp(view, nodeId) && followerTasks(view, id, nodeId).every(hasEnded);
+  });
+}
+
+export function withoutClone(volume: Volume, id: string): Volume {
+  const { left, last_clone } = standbyOf(volume);
+  const { [id]: _, ...others } = left;
+  return withStandby(volume, { left: others, last_clone: last_clone?.id === id ? null : last_clone });
+}

@@ -1,0 +1,100 @@
+/** What the leader remembers of a pair between turns, since it changes too often for raft. */
+import type { Millis } from '../../../lib/clock.js';
+import { cut } from '../../../lib/cut.js';
+import { messageOf, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { collect } from '../../../lib/listing.js';
+import { inTime } from '../../../lib/within.js';
+import type { Measured } from '../../../model/health/problem.js';
+import { areLastLinesOff } from '../../../model/labels.js';
+import type { StandbyStatus, Task, Volume } from '../../../proto/types.js';
+import type { LoopOptions } from '../../loops/keyed-loop.js';
+import type { TaskLines } from '../../monitoring/logs/task-lines.js';
+import { isUp } from '../backups/nodes.js';
+import { followerTasks } from './follower.js';
+import type { Observation } from './placement.js';
+import { errorIn } from './postgres/log.js';
+import type { Examination } from './postgres/server.js';
+import { standbyOf } from './record.js';
+
+export interface ObserverOptions extends LoopOptions {
+  measured?: Pick<Measured, 'ofNode'>;
+  lines?: Pick<TaskLines, 'read'>;
+}
+const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
+
+/** For one generation of a volume. */
+export class PairObserver {
+  readonly generation: number;
+  /** Of the last examination. */
+  history: string;
+  readonly #options: ObserverOptions;
+  #storedAt = -Infinity;
+  /** While a standby whose node is up does not stream. In monotonic time. */
+  #silence: { id: string; since: Millis; readAt: Millis; error: string } | undefined;
+
+  constructor(options: ObserverOptions, volume: Volume) {
+    this.#options = options;
+    this.generation = volume.generation;
+    this.history = standbyOf(volume).history;
+  }
+
+  async observe(volume: Volume, found: Examination | undefined, signal: AbortSignal): Promise<Observation> {
+    if (found?.history) this.history = found.history;
+    const freeBytes = (nodeId: string): number => {
+      const disk = this.#options.measured?.ofNode(nodeId)?.engine_disk;
+      return disk ? disk.total - disk.used : Infinity;
+    };
+    return { found, freeBytes, failure: await this.#failure(volume, found, signal) };
+  }
+
+  /** Returns the history for the record. The last one of a server that has stopped is stored at once. */
+  historyToStore({ history }: StandbyStatus, { found }: Observation): string {
+    const now = this.#options.clock.monotonic();
+    if (history === this.history || (found && now - this.#storedAt < limits.standby_history_ms)) return history;
+    this.#storedAt = now;
+    return this.history;
+  }
+
+  async #failure(volume: Volume, found: Examination | undefined, signal: AbortSignal): Promise<Observation['failure']> {
+    const [{ view }, now] = [this.#options.store, this.#options.clock.monotonic()];
+    const { id, node_id, phase, last_clone: clone } = standbyOf(volume);
+    // While the primary has a rule, commits wait for this turn.
+    if (!found || found.replica || found.rule || phase !== 'async' || !isUp(view, node_id))
+      return (this.#silence = undefined);
+    if (this.#silence?.id !== id) this.#silence = { id, since: now, readAt: -Infinity, error: '' };
+    const silence = this.#silence;
+    const tasks = followerTasks(view, id, node_id);
+    const failed = tasks.filter(
+      ({ status, updated_at }) =>
+        ['failed', 'rejected'].includes(status.state) && updated_at >= (clone?.complete_until ?? ''),
+    );
+    // The first copy may take any time.
+    const stalled = clone?.id === id ? now - silence.since : 0;
+    const task = failed.at(-1) ?? (stalled >= limits.standby_trouble_ms ? tasks.at(-1) : undefined);
+    if (!task) return undefined;
+    if (now - silence.readAt >= limits.standby_turn_ms)
+      Object.assign(silence, { readAt: now, error: (await this.#errorOf(task, signal)) || silence.error });
+    const failures = failed.length > 0 ? Math.max(failed.length, task.crashes + 1) : 0;
+    return {
+      error: cut(silence.error || task.status.err || 'it does not stream', limits.status_text_bytes_max),
+      isLasting: failures >= limits.standby_failures_max || stalled >= limits.standby_stall_ms,
+    };
+  }
+
+  /** Returns "" if its log has none, or cannot be read. */
+  async #errorOf(task: Task, stopping: AbortSignal): Promise<string> {
+    const { lines, clock, store, log } = this.#options;
+    if (!lines || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';
+    const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+    try {
+      const parts = await inTime(clock, { ms: limits.standby_turn_ms, late, signal: stopping }, (signal) =>
+        collect(lines.read(task, QUERY, signal)),
+      );
+      return errorIn(parts.flat().map(({ data }) => data.toString()));
+    } catch (error) {
+      log.debug({ task: task.id, reason: messageOf(error) }, 'cannot read the log of a standby');
+      return '';
+    }
+  }
+}

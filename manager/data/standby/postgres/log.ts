@@ -1,0 +1,6 @@
+/** Of the server, and of pg_basebackup. A process that is `terminating` only follows the one with the cause. */
+const ERROR = /\b(?:FATAL|PANIC|error): +(?!terminating)(.+)/;
+
+/** Returns the last two errors in the log of a standby, or "". */
+export const errorIn = (lines: readonly string[]): string =>
+  [...new Set(lines.flatMap((line) => ERROR.exec(line)?.[1] ?? []).reverse())].slice(0, 2).reverse().join('; ');
