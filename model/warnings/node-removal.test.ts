@@ -6,11 +6,14 @@ import { cluster, h1, h2, record } from './testing/cluster.js';
 
 const removal = (...volumes: Volume[]): string[] => removalWarnings(h1, { cluster, volumes, nodes: [h1, h2] });
 
-test('the advice names a copy on a ready node before a backup, and says that the data is found again', () => {
-  const more = { copies: [{ node_id: 'h2' }], backup_status: { last_good_at: '2026-01-01T00:00:00Z' } };
+test('the advice names a newer copy on a ready node before a backup, and says that the data is found again', () => {
+  const more = {
+    copies: [{ node_id: 'h2', since: '2026-01-02T00:00:00Z' }],
+    backup_status: { last_good_at: '2026-01-01T00:00:00Z' },
+  };
   assert.deepEqual(removal(record('data', more)), [
-    'the volume data has its data on h1. Without that node, its tasks wait. To end the wait, go on with the older copy ' +
-      'on h2 by "swarm volume use data h2", or restore the last backup with "swarm volume restore data", or start ' +
+    'the volume data has its data on h1. Without that node, its tasks wait. To end the wait, go on with the copy ' +
+      'on h2 (the data of 2026-01-02T00:00:00Z) by "swarm volume use data h2", or restore the data of 2026-01-01T00:00:00Z with "swarm volume restore data", or start ' +
       'without the data by "swarm volume use --empty data"',
     'removing h1 deletes no data. If its host joins again, the swarm finds the data, and "swarm volume use VOLUME h1" goes on with it',
   ]);

@@ -162,7 +162,7 @@ const rejoined: Story = async (db, cluster) => {
   for (const { stdout, stderr } of [left, removed]) assert.match(stdout + stderr, /rejoined_db/);
   let advice = '';
   await until('the advice names the copy', async () => (advice = await db.outcome()).includes('rejoined_db h3'));
-  assert.match(advice, /"swarm volume use rejoined_db h3", or restore the last backup/);
+  assert.match(advice, /"swarm volume use rejoined_db h3", or restore the data of /);
   assert.doesNotMatch(await db.follow(advice, 'volume use'), /Stale/);
   await db.hasAllOn('h3');
   assert.equal(await db.status(), '');
