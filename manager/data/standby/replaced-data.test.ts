@@ -56,3 +56,14 @@ test('standby: the removal of the service deletes its volume only if the true co
     assert.deepEqual(world.removed, isPruned ? [] : [clone]);
   }
 });
+
+test('standby: the volume that a promotion has emptied is not kept as a copy', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster, clone, primary, standby } = world;
+  world.error = 'the database system is starting up';
+  await cluster.setDown(primary);
+  await world.after(world.volumes.noteCopy({ name: 'data', node: standby }, NEVER));
+  world.error = '';
+  await world.pass(10_000);
+  assert.deepEqual([world.stateOf(clone), world.removed], [undefined, [clone]]);
+});

@@ -16,6 +16,7 @@ import { isTerminal } from '../../../model/task/state.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
 import { isFollowed } from '../../../model/volume/copies.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
+import { isClone } from '../../../model/volume/standby.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -159,6 +160,9 @@ export class NodeSurveyor extends KeyedLoop<LoopOptions & { ask: AskNode; callNo
     if (lacksMark(volume) && (!lacksMark(old) || old.node_id !== node_id)) this.enqueue(node_id);
     if (old.operation && !operation && history.at(-1)?.state !== 'succeeded')
       for (const id of [node_id, old.operation.node_id]) this.survey(id);
+    // A standby may have ended before it had any data.
+    for (const copy of volume.copies.filter(isClone))
+      if (!old.copies.some(({ name }) => name === copy.name)) this.survey(copy.node_id);
     const before = outdatedMarks(old).map((copy) => copy.mark);
     for (const copy of outdatedMarks(volume)) if (!before.includes(copy.mark)) this.enqueue(copy.node_id);
   }
