@@ -25,7 +25,7 @@ import { needlessClone, withDivergence, withoutClone } from './clones.js';
 import { factsOf, needsSwitchover } from './facts.js';
 import { followerUpkeep, passwordOf } from './follower.js';
 import { noteOn, withNote, withObservation } from './notes.js';
-import { PairObserver, type ObserverOptions } from './observer.js';
+import type { ObserverOptions, PairObserver } from './observer.js';
 import type { Answer, Call, Wait } from './pair.js';
 import * as server from './postgres/server.js';
 import { primaryTask, standbyTask, type Observation } from './placement.js';

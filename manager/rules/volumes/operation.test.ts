@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { SwarmError } from '../../../lib/errors.js';
+import type { SwarmError } from '../../../lib/errors.js';
 import { ACTIVITIES, activityOf, type Activity } from '../../../model/volume/activity.js';
 import { DATA_REQUESTS, type DataRequest } from '../../../model/volume/arbiter.js';
 import type { StackOperationInput } from '../../../proto/gen/swarm/v1/StackOperation.js';
