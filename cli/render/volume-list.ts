@@ -5,6 +5,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { nodeName } from '../../model/node/name.js';
 import { volumesOn } from '../../model/service/local-volumes.js';
 import { taskName } from '../../model/task/name.js';
+import { cloneVolume, filledClones } from '../../model/volume/standby.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Node, Task, Volume } from '../../proto/types.js';
 import { bytesSize, naturalOrder } from '../../lib/human.js';
@@ -40,6 +41,7 @@ export interface VolumeRow extends Pick<EngineVolume, 'Name' | 'Driver' | 'Label
   bytes: number | undefined;
   copy: KnownCopy | undefined;
   anonymous: AnonymousVolume | undefined;
+  isStandby: boolean;
   /** Why no engine has listed it. "": one has. */
   absence: string;
 }
@@ -51,6 +53,7 @@ export function volumeRows({ nodes, answers, anonymous: unnamed, records, tasks,
   const users = groupBy(uses, ({ task, name }) => keyOf(task.node_id, name));
   const copies = records.filter(({ shared }) => !shared).flatMap(copiesOf);
   const known = new Map(copies.map((copy) => [keyOf(copy.nodeId, copy.name), copy]));
+  const clones = new Set(records.flatMap(filledClones).map((clone) => cloneVolume(...clone)));
   const described = new Map(unnamed.map((one) => [keyOf(one.node_id, one.name), one]));
   const rowOf = (nodeId: string, volume: Pick<VolumeRow, 'Name' | 'Driver' | 'Labels'>, absence: string): VolumeRow => {
     const [node, copy] = [nodes.get(nodeId), known.get(keyOf(nodeId, volume.Name))];
@@ -72,6 +75,7 @@ export function volumeRows({ nodes, answers, anonymous: unnamed, records, tasks,
       bytes: answers.get(nodeId)?.bytes.get(volume.Name),
       copy,
       anonymous,
+      isStandby: clones.has(volume.Name),
       absence,
     };
   };
@@ -103,7 +107,8 @@ export const volumeColumns = (now: Millis): Column<VolumeRow>[] => [
 /** Operations and backups concern the true copy. */
 const recordOf = ({ copy }: VolumeRow): Volume | undefined => (copy?.state === 'true' ? copy.volume : undefined);
 
-function stateOf({ copy, anonymous }: VolumeRow): string {
+function stateOf({ copy, anonymous, isStandby }: VolumeRow): string {
+  if (isStandby) return 'standby';
   if (copy || !anonymous) return copy?.state ?? '';
   return anonymous.kept_until !== '' && anonymous.is_written ? 'kept' : 'anonymous';
 }

@@ -3,8 +3,9 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { volumeBackupProblems } from '../../model/volume/backup-health.js';
 import { operationName } from '../../model/volume/operation-words.js';
 import type { Names } from '../../model/volume/refs.js';
+import { toSecond } from '../../model/volume/spans.js';
 import { standbyLag, standbyState } from '../../model/volume/standby-words.js';
-import { wantsStandby } from '../../model/volume/standby.js';
+import { isInSync, wantsStandby } from '../../model/volume/standby.js';
 import type { Volume, VolumeCopy, VolumeOperation } from '../../proto/types.js';
 import { bytesSize, humanDuration } from '../../lib/human.js';
 import { asLines } from './visible.js';
@@ -48,12 +49,22 @@ export function renderVolumePretty(volume: Volume, names: Names, now: Millis): s
 }
 
 function standbyLines(volume: Volume, node: (id: string) => string): string[] {
-  const { node_id = '', failovers = 0, switchovers = 0 } = volume.standby ?? {};
+  const {
+    node_id = '',
+    failovers = 0,
+    switchovers = 0,
+    last_clone: clone,
+    logical_slots: slots = [],
+  } = volume.standby ?? {};
   const lag = standbyLag(volume);
   return [
     ` Node:		${node_id === '' ? 'none' : node(node_id)}`,
     ` State:		${standbyState(volume)}`,
     ...(lag ? [` Lag:		${lag}`] : []),
+    ...(clone && !isInSync(volume)
+      ? [` Data:		on ${node(clone.node_id)}, complete until ${toSecond(clone.complete_until)}`]
+      : []),
+    ...(slots.length > 0 ? [` Logical slots:	${slots.join(', ')}`] : []),
     ` Failovers:	${failovers}`,
     ` Switchovers:	${switchovers}`,
   ];

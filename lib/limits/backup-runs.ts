@@ -85,6 +85,8 @@ export const backupRuns = {
   switchover_wait_ms: 20_000,
   /** The same for a forced failover, whose standby may have to start first. */
   forced_failover_wait_ms: 3 * 60_000,
+  /** A promotion that fails for this long is given up, if there is another way. A host boots within that time. */
+  promotion_retry_ms: 60_000,
   /** A standby moves to another node after so many failed tasks, or if it runs for this long without streaming. */
   standby_failures_max: 3,
   standby_stall_ms: 3 * 60_000,

@@ -8,7 +8,7 @@ import { isBeingRestored, isPromoting } from '../volume/activity.js';
 import { waysWithout } from '../volume/doubts.js';
 import { isTrueCopyLost } from '../volume/fallbacks.js';
 import { namesIn } from '../volume/refs.js';
-import { isInSync, wantsStandby } from '../volume/standby.js';
+import { followerName, isInSync, wantsStandby } from '../volume/standby.js';
 import type { Facts, Finding, HealthView } from './problem.js';
 
 const hasLostNode = ({ node_id }: Volume, view: HealthView): boolean =>
@@ -18,6 +18,8 @@ const shouldRun = ({ services }: Volume, view: HealthView): boolean =>
   services.flatMap((name) => view.services.byName(name) ?? []).some((service) => !wantsNoTasks(service));
 
 export function failoverBlocked(volume: Volume, { view, now }: Facts): Finding | undefined {
+  if (volume.standby?.phase === 'promoting' && volume.standby.trouble === 'error')
+    return promotionFails(volume, volume.standby, view);
   if (!wantsStandby(volume) || !hasLostNode(volume, view) || !shouldRun(volume, view)) return undefined;
   const isPossible = isInSync(volume) || isPromoting(volume);
   const why = volume.standby?.waits_for ?? '';
@@ -32,6 +34,21 @@ export function failoverBlocked(volume: Volume, { view, now }: Facts): Finding |
     detail: why,
     since: now,
     advice: `${remedy}${back}. To do without it, ${waysWithout(volume, view, now).join(', or ')}`,
+  };
+}
+
+function promotionFails({ id }: Volume, standby: StandbyStatus, { nodes }: HealthView): Finding {
+  const title = `database in volume ${id} does not fail over`;
+  const node = nodes.get(standby.node_id);
+  const removal = node
+    ? `. If the standby's node is beyond repair, use "swarm node rm --force ${nodeArgument(node, nodes)}"`
+    : '';
+  return {
+    title,
+    text: `${title}: its standby cannot be promoted`,
+    detail: standby.waits_for,
+    since: parseTime(standby.trouble_since),
+    advice: `Use "swarm service logs ${followerName(standby.id)}" to see why. The managers try again, and return to the former primary if its node is up${removal}`,
   };
 }
 
@@ -50,9 +67,9 @@ export function databaseUnprotected(volume: Volume, { view, now }: Facts): Findi
   const advice: Record<StandbyStatus['trouble'], string> = {
     none: `The managers set up a standby by themselves. ${inspect} shows what they wait for`,
     impossible: `Remove the cause that ${inspect} shows. The managers then set up a standby`,
-    failing: `Correct the error that ${inspect} shows. A standby that keeps failing moves, if another node is free`,
+    failing: `Correct the error that ${inspect} shows. A standby that keeps failing moves, if another node is free. For a new clone in its place, deploy once without x-standby`,
     cannot_take_over: takeoverAdvice(volume, view),
-    error: `Correct the error that ${inspect} shows. The managers log in with the POSTGRES_USER and POSTGRES_PASSWORD of the service`,
+    error: `Correct the error that ${inspect} shows. The managers log in with the POSTGRES_USER and POSTGRES_PASSWORD of the service. A former standby's data needs SELECT pg_promote()`,
   };
   return {
     title,
@@ -78,7 +95,7 @@ export function logicalSlotsAtRisk(volume: Volume, { now }: Facts): Finding | un
   return {
     title,
     text: `${title}: a switchover or a failover drops them, so their consumers stop or miss changes`,
-    detail: slots.join(', '),
+    detail: `slots: ${slots.join(', ')}`,
     since: now,
     advice:
       'Remove x-standby, or synchronize the consumers again after each promotion. A drain or a reboot promotes too',
@@ -92,8 +109,8 @@ export function staleCopiesPiledUp(volume: Volume, { view, now }: Facts): Findin
   const title = `volume ${volume.id} has ${stale.length} stale copies`;
   return {
     title,
-    text: `${title}: each switchover leaves a full copy of the database`,
+    text: `${title}: each switchover or restore leaves a full copy of the database`,
     since: now,
-    advice: `"swarm volume ls" shows their sizes. Free the space with "swarm volume rm --stale ${volume.id}"`,
+    advice: `"swarm volume ls" shows their sizes. If you need none of them, use "swarm volume rm --stale ${volume.id}"`,
   };
 }

@@ -2,8 +2,7 @@
 import { makeStandbyStatus, makeVolumeCopy } from '../../proto/blank.js';
 import type { VolumeCopyInput } from '../../proto/gen/swarm/v1/VolumeCopy.js';
 import type { Volume, VolumeCopy } from '../../proto/types.js';
-import { withEpoch } from './marks.js';
-import { cloneVolume } from './standby.js';
+import { clonesOf, cloneVolume, filledClones } from './standby.js';
 
 /** Returns the other copy that has the volume's own name on the node. A task there would use it. */
 export const copyOn = ({ copies }: Volume, nodeId: string): VolumeCopy | undefined =>
@@ -77,24 +76,17 @@ export function withNextGeneration(volume: Volume, clones: CloneFate, now: strin
 export function withoutStandby(volume: Volume, fate: CloneFate, now: string): Volume {
   const { standby } = volume;
   if (!standby) return volume;
-  const clones = Object.entries(standby.id === '' ? standby.left : { ...standby.left, [standby.id]: standby.node_id });
-  const { generation, epoch, service, failovers, switchovers } = standby;
+  const { generation, epoch, service, failovers, switchovers, history } = standby;
   const rest = makeStandbyStatus({ generation, epoch, service, failovers, switchovers });
-  // The true copy has its mark from the standby that it once was, whose volume the promotion has emptied.
-  const isKept = ([id]: [string, string]): boolean => fate !== 'redundant' && id !== withEpoch(volume.mark, 0);
-  const left = Object.fromEntries(clones.filter((clone) => !isKept(clone)));
+  // The next primary must show that history before they are deleted.
+  if (fate === 'redundant')
+    return { ...volume, standby: { ...rest, history, left: Object.fromEntries(clonesOf(volume)) } };
+  const filled = filledClones(volume);
+  const left = Object.fromEntries(clonesOf(volume).filter(([id]) => !filled.some(([other]) => other === id)));
   // Without `settled_at`, what its server writes while it stops does not split a stale copy.
-  const kept = clones
-    .filter(isKept)
-    .map(([id, node_id]) =>
-      makeVolumeCopy({
-        node_id,
-        name: cloneVolume(id, node_id),
-        since: now,
-        ...(fate !== 'redundant' && fate),
-        settled_at: '',
-      }),
-    );
+  const kept = filled.map(([id, node_id]) =>
+    makeVolumeCopy({ node_id, name: cloneVolume(id, node_id), since: now, undated: true, ...fate, settled_at: '' }),
+  );
   return { ...volume, standby: { ...rest, left }, copies: [...volume.copies, ...kept] };
 }
 

@@ -9,7 +9,7 @@ import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeArgument } from '../node/name.js';
-import { isReturned, isSplit, mayLackData } from './copies.js';
+import { copyOn, isReturned, isSplit, mayLackData } from './copies.js';
 import { fallbacksOf, standbyFallback, type Fallback } from './fallbacks.js';
 import { namesIn, volumeRef } from './refs.js';
 import { toSecond } from './spans.js';
@@ -78,7 +78,9 @@ const CAUSES: Record<VolumeCopy['cause'], string> = {
 };
 
 const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'kind'>> = {
-  unanswered: ({ name, awaited_nodes: ids }, say) => {
+  unanswered: ({ name, node_id, standby, awaited_nodes: ids }, say) => {
+    const clone = ids.includes(node_id) ? standby?.last_clone : null;
+    const promotion = clone ? `The standby on ${say.node(clone.node_id)} can then be promoted. ` : '';
     const nodes = ids.map((id) => say.node(id)).sort();
     const [them, they] = nodes.length === 1 ? ['it', 'it is'] : ['them', 'they are'];
     return {
@@ -87,7 +89,7 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
         `Bring ${them} back. If ${they} gone for good, use "swarm node rm --force ${ids
           .map((id) => say.argument(id))
           .sort()
-          .join(' ')}". ` + `To wait no longer, ${say.waysWithout().join(', or ')}`,
+          .join(' ')}". ` + `${promotion}To wait no longer, ${say.waysWithout().join(', or ')}`,
     };
   },
   missing: ({ name, node_id, missing }, say) => {
@@ -115,6 +117,10 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
       (copy) =>
         `${say.copy(copy)} (${copy === returned ? 'its host has joined again' : isClone(copy) ? 'it was the standby of the former data' : CAUSES[copy.cause]})`,
     );
+    const clones = copies
+      .filter(isClone)
+      .map(({ node_id, name }) => `. Or stop the service, and ${say.returnToClone(node_id, name)}`);
+    const other = clones.length < copies.length ? ', or name another node there' : '';
     const hasHome = say.has(volume.node_id);
     const lacking = hasHome ? `the copy in use on ${say.node(volume.node_id)} lacks` : 'its tasks lack';
     const keep = hasHome && volume.missing === 'present' ? ` with ${say.use(volume.node_id)}` : '';
@@ -128,7 +134,7 @@ const WORDS: Record<DoubtKind, (volume: Volume, say: Phrases) => Omit<Doubt, 'ki
       advice: returned
         ? `${say.node(returned.node_id)} has joined with the data: go on with ${say.use(returned.node_id)}`
         : keep
-          ? `Compare the copies. Then keep the one in use${keep}, or name another node there. Nothing is deleted`
+          ? `Compare the copies. Then keep the one in use${keep}${other}. Nothing is deleted${clones.at(-1) ?? ''}`
           : `Choose the copy to go on with: ${say.use()}`,
     };
   },
@@ -165,6 +171,13 @@ class Phrases {
     return `"swarm volume use ${this.#ref} ${nodeId === undefined ? 'NODE' : this.argument(nodeId)}"`;
   }
 
+  returnToClone(nodeId: string, clone: string): string {
+    const { name, node_id } = this.#volume;
+    const node = this.argument(nodeId);
+    const replace = nodeId === node_id || copyOn(this.#volume, nodeId) ? '--replace ' : '';
+    return `go on with the former standby on ${this.node(nodeId)} by "swarm volume cp ${replace}${node}:${clone} ${node}:${name}", ${this.use(nodeId)} and SELECT pg_promote()`;
+  }
+
   waysWithout(): string[] {
     const volume = this.#volume;
     const { node_id, has_data, missing, awaited_nodes } = volume;
@@ -187,6 +200,7 @@ class Phrases {
       return `restore ${data} with "swarm volume restore ${suspect ? `--snapshot ${last_snapshot} ` : ''}${this.#ref}"`;
     }
     const [node, isComplete] = [this.node(fallback.nodeId), fallback.asOf === Infinity];
+    if (fallback.kind === 'former standby') return this.returnToClone(fallback.nodeId, fallback.name);
     if (fallback.kind === 'copy')
       return `go on with ${isComplete ? `the same data on ${node}` : `the copy on ${node} (${data})`} by ${this.use(fallback.nodeId)}`;
     if (isComplete) return `let the standby on ${node} take over, which has ${data}`;

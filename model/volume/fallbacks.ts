@@ -4,11 +4,16 @@ import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { isForcingFailover } from './activity.js';
 import { isReturned } from './copies.js';
 import { restorableOf } from './restorable.js';
+import { isClone } from './standby.js';
 
 export type Fallback = {
   /** The time of its data. Infinity: it has every confirmed write. -Infinity: unknown. */
   asOf: Millis;
-} & ({ kind: 'standby' | 'copy'; nodeId: string } | { kind: 'backup' });
+} & (
+  | { kind: 'standby' | 'copy'; nodeId: string }
+  | { kind: 'former standby'; nodeId: string; name: string }
+  | { kind: 'backup' }
+);
 
 interface Nodes {
   nodes: { get(id: string): Node | undefined };
@@ -24,7 +29,11 @@ export function fallbacksOf(volume: Volume, { nodes }: Nodes): Fallback[] {
     .filter(({ name }) => name === '')
     .reverse()
     .map((copy): Fallback => ({ kind: 'copy', nodeId: copy.node_id, asOf: timeOfCopy(volume, copy) }));
-  return [standbyFallback(volume) ?? [], backupFallback(volume) ?? [], copies]
+  const clones = volume.copies
+    .filter(isClone)
+    .reverse()
+    .map(({ node_id, name }): Fallback => ({ kind: 'former standby', nodeId: node_id, name, asOf: -Infinity }));
+  return [standbyFallback(volume) ?? [], backupFallback(volume) ?? [], copies, clones]
     .flat()
     .filter((each) => each.kind === 'backup' || nodes.get(each.nodeId)?.status.state === 'ready')
     .sort((a, b) => Number(b.asOf > a.asOf) - Number(b.asOf < a.asOf));

@@ -1,6 +1,7 @@
 /** What the record of a volume says about the standby of its database. */
 import type { Volume, VolumeCopy } from '../../proto/types.js';
 import { STACK_LABEL, STANDBY_LABEL } from '../labels.js';
+import { withEpoch } from './marks.js';
 
 /** The standby's role in the database. The name of its replication slot begins with it. */
 export const STANDBY_ROLE = 'swarm_standby';
@@ -22,5 +23,15 @@ export const cloneVolume = (id: string, nodeId: string): string => `${followerNa
 export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(followerName(''));
 
 /** Whether no standby is in sync, but the managers are working on one. */
-export const awaitsSync = (volume: Volume): boolean =>
-  wantsStandby(volume) && volume.has_data && !isInSync(volume) && volume.standby?.trouble !== 'impossible';
+export function awaitsSync(volume: Volume): boolean {
+  const { trouble, node_id = '', failed_nodes = {} } = volume.standby ?? {};
+  const needsUser = trouble === 'impossible' || (trouble === 'failing' && Object.hasOwn(failed_nodes, node_id));
+  return wantsStandby(volume) && volume.has_data && !isInSync(volume) && !needsUser;
+}
+
+/** Returns the present and former standbys that have a volume. */
+export const clonesOf = ({ standby }: Volume): [id: string, nodeId: string][] =>
+  Object.entries({ ...standby?.left, ...(standby?.id && { [standby.id]: standby.node_id }) });
+/** The true copy has its mark from the standby that it once was, whose volume the promotion has emptied. */
+export const filledClones = (volume: Volume): [id: string, nodeId: string][] =>
+  clonesOf(volume).filter(([id]) => id !== withEpoch(volume.mark, 0));

@@ -103,6 +103,7 @@ import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus 
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from './swarm/v1/MeasureVolumesResponse.js';
 import type { MissingLogsInput as _swarm_v1_MissingLogsInput, MissingLogs as _swarm_v1_MissingLogs } from './swarm/v1/MissingLogs.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
+import type { MovePreviewInput as _swarm_v1_MovePreviewInput, MovePreview as _swarm_v1_MovePreview } from './swarm/v1/MovePreview.js';
 import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVolumeRequest as _swarm_v1_MoveVolumeRequest } from './swarm/v1/MoveVolumeRequest.js';
 import type { NamedGenericResourceInput as _swarm_v1_NamedGenericResourceInput, NamedGenericResource as _swarm_v1_NamedGenericResource } from './swarm/v1/NamedGenericResource.js';
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from './swarm/v1/Network.js';
@@ -346,6 +347,7 @@ export interface ProtoGrpcType {
       MeasureVolumesResponse: MessageTypeDefinition<_swarm_v1_MeasureVolumesResponseInput, _swarm_v1_MeasureVolumesResponse>
       MissingLogs: MessageTypeDefinition<_swarm_v1_MissingLogsInput, _swarm_v1_MissingLogs>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>
+      MovePreview: MessageTypeDefinition<_swarm_v1_MovePreviewInput, _swarm_v1_MovePreview>
       MoveVolumeRequest: MessageTypeDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MoveVolumeRequest>
       NamedGenericResource: MessageTypeDefinition<_swarm_v1_NamedGenericResourceInput, _swarm_v1_NamedGenericResource>
       Network: MessageTypeDefinition<_swarm_v1_NetworkInput, _swarm_v1_Network>

@@ -3650,6 +3650,29 @@ export const schema: object = {
         }
        }
       },
+      "MovePreview": {
+       "fields": {
+        "to_node": {
+         "type": "string",
+         "id": 1
+        },
+        "volumes": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 2
+        },
+        "tasks": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 3
+        },
+        "warnings": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 4
+        }
+       }
+      },
       "VolumeOnNode": {
        "fields": {
         "name": {
@@ -8272,29 +8295,6 @@ export const schema: object = {
           "awaits_volume": 3,
           "follows_volume": 4
          }
-        }
-       }
-      },
-      "MovePreview": {
-       "fields": {
-        "to_node": {
-         "type": "string",
-         "id": 1
-        },
-        "volumes": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 2
-        },
-        "tasks": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 3
-        },
-        "warnings": {
-         "rule": "repeated",
-         "type": "string",
-         "id": 4
         }
        }
       },

@@ -70,7 +70,7 @@ export class LossRestorer extends KeyedLoop {
     const now = clock.now();
     const patience = isLeftBehind(view, volume) ? 0 : this.#patienceWith(volume.node_id);
     if (!admits(view, volume, answer)) return volume;
-    const wait = Math.max(patience, answer === 'automatic restore' ? nextTryAt(volume, now) - now : 0);
+    const wait = Math.max(patience, nextTryAt(volume, answer, now) - now);
     this.enqueueAfter(volume.id, wait > 0 ? wait : LOOK_AGAIN);
     if (wait > 0 || volume.survey !== 'done') return volume;
     return withAnswerToLoss({ view, now, newId: () => newId(random) }, volume);

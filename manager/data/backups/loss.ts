@@ -4,17 +4,17 @@ import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { FORCED_FAILOVER_LEVEL } from '../../../model/features/table.js';
 import { onLossOf } from '../../../model/volume/binding.js';
-import { copyOn, isReturned } from '../../../model/volume/copies.js';
+import { copyOn } from '../../../model/volume/copies.js';
 import { fallbacksOf } from '../../../model/volume/fallbacks.js';
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
+import { withForcedFailover } from '../../rules/placement/takeover.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { withOperation } from '../../rules/volumes/operation.js';
-import { withForcedFailover } from '../../rules/volumes/takeover.js';
 import type { StoreView } from '../../store/types.js';
-import { claimsOn, companionsOf, isGone, isUp, nodeForRestore } from './nodes.js';
+import { claimsOn, companionsOf, isGone, nodeForRestore } from './nodes.js';
 
 const isAutomaticRestore = ({ kind, automatic }: VolumeOperation): boolean => kind === 'restore' && automatic;
 
@@ -30,17 +30,21 @@ export function answerToLoss(
   if (!in_use || !has_data || shared || services.length === 0) return undefined;
   if (onLossOf(volume, view.cluster()) !== 'restore' || !(isGone(view, node_id) || isLeftBehind(view, volume)))
     return undefined;
-  const best = fallbacksOf(volume, view).find(({ kind }) => kind !== 'copy');
+  const best = fallbacksOf(volume, view).find(
+    ({ kind, asOf }) => kind === 'standby' || kind === 'backup' || asOf === Infinity,
+  );
   if (best?.kind !== 'standby') return 'automatic restore';
   if (best.asOf === Infinity) return 'failover';
-  const wasTried = volume.history.some(({ forced, ended_at }) => forced && parseTime(ended_at) > best.asOf);
-  return wasTried || clusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
+  const hasFailed = volume.history.some(
+    ({ forced, state, ended_at }) => forced && state === 'failed' && parseTime(ended_at) > best.asOf,
+  );
+  return hasFailed || clusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
 }
 
 /** Returns why an automatic restore that is under way must not replace the data. */
 export function whyNoRestore(view: StoreView, volume: Volume): string | undefined {
   const answer = answerToLoss(view, volume);
-  if (answer === 'automatic restore') return undefined;
+  if (answer === 'automatic restore') return isLeftBehind(view, volume) ? undefined : whyRejoined(view, volume);
   if (answer) return 'its standby has newer data than the backup';
   return isGone(view, volume.node_id)
     ? 'it is no longer wanted'
@@ -63,10 +67,10 @@ export function isLeftBehind(view: StoreView, volume: Volume): boolean {
 const lastRelocation = ({ history }: Volume): VolumeOperation | undefined =>
   history.findLast(({ kind }) => kind === 'restore' || kind === 'move');
 
-/** Returns when the next automatic restore may begin, after those that have failed. */
-export function nextTryAt({ history }: Volume, now: Millis): Millis {
+/** Returns when the next such operation may begin, after those that have failed. */
+export function nextTryAt({ history }: Volume, answer: 'forced failover' | 'automatic restore', now: Millis): Millis {
   const failures = history.slice(history.findLastIndex((past) => past.state === 'succeeded') + 1);
-  const tries = failures.filter(isAutomaticRestore);
+  const tries = failures.filter((past) => (answer === 'forced failover' ? past.forced : isAutomaticRestore(past)));
   const last = tries.at(-1);
   const pauses = limits.restore_retry_ms;
   // A user who has cancelled one gets the longest pause, to do something else.
@@ -100,9 +104,8 @@ export function withAnswerToLoss({ view, now, newId }: Context, volume: Volume):
 /** To restore only some volumes of a task would not start it, and would keep it from starting when the node returns. */
 function checkRestorable(view: StoreView, volume: Volume): void {
   const lost = companionsOf(view, volume).filter((other) => other.has_data && isGone(view, other.node_id));
-  const returned = volume.copies.find((copy) => isReturned(volume, copy) && isUp(view, copy.node_id));
   const reasons = [
-    returned && `${shownNode(view, returned.node_id)} has joined with its data`,
+    whyRejoined(view, volume),
     whyNoBackup(view, volume, 'it'),
     ...lost.map((other) => {
       const subject = `its tasks also need ${other.name}, which`;
@@ -113,6 +116,13 @@ function checkRestorable(view: StoreView, volume: Volume): void {
   ];
   const why = reasons.find((reason) => reason !== undefined);
   if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
+}
+
+function whyRejoined(view: StoreView, volume: Volume): string | undefined {
+  const [best] = fallbacksOf(volume, view);
+  return best?.kind === 'copy' && best.asOf === Infinity
+    ? `${shownNode(view, best.nodeId)} has joined with its data`
+    : undefined;
 }
 
 function whyNoBackup(view: StoreView, { policy, backup_status: status }: Volume, subject: string): string | undefined {

@@ -1,7 +1,7 @@
 /** What the record knows of the volumes of standbys, and when one may be deleted. Pure. */
 import { rfc3339 } from '../../../lib/clock.js';
 import { split, withNextGeneration } from '../../../model/volume/copies.js';
-import { followerName } from '../../../model/volume/standby.js';
+import { followerName, wantsStandby } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { hasEnded } from '../../rules/tasks/task.js';
@@ -29,9 +29,11 @@ export function needlessClone(view: StoreView, volume: Volume): [id: string, nod
   if (!isUp(view, volume.node_id) || volume.missing !== 'present' || volume.survey !== 'done') return undefined;
   const { left, last_clone, node_id: present } = standbyOf(volume);
   return Object.entries(left).find(([id, nodeId]) => {
-    if (!view.nodes.get(nodeId)) return true;
-    // It stays until its successor is complete, unless that needs its room.
-    if (id === last_clone?.id && present !== '' && present !== nodeId) return false;
+    const node = view.nodes.get(nodeId);
+    if (!node) return true;
+    // It stays until its successor is complete, unless that may need its room.
+    const isInTheWay = present === nodeId || (present === '' && node.spec.availability === 'active');
+    if (id === last_clone?.id && wantsStandby(volume) && !isInTheWay) return false;
     return isUp(view, nodeId) && followerTasks(view, id, nodeId).every(hasEnded);
   });
 }

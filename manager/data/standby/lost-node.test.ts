@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { split, withCopy } from '../../../model/volume/copies.js';
+import { epochOf } from '../../../model/volume/marks.js';
+import { followerName, isInSync } from '../../../model/volume/standby.js';
+import { updated } from '../../rules/volumes/operation.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
 /** The database has a dump, and `x-on-loss: restore`. */
@@ -79,3 +84,44 @@ for (const kind of ['move', 'test'] as const)
     await world.pass(10_000);
     assert.equal(cluster.shown('db'), `running on ${standby}`);
   });
+
+for (const isForced of [false, true])
+  test(`standby: a${isForced ? ' forced' : ''} failover that keeps failing is a problem, and ends when the primary is back`, async () => {
+    const world = await StandbyWorld.inSync();
+    const { cluster, nodes, primary, clone } = world;
+    nodes.more['standby-promote'] = () => {
+      throw swarmError('STANDBY_FAILED', { why: 'the server has crashed' });
+    };
+    await (isForced ? world.doubleFault().then(() => world.volumes.promoteStandby('data')) : cluster.setDown(primary));
+    await world.pass(10_000);
+    await cluster.setUp(primary);
+    assert.match(world.problem('failover_blocked'), /the server has crashed/);
+    await world.pass(2 * MINUTE);
+    assert.deepEqual(
+      [cluster.shown('db'), isInSync(cluster.volume()), world.stateOf(clone)],
+      [`running on ${primary}`, true, 'split'],
+    );
+    assert.ok(epochOf(cluster.volume().mark) > epochOf(nodes.requests('standby-promote')[0]?.mark));
+  });
+
+test('standby: one in sync whose service is missing is started again, and takes over', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster, standby } = world;
+  await world.loseBoth();
+  await cluster.remove(followerName(cluster.volume().standby!.id));
+  await cluster.setUp(standby);
+  await world.pass(10_000);
+  assert.equal(cluster.shown('db'), `running on ${standby}`);
+});
+
+test("standby: a lagging one is not promoted automatically when the primary's host has joined again", async () => {
+  const world = await restorable();
+  const { cluster, spare, primary } = world;
+  await world.doubleFault();
+  await cluster.change(
+    updated(withCopy(cluster.volume(), { node_id: spare, mark: cluster.volume().mark, ...split('found') })),
+  );
+  await world.pass(11 * MINUTE);
+  assert.equal(cluster.volume().node_id, primary);
+  assert.match(cluster.volume().backup_status.restore_failure, /has joined with its data/);
+});

@@ -6,16 +6,16 @@ import { limits } from '../../../lib/limits.js';
 import { isPromoting } from '../../../model/volume/activity.js';
 import { followerName, wantsStandby } from '../../../model/volume/standby.js';
 import type { StandbyStatus, Volume } from '../../../proto/types.js';
+import { whyNoTakeover } from '../../rules/placement/takeover.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { ended } from '../../rules/volumes/operation.js';
-import { whyNoTakeover } from '../../rules/volumes/takeover.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isGone } from '../backups/nodes.js';
 import { withClone } from './clones.js';
 import { obstacleOf } from './facts.js';
 import type { Wait } from './pair.js';
-import { freeNode, neededBytes, type Observation } from './placement.js';
+import { freeNode, type Observation } from './placement.js';
 import { standbyOf, withStandby, withStep } from './record.js';
 
 export type Note = Pick<StandbyStatus, 'trouble' | 'waits_for'>;
@@ -45,7 +45,7 @@ function whyNoNode(view: StoreView, volume: Volume, wait: Wait, seen: Observatio
   const lacksRoom = freeNode(view, volume, { ...seen, freeBytes: () => Infinity });
   return (
     waitText('no free node', volume) +
-    (lacksRoom ? `, which needs ${bytesSize(neededBytes(seen))} of free disk space` : '')
+    (lacksRoom ? `, which needs ${bytesSize(seen.neededBytes)} of free disk space` : '')
   );
 }
 
@@ -59,14 +59,15 @@ export function withObservation(view: StoreView, volume: Volume, { found, failur
   });
 }
 
-/** A promotion that has yet to begin shows the note as its progress, and fails with it after a time. */
+/** A promotion shows the note as its progress. One that has yet to begin fails with it after a time. */
 export function withNote(stored: Volume, note: Note, now: Millis): Volume {
   const [before, { trouble }] = [standbyOf(stored), note];
   const waits_for = cut(note.waits_for, limits.status_text_bytes_max);
   const trouble_since = trouble === 'none' ? '' : trouble === before.trouble ? before.trouble_since : rfc3339(now);
   const volume = withStandby(stored, { trouble, trouble_since, waits_for });
   const { operation, hold } = volume;
-  if (!operation || !isPromoting(volume) || hold) return volume;
+  if (!operation || !isPromoting(volume)) return volume;
+  if (hold) return trouble === 'error' ? withStep(volume, `trying the promotion again: ${waits_for}`) : volume;
   const why = waits_for || 'its standby cannot take over';
   const patience = operation.forced ? limits.forced_failover_wait_ms : limits.switchover_wait_ms;
   if (waitsUntil(parseTime(operation.requested_at), patience, now) <= now)

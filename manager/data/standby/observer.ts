@@ -9,7 +9,6 @@ import type { Measured } from '../../../model/health/problem.js';
 import { areLastLinesOff } from '../../../model/labels.js';
 import type { StandbyStatus, Task, Volume } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
-import type { TaskLines } from '../../monitoring/logs/task-lines.js';
 import { isUp } from '../backups/nodes.js';
 import { followerTasks } from './follower.js';
 import type { Observation } from './placement.js';
@@ -19,7 +18,7 @@ import { standbyOf } from './record.js';
 
 export interface ObserverOptions extends LoopOptions {
   measured?: Pick<Measured, 'ofNode'>;
-  lines?: Pick<TaskLines, 'read'>;
+  lines?: { read(task: Task, query: typeof QUERY, signal: AbortSignal): AsyncIterable<{ data: Buffer }[]> };
 }
 const QUERY = { follow: false, tail: limits.last_lines_max, since: '', stdout: true, stderr: true };
 
@@ -28,7 +27,11 @@ export class PairObserver {
   readonly generation: number;
   /** Of the last examination. */
   history: string;
+  /** Whether the primary ran and passed its examination, when the leader last looked. */
+  isProven = false;
   readonly #options: ObserverOptions;
+  /** As last measured. */
+  #dataBytes = 0;
   #storedAt = -Infinity;
   /** While a standby whose node is up does not stream. In monotonic time. */
   #silence: { id: string; since: Millis; readAt: Millis; error: string } | undefined;
@@ -41,11 +44,13 @@ export class PairObserver {
 
   async observe(volume: Volume, found: Examination | undefined, signal: AbortSignal): Promise<Observation> {
     if (found?.history) this.history = found.history;
+    this.#dataBytes = found?.dataBytes || this.#dataBytes;
     const freeBytes = (nodeId: string): number => {
       const disk = this.#options.measured?.ofNode(nodeId)?.engine_disk;
       return disk ? disk.total - disk.used : Infinity;
     };
-    return { found, freeBytes, failure: await this.#failure(volume, found, signal) };
+    const neededBytes = this.#dataBytes * limits.standby_room_factor;
+    return { found, freeBytes, neededBytes, failure: await this.#failure(volume, found, signal) };
   }
 
   /** Returns the history for the record. The last one of a server that has stopped is stored at once. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { MINUTE } from '../../../lib/clock.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import { standbyTask } from './placement.js';
 import { StandbyWorld } from './testing/standby-world.js';
@@ -57,4 +58,14 @@ test('standby: no node gets a clone for which it has no room', async () => {
   world.freeBytes.set(world.primary, 20 * 2 ** 30);
   await world.pass(10_000);
   assert.equal(nodeOfStandby(world), world.primary);
+});
+
+test('standby: the volume on a paused node stays while no successor has room', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster } = world;
+  world.freeBytes.set(world.spare, 1);
+  cluster.store.watch(() => !nodeOfStandby(world) && (world.answers = { data_bytes: 2 ** 30 }));
+  await cluster.setSpec(world.standby, { availability: 'pause' });
+  await world.pass(MINUTE);
+  assert.deepEqual([nodeOfStandby(world), world.removed], ['', []]);
 });

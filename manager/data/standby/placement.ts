@@ -1,5 +1,4 @@
 /** Where a primary and its standby run, whether the standby should stay there, and where the next one goes. Pure. */
-import { limits } from '../../../lib/limits.js';
 import { STANDBY_LEVEL } from '../../../model/features/table.js';
 import { isLeaving } from '../../../model/node/reboot.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -7,9 +6,9 @@ import { copyOn } from '../../../model/volume/copies.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import { fitsOn } from '../../rules/placement/place.js';
+import { primaryService, whyNoTakeover } from '../../rules/placement/takeover.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { returnsUntil, serves, takesTasks } from '../../rules/tasks/task.js';
-import { primaryService, whyNoTakeover } from '../../rules/volumes/takeover.js';
 import type { StoreView } from '../../store/kinds.js';
 import { servingTask } from '../backups/backup-plan.js';
 import { first } from '../backups/nodes.js';
@@ -25,6 +24,8 @@ export interface Observation {
   failure: { error: string; isLasting: boolean } | undefined;
   /** On the disk of a node's engine. Infinity: not measured. */
   freeBytes: (nodeId: string) => number;
+  /** For a new clone. 0: not measured. */
+  neededBytes: number;
 }
 
 export const primaryTask = (view: StoreView, volume: Volume): Task | undefined =>
@@ -50,8 +51,6 @@ export function fitnessOf(volume: Volume, seen: Observation, { view, now }: Mome
   return isBlocked ? 'blocked' : 'up';
 }
 
-export const neededBytes = ({ found }: Observation): number => (found?.dataBytes ?? 0) * limits.standby_room_factor;
-
 export function freeNode(view: StoreView, volume: Volume, seen: Observation): Node | undefined {
   const [task, service] = [primaryTask(view, volume), primaryService(view, volume)];
   if (!task || !service) return undefined;
@@ -65,7 +64,7 @@ export function freeNode(view: StoreView, volume: Volume, seen: Observation): No
     !isLeaving(node) &&
     nodeLevel(node) >= STANDBY_LEVEL &&
     node.description?.platform?.architecture === architecture &&
-    seen.freeBytes(node.id) >= neededBytes(seen) &&
+    seen.freeBytes(node.id) >= seen.neededBytes &&
     fitsOn(view, task, node.id);
   const load = ({ id }: Node): number => [...view.tasks.byNode(id)].filter((each) => serves(each, view)).length;
   return first([...view.nodes.values()].filter(isFit), (node) => [

@@ -1,13 +1,22 @@
 /** A `Pair` as a part of its volume's record, and what else changes with it. Pure. */
-import { millisToNanos, rfc3339, type Millis } from '../../../lib/clock.js';
+import { millisToNanos, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
-import { split, stale, withFilledCopy, withoutStandby, type CloneFate } from '../../../model/volume/copies.js';
+import {
+  split,
+  stale,
+  withFilledCopy,
+  withNextGeneration,
+  withoutStandby,
+  type CloneFate,
+} from '../../../model/volume/copies.js';
+import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { epochOf, withEpoch } from '../../../model/volume/marks.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import { makeStandbyStatus, makeVolumeOperation } from '../../../proto/blank.js';
 import type { StandbyStatus, Volume } from '../../../proto/types.js';
+import { waitsUntil } from '../../rules/tasks/wait.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { ended, withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
@@ -146,6 +155,18 @@ function promoted(stored: Volume, { primary, epoch }: Pair, { view, now }: Conte
   const [from, to] = [shownNode(view, stored.node_id), shownNode(view, primary)];
   const message = `${isPlanned ? 'switched' : 'failed'} over to the standby on ${to}${loss}. The copy on ${from} is ${leaves.state}`;
   const counter = isPlanned ? 'switchovers' : 'failovers';
-  const volume = withStandby(filled, { left, [counter]: standbyOf(stored)[counter] + 1 });
+  const volume = withStandby(filled, { left, history: '', [counter]: standbyOf(stored)[counter] + 1 });
   return isPromoting(volume) ? ended(volume, { state: 'succeeded', message }, now) : volume;
+}
+
+/**
+ * Gives up a promotion that keeps failing, unless its standby is the only complete copy at hand. No task has run there,
+ * so the primary lacks nothing. With the next generation, it gets an epoch that outranks a promotion that succeeds late.
+ */
+export function withoutHopelessPromotion(volume: Volume, { view, now }: Context): Volume {
+  const { phase, trouble_since, waits_for } = standbyOf(volume);
+  if (phase !== 'promoting' || (isTrueCopyLost(volume, view) && !isForcingFailover(volume))) return volume;
+  if (waitsUntil(parseTime(trouble_since), limits.promotion_retry_ms, now) > now) return volume;
+  const end = { state: 'failed', message: `its standby cannot be promoted: ${waits_for}` } as const;
+  return withNextGeneration(ended(volume, end, now), split('lost'), rfc3339(now));
 }

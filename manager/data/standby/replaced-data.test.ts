@@ -67,3 +67,28 @@ test('standby: the volume that a promotion has emptied is not kept as a copy', a
   await world.pass(10_000);
   assert.deepEqual([world.stateOf(clone), world.removed], [undefined, [clone]]);
 });
+
+test('standby: its volume stays if a database is removed whose primary fails', async () => {
+  const world = await StandbyWorld.inSync();
+  const { cluster, clone } = world;
+  world.error = 'invalid page in block 0';
+  await world.pass(10_000);
+  await cluster.remove('db');
+  await world.pass(MINUTE);
+  assert.deepEqual([world.stateOf(clone), world.removed], ['stale', []]);
+});
+
+test('standby: its split volume is advised by name, and only the choice of the copy in use gives it up', async () => {
+  const world = await StandbyWorld.inSync();
+  const { volumes, clone, spare, standby } = world;
+  const use = (node: string) => world.after(volumes.use({ ref: 'data', node }, NEVER));
+  await world.doubleFault();
+  await use(spare);
+  await use(standby);
+  assert.match(
+    world.problem('volume_split'),
+    new RegExp(`"swarm volume cp --replace ${standby}:${clone} ${standby}:data"`),
+  );
+  await use(standby);
+  assert.equal(world.stateOf(clone), 'stale');
+});

@@ -1,5 +1,5 @@
 /** One turn for a database with a standby: asks the primary, and takes the step that step.ts decides. */
-import type { Millis } from '../../../lib/clock.js';
+import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { randomBase36 } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
@@ -7,17 +7,18 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { inTime } from '../../../lib/within.js';
 import { isForcingFailover, isPromoting } from '../../../model/volume/activity.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
+import { stale, withoutStandby } from '../../../model/volume/copies.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { isSameCopy, withEpoch } from '../../../model/volume/marks.js';
-import { cloneVolume, followerName, wantsStandby } from '../../../model/volume/standby.js';
+import { cloneVolume, filledClones, followerName, isInSync, wantsStandby } from '../../../model/volume/standby.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
+import { lastPrimaryTask, primaryService } from '../../rules/placement/takeover.js';
 import { serves } from '../../rules/tasks/task.js';
 import { shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { ended, updated } from '../../rules/volumes/operation.js';
-import { lastPrimaryTask, primaryService } from '../../rules/volumes/takeover.js';
 import type { StoreView } from '../../store/types.js';
 import { containerOf } from '../backups/backup-plan.js';
 import { isUp } from '../backups/nodes.js';
@@ -34,6 +35,7 @@ import {
   promotedMark,
   standbyOf,
   withNewData,
+  withoutHopelessPromotion,
   withPair,
   withPromotion,
   withStandby,
@@ -80,7 +82,8 @@ export class Turn {
     } catch (error) {
       if (this.#signal.aborted) return 0;
       if (!(error instanceof SwarmError)) throw error;
-      await this.#commit((volume, { now }) => withNote(volume, { trouble: 'error', waits_for: error.message }, now));
+      const note = { trouble: 'error', waits_for: error.message || 'a command in its container has failed' } as const;
+      await this.#commit((volume, context) => withoutHopelessPromotion(withNote(volume, note, context.now), context));
       return limits.standby_look_ms;
     }
   }
@@ -88,12 +91,7 @@ export class Turn {
   async #step(): Promise<Next> {
     const [volume, view] = [this.#volume, this.#view];
     const [status, pair, task] = [standbyOf(volume), pairOf(volume), primaryTask(view, volume)];
-    // Its service and its networks are being removed. The next primary is released as after any lost standby.
-    if (!volume.in_use && pair.standby && !isPromoting(volume))
-      return this.#commit((stored, context) =>
-        withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
-      );
-    if (!volume.in_use && !isPromoting(volume)) return (await this.#removeClone()) ?? 'on change';
+    if (!volume.in_use && !isPromoting(volume)) return this.#retire();
     // A task that is about to start expects the present mark.
     if (status.generation !== volume.generation)
       return tasksOn(view, volume).some((each) => serves(each, view)) && volume.survey === 'done'
@@ -107,9 +105,7 @@ export class Turn {
         ended(stored, { state: 'cancelled', message: 'its primary is back' }, now),
       );
     const isAsked = task && !['stopping', 'promoting', 'in_doubt', 'reclaiming'].includes(status.phase);
-    const found = isAsked
-      ? await server.examine(this.#exec(limits.archive_command_ms), status.id, this.#observer.history)
-      : undefined;
+    const found = await this.#examine(Boolean(isAsked));
     if (found?.hasDiverged) return this.#commit(withDivergence);
     const seen = await this.#observer.observe(volume, found, this.#signal);
     const facts = factsOf(volume, seen, this.#context());
@@ -123,10 +119,41 @@ export class Turn {
     return this.#commit((stored, context) => withPair(stored, afterAnswer(pair, answer), context, setAside));
   }
 
+  async #examine(isAsked: boolean): Promise<server.Examination | undefined> {
+    const observer = this.#observer;
+    let found: server.Examination | undefined;
+    try {
+      if (isAsked)
+        found = await server.examine(
+          this.#exec(limits.archive_command_ms),
+          standbyOf(this.#volume).id,
+          observer.history,
+        );
+      return found;
+    } finally {
+      // A primary that stops because its service was removed has not failed.
+      if (primaryService(this.#view, this.#volume)) observer.isProven = Boolean(found?.history) && !found?.hasDiverged;
+    }
+  }
+
+  /** Its service and its networks are being removed. The next primary is released as after any lost standby. */
+  async #retire(): Promise<Next> {
+    const [volume, pair] = [this.#volume, pairOf(this.#volume)];
+    if (pair.standby)
+      return this.#commit((stored, context) =>
+        withPair(stored, { ...pair, standby: undefined, phase: { is: 'async' } }, context),
+      );
+    if (isTrueCopyLost(volume, this.#view) || volume.survey !== 'done') return 'on change';
+    // A user may remove a stack because its database is broken.
+    if (!this.#observer.isProven && filledClones(volume).length > 0)
+      return this.#commit((stored, { now }) => withoutStandby(stored, stale(rfc3339(now)), rfc3339(now)));
+    return (await this.#removeClone()) ?? 'on change';
+  }
+
   /** The work on which no commit depends. Undefined: there is none. */
   async #upkeep(found: server.Examination | undefined): Promise<Next | undefined> {
     const [volume, view] = [this.#volume, this.#view];
-    if (isForcingFailover(volume)) return this.#restartStandby();
+    if (isForcingFailover(volume) || (isInSync(volume) && isTrueCopyLost(volume, view))) return this.#restartStandby();
     const primary = primaryTask(view, volume);
     if (!found || !primary) return undefined;
     const { id } = standbyOf(volume);
@@ -141,7 +168,7 @@ export class Turn {
     );
   }
 
-  /** Only a server that runs can be promoted, and a former standby has none. It has no primary to connect to. */
+  /** Only a server that runs can be promoted, but an update or a long absence may have removed its service. */
   async #restartStandby(): Promise<Next | undefined> {
     const primary = lastPrimaryTask(this.#view, this.#volume);
     if (!primary || this.#view.services.byName(followerName(standbyOf(this.#volume).id))) return undefined;
@@ -159,7 +186,8 @@ export class Turn {
   async #rest(wait: Wait, seen: Observation): Promise<Next> {
     const [volume, view, { found }] = [this.#volume, this.#view, seen];
     // A primary that has not shown its history may have gone back behind a former standby.
-    const isProven = Boolean(found?.history) || standbyOf(volume).service === '';
+
+    const isProven = this.#observer.isProven || standbyOf(volume).service === '';
     const removed = isProven && !isPromoting(volume) ? await this.#removeClone() : undefined;
     if (removed !== undefined) return removed;
     const note = noteOn(view, volume, wait, seen);

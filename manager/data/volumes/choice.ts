@@ -19,8 +19,9 @@ import {
   withTrueCopy,
   type Fate,
 } from '../../../model/volume/copies.js';
+import { isClone } from '../../../model/volume/standby.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
-import type { Volume } from '../../../proto/types.js';
+import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { formerRecordOf, resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { clearedFor } from '../../rules/volumes/operation.js';
@@ -117,7 +118,11 @@ function chosen(view: StoreView, volume: Volume, choice: Choice, now: Millis): V
   // A host that has joined again has left nothing on the node that it was.
   const isLeft = view.nodes.get(volume.node_id) !== undefined && !(returned && isReturned(volume, returned));
   const time = rfc3339(now);
-  const copies = volume.copies.map((copy) => (copy.state === 'stale' ? copy : { ...copy, ...givenUp(copy.node_id) }));
+  // The choice of another node cannot mean a standby's volume, so it does not give that up either.
+  const isOpen = (copy: VolumeCopy): boolean => isClone(copy) && !keepsCopy(volume, nodeId);
+  const copies = volume.copies.map((copy) =>
+    copy.state === 'stale' || isOpen(copy) ? copy : { ...copy, ...givenUp(copy.node_id) },
+  );
   const settled = decided({ ...volume, copies });
   if (keepsCopy(volume, nodeId)) return { ...settled, mark };
   // Without its primary, a standby may have the only copy of the latest commits.

@@ -7,6 +7,7 @@ import { isJob } from '../../../model/service/mode.js';
 import { isTerminal, isWanted } from '../../../model/task/state.js';
 import { activityOf, futureNodeOf } from '../../../model/volume/activity.js';
 import { bindingsOf, sharesName } from '../../../model/volume/binding.js';
+import { standbyFallback } from '../../../model/volume/fallbacks.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
 import { placeOfData } from '../../../model/volume/sharing.js';
 import { makeTask } from '../../../proto/objects.js';
@@ -138,7 +139,7 @@ function whyUnmovable(view: StoreView, volume: Volume): string {
   const node = view.nodes.get(node_id);
   const name = shownNode(view, node_id);
   if (node?.status.state !== 'ready')
-    return `its data is on ${name}, which is ${node ? 'down' : 'removed'}. "swarm volume restore" brings back a backup`;
+    return `its data is on ${name}, which is ${node ? 'down' : 'removed'}. ${standbyFallback(volume) ? '"swarm status" says how its standby can take over' : '"swarm volume restore" brings back a backup'}`;
   return isTooOld(node) ? `${name} runs an older version of swarm-ts: update it` : '';
 }
 

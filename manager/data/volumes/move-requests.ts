@@ -12,9 +12,9 @@ import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
+import { whyNoTakeover } from '../../rules/placement/takeover.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { updated, withOperation } from '../../rules/volumes/operation.js';
-import { whyNoTakeover } from '../../rules/volumes/takeover.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { planMove } from './move-plan.js';
 

@@ -8,12 +8,12 @@ import { isTrueCopyLost, standbyFallback } from '../../../model/volume/fallbacks
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import { nodeName } from '../objects/resolve.js';
-import { Demands } from '../placement/demands.js';
-import { nodeWithout } from '../placement/place.js';
+import { Demands } from './demands.js';
+import { nodeWithout } from './place.js';
 import type { Moment } from '../tasks/plan.js';
-import { boundServices, refOf, shownNode } from './find.js';
-import { withOperation } from './operation.js';
-import { troubleOf } from './waits.js';
+import { boundServices, refOf, shownNode } from '../volumes/find.js';
+import { withOperation } from '../volumes/operation.js';
+import { troubleOf } from '../volumes/waits.js';
 
 /** Without the key, it is needed only until the database is rid of its standby. It may have been renamed meanwhile. */
 export function primaryService(view: StoreView, volume: Volume): Service | undefined {
