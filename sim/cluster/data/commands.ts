@@ -19,7 +19,7 @@ export function anyCommand(site: Site): string {
     `volume restore --replace --at ${past} ${volume}`,
     `volume restore --test ${volume}`,
     `volume use ${volume} ${node}`,
-    `volume use ${dice.pick(['--empty', '--empty'])} ${volume}`,
+    `volume use ${dice.pick(['--empty', '--standby'])} ${volume}`,
     `volume rm ${dice.pick(['', '--force '])}${node}:${volume}`,
     `volume rm --stale ${volume}`,
     `volume cancel ${volume}`,

@@ -3,17 +3,31 @@ import type { Cancel, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { followerName } from '../../../model/volume/standby.js';
 import { rule } from '../../context.js';
+import type { Cluster } from '../cluster.js';
 import type { Copy, Writes } from '../host/disk.js';
 import type { DiskObserver } from '../host/handlers.js';
 import type { Host } from '../host/host.js';
-import type { Site } from './site.js';
-import { DB } from './stack.js';
+import type { Servers } from '../postgres/servers.js';
+import type { Surroundings } from '../surroundings.js';
+import type { Contacts } from './contacts.js';
+import type { Ledger } from './ledger.js';
+import { DB, type Setup } from './stack.js';
 
 /** By then, the managers know that a node or a standby is back. */
 const NOTICE: Millis = 10_000;
 
 /** `remove`: of stale copies. `force`: of any copy. */
 export type Consent = 'restore' | 'promote' | 'remove' | 'force';
+
+interface Parts {
+  readonly around: Surroundings;
+  readonly setup: Setup;
+  readonly cluster: Cluster;
+  readonly servers: Servers;
+  readonly contacts: Contacts;
+  readonly ledgers: ReadonlyMap<string, Ledger>;
+  ledgerOf(name: string): Ledger;
+}
 
 export class Consents implements DiskObserver {
   readonly counts = {
@@ -26,12 +40,12 @@ export class Consents implements DiskObserver {
   };
   /** By the volume's name: what its last restore has given up, of the writes since the loss before. */
   readonly lostByRestore = new Map<string, Writes>();
-  readonly #site: Site;
+  readonly #site: Parts;
   readonly #given = new Set<{ to: Consent; volumes: readonly string[] }>();
   /** Until when `x-on-loss: restore` applies. */
   #lossUntil: Millis = 0;
 
-  constructor(site: Site) {
+  constructor(site: Parts) {
     this.#site = site;
   }
 

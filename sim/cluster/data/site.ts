@@ -25,7 +25,7 @@ export class Site {
   readonly faults: Faults;
   readonly hostAdmin: HostAdmin;
   readonly contacts: Contacts;
-  readonly consents = new Consents(this);
+  readonly consents: Consents = new Consents(this);
   readonly ledgers: ReadonlyMap<string, Ledger>;
 
   constructor(run: Run) {

@@ -15,6 +15,8 @@ export interface Setup {
   readonly method: 'postgres' | 'dump';
   readonly onLoss: 'wait' | 'restore';
   readonly hasSets: boolean;
+  /** Random commands and faults come between the steps of stories. */
+  readonly isDisturbed: boolean;
   readonly volumes: readonly string[];
 }
 
@@ -30,6 +32,7 @@ export function drawSetup(dice: Dice): Setup {
     hasStandby: dice.chance(900),
     method: dice.chance(650) ? 'postgres' : 'dump',
     volumes: hasSets && dice.chance(600) ? [DB, FILES] : [DB],
+    isDisturbed: dice.chance(700),
   };
 }
 

@@ -5,7 +5,7 @@
 import { millisToNanos, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Host } from '../host/host.js';
-import { followAdvice } from './advice.js';
+import { checkOffersStandby, followAdvice } from './advice.js';
 import { anyCommand } from './commands.js';
 import type { Site } from './site.js';
 import { DB, STACK } from './stack.js';
@@ -46,13 +46,17 @@ const changePrimary: Story = (site, user) => site.around.dice.pick([switchOver, 
 
 /** The standby returns, and lacks what the primary has confirmed alone. */
 const loseBoth: Story = async (site, user) => {
+  const standby = site.isProtected ? site.servers.running('standby').at(-1) : undefined;
   const standbyBack = lose(site, site.standby);
   await site.wait(100, 6_000, DOWN, DOWN);
   const primaryBack = lose(site, site.primary);
   await site.wait(100, 5_000);
   standbyBack();
   await site.wait(DOWN, 2 * DOWN);
-  await consult(site, user);
+  const screen = await user.status();
+  // Another command or fault may have taken the standby away.
+  if (standby && !site.setup.isDisturbed) checkOffersStandby(site, screen, standby);
+  await followAdvice(site, user, screen);
   await site.wait(1_000, DOWN);
   primaryBack();
 };
@@ -171,11 +175,14 @@ const redeploy: Story = async (site, user) => {
   await user.deploy();
 };
 
+const restore: Story = ({ setup }, user) => user.run(setup.hasSets ? `stack restore --replace ${STACK}` : `volume restore --replace ${DB}`);
+const command: Story = (site, user) => user.run(anyCommand(site));
+
 /** The backup may be from the middle of an operation. */
 const recoverManagers: Story = async (site, user) => {
   const { hostAdmin, around } = site;
-  const backUp = site.wait(1, 300, 3_000).then(() => hostAdmin.backUpManagers());
-  await Promise.all([backUp, around.dice.chance(500) ? user.run(anyCommand(site)) : changePrimary(site, user)]);
+  const backUp = site.wait(1, 1, 300, 3_000).then(() => hostAdmin.backUpManagers());
+  await Promise.all([backUp, around.dice.pick([command, restore, changePrimary])(site, user)]);
   await site.wait(1_000, DOWN);
   const back = around.dice.chance(400) ? lose(site, site.primary) : undefined;
   hostAdmin.restoreManagers();
@@ -188,14 +195,14 @@ const recoverManagers: Story = async (site, user) => {
 /** Something gets in the way of a command. */
 const collide: Story = async (site, user) => {
   const { dice } = site.around;
-  const command: Story = () => user.run(anyCommand(site));
   const cancel: Story = () =>
     user.run(dice.pick([`stack cancel ${STACK}`, ...site.setup.volumes.map((name) => `volume cancel ${name}`)]));
-  const second = dice.pick([command, command, cancel, losePrimary, setAvailability, redeploy]);
-  await Promise.all([command(site, user), site.wait(20, 300, 1_500, 8_000).then(() => second(site, user))]);
+  const first = dice.pick([command, command, restore]);
+  const second = dice.pick([command, command, cancel, cancel, losePrimary, setAvailability, redeploy]);
+  await Promise.all([first(site, user), site.wait(20, 300, 1_500, 8_000).then(() => second(site, user))]);
 };
 
 export const STORIES: readonly Story[] = [
   ...[switchOver, losePrimary, loseBoth, loseBoth, removePrimary, putFileBack, moveByHand, putSnapshotBack],
-  ...[setAvailability, rebootBoth, redeploy, recoverManagers, consult, collide, collide, collide, collide],
+  ...[setAvailability, rebootBoth, redeploy, recoverManagers, recoverManagers, consult, collide, collide, collide, collide],
 ];

@@ -68,11 +68,11 @@ export class DataWorld {
 
   async #play(seconds: number): Promise<void> {
     const [site, user] = [this.#site, this.#user];
-    const { dice, trace } = site.around;
+    const { trace } = site.around;
     await this.#begin();
     if (site.setup.onLoss === 'restore') await longOutage(site, user);
     const end = this.#run.now + seconds * 1000;
-    await Promise.all([this.#tellStories(end), dice.chance(700) && this.#disturb(end)]);
+    await Promise.all([this.#tellStories(end), site.setup.isDisturbed && this.#disturb(end)]);
     trace('no more faults');
     site.faults.end();
     await this.#healUntil(() => this.#succeeds(`volume backup --accept ${DB}`));
