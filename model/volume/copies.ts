@@ -76,19 +76,20 @@ export function withNextGeneration(volume: Volume, clones: CloneFate, now: strin
 export function withoutStandby(volume: Volume, fate: CloneFate, now: string): Volume {
   const { standby } = volume;
   if (!standby) return volume;
-  const { generation, epoch, service, failovers, switchovers, history } = standby;
+  const { generation, epoch, service, failovers, switchovers, history, unproven } = standby;
   const rest = makeStandbyStatus({ generation, epoch, service, failovers, switchovers });
   // The next primary must show that history before they are deleted.
   if (fate === 'redundant')
-    return { ...volume, standby: { ...rest, history, left: Object.fromEntries(clonesOf(volume)) } };
+    return { ...volume, standby: { ...rest, history, unproven, left: Object.fromEntries(clonesOf(volume)) } };
   const filled = filledClones(volume);
   const left = Object.fromEntries(clonesOf(volume).filter(([id]) => !filled.some(([other]) => other === id)));
-  // Without `settled_at`, what its server writes while it stops does not split a stale copy.
-  const kept = filled.map(([id, node_id]) =>
-    makeVolumeCopy({ node_id, name: cloneVolume(id, node_id), since: now, undated: true, ...fate, settled_at: '' }),
-  );
+  const kept = filled.map(([id, nodeId]) => cloneAsCopy(id, nodeId, fate, now));
   return { ...volume, standby: { ...rest, left }, copies: [...volume.copies, ...kept] };
 }
+
+/** Without `settled_at`, what its server writes while it stops does not split a stale copy. */
+export const cloneAsCopy = (id: string, node_id: string, fate: Fate, now: string): VolumeCopy =>
+  makeVolumeCopy({ node_id, name: cloneVolume(id, node_id), since: now, undated: true, ...fate, settled_at: '' });
 
 export interface Succession {
   /** The node of the next true copy. "": the next task chooses one, and starts with an empty volume. */

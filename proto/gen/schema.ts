@@ -2802,6 +2802,15 @@ export const schema: object = {
          "type": "string",
          "id": 20
         },
+        "followed_task": {
+         "type": "string",
+         "id": 22
+        },
+        "unproven": {
+         "rule": "repeated",
+         "type": "string",
+         "id": 23
+        },
         "waits_for": {
          "type": "string",
          "id": 12

@@ -1,7 +1,7 @@
 /** What the record knows of the volumes of standbys, and when one may be deleted. Pure. */
 import { rfc3339 } from '../../../lib/clock.js';
-import { split, withNextGeneration } from '../../../model/volume/copies.js';
-import { followerName, wantsStandby } from '../../../model/volume/standby.js';
+import { cloneAsCopy, split, stale, withCopy, withNextGeneration } from '../../../model/volume/copies.js';
+import { filledClones, followerName, wantsStandby } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { hasEnded } from '../../rules/tasks/task.js';
@@ -9,6 +9,7 @@ import { clearedFor } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isUp } from '../backups/nodes.js';
 import { followerTasks } from './follower.js';
+import { primaryTask } from './placement.js';
 import { standbyOf, withStandby } from './record.js';
 
 /** Records a clone that streams for the first time. It has at least the commits from before its standby was created. */
@@ -18,6 +19,26 @@ export function withClone(view: StoreView, volume: Volume, name: string | undefi
   const complete_until = view.secrets.byName(followerName(id))?.created_at ?? '';
   return withStandby(volume, { last_clone: { id, node_id, name, complete_until } });
 }
+
+/**
+ * An examination proves the primary's history only up to the examination before. A primary that has restarted may have
+ * lost later commits, as with a snapshot of its disk. Only a standby that streams again shows that it has not.
+ */
+export function withProof(view: StoreView, volume: Volume, streams: boolean): Volume {
+  const { id, followed_task, unproven } = standbyOf(volume);
+  const task = primaryTask(view, volume);
+  if (!task) return volume;
+  const others = unproven.filter((other) => other !== id);
+  if (streams || id === '') return withStandby(volume, { followed_task: task.id, unproven: others });
+  return task.id === followed_task ? volume : withStandby(volume, { unproven: [...others, id] });
+}
+
+export const isUnproven = (volume: Volume, id: string): boolean =>
+  standbyOf(volume).unproven.includes(id) && filledClones(volume).some(([filled]) => filled === id);
+
+/** Leaves its deletion to a user. */
+export const withCloneKept = (volume: Volume, id: string, nodeId: string, { now }: Moment): Volume =>
+  withCopy(withoutClone(volume, id), cloneAsCopy(id, nodeId, stale(rfc3339(now)), rfc3339(now)));
 
 /** The primary has gone back in time, or has other data. Its clones may have the only copy of confirmed commits. */
 export const withDivergence = (volume: Volume, moment: Moment): Volume =>
@@ -39,7 +60,11 @@ export function needlessClone(view: StoreView, volume: Volume): [id: string, nod
 }
 
 export function withoutClone(volume: Volume, id: string): Volume {
-  const { left, last_clone } = standbyOf(volume);
+  const { left, last_clone, unproven } = standbyOf(volume);
   const { [id]: _, ...others } = left;
-  return withStandby(volume, { left: others, last_clone: last_clone?.id === id ? null : last_clone });
+  return withStandby(volume, {
+    left: others,
+    unproven: unproven.filter((other) => other !== id),
+    last_clone: last_clone?.id === id ? null : last_clone,
+  });
 }

@@ -12,7 +12,7 @@ import { shownNode } from '../../rules/volumes/find.js';
 import { ended } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isGone } from '../backups/nodes.js';
-import { withClone } from './clones.js';
+import { withClone, withProof } from './clones.js';
 import { obstacleOf } from './facts.js';
 import type { Wait } from './pair.js';
 import { freeNode, type Observation } from './placement.js';
@@ -51,7 +51,8 @@ function whyNoNode(view: StoreView, volume: Volume, wait: Wait, seen: Observatio
 
 export function withObservation(view: StoreView, volume: Volume, { found, failure }: Observation): Volume {
   const { node_id, failed_nodes } = standbyOf(volume);
-  return withStandby(withClone(view, volume, found?.replica?.clone), {
+  const examined = found ? withProof(view, volume, found.replica !== undefined) : volume;
+  return withStandby(withClone(view, examined, found?.replica?.clone), {
     // An exact figure would write to raft in each turn.
     lag_bytes: Math.floor((found?.lagBytes ?? 0) / 2 ** 20) * 2 ** 20,
     ...(found?.data && { logical_slots: found.logicalSlots }),

@@ -92,3 +92,23 @@ test('standby: its split volume is advised by name, and only the choice of the c
   await use(standby);
   assert.equal(world.stateOf(clone), 'stale');
 });
+
+for (const restarts of [false, true])
+  test(`standby: a replaced one ${restarts ? 'keeps its volume if' : 'loses its volume unless'} the primary has restarted in its absence`, async () => {
+    const world = await StandbyWorld.inSync();
+    const { cluster, clone, primary, standby } = world;
+    await world.loseBoth();
+    if (restarts) {
+      const task = cluster.task('db');
+      await cluster.change({
+        action: 'update',
+        kind: 'task',
+        object: { ...task, status: { ...task.status, state: 'failed' } },
+      });
+    }
+    await cluster.setUp(primary);
+    await world.pass(MINUTE);
+    await cluster.setUp(standby);
+    await world.pass(MINUTE);
+    assert.deepEqual([world.stateOf(clone), world.removed], restarts ? ['stale', []] : [undefined, [clone]]);
+  });

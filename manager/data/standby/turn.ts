@@ -22,7 +22,7 @@ import { ended, updated } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 import { containerOf } from '../backups/backup-plan.js';
 import { isUp } from '../backups/nodes.js';
-import { needlessClone, withDivergence, withoutClone } from './clones.js';
+import { isUnproven, needlessClone, withCloneKept, withDivergence, withoutClone } from './clones.js';
 import { factsOf, needsSwitchover } from './facts.js';
 import { followerUpkeep, passwordOf } from './follower.js';
 import { noteOn, withNote, withObservation } from './notes.js';
@@ -207,6 +207,8 @@ export class Turn {
     if (id === undefined || nodeId === undefined) return undefined;
     if (this.#view.nodes.get(nodeId)) {
       if (!(await this.#hasTrueCopy())) return undefined;
+      if (isUnproven(this.#volume, id))
+        return this.#commit((stored, context) => withCloneKept(stored, id, nodeId, context));
       await this.#call(nodeId, 'volume-remove', { name: cloneVolume(id, nodeId) }, limits.standby_turn_ms);
     }
     return this.#commit((stored) => withoutClone(stored, id));

@@ -82,6 +82,8 @@ export interface StandbyStatusInput {
   'trouble'?: (_swarm_v1_StandbyStatus_TroubleInput);
   'trouble_since'?: (string);
   'logical_slots'?: (string)[];
+  'followed_task'?: (string);
+  'unproven'?: (string)[];
 }
 
 export interface StandbyStatus {
@@ -106,4 +108,6 @@ export interface StandbyStatus {
   'trouble': (_swarm_v1_StandbyStatus_Trouble);
   'trouble_since': (string);
   'logical_slots': (string)[];
+  'followed_task': (string);
+  'unproven': (string)[];
 }
