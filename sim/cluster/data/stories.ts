@@ -24,15 +24,6 @@ const consult: Story = async (site, user) => followAdvice(site, user, await user
 const hasOperation = ({ cluster }: Site): boolean =>
   [...cluster.view.volumes.values()].some(({ operation }) => operation);
 
-async function whileStopped<Result>(site: Site, user: User, work: () => Result): Promise<Awaited<Result>> {
-  const [noun, name] = site.around.dice.chance(500) ? ['service', DB] : ['stack', STACK];
-  await user.run(`${noun} stop --detach ${name}`);
-  await site.until(10_000, () => !site.primary.engine.runsOn(DB));
-  const result = await work();
-  await user.run(`${noun} start --detach ${name}`);
-  return result;
-}
-
 const switchOver: Story = (_site, user) => user.run(`volume move ${DB}`);
 
 const losePrimary: Story = async (site, user) => {
@@ -95,16 +86,16 @@ const removePrimary: Story = async (site, user) => {
 
 /** "Save a volume as a file" of the guide. */
 const putFileBack: Story = async (site, user) => {
-  const saved = await whileStopped(site, user, () => user.save(site.primary, DB));
+  const saved = await user.whileStopped(() => user.save(site.primary, DB));
   if (!saved) return;
   await site.wait(5_000, 20_000);
-  await whileStopped(site, user, () => user.load(saved, site.primary, DB, { tells: site.around.dice.chance(800) }));
+  await user.whileStopped(() => user.load(saved, site.primary, DB, { tells: site.around.dice.chance(800) }));
   await site.wait(1_000, 4_000, DOWN);
   await changePrimary(site, user);
 };
 
 const moveByHand: Story = (site, user) =>
-  whileStopped(site, user, async () => {
+  user.whileStopped(async () => {
     const [saved, host] = [user.save(site.primary, DB), site.anyHost()];
     if (!saved || host === site.primary) return;
     await user.load(saved, host, DB, { tells: true });
@@ -175,7 +166,8 @@ const redeploy: Story = async (site, user) => {
   await user.deploy();
 };
 
-const restore: Story = ({ setup }, user) => user.run(setup.hasSets ? `stack restore --replace ${STACK}` : `volume restore --replace ${DB}`);
+const restore: Story = ({ setup }, user) =>
+  user.run(setup.hasSets ? `stack restore --replace ${STACK}` : `volume restore --replace ${DB}`);
 const command: Story = (site, user) => user.run(anyCommand(site));
 
 /** The backup may be from the middle of an operation. */
@@ -204,5 +196,16 @@ const collide: Story = async (site, user) => {
 
 export const STORIES: readonly Story[] = [
   ...[switchOver, losePrimary, loseBoth, loseBoth, removePrimary, putFileBack, moveByHand, putSnapshotBack],
-  ...[setAvailability, rebootBoth, redeploy, recoverManagers, recoverManagers, consult, collide, collide, collide, collide],
+  ...[
+    setAvailability,
+    rebootBoth,
+    redeploy,
+    recoverManagers,
+    recoverManagers,
+    consult,
+    collide,
+    collide,
+    collide,
+    collide,
+  ],
 ];

@@ -8,7 +8,7 @@ import { contentOf, type Content } from '../host/disk.js';
 import type { Host } from '../host/host.js';
 import type { Consent } from './consents.js';
 import type { Site } from './site.js';
-import { STACK, stackFile, type Setup } from './stack.js';
+import { DB, STACK, stackFile, type Setup } from './stack.js';
 import { Terminal, type Result } from './terminal.js';
 
 /** How a restore names its loss: the data has all that was confirmed before this time. */
@@ -51,6 +51,14 @@ export class User {
     const workers = nodes.filter(({ spec }) => spec.role === 'worker');
     for (const { id } of workers.slice(0, Math.max(0, setup.managers - nodes.length + workers.length)))
       await this.terminal.run(`node update --detach --role manager ${id}`);
+  }
+  async whileStopped<Result>(work: () => Result): Promise<Awaited<Result>> {
+    const [noun, name] = this.#site.around.dice.chance(500) ? ['service', DB] : ['stack', STACK];
+    await this.run(`${noun} stop --detach ${name}`);
+    await this.#site.until(10_000, () => !this.#site.primary.engine.runsOn(DB));
+    const result = await work();
+    await this.run(`${noun} start --detach ${name}`);
+    return result;
   }
   async status(): Promise<string> {
     const { output } = await this.terminal.standIn('status', async ({ cluster, io }) =>

@@ -10,7 +10,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { rule } from '../../context.js';
 import type { Run } from '../run.js';
 import { Admin } from '../users/admin.js';
-import { followAdvice } from './advice.js';
+import { endRecoveries, followAdvice } from './advice.js';
 import { anyCommand } from './commands.js';
 import { deriveKeysAtOnce } from './real-time.js';
 import { Site } from './site.js';
@@ -126,6 +126,7 @@ export class DataWorld {
       for (const host of cluster.hosts) await hostAdmin.join(host);
       if (cluster.hosts.length === cluster.members.length) hostAdmin.repair();
       if (cluster.leader?.manager) admin.repair(cluster.leader.manager);
+      endRecoveries(site, user);
       await site.wait(3_000);
       if (!(await site.until(5_000, () => this.#isWhole()))) {
         await user.addManagers();
