@@ -66,6 +66,13 @@ export async function livesWithStandby(t: TestContext, version: PostgresVersion)
     }
   });
 
+  await chapter("each restore has kept the standby's volume as a stale copy, which the user removes", async () => {
+    const stale = async () => (await cluster.swarm('volume', 'ls')).match(/ swarm-standby-.* stale/g) ?? [];
+    assert.equal((await stale()).length, 2);
+    await cluster.swarm('volume', 'rm', '--stale', 'shop_db');
+    assert.deepEqual(await stale(), []);
+  });
+
   await chapter('without the key, nothing of the standby is left', async () => {
     const { standby } = await bank.isProtected();
     assert.notEqual(await bank.sql(TRACES), '0');
