@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { mutations } from './all.js';
-import { changesOf, clusterMutations } from './cluster.js';
+import { changesOf } from './cluster-mutation.js';
+import { clusterMutations } from './cluster.js';
 import { compiled } from './plant.js';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');

@@ -2,7 +2,8 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { simulateCluster } from '../cluster/simulate.js';
-import { changesOf, clusterMutations, type Change, type ClusterMutation } from './cluster.js';
+import { changesOf, type Change, type ClusterMutation } from './cluster-mutation.js';
+import { clusterMutations } from './cluster.js';
 
 const DIST = join(import.meta.dirname, '../..');
 const FOLDERS = [

@@ -4,6 +4,7 @@
  */
 import { millisToNanos, type Cancel, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { isRelocating } from '../../../model/volume/activity.js';
 import type { Host } from '../host/host.js';
 import { checkOffersStandby, followAdvice } from './advice.js';
 import { anyCommand } from './commands.js';
@@ -56,14 +57,19 @@ const loseBoth: Story = async (site, user) => {
 export const longOutage: Story = async (site, user) => {
   const { dice } = site.around;
   // One manager without data keeps its quorum, and its ten minutes take far less processor time.
-  for (const node of ['h2', 'h3']) await user.terminal.run(`node update --detach --role worker ${node}`);
-  await site.wait(5_000);
+  for (const node of ['h2', 'h3']) {
+    await user.terminal.run(`node update --detach --role worker ${node}`);
+    await site.wait(3_000);
+  }
+  await site.until(30_000, () => !hasOperation(site));
   const standbyBack = site.setup.hasStandby ? lose(site, site.standby) : undefined;
   await site.wait(1, 1, DOWN);
-  const primaryBack = lose(site, site.primary);
+  const lost = site.primary;
+  const primaryBack = lose(site, lost);
+  const isRecovering = (): boolean => [...site.cluster.view.volumes.values()].some(isRelocating);
   if (dice.chance(200)) standbyBack?.();
   await site.wait(DOWN);
-  await site.until(limits.restore_after_loss_ms + 60_000, () => hasOperation(site));
+  await site.until(limits.restore_after_loss_ms + 60_000, () => isRecovering() || site.primary !== lost);
   await site.wait(1, 1, 5_000, 45_000);
   (dice.chance(800) ? standbyBack : primaryBack)?.();
   await site.until(60_000, () => !hasOperation(site));

@@ -1,0 +1,57 @@
+/** Mistakes for the clusters with a database to find. 0.15.0 had all of them. */
+import type { Change, ClusterMutation } from './cluster-mutation.js';
+
+const IGNORES_HISTORY: Change = {
+  file: 'manager/data/standby/postgres/server.ts',
+  find: 'found.is_ahead || (known !== undefined && !continues(present, known, found.matches))',
+  replace: 'false',
+};
+
+const mistakes: readonly ClusterMutation[] = [
+  {
+    title: 'keeps the standby in sync after `volume cp --replace`',
+    file: 'manager/data/volumes/requests.ts',
+    find: "withNextGeneration(free, volume.missing === 'present' ? stale(now) : split('lost'), now)",
+    replace: 'free',
+    also: IGNORES_HISTORY,
+    rules: ['confirmed writes stay'],
+    seed: 48,
+  },
+  {
+    title: 'overlooks a snapshot that was put back',
+    ...IGNORES_HISTORY,
+    rules: ['confirmed writes stay', 'no newer copy is deleted'],
+    seed: 13,
+  },
+  {
+    title: 'does not offer a lagging standby',
+    file: 'model/volume/fallbacks.ts',
+    find: 'standbyFallback(volume) ?? []',
+    replace: 'standbyFallback(volume)?.asOf === Infinity ? standbyFallback(volume) : []',
+    rules: ['status offers the standby'],
+    seed: 34,
+  },
+  {
+    title: "deletes the standby's volume when a user goes on without the lost primary",
+    file: 'model/volume/copies.ts',
+    find: 'filledClones(volume)',
+    replace: "fate.state === 'split' ? [] : filledClones(volume)",
+    rules: ['no newer copy is deleted'],
+    seed: 180,
+  },
+  {
+    title: 'restores a backup although a standby with every commit is back',
+    file: 'manager/data/backups/loss.ts',
+    find: "best?.kind !== 'standby'",
+    replace: 'true',
+    also: {
+      file: 'manager/data/standby/facts.ts',
+      find: "admits(view, volume, 'failover')",
+      replace: "volume.operation?.kind !== 'restore'",
+    },
+    rules: ['confirmed writes stay'],
+    seed: 194,
+  },
+];
+
+export const dataMutations = mistakes.map((mistake): ClusterMutation => ({ ...mistake, world: 'data' }));
