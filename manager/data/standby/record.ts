@@ -13,7 +13,7 @@ import {
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { epochOf, withEpoch } from '../../../model/volume/marks.js';
 import { toSecond } from '../../../model/volume/spans.js';
-import { isInSync } from '../../../model/volume/standby.js';
+import { clonesOf, isInSync } from '../../../model/volume/standby.js';
 import { makeStandbyStatus, makeVolumeOperation } from '../../../proto/blank.js';
 import type { StandbyStatus, Volume } from '../../../proto/types.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
@@ -98,6 +98,7 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
 export function withPair(stored: Volume, pair: Pair, context: Context, setAside = ''): Volume {
   if (pair.primary !== stored.node_id) return withFields(promoted(stored, pair, context, setAside), pair);
   const { phase: before } = standbyOf(stored);
+  if (before === 'in_doubt' && pair.phase.is === 'reclaiming') return withFields(afterDoubt(stored), pair);
   const isReclaimed = before === 'reclaiming' && pair.phase.is === 'async';
   const isRefused = before === 'promoting' && pair.phase.is === 'leaving';
   const noted = isRefused ? withStandby(stored, { last_clone: null }) : withSyncTime(stored, context.now);
@@ -108,6 +109,13 @@ export function withPair(stored: Volume, pair: Pair, context: Context, setAside 
     ? 'its standby no longer has the copy that the managers knew'
     : 'its standby is no longer in sync, so the primary stays';
   return ended(volume, { state: 'failed', message }, context.now);
+}
+
+/** A later epoch shows that the data may have been replaced after the managers' backup. So its clones may have more. */
+function afterDoubt(volume: Volume): Volume {
+  const { epoch, history } = standbyOf(volume);
+  if (epochOf(volume.mark) === epoch && history !== '') return volume;
+  return withStandby(volume, { unproven: clonesOf(volume).map(([id]) => id) });
 }
 
 /** Records that a standby in sync has all commits up to now. */

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE } from '../../../lib/clock.js';
+import { withEpoch } from '../../../model/volume/marks.js';
 import { isInSync } from '../../../model/volume/standby.js';
+import { doubtVolumes } from '../../cluster/recovery/volumes.js';
 import { NEVER } from '../backups/testing/backup-world.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
@@ -112,3 +114,19 @@ for (const restarts of [false, true])
     await world.pass(MINUTE);
     assert.deepEqual([world.stateOf(clone), world.removed], restarts ? ['stale', []] : [undefined, [clone]]);
   });
+
+test('standby: recovered managers keep its volume if the data was replaced after their backup', async () => {
+  for (const epoch of [0, 2]) {
+    const world = await StandbyWorld.inSync();
+    const { cluster, clone } = world;
+    const [doubt] = doubtVolumes(cluster.view, cluster.clock.now());
+    assert.equal(doubt?.kind, 'volume');
+    // As the survey finds the primary's copy.
+    await cluster.change({
+      ...doubt,
+      object: { ...doubt.object, survey: 'done', mark: withEpoch(doubt.object.mark, epoch) },
+    });
+    await world.pass(MINUTE);
+    assert.deepEqual([world.stateOf(clone), world.removed], epoch === 0 ? [undefined, [clone]] : ['stale', []]);
+  }
+});
