@@ -63,6 +63,7 @@ export class DataWorld {
       }
     } finally {
       undo();
+      site.calls.release();
     }
   }
 

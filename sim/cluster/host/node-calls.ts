@@ -1,4 +1,5 @@
 /** The nodes' side of model/volume/calls/, on the simulated disks. All that the managers do with it is real. */
+import { getEventListeners } from 'node:events';
 import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
@@ -31,6 +32,7 @@ export class NodeCalls {
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
   readonly #handlers: Handlers;
+  readonly #signals = new Set<AbortSignal>();
 
   constructor(cluster: Cluster, around: Surroundings, observer: DiskObserver) {
     this.#cluster = cluster;
@@ -58,6 +60,7 @@ export class NodeCalls {
   from(manager: Machine, { clock }: Process): CallNode {
     const { dice, trace } = this.#around;
     return async (node, name, request, options) => {
+      this.#signals.add(options.signal);
       await sleep(clock, dice.pick(DELAYS), options.signal);
       const host = this.#cluster.members.find(({ id }) => id === node);
       const daemon = host?.daemon;
@@ -75,6 +78,13 @@ export class NodeCalls {
       await work(...DELAYS);
       return result;
     };
+  }
+
+  /** Node.js keeps a combined signal while it has listeners, so a call that never ends would keep its whole world. */
+  release(): void {
+    for (const signal of this.#signals)
+      for (const listener of getEventListeners(signal, 'abort'))
+        signal.removeEventListener('abort', listener as () => void);
   }
 
   /** The product would take an error of the model for a call that has failed, and go on. */
