@@ -20,6 +20,7 @@ export const nextSecond = (time: string): string => toSecond(rfc3339(Math.ceil(p
 
 /** Either may be "". */
 export const later = (a: string, b: string): string => (a === '' || parseTime(b) > parseTime(a) ? b : a);
+export const earlier = (a: string, b: string): string => (a === '' || parseTime(b) < parseTime(a) ? b : a);
 
 /** `parts`: all of the archive, oldest first. Without a log, the span is one moment. */
 export const spanOf = (base: Base, parts: readonly ArchivePart[]): Span => ({

@@ -30,6 +30,7 @@ const CASES: [string, Partial<FoundLog>, Partial<ReplayEnd>, number, RegExp][] =
   ],
   ['an old chain has records behind a break', { position: '' }, { reached: '1/80' }, 3, /ended at the WAL position/],
   ['an old chain has none', { position: '' }, {}, 5, /^$/],
+  ['a former primary has gone on after a failover', { until: at(1), leftAt: at(2) }, {}, 2, /^$/],
   ['a part is missing', { position: '', holeAfter: '07' }, {}, 3, /lacks the WAL after the segment 07/],
   ['no part is stored yet', { position: '', until: '' }, {}, 3, /^$/],
   ['it stops at the moment, before a hole', { ...to(4), holeAfter: '07' }, STOPPED, 4, /^$/],
@@ -49,3 +50,8 @@ for (const [name, log, end, hour, shortfall] of CASES)
     assert.equal(found.moment, at(hour));
     assert.match(found.shortfall, shortfall);
   });
+
+test('completeness: the end of a chain says nothing about a replay without commits', () => {
+  const found = completenessOf(BACKUP, { ...LOG, until: '', leftAt: at(2) }, { lastCommit: '', missing: '', end: END });
+  assert.equal(found.moment, at(1));
+});

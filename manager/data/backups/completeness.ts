@@ -4,7 +4,7 @@
  */
 import { parseTime } from '../../../lib/clock.js';
 import type { Replayed, StoredBackup } from '../../../model/volume/calls/backup.js';
-import { later, toSecond } from '../../../model/volume/spans.js';
+import { earlier, later, toSecond } from '../../../model/volume/spans.js';
 import { furtherOf, offsetOf } from '../../../model/volume/wal.js';
 import type { FoundLog } from './search.js';
 
@@ -18,8 +18,8 @@ export interface Completeness {
 export function completenessOf(backup: StoredBackup, log: FoundLog, replayed: Replayed): Completeness {
   const { at } = log.replay;
   const shortfall = shortfallOf(log, replayed);
-  // A base backup has all that was committed before it began.
-  const replayedUntil = later(backup.time, replayed.lastCommit);
+  // A base backup has all that was committed before it began. A former primary may archive commits after a failover.
+  const replayedUntil = later(backup.time, replayed.lastCommit && earlier(replayed.lastCommit, log.leftAt));
   if (shortfall !== '') return { moment: replayedUntil, shortfall };
   const known = later(replayedUntil, log.until);
   if (at === '' || replayed.end?.isPastMoment || parseTime(at) <= parseTime(later(known, backup.base?.ended ?? '')))

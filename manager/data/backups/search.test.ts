@@ -63,7 +63,7 @@ async function archive(level = FEATURE_LEVEL) {
     const { backup, log } = await searchBackup(caller, volume, wish);
     return [backup.snapshot, ...(log?.replay.parts ?? []), log?.unflushed ?? ''].join(' ').trim();
   };
-  return { cluster, target, search };
+  return { cluster, target, search, callNode };
 }
 
 test('search: a moment gets the last base backup that has ended before it, and the log of that chain', async () => {
@@ -108,4 +108,20 @@ test('search: a suspect base backup needs a choice only if it is of another data
 test('search: a node that would overlook base backups is refused', async () => {
   const { search } = await archive(ARCHIVE_LEVEL - 1);
   await assert.rejects(search({}), /h3 runs an older version of swarm-ts, which lacks the backup method postgres/);
+});
+
+test('search: a chain was left at the failover, also if the next chain has begun later or not at all', async () => {
+  const { cluster, callNode } = await archive();
+  const caller = { view: cluster.view, clock: cluster.clock, callNode, signal: NEVER };
+  for (const chain of ['next', 'new']) {
+    const volume = makeVolume({
+      id: 'data',
+      generation: 2,
+      policy: { backup: { target: 'vault', method: 'postgres' } },
+      history: [9, 13].map((hour) => ({ promotion: 'failover', state: 'succeeded', ended_at: at(hour) })),
+      backup_status: { repository: '/backups/c/data', archive: { chain, generation: 1, began_at: at(14) } },
+    });
+    const wish = { kind: 'restore', automatic: false, node_id: 'h3', backup: makeBackupChoice() } as const;
+    assert.equal((await searchBackup(caller, volume, wish)).log?.leftAt, at(13));
+  }
 });

@@ -7,6 +7,7 @@ import type { Base, Replay, Repository, StoredBackup } from '../../../model/volu
 import {
   archivedUntil,
   covers,
+  earlier,
   spanOf,
   spansOf,
   spansText,
@@ -147,7 +148,21 @@ class LogSearch {
       position: (enough < 0 ? recorded : needed).map(({ position = '' }) => position).reduce(furtherOf, ''),
       holeAfter: hasHole ? (parts.at(-1)?.last ?? base.first) : '',
       unflushed,
-      leftAt: archive && !isPresent && !archive.has_base ? archive.began_at : '',
+      leftAt: this.#leftAt(),
     };
+  }
+
+  /** A promoted standby confirms commits before the leader has begun its chain. */
+  #leftAt(): string {
+    const [origin, { base }] = [this.#origin, this.#sought];
+    const archive = origin?.backup_status.archive;
+    if (!origin || !archive) return '';
+    const isPresent = archive.chain === base.chain;
+    if (isPresent ? archive.generation === origin.generation : archive.has_base) return '';
+    const promoted = origin.history.find(
+      ({ promotion, state, ended_at }) =>
+        promotion !== 'none' && state === 'succeeded' && parseTime(ended_at) > parseTime(base.ended),
+    );
+    return earlier(promoted?.ended_at ?? '', isPresent ? '' : archive.began_at);
   }
 }
