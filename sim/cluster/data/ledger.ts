@@ -66,17 +66,14 @@ export class Ledger {
     this.#log.push({ write, node: host.id, at });
     const abandonedAt = this.#abandoned.get(taskId);
     if (abandonedAt !== undefined && Math.min(at - abandonedAt, this.#contacts.connectedFor(host)) < STOP) return;
+    // Also during a choice, which may later give up what the true copy had at the deletion.
+    for (const deleted of this.#deleted) deleted.writes &= ~writes;
     if (this.#choices > 0) return;
     const missing = this.#owed & ~writes;
     rule(missing === 0n, 'confirmed writes stay', () => `${host.id} serves without ${this.told(missing)}`);
     this.#owed = this.#confirmed & writes;
-    for (const deleted of this.#deleted.splice(0)) {
-      const newer = deleted.writes & ~writes;
-      rule(
-        newer === 0n,
-        'no newer copy is deleted',
-        () => `the cluster has deleted ${deleted.place} with ${this.told(newer)}`,
-      );
+    for (const { place, writes: newer } of this.#deleted.splice(0)) {
+      rule(newer === 0n, 'no newer copy is deleted', () => `the cluster has deleted ${place} with ${this.told(newer)}`);
     }
     this.last = { host, at };
   }
