@@ -51,6 +51,8 @@ export const WORDS_OF_RULES: Record<string, string> = {
   volume_missing: 'Data missing',
   failover_blocked: 'Cannot fail over',
   database_unprotected: 'Unprotected',
+  logical_slots_at_risk: 'Slots at risk',
+  stale_copies: 'Stale copies',
   volume_shadowed: 'Wrong mount path',
   volume_bypassed: 'Data not in use',
   volume_split: 'Split',
