@@ -120,7 +120,8 @@ test('volumes: a task that cannot run on its node says why, and what ends the wa
   await c.change({ action: 'remove', kind: 'node', object: c.view.nodes.get('h1')! });
   assert.equal(err(), 'was removed. To end the wait, start without the data by "swarm volume use --empty data"');
   const backup_status = { ...c.volume().backup_status, last_good_at: '2026-01-01T00:00:00Z' };
-  await c.change(updated({ ...c.volume(), backup_status, copies: [copy('h3', 'stale')] }));
+  const copies = [{ ...copy('h3', 'stale'), since: '2026-01-02T00:00:00Z' }];
+  await c.change(updated({ ...c.volume(), backup_status, copies }));
   assert.match(err(), /"swarm volume use data h3", or .* "swarm volume restore data", or .*--empty data"$/);
   assert.equal(c.shown('db'), 'pending: awaits_volume');
 });
