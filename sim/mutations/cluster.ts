@@ -28,7 +28,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: ADDRESS_TABLE,
     find: 'load(node, ofNode(node))',
     replace: 'load(node, NOTHING)',
-    seed: 28,
+    seed: 29,
   },
   {
     title: 'sends a node the secrets of other nodes',
@@ -42,7 +42,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: DEPENDENCIES,
     find: '[...sent.keys()].filter((id) => !wanted.has(id))',
     replace: '[]',
-    seed: 6,
+    seed: 7,
   },
   {
     title: 'keeps the files of secrets after their task',
@@ -70,21 +70,21 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/cluster/sessions/networks/node-networks.ts',
     find: 'this.#index = offered.index',
     replace: 'this.#index = projection.index',
-    seed: 6,
+    seed: 7,
   },
   {
     title: 'stops a task without a withdrawal',
     file: SESSION_NETWORKS,
     find: 'session?.isStarted ? this.#hold(session, task) : undefined',
     replace: 'undefined',
-    seed: 1,
+    seed: 2,
   },
   {
     title: 'does not wait until nodes have a withdrawal in force',
     file: 'manager/cluster/sessions/networks/confirmations.ts',
     find: '!session.progress.isDoneWith(task_ids)',
     replace: 'false',
-    seed: 32,
+    seed: 41,
   },
   {
     title: "asks only the task's own manager about a withdrawal",
@@ -127,14 +127,14 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: PLAN,
     find: 'first === self && staying.length > 0',
     replace: 'false',
-    seed: 58,
+    seed: 65,
   },
   {
     title: 'keeps its loops running when it no longer leads',
     file: 'manager/loops/leadership.ts',
     find: 'leading === this.#running',
     replace: 'leading === this.#running || this.#running',
-    seed: 4,
+    seed: 6,
   },
   {
     title: 'keeps its agents while it is cut off from the leader',
@@ -157,7 +157,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'model/volume/binding.ts',
     find: 'isSharedBy(spec, source) || isSoleUser(spec, source, task)',
     replace: 'isSoleUser(spec, source, task)',
-    seed: 19,
+    seed: 21,
   },
   {
     title: 'takes any volume of the name for the data',
