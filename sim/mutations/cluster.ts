@@ -91,7 +91,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     file: 'manager/cluster/dispatcher/withdrawal-rounds.ts',
     find: 'new Set(this.#options.relays.values())',
     replace: 'new Set([round.asker])',
-    seed: 148,
+    seed: 197,
   },
   {
     title: 'leaves demoted managers in the raft group',
