@@ -3,7 +3,7 @@
  *
  * - Owns: `standby` of a volume; an operation with `promotion`, and its hold; the service and the secret of a standby.
  * - Watches: volumes with a standby; their tasks; nodes.
- * - Writes: these, and the true copy after a promotion.
+ * - Writes: these; the true copy after a promotion; the next generation and kept clones after a divergence.
  * - Never: has a timer for a volume without a standby; starts or stops a task, which the orchestrator does.
  */
 import { swarmError } from '../../../lib/errors.js';
