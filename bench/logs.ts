@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
-import { run, until } from '../e2e/lab/run.js';
+import { asSoonAs, run } from '../e2e/lab/run.js';
 import { stopSignal } from '../e2e/lab/signals.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { foundLines } from '../e2e/scenarios/monitoring/found-lines.js';
@@ -117,7 +117,7 @@ async function search({ lab }: Cluster): Promise<void> {
   report(`${values.mib} MiB of lines on the disk`, (await sizeOf(`${disk}/swarm/logs`)) / MIB, 'MiB');
   const [opening] = await timed(async () => {
     await lab.startSwarmd('h2');
-    await until('h2 answers', async () => (await foundLines(lab, SERVICE, {}, { limit: 1 })).texts.length > 0);
+    await asSoonAs('h2 answers', async () => (await foundLines(lab, SERVICE, {}, { limit: 1 })).texts.length > 0);
   });
   report('from the start of swarmd to its first answer', opening / SECOND, 's');
   const since = rfc3339(Date.now() - HOUR);

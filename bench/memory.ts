@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { MANAGERS } from '../e2e/fleet/managers.js';
 import { countOf } from '../e2e/lab/flags.js';
 import type { Lab } from '../e2e/lab/lab.js';
-import { pause, until } from '../e2e/lab/run.js';
+import { asSoonAs, pause } from '../e2e/lab/run.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import { MINUTE } from '../lib/clock.js';
 import { unary } from '../proto/rpc/client.js';
@@ -39,7 +39,7 @@ async function playRound(cluster: Cluster, round: number): Promise<void> {
   await nodes.ask('runs');
   await Promise.all(Array.from({ length: SIZE.services }, (_, service) => update(cluster, service, round + 1)));
   let started = 0;
-  await until(`the tasks of round ${round} run`, async () => {
+  await asSoonAs(`the tasks of round ${round} run`, async () => {
     started += (await nodes.ask('runs')).flat().filter(({ what }) => what === 'started').length;
     return started >= cluster.tasks;
   });

@@ -5,7 +5,7 @@ import { loadImage } from '../../e2e/images/load.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../e2e/images/postgres.js';
 import { resticImage } from '../../e2e/images/restic.js';
 import type { Lab } from '../../e2e/lab/lab.js';
-import { until } from '../../e2e/lab/run.js';
+import { asSoonAs, until } from '../../e2e/lab/run.js';
 
 export const MANAGER = 'h1';
 /** The worker on which both databases begin. */
@@ -81,7 +81,7 @@ export class Shop {
   }
   async untilAnswers(database: Database, query: string): Promise<void> {
     const command = await this.inContainer(MANAGER, 'tools', 'psql', '--host', database, '-c', query);
-    await until(`${database} answers`, async () => (await this.lab.exec(MANAGER, command)).code === 0, {
+    await asSoonAs(`${database} answers`, async () => (await this.lab.exec(MANAGER, command)).code === 0, {
       everyMs: 200,
     });
   }

@@ -1,6 +1,7 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { withoutExtraRoots } from './extra-roots.js';
 import { NO_DOWNLOADS } from './no-downloads.js';
+import { backingOff, steady, type Pace } from './pace.js';
 import { patiently, Wait } from './patience.js';
 import { waitsBelow } from './processes.js';
 
@@ -87,23 +88,31 @@ export async function must(argv: readonly string[], options: RunOptions = {}): P
 
 export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/**
- * Polls for a condition without an event, such as the end of a process or an open socket. The default interval is 20
- * ms. If a check takes longer than that, the pause after it is as long as the check, so that checks use at most half of
- * a processor. Rejects with `what` if it hangs.
- */
-export async function until(
+/** Rejects with `what` if the wait hangs. `everyMs`: the shortest pause between two checks. */
+type Poll = (
   what: string,
   condition: () => boolean | Promise<boolean>,
-  { everyMs = 20 } = {},
-): Promise<void> {
-  let given = false;
-  const looking = async (): Promise<void> => {
-    while (!given) {
-      const since = performance.now();
-      if (await condition()) return;
-      await pause(Math.max(everyMs, performance.now() - since));
-    }
+  options?: { everyMs?: number },
+) => Promise<void>;
+
+function pollAt(pace: Pace): Poll {
+  return async (what, condition, { everyMs = 20 } = {}) => {
+    const begin = performance.now();
+    let isOver = false;
+    const check = async (): Promise<void> => {
+      while (!isOver) {
+        const since = performance.now();
+        if (await condition()) return;
+        const now = performance.now();
+        await pause(Math.max(everyMs, pace(now - since, now - begin)));
+      }
+    };
+    await patiently(what, check()).finally(() => (isOver = true));
   };
-  await patiently(what, looking()).finally(() => (given = true));
 }
+
+/** Polls for a lasting state that has no event, such as an open socket. With its backoff, it may be seconds late. */
+export const until = pollAt(backingOff);
+
+/** Polls without a backoff, which costs up to half a core: for a state that soon passes, or a wait that is timed. */
+export const asSoonAs = pollAt(steady);

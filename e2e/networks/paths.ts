@@ -1,5 +1,5 @@
 /** For the scenarios and the benchmark about broken paths. */
-import { until } from '../lab/run.js';
+import { asSoonAs } from '../lab/run.js';
 import type { Cluster } from '../scenarios/cluster.js';
 
 const SERVE = 'mkdir /www; cd /www; echo $HOST >small; (seq 20000; cat small) >large; exec httpd -f';
@@ -17,7 +17,7 @@ export const statusOf = async (cluster: Cluster): Promise<string> =>
 
 export async function untilStatus(cluster: Cluster, wanted: RegExp): Promise<string> {
   let status = '';
-  await until(`status says ${String(wanted)}`, async () => wanted.test((status = await statusOf(cluster))), {
+  await asSoonAs(`status says ${String(wanted)}`, async () => wanted.test((status = await statusOf(cluster))), {
     everyMs: 1_000,
   });
   return status;

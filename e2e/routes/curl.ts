@@ -1,5 +1,5 @@
 /** Visits sites with curl, which trusts any certificate. */
-import { until } from '../lab/run.js';
+import { asSoonAs } from '../lab/run.js';
 import type { Cluster } from '../scenarios/cluster.js';
 
 export interface Answer {
@@ -38,6 +38,6 @@ export class Curl {
   }
   until(status: number, url: string, ...flags: string[]): Promise<void> {
     const answers = async (): Promise<boolean> => (await this.status(url, ...flags)) === status;
-    return until(`${url} answers ${status} at ${this.#node}`, answers, { everyMs: 200 });
+    return asSoonAs(`${url} answers ${status} at ${this.#node}`, answers, { everyMs: 200 });
   }
 }

@@ -6,7 +6,7 @@ import { must } from '../../lib/assert.js';
 import type { Image } from '../images/image.js';
 import { loadImage } from '../images/load.js';
 import { LOCAL_IMAGE } from '../lab/image.js';
-import { until } from '../lab/run.js';
+import { asSoonAs, until } from '../lab/run.js';
 import { hostDir } from '../lab/state.js';
 import { Cluster } from '../scenarios/cluster.js';
 import { startKnot, type Knot } from './knot.js';
@@ -70,7 +70,7 @@ export class DnsSite {
     await until(`${host} is in DNS`, isListed, { everyMs: 200 });
     const lostAt = Date.now();
     await lab.powerOff(host);
-    await until(`${host} has left DNS`, async () => !(await isListed()), { everyMs: 200 });
+    await asSoonAs(`${host} has left DNS`, async () => !(await isListed()), { everyMs: 200 });
     return { lostAt, goneAt: Date.now() };
   }
 

@@ -3,7 +3,7 @@ import { SECOND, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { formatWait } from '../../lib/format.js';
 import { hear } from '../lab/patience.js';
-import { pause, until } from '../lab/run.js';
+import { asSoonAs, pause, until } from '../lab/run.js';
 import { measure } from './gauges.js';
 import { audit } from './judges.js';
 import { describeRound, NODES, PRIMARY, type Defect, type Fault, type Plan, type Round, type Work } from './plan.js';
@@ -169,7 +169,7 @@ export class Soak {
         problems?.every((problem) => [isAboutRelease, isAboutBackup, isAboutCopy].some((is) => is(problem))) === true
       );
     };
-    await until('"swarm status" says that all is well', isWell, { everyMs: LOOK_EVERY / 2 });
+    await asSoonAs('"swarm status" says that all is well', isWell, { everyMs: LOOK_EVERY / 2 });
     return problems ?? [];
   }
 

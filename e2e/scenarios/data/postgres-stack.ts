@@ -5,7 +5,7 @@ import type { ArchiveStatus, Volume } from '../../../proto/types.js';
 import type { Image } from '../../images/image.js';
 import { loadImage } from '../../images/load.js';
 import { resticImage } from '../../images/restic.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs } from '../../lab/run.js';
 import { available } from '../available.js';
 import type { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
@@ -52,7 +52,7 @@ export class PostgresStack {
       found = volume.backup_status.archive;
       return found !== null && condition(found, volume);
     };
-    await until(what, look, { everyMs: 200 });
+    await asSoonAs(what, look, { everyMs: 200 });
     return must<ArchiveStatus>(found, 'the status');
   }
 }

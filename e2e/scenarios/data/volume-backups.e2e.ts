@@ -9,7 +9,7 @@ import { BACKUP_PASSWORD } from '../../backups/store.js';
 import { loadImage } from '../../images/load.js';
 import { postgresImage } from '../../images/postgres.js';
 import { resticImage } from '../../images/restic.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs, until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -114,7 +114,7 @@ class Shop {
   }
   async reaches(...states: string[]): Promise<string> {
     let state = '';
-    await until(`shop_stop is at "${states.join('" or "')}"`, async () =>
+    await asSoonAs(`shop_stop is at "${states.join('" or "')}"`, async () =>
       states.includes((state = await this.state())),
     );
     return state;
@@ -122,7 +122,7 @@ class Shop {
   async restic(): Promise<string> {
     let id = '';
     const list = ['docker', 'ps', '--quiet', '--filter', `ancestor=${DEFAULT_RESTIC_IMAGE}`];
-    await until('restic runs', async () => (id = (await this.cluster.lab.must(HOME, list)).trim()) !== '');
+    await asSoonAs('restic runs', async () => (id = (await this.cluster.lab.must(HOME, list)).trim()) !== '');
     return id;
   }
 }

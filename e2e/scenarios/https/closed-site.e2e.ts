@@ -7,7 +7,7 @@ import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs } from '../../lab/run.js';
 import { loadProbeImage, PROBE_IMAGE } from '../../load/probe-image.js';
 import { Curl } from '../../routes/curl.js';
 import { available } from '../available.js';
@@ -91,12 +91,12 @@ test('closed site: it lets only its users in, and its requests outlive a node', 
     const pid = (await lab.must('h2', ['docker', 'inspect', '--format', '{{.State.Pid}}', id])).trim();
     await lab.must('h2', ['kill', '-STOP', pid]);
     const asked = [curl.get(url), curl.get(url, '--data', 'a=1')] as const;
-    await until('both wait to be read', async () => {
+    await asSoonAs('both wait to be read', async () => {
       const sockets = await lab.must('h2', ['nsenter', '--target', pid, '--net', 'ss', '-Htn']);
       return sockets.match(/^ESTAB +[1-9]/gm)?.length === 2;
     });
     await enable('h1');
-    await until('the proxy has another task', async () => (await curl.status(url, '--max-time', '1')) === 200);
+    await asSoonAs('the proxy has another task', async () => (await curl.status(url, '--max-time', '1')) === 200);
     await lab.signal('h2', 'swarmd', 'SIGSTOP');
     const [get, post] = await Promise.all(asked);
     assert.match(get.body, /"server":"h1"/);

@@ -9,7 +9,7 @@ import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
 import { libraryFolders } from '../../images/programs.js';
 import { LOCAL_IMAGE } from '../../lab/image.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs, until } from '../../lab/run.js';
 import { writeOn } from '../../receivers/receiver.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
@@ -47,7 +47,7 @@ test('keepalived: a floating address follows the proxies that work', async (t) =
   /** Waits until the site answers at the address, and one of these hosts has it. Returns that host. */
   const holderAmong = async (hosts: readonly string[]): Promise<string> => {
     let holders: string[] = [];
-    await until(`the site answers at ${floating}, on one of ${hosts.join(', ')}`, async () => {
+    await asSoonAs(`the site answers at ${floating}, on one of ${hosts.join(', ')}`, async () => {
       const shown = await Promise.all(hosts.map((host) => lab.must(host, ['ip', 'address', 'show', 'to', floating])));
       holders = hosts.filter((_, at) => shown[at] !== '');
       const curl = ['curl', '--silent', '--max-time', '1', '--header', 'Host: wiki.lan', `http://${floating}/`];

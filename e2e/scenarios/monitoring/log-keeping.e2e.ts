@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs, until } from '../../lab/run.js';
 import { Cluster } from '../cluster.js';
 import { foundLines } from './found-lines.js';
 
@@ -51,7 +51,7 @@ test('log keeping', async (t) => {
     for (let kills = 0; kills < 3; kills++) {
       await untilKept('count', '1');
       const before = await keptBytes();
-      await until('the node writes', async () => (await keptBytes()) !== before, { everyMs: 1 });
+      await asSoonAs('the node writes', async () => (await keptBytes()) !== before, { everyMs: 1 });
       await lab.kill('h2', 'swarmd');
       await lab.startSwarmd('h2');
     }

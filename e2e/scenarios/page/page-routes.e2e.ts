@@ -5,7 +5,7 @@ import test from 'node:test';
 import { PROXY_LABEL } from '../../../model/route/settings.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs, until } from '../../lab/run.js';
 import { confirm } from '../../page/action-dialog.js';
 import { browserProblem } from '../../page/browser.js';
 import { brokenWords } from '../../page/layout.js';
@@ -86,7 +86,7 @@ const tour: Tour = async (stage) => {
       const { stdout } = await cluster.lab.exec('h2', [...curl, `https://${HOST}/`]);
       return stdout === 'hello\n' && (await requests.isVisible());
     };
-    await until('the site answers, and its requests are in the charts', isCharted, { everyMs: 1000 });
+    await asSoonAs('the site answers, and its requests are in the charts', isCharted, { everyMs: 1000 });
     for (const name of [/^Errors: mean/, /^Latency: mean/]) await page.getByRole('slider', { name }).waitFor();
 
     const canary = ['--canary', 'tasks=1,traffic=10,promote=manual', '--env-add', 'NEW=1'];
@@ -139,7 +139,7 @@ const tour: Tour = async (stage) => {
     const admin = await stage.open('/');
     const card = admin.page.getByRole('region', { name: `Canaries of ${SERVICE}` });
     const figures = card.getByRole('row', { name: /^Canary [1-9]\d* 0% .*ms$/ });
-    await until('the canary has figures', () => visit(HOST).then(() => figures.isVisible()), { everyMs: 1000 });
+    await asSoonAs('the canary has figures', () => visit(HOST).then(() => figures.isVisible()), { everyMs: 1000 });
     await admin.sees('Stable', card);
     assert.match((await cluster.trySwarm('status')).stdout, /^ {2}canary: \d+ requests?, errors 0%, latency .*ms$/m);
     await admin.check();
@@ -156,7 +156,7 @@ const tour: Tour = async (stage) => {
     await cluster.swarm('service', 'create', '--name', 'broken', ...flags, 'busybox', 'sleep', '1d');
     await tab.open('/routes?show=attention');
     const row = routes.getByRole('row', { name: /Requests fail .*100%/ });
-    await until('the route is red', () => visit(broken, 80).then(() => row.isVisible()), { everyMs: 1000 });
+    await asSoonAs('the route is red', () => visit(broken, 80).then(() => row.isVisible()), { everyMs: 1000 });
     await tab.check();
     await tab.open('/timeline');
     await tab.sees('requests to broken fail', page.getByRole('complementary', { name: 'Verdict' }));

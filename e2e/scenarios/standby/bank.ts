@@ -11,7 +11,7 @@ import { isPromoting } from '../../../model/volume/activity.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
 import { postgresFolders, postgresImage, type PostgresVersion } from '../../images/postgres.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs, until } from '../../lab/run.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith, PostgresStack, psql } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
@@ -100,7 +100,7 @@ export class Bank extends PostgresStack {
       volume = asked.status === 'fulfilled' ? asked.value : undefined;
       return volume !== undefined && isMet(volume);
     };
-    await until(what, look, { everyMs });
+    await asSoonAs(what, look, { everyMs });
     return must(volume, 'the record');
   }
   async waitsFor(reason: RegExp): Promise<void> {

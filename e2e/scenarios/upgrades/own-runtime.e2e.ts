@@ -8,7 +8,7 @@ import { BARE_PATH, makeBare } from '../../lab/bare.js';
 import { Lab } from '../../lab/lab.js';
 import { nodeArchiveOf, nodeOf } from '../../lab/node-release.js';
 import { nextPackage, ownBuild, releaseInto } from '../../lab/packages.js';
-import { must, until, type Result } from '../../lab/run.js';
+import { asSoonAs, must, until, type Result } from '../../lab/run.js';
 import { LabSsh } from '../../lab/ssh.js';
 import { hostDir } from '../../lab/state.js';
 import { chapters } from '../chapters.js';
@@ -59,7 +59,7 @@ test('own runtime: the archive of a release installs and upgrades hosts, with th
     await sh(LAPTOP, 'tc qdisc add dev eth0 root tbf rate 8mbit burst 256k latency 100ms');
     let early: Result | undefined;
     const first = swarm(['init', '--yes']).then((result) => (early = result));
-    await until('the upload has begun', async () => {
+    await asSoonAs('the upload has begun', async () => {
       assert.ifError(early?.stderr);
       return (await sh('h1', `find ${VERSIONS_DIR} -name 'draft.*' -size +1 || true`)) !== '';
     });

@@ -11,7 +11,7 @@ import { Lab } from '../../lab/lab.js';
 import { Machine } from '../../lab/machine.js';
 import { ownBuild, packageOf, packageThat, packageWith } from '../../lab/packages.js';
 import { patiently } from '../../lab/patience.js';
-import { until, type Result } from '../../lab/run.js';
+import { asSoonAs, until, type Result } from '../../lab/run.js';
 import { LabSsh, SSH_HOME } from '../../lab/ssh.js';
 import { loadProbeImage } from '../../load/probe-image.js';
 import { available } from '../available.js';
@@ -140,7 +140,7 @@ test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
     const restarting = (): string[] => said.flatMap((line) => /^(\w+): restarting/.exec(line)?.[1] ?? []);
     createInterface({ input: must(command.stderr, 'a pipe') }).on('line', (line) => said.push(line));
     const ended = once(command, 'close');
-    await until('the second manager restarts', async () => {
+    await asSoonAs('the second manager restarts', async () => {
       assert.equal(command.exitCode, null, said.join('\n'));
       const host = restarting()[1];
       return host !== undefined && (await lab.exec(host, ['test', '-e', '/var/lib/swarm-ts/upgrade.json'])).code === 0;
