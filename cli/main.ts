@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { SystemClock } from '../lib/clock.js';
 import { DAEMON_FLAGS } from '../host/daemon-flags.js';
 import { swarmError } from '../lib/errors.js';
@@ -120,8 +120,8 @@ const io: Io = {
     const [{ checkHost }, { hostView }] = await Promise.all([import('../host/check.js'), import('../host/view.js')]);
     return checkHost(hostView(runHelper, engine), stateDir);
   },
-  swarmd: [process.execPath, ...DAEMON_FLAGS, fileURLToPath(new URL('../node/main.js', import.meta.url))],
-  trialManager: [process.execPath, fileURLToPath(new URL('../node/trial.js', import.meta.url))],
+  swarmd: [process.execPath, ...DAEMON_FLAGS, join(import.meta.dirname, '../node/main.js')],
+  trialManager: [process.execPath, join(import.meta.dirname, '../node/trial.js')],
 };
 
 /** Ends the process. A reader that has seen enough, such as `head`, closes the pipe, which is not an error. */
@@ -144,6 +144,8 @@ if (fstatSync(process.stdout.fd).isFile()) {
 }
 
 waitForFarHosts();
-const code = await run(process.argv.slice(2), io);
-// The exit code that shells use for a program that a signal has ended.
-process.exitCode = stoppedBy && code === exitCodes.interrupted ? 128 + constants.signals[stoppedBy] : code;
+process.exitCode = exitCodes.failed; // in case Node.js runs out of work while the command still waits
+void run(process.argv.slice(2), io).then((code) => {
+  // The exit code that shells use for a program that a signal has ended.
+  process.exitCode = stoppedBy && code === exitCodes.interrupted ? 128 + constants.signals[stoppedBy] : code;
+});

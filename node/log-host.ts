@@ -1,5 +1,7 @@
 /** Where a node keeps the lines of its tasks. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { LogHost } from '../agent/kept-logs/kept-logs.js';
 import { SealedDb, UNSEALED, type SealedDbOptions } from '../lib/history/sealed-db.js';
 import { trySystemCall } from '../lib/system-errors.js';
@@ -14,7 +16,8 @@ export function logHost(stateDir: string, options: Pick<SealedDbOptions, 'clock'
     openDb: (onLost) => new SealedDb({ ...options, dir: logsFolder(stateDir), cipher: UNSEALED, onLost }),
     sizeOf: (path) => ifReadable(() => statSync(path).size),
     startOf: (path) => ifReadable(() => startOf(path)),
-    patternProgram: new URL('../node/pattern-thread.js', import.meta.url), // by way of "..", for the bundle's chunks
+    // By way of "..", for the bundle's chunks.
+    patternProgram: pathToFileURL(join(import.meta.dirname, '../node/pattern-thread.js')),
   };
 }
 

@@ -4,4 +4,4 @@ import { serve } from '../agent/kept-logs/matcher.js';
 import { must } from '../lib/assert.js';
 import type { PatternText } from '../model/logs/pattern.js';
 
-await serve(must(parentPort, 'the port of a thread'), workerData as PatternText);
+void serve(must(parentPort, 'the port of a thread'), workerData as PatternText);

@@ -1,11 +1,15 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { INSTALLER_FILE, RELEASE_FILE, type Release } from '../cli/hosts/release.js';
+import { CACHE_FOLDER, CHUNK_FOLDER } from '../host/loader/layout.js';
+import type { Program } from '../host/loader/main.js';
+import { must } from '../lib/assert.js';
 import { buildOf, FEATURE_LEVEL } from '../lib/version.js';
 import { STATIC_FOLDER } from '../web/server/static-folder.js';
 import { commonModulesTogether } from './bundle-common.js';
+import { linked } from './bundle-link.js';
 import { ROOT } from './tidy/project.js';
 
 /*
@@ -15,88 +19,88 @@ import { ROOT } from './tidy/project.js';
  */
 
 const OUT = 'dist/bundle';
-const COMMAND = 'dist/cli/main.js';
 const COMMIT = commit();
 
-/** Variables that packages for CommonJS expect. The database looks for its native code below `__dirname`. */
-const COMMON_JS = `import { createRequire } from 'node:module';
-const require = createRequire(import.meta.url);
-const __dirname = import.meta.dirname + '/..';`;
+interface Entry extends Pick<Program, 'name' | 'saveAt'> {
+  source: string;
+  /** Its main file in the bundle. */
+  main: string;
+}
+const COMMAND: Entry = { name: 'swarm', source: 'dist/cli/main.js', main: 'cli/main.js', saveAt: 'exit' };
+const SERVERS: readonly Entry[] = [
+  { name: 'swarmd', source: 'dist/node/main.js', main: 'node/main.js', saveAt: 'load' },
+  { name: 'trial', source: 'dist/node/trial.js', main: 'node/trial.js', saveAt: 'load' },
+  { name: 'pattern', source: 'dist/node/pattern-thread.js', main: 'node/pattern-thread.js', saveAt: 'load' },
+  { name: 'reader', source: 'dist/web/server/deploy/main.js', main: 'server/deploy/main.js', saveAt: 'load' },
+];
 
-/**
- * Importing a module of Node.js reads all its exports, also those that it would load only on demand. For `node:http`,
- * that loads the whole of `fetch`. With `require`, only what is used is read.
- */
-const LAZY_BUILTINS: Plugin = {
-  name: 'lazy builtins',
-  setup: (bundler) => {
-    bundler.onResolve({ filter: /^node:http$/ }, ({ path, kind }) =>
-      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
-    );
-    bundler.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
-      contents: `module.exports = require('${path}');`,
-    }));
-  },
-};
-
-rmSync(join(ROOT, OUT), { recursive: true, force: true }); // files of an earlier bundle have other names
-
-const PROGRAM = {
+const FOR_NODE = {
   absWorkingDir: ROOT,
-  outbase: 'dist',
-  outdir: OUT,
   bundle: true,
-  splitting: true, // a command loads no code that only others need
-  format: 'esm',
   platform: 'node',
   target: 'node20',
-  chunkNames: 'shared/[name]-[hash]', // as deep as the programs, because the banner relies on it
-  minifySyntax: true,
-  minifyWhitespace: true, // names stay, for stack traces in the log
   legalComments: 'none', // licences.txt has the full texts
-  banner: { js: COMMON_JS },
-  // When it is loaded, the package "long" compiles WebAssembly for divisions that nothing here makes. Without
-  // WebAssembly, it uses JavaScript.
-  define: { WebAssembly: 'undefined', COMMIT: JSON.stringify(COMMIT) },
-  metafile: true,
   logLevel: 'warning',
 } as const satisfies BuildOptions;
+const ONE_FILE = { ...FOR_NODE, format: 'cjs', minifySyntax: true, minifyWhitespace: true } as const;
+
+// Files of an earlier bundle have other names.
+for (const folder of [CACHE_FOLDER, '.']) rmSync(join(ROOT, OUT, folder), { recursive: true, force: true });
+mkdirSync(join(ROOT, OUT, CHUNK_FOLDER), { recursive: true });
+// The loader of ES modules takes long to start.
+writeFileSync(join(ROOT, OUT, 'package.json'), '{ "type": "commonjs" }\n');
 
 // The command and the daemon share no files, because each would cut the other's files into more pieces.
-const daemon = await build({
-  ...PROGRAM,
-  plugins: [LAZY_BUILTINS],
-  entryPoints: [
-    'dist/node/main.js',
-    'dist/node/trial.js',
-    'dist/node/pattern-thread.js',
-    { in: 'dist/web/server/deploy/main.js', out: 'server/deploy/main' },
-  ],
-});
-const plain = await build({ ...PROGRAM, entryPoints: [COMMAND], write: false });
-await build({ ...PROGRAM, entryPoints: [COMMAND], plugins: [commonModulesTogether(ROOT, COMMAND, plain.metafile)] });
+const daemon = await writePrograms(SERVERS);
+const { metafile: plain } = await split([COMMAND]);
+await writePrograms([COMMAND], [commonModulesTogether(ROOT, COMMAND.source, plain)]);
 // One file without imports, because it is sent to hosts that do not have the package.
-await build({
-  absWorkingDir: ROOT,
-  entryPoints: ['dist/cli/hosts/installer/main.js'],
-  outfile: INSTALLER_FILE,
-  bundle: true,
-  format: 'cjs',
-  platform: 'node',
-  target: 'node20',
-  minifySyntax: true,
-  minifyWhitespace: true,
-  legalComments: 'none',
-  logLevel: 'warning',
-});
+await build({ ...ONE_FILE, entryPoints: ['dist/cli/hosts/installer/main.js'], outfile: INSTALLER_FILE });
 const release: Release = { build: buildOf(COMMIT), level: FEATURE_LEVEL };
 writeFileSync(join(ROOT, RELEASE_FILE), `${JSON.stringify(release)}\n`);
 copyNativeCode();
 cpSync(STATIC_FOLDER, join(ROOT, OUT, 'static'), { recursive: true });
 const ofPage = JSON.parse(readFileSync(join(ROOT, 'dist/page-inputs.json'), 'utf8')) as string[];
-const packages = packagesIn([...Object.keys({ ...daemon.metafile.inputs, ...plain.metafile.inputs }), ...ofPage]);
+const packages = packagesIn([...Object.keys({ ...daemon.inputs, ...plain.inputs }), ...ofPage]);
 writeFileSync(join(ROOT, OUT, 'licences.txt'), licences(packages));
 writeFileSync(join(ROOT, 'dist/bundled-packages.txt'), `${packages.join('\n')}\n`); // for audit.ts
+
+/** Divides programs into chunks, so that each loads no code that only other commands or unused features need. */
+function split(entries: readonly Entry[], plugins: Plugin[] = []) {
+  return build({
+    ...FOR_NODE,
+    entryPoints: entries.map(({ source, name }) => ({ in: source, out: name })),
+    outdir: join(OUT, CHUNK_FOLDER),
+    entryNames: '[name]-[hash]',
+    splitting: true,
+    format: 'esm',
+    // When it is loaded, the package "long" compiles WebAssembly for divisions that nothing here makes. Without
+    // WebAssembly, it uses JavaScript.
+    define: { WebAssembly: 'undefined', COMMIT: JSON.stringify(COMMIT) },
+    plugins,
+    metafile: true,
+    write: false,
+  });
+}
+
+async function writePrograms(entries: readonly Entry[], plugins?: Plugin[]): Promise<Metafile> {
+  const { outputFiles, metafile } = await split(entries, plugins);
+  await Promise.all(outputFiles.map(async ({ path, text }) => writeFileSync(path, await linked(basename(path), text))));
+  for (const entry of entries) await writeMainFile(entry, metafile);
+  return metafile;
+}
+
+async function writeMainFile({ name, source, main, saveAt }: Entry, { outputs }: Metafile): Promise<void> {
+  const chunk = Object.keys(outputs).find((path) => outputs[path]?.entryPoint === source);
+  const program: Program = { name, saveAt, bundle: relative(dirname(main), '.'), chunk: basename(must(chunk, source)) };
+  const shebang = /^#!.*/.exec(readFileSync(join(ROOT, source), 'utf8'))?.[0] ?? '';
+  await build({
+    ...ONE_FILE,
+    stdin: { contents: `${shebang}\nimport './dist/host/loader/main.js';`, resolveDir: ROOT },
+    outfile: join(OUT, main),
+    define: { PROGRAM: JSON.stringify(program) },
+  });
+}
 
 /** Returns "" if this is not a clone, for example in an unpacked archive. */
 function commit(): string {

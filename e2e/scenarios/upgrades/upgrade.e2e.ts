@@ -31,8 +31,8 @@ const PATIENT = ['--yes', '--timeout', '5m'];
 
 const ENDS = `throw new Error('the daemon is broken');`;
 const NEVER_WELL = `const path = '/run/swarm/swarm.sock';
-  (await import('node:fs')).rmSync(path, { force: true });
-  (await import('node:net')).createServer((socket) => socket.destroy()).listen(path);`;
+  require('node:fs').rmSync(path, { force: true });
+  require('node:net').createServer((socket) => socket.destroy()).listen(path);`;
 
 test('upgrade: a cluster of 0.1.0 with autolock, under load', async (t) => {
   const old = await available(t, packageOf(OLD.commit));

@@ -1,0 +1,75 @@
+/** Loads the chunks of the bundle. Each is one function expression, as scripts/bundle-link.ts writes it. */
+import { readFileSync } from 'node:fs';
+import { Script } from 'node:vm';
+import { crc32 } from 'node:zlib';
+import type { CodeCache } from './code-cache.js';
+
+/** `loadChunk` returns the exports of another chunk. `require` serves `import()`, Node.js's modules and native code. */
+type Chunk = (loadChunk: Require, require: Require, chunkFolder: string) => object;
+type Require = (specifier: string) => unknown;
+
+/**
+ * When a program saves compiled code. "exit" includes the functions that it has called. "load" suits programs that run
+ * for long or get killed: it includes only what loading has run.
+ */
+export type SaveAt = 'load' | 'exit';
+
+interface Compiled {
+  entry: string;
+  sourceSum: number;
+  script: Script;
+}
+
+export class Chunks {
+  readonly #folder: string;
+  readonly #cache: CodeCache;
+  readonly #saveAt: SaveAt;
+  readonly #requireOther: Require;
+  readonly #exports = new Map<string, object>();
+  readonly #unsaved: Compiled[] = [];
+  #hasMissed = false;
+
+  constructor(folder: string, cache: CodeCache, saveAt: SaveAt, requireOther: Require) {
+    this.#folder = folder;
+    this.#cache = cache;
+    this.#saveAt = saveAt;
+    this.#requireOther = requireOther;
+    // Also with "load": `swarmd --version` exits while it is being loaded.
+    process.once('exit', () => this.#save());
+  }
+
+  readonly require: Require = (specifier) => {
+    if (!specifier.startsWith('./')) return this.#requireOther(specifier);
+    const exports = this.#load(specifier);
+    if (this.#saveAt === 'load') this.#save();
+    return exports;
+  };
+
+  /** Chunks import each other without cycles. */
+  readonly #load: Require = (specifier) => {
+    const name = specifier.slice('./'.length);
+    const exports = this.#exports.get(name) ?? this.#compile(name)(this.#load, this.require, this.#folder);
+    this.#exports.set(name, exports);
+    return exports;
+  };
+
+  #compile(name: string): Chunk {
+    const filename = `${this.#folder}/${name}`;
+    const source = readFileSync(filename);
+    const [entry, sourceSum] = [`${name}.cache`, crc32(source)];
+    const cachedData = this.#cache.read(entry, sourceSum);
+    const script = new Script(source.toString(), { filename, ...(cachedData && { cachedData }) });
+    if (!cachedData || script.cachedDataRejected) this.#hasMissed = true;
+    this.#unsaved.push({ entry, sourceSum, script });
+    return script.runInThisContext() as Chunk;
+  }
+
+  /** One miss renews all entries: a command that runs for the first time also calls new functions of common chunks. */
+  #save(): void {
+    const compiled = this.#unsaved.splice(0);
+    if (this.#hasMissed && this.#cache.prepare())
+      for (const { entry, sourceSum, script } of compiled)
+        this.#cache.write(entry, sourceSum, () => script.createCachedData());
+    this.#hasMissed = false;
+  }
+}

@@ -1,0 +1,128 @@
+/** Keeps the code that V8 has compiled for a program. README.md has the rules, and their reasons. */
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  fchmodSync,
+  fstatSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  statSync,
+  writevSync,
+  type Stats,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { crc32 } from 'node:zlib';
+
+/** An entry is a checksum, followed by V8's data. */
+const CHECKSUM_BYTES = 4;
+/** The caches of one program. A user may alternate between a few versions of Node.js. */
+export const VARIANTS_MAX = 3;
+/** Over ten times the largest entry. */
+const ENTRY_BYTES_MAX = 32 * 1024 * 1024;
+const ROOT_USER = 0;
+
+/** A program also runs without its cache, so a full or read-only disk is no error. */
+function ifPossible<Result>(call: () => Result): Result | undefined {
+  try {
+    return call();
+  } catch {
+    return undefined;
+  }
+}
+const statOf = (path: string): Stats | undefined => ifPossible(() => lstatSync(path));
+const checksumOf = (sourceSum: number, code: Buffer): number => crc32(code, sourceSum);
+
+export class CodeCache {
+  readonly #top: string;
+  readonly #program: string;
+  readonly #folder: string;
+  readonly #user = process.geteuid?.();
+  readonly #isReadable: boolean;
+
+  /** `top`: the folder with the caches of all programs. `variant`: everything but the source that code depends on. */
+  constructor(top: string, program: string, variant: string) {
+    this.#top = top;
+    this.#program = program;
+    this.#folder = join(top, `${program}-${crc32(variant).toString(16)}`);
+    this.#isReadable = [top, this.#folder].every((folder) => this.#isTrustedFolder(folder));
+  }
+
+  /** Returns undefined unless the entry is intact, and was made from a source with this CRC-32. */
+  read(name: string, sourceSum: number): Buffer | undefined {
+    const entry = this.#isReadable ? ifPossible(() => this.#readTrusted(`${this.#folder}/${name}`)) : undefined;
+    if (!entry || entry.length <= CHECKSUM_BYTES) return undefined;
+    const code = entry.subarray(CHECKSUM_BYTES);
+    return entry.readUInt32BE() === checksumOf(sourceSum, code) ? code : undefined;
+  }
+
+  /** Creates the folders. Returns whether this process may `write`. */
+  prepare(): boolean {
+    // The owner of an installation could not remove what root has written there.
+    if (ifPossible(() => statSync(dirname(this.#top)).uid === this.#user) !== true) return false;
+    if (![this.#top, this.#folder].every((folder) => this.#ensureFolder(folder))) return false;
+    ifPossible(() => this.#removeOldVariants());
+    return true;
+  }
+
+  /** Needs neither a lock nor a draft: each file has one writer, and readers refuse an incomplete entry. */
+  write(name: string, sourceSum: number, serialize: () => Buffer): void {
+    const path = join(this.#folder, name);
+    ifPossible(() => {
+      rmSync(path, { force: true, recursive: true });
+      withFile(openSync(path, 'wx', 0o600), (fd) => {
+        const [checksum, code] = [Buffer.alloc(CHECKSUM_BYTES), serialize()];
+        checksum.writeUInt32BE(checksumOf(sourceSum, code));
+        writevSync(fd, [checksum, code]);
+        fchmodSync(fd, 0o644);
+      });
+    });
+  }
+
+  #isTrusted({ uid, mode }: Stats): boolean {
+    return (uid === this.#user || uid === ROOT_USER) && (mode & (constants.S_IWGRP | constants.S_IWOTH)) === 0;
+  }
+
+  #isTrustedFolder(path: string): boolean {
+    const stats = statOf(path);
+    return stats !== undefined && stats.isDirectory() && this.#isTrusted(stats);
+  }
+
+  #readTrusted(path: string): Buffer | undefined {
+    return withFile(openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK), (fd) => {
+      const stats = fstatSync(fd);
+      if (!stats.isFile() || !this.#isTrusted(stats) || stats.size > ENTRY_BYTES_MAX) return undefined;
+      const entry = Buffer.allocUnsafeSlow(stats.size);
+      return entry.subarray(0, readSync(fd, entry, 0, entry.length, 0));
+    });
+  }
+
+  #ensureFolder(path: string): boolean {
+    ifPossible(() => {
+      mkdirSync(path, 0o700);
+      chmodSync(path, 0o755); // whatever the umask is, all users may read what root has compiled
+    });
+    return this.#isTrustedFolder(path);
+  }
+
+  #removeOldVariants(): void {
+    const others = readdirSync(this.#top)
+      .filter((name) => name.startsWith(`${this.#program}-`))
+      .map((name) => join(this.#top, name))
+      .filter((folder) => folder !== this.#folder)
+      .sort((a, b) => lstatSync(b).mtimeMs - lstatSync(a).mtimeMs);
+    for (const folder of others.slice(VARIANTS_MAX - 1)) rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function withFile<Result>(fd: number, use: (fd: number) => Result): Result {
+  try {
+    return use(fd);
+  } finally {
+    closeSync(fd);
+  }
+}

@@ -1,0 +1,4 @@
+/** Where the loader finds its files, relative to dist/bundle. */
+export const CHUNK_FOLDER = 'shared';
+/** Outside the bundle, so that no package contains it, whichever version packs the installed files. */
+export const CACHE_FOLDER = '../code-cache';

@@ -1,0 +1,29 @@
+/** The main file of each bundled program. scripts/bundle.ts builds it as CommonJS, with that program's `PROGRAM`. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { trySystemCall } from '../../lib/system-errors.js';
+import { Chunks, type SaveAt } from './chunks.js';
+import { CodeCache } from './code-cache.js';
+import { CACHE_FOLDER, CHUNK_FOLDER } from './layout.js';
+
+export interface Program {
+  name: string;
+  /** The path from the folder of the main file to dist/bundle. */
+  bundle: string;
+  /** The first chunk. Its name has a hash of the whole program. */
+  chunk: string;
+  saveAt: SaveAt;
+}
+declare const PROGRAM: Program;
+
+/** Tells builds of one version of Node.js apart, which V8 does not. An upgrade may have removed the file. */
+const runtimeBytes = trySystemCall(
+  () => statSync(process.execPath).size,
+  () => 0,
+);
+const runtime = [process.version, process.arch, runtimeBytes, ...process.execArgv, process.env['NODE_OPTIONS']];
+const bundle = join(__dirname, PROGRAM.bundle);
+// Compiled code contains the path of its source, for stack traces.
+const variant = [bundle, PROGRAM.chunk, ...runtime].join('\n');
+const cache = new CodeCache(join(bundle, CACHE_FOLDER), PROGRAM.name, variant);
+new Chunks(join(bundle, CHUNK_FOLDER), cache, PROGRAM.saveAt, require).require(`./${PROGRAM.chunk}`);
