@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { keepBusy } from '../e2e/lab/busy.js';
@@ -9,6 +11,7 @@ import { foldersOf, useSoftware, usualSoftware } from '../e2e/lab/software.js';
 import { messageOf } from '../lib/errors.js';
 import type { Tally } from './run-tests.js';
 import { runTests } from './run-tests.js';
+import { costTable, type Costs } from './test-costs.js';
 import { TimeRecord } from './test-record.js';
 import { compiledFiles, type Selection } from './unit.js';
 
@@ -22,6 +25,14 @@ import { compiledFiles, type Selection } from './unit.js';
 
 /** Each file has a cluster of three or four hosts. Some of them wait as much as they work. */
 const FILES_PER_CORE = { always: 1, most: 1.5 };
+
+const COST_TABLE = 'dist/test-costs.tsv';
+const costsOfRun = new Map<string, Costs>();
+
+/** Writes the table after each file, so that a stopped run leaves one too. */
+function onCosts(name: string, costs: Costs): void {
+  writeFileSync(join(CHECKOUT, COST_TABLE), costTable(costsOfRun.set(name, costs)));
+}
 
 interface Options extends Selection {
   /** How often each file runs. */
@@ -41,8 +52,9 @@ export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> 
   await Lab.sweep((line) => console.log(line));
   const rounds = Array.from({ length: times }, () => files).flat();
   const yieldAgain = takeTurns();
-  const run = { files: rounds, perCore: FILES_PER_CORE, verbose: true, journal: selection.journal };
+  const run = { files: rounds, perCore: FILES_PER_CORE, verbose: true, journal: selection.journal, onCosts };
   const tally = await runTests({ ...run, skipsFail: inCi, record: new TimeRecord(CHECKOUT) }).finally(yieldAgain);
+  console.log(`${COST_TABLE} shows where the processor time went.`);
   await Lab.sweep(console.log); // cleans up after files that were killed
   return tally;
 }

@@ -4,6 +4,7 @@ import { CHECKOUT } from '../e2e/lab/programs.js';
 import { must } from '../lib/assert.js';
 import { Room, takeStock, type PerCore } from './processor-time.js';
 import { withSourcePlaces } from './source-places.js';
+import type { Costs } from './test-costs.js';
 import { TestFile, type Outcome } from './test-file.js';
 import { Progress } from './test-progress.js';
 import type { Journal, TimeRecord } from './test-record.js';
@@ -27,6 +28,8 @@ export interface TestRun {
   journal?: Journal | undefined;
   /** Whether a skipped test fails the run. */
   skipsFail?: boolean;
+  /** Gets the costs of each file that has ended. */
+  onCosts?: (name: string, costs: Costs) => void;
 }
 
 /** A measurement reads the state of every process, which takes some hundredths of a second. */
@@ -40,7 +43,8 @@ const nameOf = (path: string): string =>
     .replace(/\.js$/, '.ts');
 
 /** Runs test files, and prints each failed test with its place and reason. */
-export async function runTests({ files: all, perCore, verbose, record, journal, skipsFail }: TestRun): Promise<Tally> {
+export async function runTests(run: TestRun): Promise<Tally> {
+  const { files: all, perCore, verbose, record, journal, skipsFail, onCosts } = run;
   const tally = { passed: 0, failed: 0, skipped: 0 };
   const files = all
     .filter((path) => !journal?.hasPassed(nameOf(path)))
@@ -75,8 +79,9 @@ export async function runTests({ files: all, perCore, verbose, record, journal, 
     }
   };
   const start = (path: string): TestFile => new TestFile(path, verbose, (told) => note(path, told));
-  await runAll(files, new Room(availableParallelism(), perCore), start, (path, { times, hasPassed }) => {
+  await runAll(files, new Room(availableParallelism(), perCore), start, (path, { times, costs, hasPassed }) => {
     progress.add(nameOf(path), times);
+    onCosts?.(nameOf(path), costs);
     if (!hasPassed) return;
     record.add(nameOf(path), times);
     journal?.add(nameOf(path));

@@ -1,9 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { PATIENCE_S, Silence, type Waiting } from '../e2e/lab/patience.js';
-import type { UsedByLab } from '../e2e/lab/cgroups.js';
+import type { ProgramUse, UsedByLab } from '../e2e/lab/accounting.js';
 import { withoutExtraRoots } from '../e2e/lab/extra-roots.js';
 import { NO_DOWNLOADS } from '../e2e/lab/no-downloads.js';
+import type { Costs } from './test-costs.js';
 import type { Times } from './test-record.js';
 import type { Told, Used } from './test-reporter.js';
 
@@ -28,6 +29,7 @@ const WAITING = 0.25;
 
 export interface Outcome {
   times: Times;
+  costs: Costs;
   /** False if a test has failed or was skipped. */
   hasPassed: boolean;
 }
@@ -44,7 +46,8 @@ export class TestFile {
   #hasFailed = false;
   #hasSkipped = false;
   #isWaiting = false;
-  readonly #used = { own: 0, children: 0, labs: 0 };
+  readonly #used = { own: 0, children: 0, labs: 0, polls: 0 };
+  readonly #programs: ProgramUse[] = [];
   #output = '';
   /** Resolves when the process has ended. */
   readonly ended: Promise<Outcome>;
@@ -70,10 +73,11 @@ export class TestFile {
       this.#child.once('close', (code, signal) => {
         const how = signal ?? `exit code ${code}`;
         if (code !== 0 && !this.#hasFailed) this.#fail(`the file itself`, `${how}\n${this.#output}`);
-        const { own, children, labs } = this.#used;
+        const { own, children, labs, polls } = this.#used;
         // Not their sum, because commands in a lab are children too.
         const times = { wall: (performance.now() - begin) / 1000, processor: own + Math.max(children, labs) };
-        resolve({ times, hasPassed: !this.#hasFailed && !this.#hasSkipped });
+        const costs = { total: times.processor, own, polls, programs: this.#programs };
+        resolve({ times, costs, hasPassed: !this.#hasFailed && !this.#hasSkipped });
       });
     });
   }
@@ -94,11 +98,12 @@ export class TestFile {
   /** Handles a message of the process. */
   hear(message: Message): void {
     if (message.type === 'used') {
-      [this.#used.own, this.#used.children] = [message.own, message.children];
+      [this.#used.own, this.#used.children, this.#used.polls] = [message.own, message.children, message.polls];
       return;
     }
     if (message.type === 'used by lab') {
       this.#used.labs += message.seconds;
+      this.#programs.push(...message.programs);
       return;
     }
     if (message.type === 'waiting') {

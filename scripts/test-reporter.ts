@@ -1,5 +1,6 @@
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
+import { counters } from '../e2e/lab/counters.js';
 import { processTimes, TICKS_PER_SECOND } from '../e2e/lab/processes.js';
 
 /*
@@ -19,6 +20,7 @@ export interface Used {
   type: 'used';
   own: number;
   children: number;
+  polls: number;
 }
 
 export default async function* report(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
@@ -30,7 +32,7 @@ export default async function* report(events: AsyncIterable<TestEvent>): AsyncGe
   }
   const { user, system } = process.cpuUsage();
   const children = (processTimes('/proc/self')?.children ?? 0) / TICKS_PER_SECOND;
-  process.send?.({ type: 'used', own: (user + system) / 1e6, children } satisfies Used);
+  process.send?.({ type: 'used', own: (user + system) / 1e6, children, polls: counters.polls } satisfies Used);
   yield ''; // no output for people: the other process prints the results
 }
 

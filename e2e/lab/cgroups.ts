@@ -109,21 +109,13 @@ export function limitProcessor(lab: string, host: string, cores: number): void {
   else writeFileSync(join(cgroup, 'cpu.cfs_quota_us'), String(quota));
 }
 
-/** A message from a test process to its parent: the processor time of a lab that ends. */
-export interface UsedByLab {
-  type: 'used by lab';
-  seconds: number;
-}
-
-/** Returns the processor time of all processes that the lab has had. */
-export function usedByLab(lab: string): UsedByLab {
+/** Returns the seconds of processor time of all processes that the lab has had. */
+export function usedByLab(lab: string): number {
   const found = hierarchies().find(({ version, controllers }) => version === 2 || controllers.includes('cpuacct'));
   const read = (file: string): string => (found ? readIfThere(join(labCgroup(found.mount, lab), file)) : '');
-  const seconds =
-    found?.version === 1
-      ? Number(read('cpuacct.usage')) / 1e9
-      : Number(/^usage_usec (\d+)/m.exec(read('cpu.stat'))?.[1] ?? 0) / 1e6;
-  return { type: 'used by lab', seconds };
+  return found?.version === 1
+    ? Number(read('cpuacct.usage')) / 1e9
+    : Number(/^usage_usec (\d+)/m.exec(read('cpu.stat'))?.[1] ?? 0) / 1e6;
 }
 
 /** Returns the files to which a process writes its pid in order to join the host's cgroups. */

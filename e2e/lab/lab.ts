@@ -1,6 +1,7 @@
 import type { ChildProcess, StdioOptions } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { Accounting, type UsedByLab } from './accounting.js';
 import { killAll, removeCgroups, usedByLab } from './cgroups.js';
 import * as hosts from './host.js';
 import { makeLocalImage } from './image.js';
@@ -39,6 +40,8 @@ const HOSTS_MAX = 250; // limited by the network 10.77.0.0/24
  */
 export class Lab {
   readonly #state: LabState;
+  /** Only under the test runner, so that benchmarks do not pay for it. */
+  readonly #accounting = process.connected ? new Accounting() : undefined;
 
   private constructor(state: LabState) {
     this.#state = state;
@@ -134,6 +137,7 @@ export class Lab {
     for (const daemon of Object.keys(PROGRAM)) rmSync(this.#pidFile(host, daemon), { force: true });
     state.init = await hosts.startInit(this.name, host);
     saveInit(this.name, host, state.init);
+    await this.#accounting?.begin(this.#on(host));
     await hosts.plugIn(this.#switch(), this.#on(host));
   }
 
@@ -292,7 +296,11 @@ export class Lab {
 
   /** Removes the lab with everything in it. */
   async down(): Promise<void> {
-    if (process.connected) process.send?.(usedByLab(this.name));
+    if (this.#accounting && process.connected) {
+      await killAll(this.name); // a process gets its record when it ends
+      const used: UsedByLab = { type: 'used by lab', seconds: usedByLab(this.name), programs: this.#accounting.end() };
+      process.send?.(used);
+    }
     await remove(this.name);
   }
 

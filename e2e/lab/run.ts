@@ -1,4 +1,5 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
+import { counters } from './counters.js';
 import { withoutExtraRoots } from './extra-roots.js';
 import { NO_DOWNLOADS } from './no-downloads.js';
 import { backingOff, steady, type Pace } from './pace.js';
@@ -37,6 +38,7 @@ export const shellWord = (text: string): string => `'${text.replaceAll("'", `'\\
 /** Starts a command with pipes to its input and outputs. */
 export function start(argv: readonly string[], options: SpawnOptions = {}): ChildProcess {
   const [command = '', ...args] = argv;
+  counters.spawns++;
   return spawn(command, args, {
     stdio: 'pipe',
     ...options,
@@ -102,7 +104,10 @@ function pollAt(pace: Pace): Poll {
     const check = async (): Promise<void> => {
       while (!isOver) {
         const since = performance.now();
-        if (await condition()) return;
+        const { spawns } = counters;
+        const holds = await condition();
+        if (counters.spawns > spawns) counters.polls++;
+        if (holds) return;
         const now = performance.now();
         await pause(Math.max(everyMs, pace(now - since, now - begin)));
       }
