@@ -85,8 +85,7 @@ async function demo(stopped: Promise<unknown>): Promise<void> {
       await explain(lab);
       throw error;
     });
-    if (outcome !== 'told')
-      process.exitCode = 130; // like a shell after Ctrl-C
+    if (outcome !== 'told') process.exitCode = 130; // like a shell after Ctrl-C
     else if (!page) console.log('\nThe story is told.');
     else {
       const ports = await forward(lab, 'h1', [VOTE.port, RESULT.port]);

@@ -61,7 +61,8 @@ export class RaftNode<Result> {
   readonly #reads = new ReadWaiters();
   readonly #ticker: Ticker;
   #transfer:
-    { readonly to: string; readonly deadline: Millis; resolve(): void; reject(error: Error): void } | undefined;
+    | { readonly to: string; readonly deadline: Millis; resolve(): void; reject(error: Error): void }
+    | undefined;
   readonly #leading = new Announced(false);
   readonly #leader = new Announced<string | undefined>(undefined);
   readonly #membership: Announced<Membership>;

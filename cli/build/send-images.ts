@@ -17,7 +17,9 @@ import type { Sender, Shipment } from './sender.js';
 
 /** An image on a node. Absent if the node neither needs nor has it, or can run none of its variants. */
 type Copy = { image: BuiltImage; node: NodeSpot; isNeeded: boolean } & (
-  { state: 'present' } | { state: 'lacking' | 'other content'; variant: Variant } | { state: 'failed'; error: unknown }
+  | { state: 'present' }
+  | { state: 'lacking' | 'other content'; variant: Variant }
+  | { state: 'failed'; error: unknown }
 );
 type Due = Extract<Copy, { variant: Variant }>;
 

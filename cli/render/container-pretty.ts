@@ -32,11 +32,17 @@ export function containerLines(container: ContainerSpec): string[] {
     ),
     ...section(
       'Configs:',
-      container.configs.flatMap(({ file, config_name: name }) => [` Target:	${file?.name ?? ''}`, `  Source:	${name}`]),
+      container.configs.flatMap(({ file, config_name: name }) => [
+        ` Target:	${file?.name ?? ''}`,
+        `  Source:	${name}`,
+      ]),
     ),
     ...section(
       'Secrets:',
-      container.secrets.flatMap(({ file, secret_name: name }) => [` Target:	${file?.name ?? ''}`, `  Source:	${name}`]),
+      container.secrets.flatMap(({ file, secret_name: name }) => [
+        ` Target:	${file?.name ?? ''}`,
+        `  Source:	${name}`,
+      ]),
     ),
     ...section('Beyond the container:', beyondLines(container)),
   ];

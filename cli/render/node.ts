@@ -91,7 +91,12 @@ export function renderNodePretty(node: Node): string {
 }
 
 function proxyLines({ state, image, problem }: ProxyStatus): string[] {
-  return ['Proxy:', ` State:			${capital(state)}`, ` Image:			${image}`, ...(problem ? [` Problem:		${problem}`] : [])];
+  return [
+    'Proxy:',
+    ` State:			${capital(state)}`,
+    ` Image:			${image}`,
+    ...(problem ? [` Problem:		${problem}`] : []),
+  ];
 }
 
 function labelLines(title: string, labels: Readonly<Record<string, string>>): string[] {

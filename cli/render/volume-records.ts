@@ -35,7 +35,9 @@ export function renderVolumePretty(volume: Volume, names: Names, now: Millis): s
     ...section('Other Copies', copies.map(copyLine)),
     ...section('Policy', settingLines(volume.policy, volume.stacks.length > 0)),
     ...section('Backups', [
-      ...(backup.last_good_at ? [` Last Good:	${ago(backup.last_good_at, now)}, ${bytesSize(backup.last_bytes)}`] : []),
+      ...(backup.last_good_at
+        ? [` Last Good:	${ago(backup.last_good_at, now)}, ${bytesSize(backup.last_bytes)}`]
+        : []),
       ...(backup.suspect
         ? [` Suspect:	${ago(backup.suspect.began_at, now)}, only ${bytesSize(backup.suspect.bytes)}`]
         : []),

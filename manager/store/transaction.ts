@@ -217,7 +217,14 @@ function abridged(
 
 /** The fields that describe what a task was created from. */
 type Origin =
-  'service_id' | 'service_name' | 'service_labels' | 'slot' | 'spec' | 'spec_version' | 'ports' | 'created_at';
+  | 'service_id'
+  | 'service_name'
+  | 'service_labels'
+  | 'slot'
+  | 'spec'
+  | 'spec_version'
+  | 'ports'
+  | 'created_at';
 
 /** Returns the fields of a task that may change. The version is left out: the store sets it. */
 function withoutOrigin(task: Task, now: string): TaskInput {

@@ -20,7 +20,9 @@ export interface MergeInput {
 
 /** `put` replaces what is there. `remove` leaves a folder that is not empty. */
 export type MergeStep = { path: string } & (
-  { do: 'remove' } | { do: 'put'; entry: Entry } | { do: 'chmod'; mode: number }
+  | { do: 'remove' }
+  | { do: 'put'; entry: Entry }
+  | { do: 'chmod'; mode: number }
 );
 
 export interface Merge {

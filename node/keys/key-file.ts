@@ -24,7 +24,8 @@ const CONTEXT = 'swarm-ts manager keys';
 
 /** Keys in base64, either unencrypted or as JSON that the unlock key has sealed. */
 type Content = { format: 1; version: number } & (
-  { locked: false; keys: DataKeyText[] } | { locked: true; sealed: string }
+  | { locked: false; keys: DataKeyText[] }
+  | { locked: true; sealed: string }
 );
 type DataKeyText = { id: string; key: string };
 /** Decides how the file is sealed. */

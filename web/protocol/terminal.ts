@@ -20,7 +20,9 @@ export type TerminalItem =
   | { is: 'exit'; code: number };
 
 export type TerminalInput =
-  { is: 'keys'; data: string } | { is: 'confirmation'; bytes: number } | { is: 'size'; size: Size };
+  | { is: 'keys'; data: string }
+  | { is: 'confirmation'; bytes: number }
+  | { is: 'size'; size: Size };
 
 export interface TerminalCalls {
   /** `task`: an id. The shell ends with the call. */

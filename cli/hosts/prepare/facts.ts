@@ -4,7 +4,9 @@ import { familyOf, PACKAGE_MANAGERS, TOOLS, type Family, type Tool } from './dis
 import { FIREWALLS, type Firewall } from './firewalls.js';
 
 export type EngineState =
-  { kind: 'missing' } | { kind: 'snap' } | { kind: 'installed'; version: string; runs: boolean };
+  | { kind: 'missing' }
+  | { kind: 'snap' }
+  | { kind: 'installed'; version: string; runs: boolean };
 
 export interface Facts {
   /** As uname prints it. */

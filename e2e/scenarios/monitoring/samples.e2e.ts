@@ -39,8 +39,7 @@ test('samples: the kernel’s counters of tasks are those of docker stats', asyn
       const [least, most, value] = [before[measure] ?? 0, after[measure] ?? 0, read[measure] ?? 0];
       const told = `${measure}: ${value}, but the engine says ${least} and ${most}`;
       if (measure === 'memory') assert.ok(Math.abs(value - most) < 5 * MIB, told);
-      else if (measure === 'read' || measure === 'written')
-        assert.ok(value <= most && value >= least / 3, told); // the engine counts each layer of a disk
+      else if (measure === 'read' || measure === 'written') assert.ok(value <= most && value >= least / 3, told); // the engine counts each layer of a disk
       else assert.ok(least <= value && value <= most, told);
     }
   }

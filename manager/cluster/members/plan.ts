@@ -25,7 +25,8 @@ export interface MembersFacts {
 }
 
 export type MembersStep =
-  { readonly kind: 'change'; readonly change: MemberChange } | { readonly kind: 'hand-over'; readonly to: string };
+  | { readonly kind: 'change'; readonly change: MemberChange }
+  | { readonly kind: 'hand-over'; readonly to: string };
 
 /**
  * Returns the next step towards a group of exactly the nodes that should be managers. Undefined if there is none, or

@@ -193,8 +193,7 @@ function startMove(plan: Plan, service: Service, slot: Slot, old: Task, cause: C
 function awaitSuccessor(plan: Plan, service: Service, old: Task, next: Task): void {
   const after = runsUnready(next) ? awaitedUntil(next, plan.now) : startsAt(next, plan.now);
   if (after > plan.now) return plan.wake(after);
-  if (runsUnready(next))
-    plan.desire(next, 'shutdown'); // the move begins again
+  if (runsUnready(next)) plan.desire(next, 'shutdown'); // the move begins again
   else if (isStartFirst(service, old, plan.view)) {
     if (next.desired_state === 'ready') plan.desire(next, 'running');
   } else if (isAtLeast(next.status.state, 'ready')) plan.desire(old, 'shutdown');
