@@ -14,6 +14,7 @@ import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { Random } from '../lib/random.js';
 import { digestOf } from '../model/image/reference.js';
+import { runsForPeers } from '../model/task/readiness.js';
 import { makeTask, sameMessage } from '../proto/objects.js';
 import { containerName } from '../model/task/name.js';
 import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
@@ -61,7 +62,7 @@ interface Entry {
   runner: TaskRunner | undefined;
 }
 
-const isReachable = ({ task, status }: Entry): boolean => status.state === 'running' && task.networks.length > 0;
+const isReachable = ({ task, status }: Entry): boolean => runsForPeers({ status }) && task.networks.length > 0;
 
 const RETRY: { first: Millis; most: Millis } = { first: 200, most: 10_000 };
 

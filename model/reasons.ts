@@ -31,6 +31,8 @@ const TASK_REASONS = [
   'start_failed', // its container never ran
   'not_ready', // it starts or runs, and fails its readiness check
   'never_ready', // it is stopped or has failed, since it has not passed that check within its start period
+  'port_closed', // it starts or runs, and a routed port has not accepted a connection yet
+  'port_overdue', // it has waited so long for a routed port that its deploy fails. It is not stopped for that
   'unhealthy', // it is stopped or has failed, since its health check fails
   'out_of_memory', // it has failed, since the kernel has killed a process of its container
   'container_ended', // it is withdrawn until it is certain that the engine does not start its container again
@@ -53,6 +55,7 @@ const UPDATE_REASONS = [
   'watching', // all its tasks have passed their quick checks, and only time can show more
   'completed',
   'task_failed',
+  'port_overdue', // the routed port of a new task does not open
   'answered_worse', // its canaries answer requests worse than the stable tasks
   'previous_failed_too', // a task has failed, and a rollback would not help
 ] as const;

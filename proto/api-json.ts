@@ -99,6 +99,8 @@ const NEVER_SHOWN = new Set([
   'written_volumes',
   'extra_start_time',
   'start_overrun',
+  'checks_ports',
+  'awaits_port',
   'quick_checks',
   'unconfirmed',
   'head_start',

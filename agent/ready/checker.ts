@@ -6,6 +6,7 @@
 import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
 import { inTime } from '../../lib/within.js';
 import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
+import type { HostPort } from '../../proto/rpc/address.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import { pause } from '../pause.js';
@@ -25,7 +26,15 @@ export interface Target {
  * says nothing about the task, because the engine is away. Never rejects.
  */
 export type Probe = (signal: AbortSignal) => Promise<ProbeResult | undefined>;
-export type Probes = (target: Target) => Probe;
+
+/** The ways in which a host looks at its containers. None of them rejects. */
+export interface Probes {
+  check(target: Target): Probe;
+  /** Whether a TCP connection is accepted before the signal is aborted. */
+  accepts(to: HostPort, signal: AbortSignal): Promise<boolean>;
+  /** The listening TCP sockets in the network namespace of a process, as far as this host can see them. */
+  listeners(pid: number): Promise<HostPort[]>;
+}
 
 export interface CheckerDeps {
   probes: Probes;
@@ -83,7 +92,7 @@ export class Checker {
     const { probes, clock } = this.#deps;
     const { signal } = this.#stop;
     const { check } = target;
-    const probe = probes(target);
+    const probe = probes.check(target);
     const limit = { ms: nanosToMillis(check.timeout), late: () => new Error('the check is late'), signal };
     const interval = nanosToMillis(check.interval);
     for (let before = first; !signal.aborted;) {

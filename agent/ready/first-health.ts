@@ -87,7 +87,7 @@ export class FirstHealth {
     const { probes, clock } = this.#deps;
     const { signal } = this.#stop;
     const end = clock.monotonic() + nanosToMillis(startPeriod);
-    const probe = probes({ check: makeReadyCheck({ command, timeout }), containerId, addresses: [] });
+    const probe = probes.check({ check: makeReadyCheck({ command, timeout }), containerId, addresses: [] });
     const limit = { ms: nanosToMillis(timeout), late: () => new Error('the check is late'), signal };
     const isWanted = (): boolean => this.#phase.is === 'starting' && !signal.aborted;
     while (isWanted() && clock.monotonic() < end) {

@@ -3,6 +3,7 @@ import { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Engine } from '../engine/engine.js';
 import type { Probe, Probes, Target } from './checker.js';
+import { accepts, listeners } from './sockets.js';
 
 export function hostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock: Clock): Probes {
   let client: EngineClient | undefined;
@@ -11,8 +12,9 @@ export function hostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock:
     client ??= new EngineClient(addr, { guard: unit?.guard });
     return (await import('./command-probe.js')).commandProbe({ client, clock }, target);
   };
-  return (target) => {
+  const check = (target: Target): Probe => {
     const probe = load(target);
     return async (signal) => (await probe)(signal);
   };
+  return { check, accepts, listeners };
 }

@@ -162,7 +162,7 @@ export class QuickChecks {
   #checkOf(target: Target): Check {
     const { probes, clock, checkGate } = this.#deps;
     const { signal } = this.#stop;
-    const probe = probes(target);
+    const probe = probes.check(target);
     const timeout = nanosToMillis(target.check.timeout);
     let ms = timeout;
     const run: Check = async () => {

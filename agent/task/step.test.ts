@@ -3,6 +3,7 @@ import test from 'node:test';
 import { assertForward, isTerminal, TASK_STATE_ORDER } from '../../model/task/state.js';
 import type { TaskState } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
+import { NO_WAIT } from '../ready/port-watch.js';
 import { READY } from '../ready/readiness.js';
 import { nextRemoval, nextStep, type Observed } from './step.js';
 
@@ -33,6 +34,8 @@ const plain = {
   hasFiles: false,
   isWithdrawn: false,
   isUnready: false,
+  awaitsPort: false,
+  ports: NO_WAIT,
   wasHealthy: true,
   readiness: READY,
   err: '',

@@ -12,6 +12,7 @@ import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { TaskState } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import type { TaskReason } from '../../model/reasons.js';
+import type { PortWait } from '../ready/port-watch.js';
 import type { Verdict } from '../ready/readiness.js';
 
 /** `unknown`: the container may have changed since the last inspection. */
@@ -33,6 +34,10 @@ export interface TaskView {
   isWithdrawn: boolean;
   /** It was reported as running, but not ready. */
   isUnready: boolean;
+  /** It was reported as waiting for a routed port. */
+  awaitsPort: boolean;
+  /** What the probes of its routed ports say at present. */
+  ports: PortWait;
   /** Its health check has passed at least once. */
   wasHealthy: boolean;
   /** What its readiness check says at present. */
@@ -78,6 +83,7 @@ export type Step =
       reason_code?: TaskReason;
       unheard?: true;
       not_ready?: boolean;
+      awaits_port?: true;
     }
   /** Stops new connections to it, although it has not ended for good. */
   | { do: 'withdraw'; err: string; reason_code?: TaskReason };
@@ -157,7 +163,8 @@ function nextOfStarted(view: TaskView, container: Container): Step {
       if (fault !== undefined && isWithdrawn) return { do: 'stop', cause: fault };
       if (fault !== undefined)
         return { do: 'withdraw', err: fault, ...(container.health === 'unhealthy' && { reason_code: 'unhealthy' }) };
-      return state === 'running' ? nextOfRunning(view) : nextOfStarting(view, container);
+      if (state === 'running') return nextOfRunning(view);
+      return view.ports.is === 'over' ? nextOfStarting(view, container) : nextOfPortWait(view);
     case 'exited':
       if (view.endedWithEngine) return { ...ended(container, cause || STOPPED), unheard: true };
       // Its end is reported only when it is certain. Otherwise a successor would run beside a container that returns.
@@ -169,6 +176,12 @@ function nextOfStarted(view: TaskView, container: Container): Step {
     default:
       return assertNever(container.state);
   }
+}
+
+function nextOfPortWait({ ports: { is, why }, awaitsPort, reason, err }: TaskView): Step {
+  const reason_code = is === 'overdue' ? 'port_overdue' : 'port_closed';
+  if (is === 'unknown' || (awaitsPort && reason === reason_code && err === why)) return { do: 'wait' };
+  return { ...report('starting', 'starting', why), reason_code, awaits_port: true };
 }
 
 /** A task runs once it is both healthy and ready. Everybody who waits for a task waits for that state. */
@@ -183,8 +196,10 @@ function nextOfStarting(
 }
 
 /** A task that is no longer ready keeps running, for however long. Only its status changes. */
-function nextOfRunning({ readiness: { isReady, why }, isUnready, note, err }: TaskView): Step {
+function nextOfRunning({ readiness: { isReady, why }, ports, isUnready, note, reason, err }: TaskView): Step {
   const running = report('running', `started${note}`, why);
+  if (ports.why !== (reason === 'port_closed' ? err : ''))
+    return ports.why === '' ? running : { ...running, err: ports.why, reason_code: 'port_closed' };
   if (isReady) return isUnready ? running : { do: 'wait' };
   return isUnready && err === why ? { do: 'wait' } : { ...running, reason_code: 'not_ready', not_ready: true };
 }

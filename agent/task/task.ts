@@ -19,6 +19,7 @@ import { taskReason } from '../../model/reasons.js';
 import { WriteWatch } from '../project/write-watch.js';
 import { Checker } from '../ready/checker.js';
 import { FirstHealth } from '../ready/first-health.js';
+import { PortWatch } from '../ready/port-watch.js';
 import { QuickChecks, type QuickDeps, type QuickFacts } from '../ready/quick-checks.js';
 import {
   hasRemovablePolicy,
@@ -62,7 +63,7 @@ export interface TaskStart {
 }
 
 type Report = Pick<TaskStatus, 'state' | 'message' | 'err'> &
-  Partial<Pick<TaskStatus, 'reason_code' | 'withdrawn' | 'unheard' | 'not_ready'>>;
+  Partial<Pick<TaskStatus, 'reason_code' | 'withdrawn' | 'unheard' | 'not_ready' | 'awaits_port'>>;
 /** What managers have said about the task since the daemon's start. It only moves forward. */
 type Assignment = 'unconfirmed' | 'confirmed' | 'removed';
 
@@ -72,6 +73,7 @@ export class TaskRunner implements PodTask {
   readonly #effects: Effects;
   readonly #hindrance: Hindrance;
   readonly #checker: Checker;
+  readonly #ports: PortWatch;
   readonly #health: FirstHealth;
   readonly #quick: QuickChecks;
   readonly #writes: WriteWatch;
@@ -93,6 +95,11 @@ export class TaskRunner implements PodTask {
     this.#effects = new Effects(deps, this.#forEffects(), this.#wakeup);
     this.#hindrance = new Hindrance(task.id, deps);
     this.#checker = new Checker(deps, () => this.#wakeup.wake());
+    this.#ports = new PortWatch(
+      deps,
+      () => this.#task,
+      () => this.#wakeup.wake(),
+    );
     this.#health = new FirstHealth(deps, status, () => this.#wakeup.wake());
     this.#quick = new QuickChecks(deps, status, () => this.#wakeup.wake());
     this.#writes = new WriteWatch(deps, (written_volumes) => this.#amend({ written_volumes }));
@@ -280,13 +287,14 @@ export class TaskRunner implements PodTask {
         this.#checker.begin(this.#task, this.#status, container, addresses);
         this.#quick.begin(this.#task, container, this.#checker.target);
       }
+      this.#ports.begin(this.#status, container);
       this.#writes.begin(this.#task);
     }
   }
   async #endChecks(): Promise<void> {
     this.#writes.end();
     this.#oomKills.end();
-    await Promise.all([this.#checker.end(), this.#health.end(), this.#quick.end()]);
+    await Promise.all([this.#checker.end(), this.#ports.end(), this.#health.end(), this.#quick.end()]);
   }
   #next(): Step {
     const { clock, obstacle, preparer } = this.#deps;
@@ -306,6 +314,8 @@ export class TaskRunner implements PodTask {
       awaitsManager: this.#assignment === 'unconfirmed' && (needsFiles(spec) || spec.pull_options !== null),
       isWithdrawn: this.#status.withdrawn,
       isUnready: this.#status.not_ready,
+      awaitsPort: this.#status.awaits_port,
+      ports: this.#ports.wait,
       wasHealthy: this.#health.hasPassed,
       readiness: this.#quick.readiness(this.#checker.verdict),
       err: this.#status.err,
@@ -354,6 +364,7 @@ export class TaskRunner implements PodTask {
     withdrawn = false,
     unheard = false,
     not_ready = false,
+    awaits_port = false,
   }: Report): void {
     const { clock, preparer } = this.#deps;
     assertForward(this.#status.state, state);
@@ -369,6 +380,7 @@ export class TaskRunner implements PodTask {
       withdrawn,
       unheard,
       not_ready,
+      awaits_port,
       warning: this.#status.warning,
       driver_volumes: this.#status.driver_volumes,
       written_volumes: this.#status.written_volumes,

@@ -28,6 +28,12 @@ export const releases = {
   ready_rest_ms_max: 30_000,
   /** Least time between two reports of why a task is not ready, and before the first of a new task. */
   ready_reason_ms: 10_000,
+  /** How long a deploy waits for the routed port of a task without a check: the start period of a readiness check. */
+  port_wait_ms: 300_000,
+  /** How long a task with one open routed port waits for its others. A dead route must not take down the rest. */
+  further_ports_wait_ms: 10_000,
+  /** A connection within the host takes no time. A new try is quicker than the kernel's repeat of a lost packet. */
+  port_probe_ms: 300,
   /** How much of a failed check's answer or output is shown. */
   ready_said_bytes_max: 200,
   /**

@@ -278,6 +278,7 @@ test('an update of a task can change each field that may change, to any value an
     data_node_id: 'n3',
     follows: 't9',
     extra_start_time: 7,
+    checks_ports: true,
     quick_checks: true,
     owner_task: { id: 't8', node_id: 'n3' },
     expected_volumes: ['db'],

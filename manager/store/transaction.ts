@@ -244,6 +244,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     crashes: task.crashes,
     ran_well: task.ran_well,
     extra_start_time: task.extra_start_time,
+    checks_ports: task.checks_ports,
     quick_checks: task.quick_checks,
     data_node_id: task.data_node_id,
     follows: task.follows,

@@ -29,10 +29,10 @@ export function awaitedBy(seen: Observed, service: Service): string {
   return `waiting for the leader to ${service.stopped ? 'stop' : 'create or replace'} tasks`;
 }
 
-function nextStepOf({ status: { state }, desired_state, start_after }: Task): string {
+function nextStepOf({ status: { state, awaits_port }, desired_state, start_after }: Task): string {
   if (state === 'new') return 'to get its addresses';
   if (state === 'pending') return 'to get a node';
-  if (state === 'starting') return 'to start and pass its checks';
+  if (state === 'starting') return awaits_port ? 'to open its routed port' : 'to start and pass its checks';
   if (state !== 'ready') return 'to get its image and its container';
   return desired_state === 'ready' && start_after !== '' ? 'to start after its restart delay' : 'to start';
 }

@@ -2,6 +2,7 @@
 import type { WatchEvent } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import { makeNode, makeService, makeStackRevision, makeTask } from '../../proto/objects.js';
 import { taskReason } from '../reasons.js';
+import { isPortOverdue } from '../task/readiness.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import type { Node, Service, StackRevision, Task, TaskState } from '../../proto/types.js';
 
@@ -134,6 +135,7 @@ const ENDINGS_MIN = 4;
 /** Returns the message for a slot that is in such a loop. `tasks`: those of its current version. */
 export function loopOf(tasks: readonly Task[], latest: Task, err: string): string | undefined {
   const { state } = latest.status;
+  if (isPortOverdue(latest)) return `a task does not become ready: ${latest.status.err}`;
   if (state === 'starting' || state === 'running') return undefined;
   // Each of these attempts takes a whole start period, so one is enough.
   const ended = tasks.findLast((task) => isTerminal(task.status.state));

@@ -206,6 +206,8 @@ export const PURPOSES_LEVEL = 13;
 export const BACKUP_SETS_LEVEL = 13;
 /** From this level on, tasks get quick checks. An older leader would take a head start for time that a task has run. */
 export const QUICK_CHECKS_LEVEL = 14;
+/** From this level on, tasks wait for their routed ports. An older manager would hide such a task from its peers. */
+export const PORT_CHECKS_LEVEL = 16;
 /** From this level on, a node can promote the standby of a database. */
 export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */

@@ -7,11 +7,14 @@ import { taskReason } from '../reasons.js';
 import { isUp } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { wantedReplicas, wantsNoTasks } from '../service/stopped.js';
+import { awaitsPort, isPortOverdue } from '../task/readiness.js';
 import { isOwnEnd, isTerminal, isWanted } from '../task/state.js';
 import type { Facts } from './problem.js';
 
 /** Time for a task to get its image and to become ready. It is no waiting time of alerts, and does not change with them. */
 export const START_MAX: Millis = 15 * 60_000;
+/** A routed port that stays closed for longer is more likely wrong than slow. */
+const PORT_MAX: Millis = 60_000;
 /** With such a restart delay, a task that ends well is meant to run from time to time. */
 const REST_MIN: Nanos = 30e9;
 
@@ -107,8 +110,12 @@ function slotWith(tasks: readonly Task[], facts: Facts): Slot | undefined {
   if (hasEndedByItself(task)) return slot('failed', task);
   if (!isWanted(task)) return slot(task.slot === 0 ? 'idle' : 'starting', task);
   if (task.status.state === 'running') return slot(task.status.unheard ? 'starting' : 'not_ready', task);
+  if (lacksPort(task, facts)) return slot('not_ready', task);
   return slot(...onItsWay(task, tasks[tasks.indexOf(task) - 1], facts));
 }
+
+const lacksPort = (task: Task, { now }: Facts): boolean =>
+  isPortOverdue(task) || (awaitsPort(task) && now - parseTime(task.updated_at) > PORT_MAX);
 
 /** Judges a task that does not run yet by what has happened to the one before it. */
 function onItsWay(task: Task, before: Task | undefined, facts: Facts): [Slot['state'], Task] {

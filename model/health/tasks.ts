@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { counted } from '../../lib/format.js';
 import type { Service, Task } from '../../proto/types.js';
+import { awaitsPort } from '../task/readiness.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
 import { nodeName } from '../node/name.js';
 import { taskReason } from '../reasons.js';
@@ -189,6 +190,7 @@ function whyHurt({ state, task }: Slot, { view }: Facts): string {
   if (state === 'awaits_data') return 'a task waits for its data';
   if (state === 'no_place') return cut(task.status.err, REASON_BYTES_MAX);
   if (state === 'slow') return `a task does not get beyond the state ${task.status.state}`;
+  if (state === 'not_ready' && awaitsPort(task)) return cut(task.status.err, REASON_BYTES_MAX);
   if (state === 'not_ready') return task.status.not_ready ? 'a task is not ready' : 'a task is being stopped';
   const node = view.nodes.get(task.node_id);
   return state === 'lost' && node ? `node ${nodeName(node)} is down` : failureOf(task);

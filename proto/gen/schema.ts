@@ -782,6 +782,10 @@ export const schema: object = {
         "quick_checks": {
          "type": "bool",
          "id": 49
+        },
+        "checks_ports": {
+         "type": "bool",
+         "id": 50
         }
        },
        "nested": {
@@ -949,6 +953,10 @@ export const schema: object = {
         "passed_quick_checks": {
          "type": "bool",
          "id": 29
+        },
+        "awaits_port": {
+         "type": "bool",
+         "id": 30
         }
        }
       },

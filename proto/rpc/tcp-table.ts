@@ -10,6 +10,7 @@ import type { HostPort } from './address.js';
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 const ESTABLISHED = '01';
+const LISTEN = '0A';
 
 /** The tables have a line for each connection, so all who ask at the same time share one reading. */
 const reading = new SingleFlight(async () => {
@@ -39,6 +40,15 @@ export function unacknowledgedBytes(table: string): (peer: HostPort) => number[]
   const byPort = groupBy(open, ({ port }) => port);
   return (peer) =>
     (byPort.get(peer.port) ?? []).filter(({ host }) => hostOf(host) === plainHost(peer.host)).map(({ bytes }) => bytes);
+}
+
+/** Returns the addresses of the listening sockets in such a table. */
+export function listenersIn(table: string): HostPort[] {
+  return table.split('\n').flatMap((line) => {
+    const [, local = '', , state] = line.trim().split(/\s+/, 4);
+    const [host = '', port = ''] = local.split(':');
+    return state === LISTEN ? { host: hostOf(host), port: parseInt(port, 16) } : [];
+  });
 }
 
 /** The kernel prints an address as words of 32 bits, each in the byte order of this machine: little-endian. */

@@ -178,6 +178,7 @@ const status = fields<TaskStatus>({
   ),
   withdrawn: anything,
   not_ready: anything,
+  awaits_port: anything,
   driver_volumes: list(sentence, limits.task_driver_volumes_max),
   written_volumes: list(sentence, limits.project_mounts_max),
   start_overrun: amount,

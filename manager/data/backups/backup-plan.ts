@@ -4,11 +4,13 @@ import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { stoppedNote } from '../../../model/service/stopped.js';
 import { ADD_STACK_BACKUP } from '../../../model/stack/backup.js';
+import { runsForPeers } from '../../../model/task/readiness.js';
+import { isWanted } from '../../../model/task/state.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../../model/volume/calls/backup.js';
 import { methodOf } from '../../../model/volume/methods/table.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
-import { serves } from '../../rules/tasks/task.js';
+import { isLost } from '../../rules/tasks/task.js';
 import { refOf, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { receiverOf } from './archive/receiver.js';
@@ -100,7 +102,13 @@ export const containerOf = ({ status }: Task): string => status.container_status
 /** Returns the task of the service that runs with the true copy. */
 export const servingTask = (view: StoreView, volume: Volume, service: string): Task | undefined =>
   tasksOn(view, volume).find(
-    (task) => task.service_name === service && !task.run && serves(task, view) && containerOf(task) !== '',
+    (task) =>
+      task.service_name === service &&
+      !task.run &&
+      isWanted(task) &&
+      runsForPeers(task) &&
+      !isLost(task, view) &&
+      containerOf(task) !== '',
   );
 
 /** Returns the task in which the commands of the policy run. */

@@ -5,6 +5,7 @@ import type { TaskContainer } from '../../../model/cluster-api.js';
 import { EXEC_LABEL, isExecOff } from '../../../model/labels.js';
 import { localVolumes, volumesOn } from '../../../model/service/local-volumes.js';
 import { containerName, mayName, taskName } from '../../../model/task/name.js';
+import { runsForPeers } from '../../../model/task/readiness.js';
 import { sourceOf } from '../../../model/task/run.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
@@ -45,7 +46,7 @@ export function* listContainers(view: StoreView, refs: readonly string[]): Steps
   else
     yield* eachInSteps(
       view.tasks.values(),
-      (task) => isRunning(task) && isWanted(task) && add(containerOf(view, task)),
+      (task) => runsForPeers(task) && isWanted(task) && add(containerOf(view, task)),
     );
   return [...found.values()];
 }

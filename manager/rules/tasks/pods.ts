@@ -1,6 +1,6 @@
 /** Which services and tasks form a pod. Pure. */
 import { isJob } from '../../../model/service/job-runs.js';
-import { runsReady } from '../../../model/task/readiness.js';
+import { isReadyForPeers } from '../../../model/task/readiness.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
@@ -39,7 +39,7 @@ export function ownerTaskFor(task: Task, spec: ServiceSpec, view: StoreView): Ta
   const needsHealth = awaitsHealth(spec, owner.spec.name);
   const isOpen = (other: Task): boolean =>
     offersNetwork(other, view) &&
-    (!needsHealth || (runsReady(other) && !other.status.unconfirmed)) &&
+    (!needsHealth || (isReadyForPeers(other) && !other.status.unconfirmed)) &&
     [other.node_id, ''].includes(task.node_id);
   const own = task.slot === 0 ? undefined : [...view.tasks.bySlot(owner.id, task.slot)].find(isOpen);
   const takesAny = task.slot === 0 || task.job_iteration !== null || task.run !== null;

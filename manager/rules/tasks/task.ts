@@ -1,6 +1,7 @@
 /** Questions about one task, and the creation of new ones. */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { PORT_CHECKS_LEVEL } from '../../../model/features/table.js';
 import { needsAddresses, portsOf } from '../../../model/network/needs.js';
 import { taskReason } from '../../../model/reasons.js';
 import { routePortsOf } from '../../../model/route/ports.js';
@@ -12,6 +13,7 @@ import { isUpToDate } from '../../../model/task/up-to-date.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { clusterLevel } from '../objects/levels.js';
 import { AWAITS_ADDRESSES, PENDING_MESSAGE, type Context } from './plan.js';
 import { waitsUntil } from './wait.js';
 
@@ -153,7 +155,7 @@ export const isDirty = (task: Task, service: Service, view: StoreView): boolean 
  * dependencies.ts.)
  */
 export function newTask(
-  { newId, now }: Context,
+  { view, newId, now }: Context,
   service: Service,
   place: { slot?: number; node_id?: string; canary?: boolean },
   wanted: Partial<
@@ -165,6 +167,7 @@ export function newTask(
     move_failure?: string;
   },
 ): Task {
+  const route_ports = routePortsOf(service.spec);
   const task = makeTask({
     id: newId(),
     service_id: service.id,
@@ -174,7 +177,8 @@ export function newTask(
     spec_version: service.spec_version,
     job_iteration: service.job_status?.job_iteration ?? null,
     ports: portsOf(service.spec),
-    route_ports: routePortsOf(service.spec),
+    route_ports,
+    checks_ports: route_ports.length > 0 && clusterLevel(view) >= PORT_CHECKS_LEVEL,
     confinement: service.confinement,
     status: { state: 'pending', timestamp: rfc3339(now), message: PENDING_MESSAGE },
     ...wanted,

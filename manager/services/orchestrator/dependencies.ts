@@ -16,7 +16,7 @@ import { isCompletion, isGlobal, isJob } from '../../../model/service/job-runs.j
 import { jobSize } from '../../../model/service/mode.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import { isRollingBack, isUpdating } from '../../../model/service/update-state.js';
-import { runsReady } from '../../../model/task/readiness.js';
+import { isReadyForPeers } from '../../../model/task/readiness.js';
 import { isAfter, isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { ServiceDependency, Service, ServiceRevision, Task } from '../../../proto/types.js';
 import type { Moment, Plan, Waits } from '../../rules/tasks/plan.js';
@@ -240,7 +240,7 @@ function meets(condition: ServiceDependency['condition'], task: Task, service: S
       return (isUp && isAtLeast(task.status.state, 'starting')) || hasCompleted(task, service, view);
     case 'healthy':
       if (isJob(service) && isCompletion(task, service)) return true;
-      return isUp && runsReady(task) && !task.status.unconfirmed && !task.canary && !isDirty(task, service, view);
+      return isUp && isReadyForPeers(task) && !task.status.unconfirmed && !task.canary && !isDirty(task, service, view);
     case 'completed':
       return hasCompleted(task, service, view);
   }

@@ -19,6 +19,7 @@
  */
 import { newId } from '../../../lib/id.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
+import { isPortOverdue } from '../../../model/task/readiness.js';
 import { isAfter, isWanted } from '../../../model/task/state.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Cluster, Node, Service, Task } from '../../../proto/types.js';
@@ -126,7 +127,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     if (event.action !== 'update') return event.action === 'remove' && isWanted(event.object);
     const { old, object: task } = event;
     if (task.desired_state !== old.desired_state) return true;
-    if (CHECK_RESULTS.some((key) => task.status[key] !== old.status[key])) return true;
+    if (CHECK_RESULTS.some((key) => task.status[key] !== old.status[key]) || isPortOverdue(task)) return true;
     if (task.canary && task.status.unheard !== old.status.unheard) return true;
     if (task.relocation?.requested_at !== old.relocation?.requested_at) return true;
     if (task.status.state === 'new' && task.networks.length !== old.networks.length) return true;

@@ -4,6 +4,7 @@
  */
 import { isJob } from '../../../model/service/job-runs.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
+import { awaitsPort } from '../../../model/task/readiness.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceDependency, Task } from '../../../proto/types.js';
 import type { Waits } from '../../rules/tasks/plan.js';
@@ -24,7 +25,8 @@ export function outageOf(service: Service, view: StoreView): Waits | undefined {
   const down = runningDependencies(resumes ? throughJobs(direct, view) : direct, view).filter(
     ({ condition, tasks }) => {
       const least = condition === 'healthy' ? 'running' : 'starting';
-      if (tasks.some((task) => isHeard(task, view) && isAtLeast(task.status.state, least))) return false;
+      if (tasks.some((task) => isHeard(task, view) && (isAtLeast(task.status.state, least) || awaitsPort(task))))
+        return false;
       return resumes || mayGiveUp || tasks.some((task) => isOnItsWay(task, view));
     },
   );

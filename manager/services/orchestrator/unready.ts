@@ -5,7 +5,7 @@
  */
 import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import { completeCheck, READY_DEFAULTS } from '../../../model/service/ready-check.js';
-import { runsUnready } from '../../../model/task/readiness.js';
+import { isPortOverdue, runsUnready } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
 import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
@@ -20,8 +20,10 @@ export function awaitsReadiness(plan: Plan, slot: Slot): boolean {
   return until > plan.now;
 }
 
-/** Returns the slot's newest task if it has not been ready for too long. */
+/** Returns the slot's newest task if it has not been ready for too long, or its routed port does not open. */
 export function overdueOf(moment: Moment, slot: Slot): Task | undefined {
+  const newest = slot.tasks.findLast(isWanted);
+  if (newest && isPortOverdue(newest)) return newest;
   const task = unreadyOf(moment, slot);
   return task && awaitedUntil(task, moment.now) <= moment.now ? task : undefined;
 }

@@ -9,7 +9,7 @@ import { updateReason, type UpdateMessage } from '../../../model/reasons.js';
 import { hasOwnMonitor } from '../../../model/service/monitor.js';
 import { isFoundByTasks } from '../../../model/service/traefik.js';
 import { isOnlyWatched, isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
-import { runsReady, runsUnready } from '../../../model/task/readiness.js';
+import { isPortOverdue, runsReady, runsUnready } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task, UpdateStatus } from '../../../proto/types.js';
 import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
@@ -218,7 +218,8 @@ function completeWhenQuiet(plan: Plan, update: Update, all: readonly Progress[])
   const { update_status: status } = service;
   const isRollback = status?.state === 'rollback_started';
   // No task has failed, so a command that waits has no other cause to show.
-  const cause = status && updateReason(status) === 'answered_worse' ? `; ${status.message}` : '';
+  const reason = updateReason(status);
+  const cause = status && (reason === 'answered_worse' || reason === 'port_overdue') ? `; ${status.message}` : '';
   setStatus(plan, service, {
     state: isRollback ? 'rollback_completed' : 'completed',
     completed_at: rfc3339(plan.now),
@@ -267,16 +268,18 @@ export interface Failure {
   /** Undefined: no single task is to blame. */
   culprit?: Task;
   because: string;
-  reason_code: 'task_failed' | 'answered_worse';
+  reason_code: 'task_failed' | 'port_overdue' | 'answered_worse';
 }
 
-export const failureOf = (culprit: Task): Failure => ({
-  culprit,
-  reason_code: 'task_failed',
-  because: runsUnready(culprit)
-    ? `since task ${culprit.id} is ${culprit.status.err}`
-    : `due to failure or early termination of task ${culprit.id}`,
-});
+export function failureOf(culprit: Task): Failure {
+  const { id, status } = culprit;
+  if (isPortOverdue(culprit))
+    return { culprit, reason_code: 'port_overdue', because: `since task ${id} is not ready: ${status.err}` };
+  const because = runsUnready(culprit)
+    ? `since task ${id} is ${status.err}`
+    : `due to failure or early termination of task ${id}`;
+  return { culprit, reason_code: 'task_failed', because };
+}
 
 export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because, reason_code }: Failure): void {
   const { previous_spec: previous } = service;
@@ -418,10 +421,10 @@ export function isOfUpdate(task: Task, service: Service, since: string, view: St
   return task.created_at >= since && !isDirty(task, service, view);
 }
 
-/** Returns when the task first ran, or ended by itself before it ran. */
+/** Returns when the task first ran, or failed before it ran. */
 export function settledAt(task: Task): Millis | undefined {
   if (task.running_since !== '') return parseTime(task.running_since);
-  return endedByItself(task) ? parseTime(task.updated_at) : undefined;
+  return endedByItself(task) || isPortOverdue(task) ? parseTime(task.updated_at) : undefined;
 }
 
 /** Whether the task ended by itself before it ran, or within the monitoring period, and had not done its work. */

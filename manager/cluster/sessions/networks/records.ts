@@ -5,8 +5,8 @@ import { bridgeMacOf, macOf } from '../../../../model/network/facts.js';
 import { isUsable } from '../../../../model/network/needs.js';
 import { isLoopback, isOfHost } from '../../../../model/network/reach.js';
 import { containerName } from '../../../../model/task/name.js';
-import { runsReady } from '../../../../model/task/readiness.js';
-import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
+import { isReadyForPeers, runsForPeers } from '../../../../model/task/readiness.js';
+import { isTerminal } from '../../../../model/task/state.js';
 import type { LostTarget } from '../../../../proto/gen/swarm/v1/LostTarget.js';
 import type { NetworkEndpoint } from '../../../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from '../../../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -74,14 +74,14 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
       lasting_names: isOfMesh || task.run ? [] : lastingNames(task, network_id, node),
     };
     const own = serving === servesHere ? value : { ...value, serving: servesHere };
-    const isLocal = isOfMesh && !isAtLeast(task.status.state, 'running');
+    const isLocal = isOfMesh && !runsForPeers(task);
     return { group: network_id, kind: 'endpoints', value, own, isLocal };
   });
 }
 
 /** Whether the task can get new connections, by its last known status: it runs, is healthy, ready and wanted. */
 export const isWilling = ({ status, desired_state, run }: Task): boolean =>
-  !run && runsReady({ status }) && !status.withdrawn && desired_state === 'running';
+  !run && isReadyForPeers({ status }) && !status.withdrawn && desired_state === 'running';
 
 /**
  * Whether all nodes send new connections to the task. Its node must be up, and must have reported the task since it was

@@ -7,6 +7,7 @@ import { formerPort, leadsToTasks } from '../../../../model/route/ports.js';
 import { acmeAccountOf, proxyImageOf } from '../../../../model/route/settings.js';
 import { usersInSecret } from '../../../../model/route/users.js';
 import { canaryPercent } from '../../../../model/service/canary.js';
+import { awaitsPort } from '../../../../model/task/readiness.js';
 import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
 import type { UserList } from '../../../../proto/gen/swarm/v1/UserList.js';
 import type { Route, Service, Task } from '../../../../proto/types.js';
@@ -60,7 +61,7 @@ function userLists(routes: readonly Route[], view: StoreView): UserList[] {
 export function targetRecords(task: Task, view: StoreView): ProjectedRecord[] {
   if (isLost(task, view)) return [{ group: PROXY, kind: 'lost', value: { key: task.id } }];
   const spec = view.services.get(task.service_id)?.spec;
-  if (!spec?.routes.some(leadsToTasks) || !isServing(task, view)) return [];
+  if (!spec?.routes.some(leadsToTasks) || !isServing(task, view) || awaitsPort(task)) return [];
   const [address] =
     task.networks.find(({ network_id }) => view.networks.get(network_id)?.spec.ingress)?.addresses ?? [];
   if (address === undefined) return [];

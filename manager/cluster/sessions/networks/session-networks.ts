@@ -6,6 +6,7 @@ import { must } from '../../../../lib/assert.js';
 import type { Clock, Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
+import { runsForPeers } from '../../../../model/task/readiness.js';
 import { isAtLeast } from '../../../../model/task/state.js';
 import type { AgentHello } from '../../../../proto/gen/swarm/v1/AgentHello.js';
 import type { InForceAnswer } from '../../../../proto/gen/swarm/v1/InForceAnswer.js';
@@ -228,6 +229,6 @@ export class SessionNetworks {
 
 /** Whether the task runs and must stop. */
 const mayWait = ({ networks, status, desired_state }: Task): boolean =>
-  networks.length > 0 && status.state === 'running' && isAtLeast(desired_state, 'shutdown');
+  networks.length > 0 && runsForPeers({ status }) && isAtLeast(desired_state, 'shutdown');
 
 const networkIdsOf = ({ networks }: Task): string[] => networks.map(({ network_id }) => network_id);

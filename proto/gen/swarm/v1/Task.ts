@@ -104,6 +104,7 @@ export interface TaskInput {
   'expects_image'?: (boolean);
   'oom_killed_at'?: (string);
   'quick_checks'?: (boolean);
+  'checks_ports'?: (boolean);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -148,4 +149,5 @@ export interface Task {
   'expects_image': (boolean);
   'oom_killed_at': (string);
   'quick_checks': (boolean);
+  'checks_ports': (boolean);
 }

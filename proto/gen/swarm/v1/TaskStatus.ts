@@ -26,6 +26,7 @@ export interface TaskStatusInput {
   'unconfirmed'?: (boolean);
   'head_start'?: (number | string | Long);
   'passed_quick_checks'?: (boolean);
+  'awaits_port'?: (boolean);
 }
 
 export interface TaskStatus {
@@ -49,4 +50,5 @@ export interface TaskStatus {
   'unconfirmed': (boolean);
   'head_start': (number);
   'passed_quick_checks': (boolean);
+  'awaits_port': (boolean);
 }

@@ -1,0 +1,38 @@
+/** Which of a task's routed ports accept connections, and why the others do not. */
+import type { Millis } from '../../lib/clock.js';
+import { addressPart, isEveryAddress } from '../../lib/ip.js';
+import { limits } from '../../lib/limits.js';
+import { inTime } from '../../lib/within.js';
+import type { HostPort } from '../../proto/rpc/address.js';
+import type { Task } from '../../proto/types.js';
+import type { CheckerDeps } from './checker.js';
+
+/** Returns those of `ports` that accept a connection where the proxies connect: in the ingress network. */
+export async function openPorts(
+  { probes, clock }: CheckerDeps,
+  { networks }: Task,
+  ports: readonly number[],
+  signal: AbortSignal,
+): Promise<number[]> {
+  const [address] = networks.at(-1)?.addresses ?? [];
+  if (address === undefined) return [];
+  const limit = { ms: limits.port_probe_ms, signal };
+  const answers = await Promise.all(
+    ports.map((port) => inTime(clock, limit, (late) => probes.accepts({ host: addressPart(address), port }, late))),
+  );
+  return ports.filter((_, at) => answers[at]);
+}
+
+/** Returns the pause before the next look at a container of this age. Requests may be waiting for a young one. */
+export const portPause = (age: Millis): Millis => Math.min(Math.max(age / 300, 100), 2_000);
+
+const PORTS_NAMED_MAX = 5;
+
+export function whyClosed(port: number, listeners: readonly HostPort[]): string {
+  const closed = `routed port ${port} accepts no connections`;
+  const hosts = listeners.filter((one) => one.port === port).map(({ host }) => host);
+  if (listeners.length === 0 || hosts.some(isEveryAddress)) return closed;
+  if (hosts.length > 0) return `${closed}: the task listens only on ${hosts.sort()[0]}, and must listen on 0.0.0.0`;
+  const others = [...new Set(listeners.map((one) => one.port))].sort((a, b) => a - b);
+  return `${closed}: the task listens on ${others.slice(0, PORTS_NAMED_MAX).join(', ')}`;
+}

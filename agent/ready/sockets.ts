@@ -1,0 +1,23 @@
+/** Looks at a container's TCP ports from its host, so the image needs no program for that. */
+import { readFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import type { HostPort } from '../../proto/rpc/address.js';
+import { listenersIn } from '../../proto/rpc/tcp-table.js';
+
+/** The engine's name server, which listens in each container. */
+const RESOLVER = '127.0.0.11';
+
+export function accepts(to: HostPort, signal: AbortSignal): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ ...to, signal }, () => {
+      socket.destroy();
+      resolve(true);
+    }).on('error', () => resolve(false));
+  });
+}
+
+export async function listeners(pid: number): Promise<HostPort[]> {
+  // The process may have ended, and a kernel without IPv6 has only the first table.
+  const tables = ['tcp', 'tcp6'].map((name) => readFile(`/proc/${pid}/net/${name}`, 'utf8').catch(() => ''));
+  return listenersIn((await Promise.all(tables)).join('\n')).filter(({ host }) => host !== RESOLVER);
+}
