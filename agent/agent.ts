@@ -95,6 +95,7 @@ export interface AgentOptions {
   nameServer?: NetworksOptions['nameServer'];
   /** Undefined: the node does not probe its paths to other nodes. */
   sendProbe?: NetworksOptions['sendProbe'];
+  sendSyn?: NetworksOptions['sendSyn'];
   /** Runs the system's programs that configure networks. */
   commands: Commands;
   /**
@@ -202,6 +203,7 @@ export class Agent {
         shortcomings?.lookAgain();
       },
       sendProbe: this.#options.sendProbe,
+      sendSyn: this.#options.sendSyn,
       onPaths: () => this.#describe(),
       onAvoided: () => talk.avoid(),
       onRepaired: () => shortcomings?.lookAgain(),

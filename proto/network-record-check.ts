@@ -77,6 +77,7 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     aliases: names,
     serving: anything,
     lasting_names: names,
+    replaced: anything,
   }),
   service: fields<NetworkService>({
     key,

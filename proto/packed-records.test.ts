@@ -16,7 +16,14 @@ function endpoint(slot: number, more: Partial<NetworkEndpoint> = {}, task_id = n
   const address = `10.0.255.${slot}`;
   return {
     ...{ key: `${task_id}/${network_id}`, network_id, task_id, service_id, node_id, name: `web.${slot}.${task_id}` },
-    ...{ addresses: [address], mac: macOf(address), aliases: [], serving: true, lasting_names: [`${slot}.tasks.web`] },
+    ...{
+      addresses: [address],
+      mac: macOf(address),
+      aliases: [],
+      serving: true,
+      replaced: false,
+      lasting_names: [`${slot}.tasks.web`],
+    },
     ...more,
   };
 }

@@ -7,6 +7,7 @@ import type { Clock } from '../../lib/clock.js';
 import { messageOf, SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { usesTunnel } from '../../model/network/encryption.js';
+import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { EngineNetwork } from '../engine/engine.js';
 import { canonicalSubnet, overlaps, subnetOf } from '../../lib/ip.js';
 import { Claims } from './claims.js';
@@ -28,6 +29,8 @@ import { trialText } from './table.js';
 import type { Device } from './readback.js';
 import { addressKey, before, kindOf, nothingDirty, type Dirty, type Records } from './records.js';
 import { clampPart, underlayOf } from './mtu.js';
+import { Resets } from './resets/resets.js';
+import type { SendSyn } from './resets/syn.js';
 import type { Tunnels } from './tunnels/tunnels.js';
 
 export interface ApplyOptions {
@@ -45,6 +48,7 @@ export interface ApplyOptions {
   nameServer: Pick<NameServer, 'update' | 'listen'>;
   /** See NetworksOptions. */
   onRepaired: (() => void) | undefined;
+  sendSyn?: SendSyn | undefined;
 }
 
 /** Work in addition to the changed records. */
@@ -61,6 +65,7 @@ export class Applier {
   readonly #gone: Gone;
   readonly #staleFlows: StaleFlows;
   readonly #forgetting: Forgetting;
+  readonly #resets: Resets | undefined;
   readonly #refused: Complaint;
   readonly #fallback: Fallback;
   #dirty: Dirty = nothingDirty();
@@ -81,12 +86,14 @@ export class Applier {
 
   constructor(options: ApplyOptions) {
     this.#options = options;
-    const { clock, records, commands, log } = options;
+    const { clock, records, commands, sendSyn, log } = options;
     this.#gone = new Gone(clock, records);
     this.#fallback = new Fallback({ commands, log });
     this.#staleFlows = new StaleFlows(commands, records);
     this.#refused = new Complaint(log, 'a firewall on this host may block the name server for containers');
-    this.#forgetting = new Forgetting({ commands, log, isEnded: (address) => this.#gone.has(address) });
+    const isEnded = (address: string): boolean => this.#gone.has(address);
+    this.#forgetting = new Forgetting({ commands, log, isEnded });
+    this.#resets = sendSyn && new Resets({ commands, sendSyn, isEnded, clock, log });
   }
 
   get dirty(): Dirty {
@@ -186,7 +193,7 @@ export class Applier {
     // While the kernel still has old entries, a removed flow may return.
     const isForGood = errors.length === 0;
     await attempt(errors, () => this.#staleFlows.forget(this.#devices, { isForGood }));
-    this.#forgetting.note(ended);
+    void this.#endConnections(ended);
     return errors;
   }
   /** Updates the firewall and the name servers. Call it after the run that got `devices`. */
@@ -230,11 +237,20 @@ export class Applier {
   }
 
   /** Stops the work that continues after the runs. */
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#options.tunnels.stop();
-    return this.#forgetting.stop();
+    await Promise.all([this.#forgetting.stop(), this.#resets?.stop()]);
   }
 
+  /**
+   * Only tasks of other nodes need resets. This kernel closes the connections of its own containers, and the address of
+   * a container run by hand may have a new owner before any record says so.
+   */
+  async #endConnections(ended: ReadonlyMap<string, NetworkEndpoint>): Promise<void> {
+    const remote = [...ended].filter(([, { task_id, node_id }]) => task_id !== '' && node_id !== this.#options.nodeId);
+    if (this.#resets && remote.length > 0) await this.#resets.reset(remote.map(([address]) => address));
+    this.#forgetting.note(ended.keys());
+  }
   #takeIn({ networks, failures, replaced }: DevicesState, touched: Set<string>): void {
     const { kernel } = this.#options;
     this.#failures = failures;
@@ -347,7 +363,7 @@ export async function prepareHost(commands: Commands, log: Log): Promise<void> {
     () => false,
   );
   if (!hasConntrack)
-    log.warn('cannot run conntrack: UDP connections to ended tasks stay until the kernel forgets them');
+    log.warn('cannot run conntrack: UDP flows and silent connections to ended tasks stay until they time out');
   const { code } = await commands.run(['sysctl', '-n', 'net.bridge.bridge-nf-call-iptables']);
   if (code !== 0) await output(commands, ['modprobe', 'br_netfilter']);
 }

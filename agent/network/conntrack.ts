@@ -13,19 +13,40 @@ import type { Device } from './readback.js';
 import type { Dirty, Records } from './records.js';
 import { Suspects, type Flow } from './stale-flows.js';
 
+export interface TrackedFlow extends Flow {
+  /** Where answers go. They differ from the source if a rule has translated it. */
+  replyTo: string;
+  replyToPort: string;
+}
+
 /** Reads the output of `conntrack -L -p PROTOCOL`: the addresses of the request, then those of the answer. */
-function readFlows(listing: string): Flow[] {
+function readFlows(listing: string): TrackedFlow[] {
   return listing.split('\n').flatMap((line) => {
     const all = (name: string): string[] =>
       [...line.matchAll(new RegExp(`\\b${name}=(\\S+)`, 'g'))].map(([, value = '']) => value);
     const [source, responder] = all('src');
-    const [destination] = all('dst');
+    const [destination, replyTo = ''] = all('dst');
     const [sourcePort, responderPort] = all('sport');
-    const [destinationPort] = all('dport');
+    const [destinationPort, replyToPort = ''] = all('dport');
     if (!source || !responder || !destination || !sourcePort || !destinationPort || !responderPort) return [];
     const isOver = /^tcp .* (TIME_WAIT|CLOSE) src=/.test(line);
-    return [{ source, destination, sourcePort, destinationPort, responder, responderPort, isOver }];
+    return [
+      { source, destination, sourcePort, destinationPort, responder, responderPort, replyTo, replyToPort, isOver },
+    ];
   });
+}
+
+/** Returns the TCP connections from and to these addresses that neither end has closed. */
+export async function establishedFlows(commands: Commands, addresses: ReadonlySet<string>): Promise<TrackedFlow[]> {
+  const families = new Set([...addresses].map((address) => (address.includes(':') ? 'ipv6' : 'ipv4')));
+  const list = ['conntrack', '-L', '-p', 'tcp', '--state', 'ESTABLISHED', '-f'];
+  const listings = await Promise.all([...families].map((family) => outputIfAny(commands, [...list, family])));
+  // A busy node has many others, and reading them in full would hold up the event loop.
+  const isMeant = (line: string): boolean => {
+    const [, source = '', responder = ''] = /src=(\S+) .*? src=(\S+)/.exec(line) ?? [];
+    return addresses.has(source) || addresses.has(responder);
+  };
+  return listings.flatMap((listing = '') => listing.split('\n').filter(isMeant).flatMap(readFlows));
 }
 
 /**

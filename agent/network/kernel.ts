@@ -10,6 +10,7 @@ import { output, type Commands } from './commands.js';
 import { bridgeOf, isOwnDevice, isVxlan, vniOf } from './names-of-devices.js';
 import type { Part } from './program.js';
 import { addressEntries, forwardEntries, neighbourEntries, readTable, type Device } from './readback.js';
+import { RESETS_REMOVAL } from './resets/table.js';
 import { NFT_LIST, TABLE, tableText } from './table.js';
 
 export interface KernelRead {
@@ -105,7 +106,7 @@ export class Kernel {
   async remove(): Promise<void> {
     this.#have = undefined;
     this.#structure = undefined;
-    await output(this.#commands, ['nft', '-f', '-'], `table ${TABLE}\ndelete table ${TABLE}\n`);
+    await output(this.#commands, ['nft', '-f', '-'], `table ${TABLE}\ndelete table ${TABLE}\n${RESETS_REMOVAL}`);
   }
 
   async #readTable() {

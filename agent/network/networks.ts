@@ -44,8 +44,9 @@ import { Paths, type PathHost } from './paths/paths.js';
 import { RecordFilter } from './record-filter.js';
 import { RecordReconciler, together, type Conditions, type Outcome } from './record-reconciler.js';
 import { RecordStore } from './record-store.js';
-import { Records } from './records.js';
+import { markInherited, Records } from './records.js';
 import { Repairs } from './repairs.js';
+import type { SendSyn } from './resets/syn.js';
 import { Retry } from './retry.js';
 import { TABLE } from './table.js';
 import { attachmentsOf, networkingOf } from './task-networking.js';
@@ -57,6 +58,8 @@ export interface NetworksOptions extends PathHost {
   nodeId: string;
   engine: Engine;
   commands: Commands;
+  /** Undefined for simulated hosts, which have no connections to reset. */
+  sendSyn?: SendSyn | undefined;
   /** The record is in `<stateDir>/networks`. */
   stateDir: string;
   databases?: Databases | undefined;
@@ -151,6 +154,7 @@ export class Networks {
       selfAddr,
       nameServer: options.nameServer,
       onRepaired: options.onRepaired,
+      sendSyn: options.sendSyn,
     });
     this.#ability = new Ability({
       ...{ commands, clock, log },
@@ -239,6 +243,7 @@ export class Networks {
     const stored = await this.#store.open();
     this.#records.putStages(this.#store.stages, this.#applier.dirty);
     this.#records.apply(this.#filter.admit(stored, 'full'), 'full', this.#applier.dirty);
+    markInherited(this.#applier.dirty);
     this.#store.write(this.#filter.refused); // deletes them from the disk
     this.#applier.told();
     this.#reconciler.changed(this.#records.networks.keys());

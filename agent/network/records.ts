@@ -53,6 +53,13 @@ export const nothingDirty = (): Dirty => ({
   redirected: new Set(),
 });
 
+/** Notes that an earlier process has put these changes in force. They stay due, but later ones start from them. */
+export function markInherited(dirty: Dirty): void {
+  for (const change of dirty.endpoints.values()) change.before = change.after;
+  dirty.services.clear();
+  dirty.newAddresses.clear();
+}
+
 export const addressKey = (networkId: string, address: string): string => `${networkId} ${address}`;
 
 /**
@@ -160,7 +167,7 @@ export class Records implements NetworkRecords {
     const reachable = endpoints.filter((endpoint) => !this.#unreachable.has(placeKey(endpoint)));
     return reachable.length > 0 ? reachable : endpoints;
   }
-  /** Whether an endpoint has the address. */
+  /** Whether an endpoint has the address, other than that of a replaced task. */
   isAssigned(address: string): boolean {
     return this.#holders.has(address);
   }
@@ -303,11 +310,11 @@ export class Records implements NetworkRecords {
   #putEndpoint(key: string, endpoint: NetworkEndpoint | undefined, dirty: Dirty): void {
     const before = this.#put('endpoint', this.endpoints, key, endpoint, dirty);
     for (const each of [before, endpoint]) if (each) this.#touchService(each, dirty);
-    for (const address of endpoint?.addresses ?? []) this.#hold(address, 1);
+    for (const address of heldBy(endpoint)) this.#hold(address, 1);
     const { network_id = '', addresses = [] } = endpoint ?? {};
     for (const address of addresses)
       if (!before?.addresses.includes(address)) dirty.newAddresses.add(addressKey(network_id, address));
-    for (const address of before?.addresses ?? []) this.#hold(address, -1);
+    for (const address of heldBy(before)) this.#hold(address, -1);
     if (before) this.#endpointsOf.get(serviceKeyOf(before))?.delete(key);
     if (endpoint) {
       const group = this.#endpointsOf.get(serviceKeyOf(endpoint)) ?? new Map<string, NetworkEndpoint>();
@@ -329,6 +336,9 @@ export class Records implements NetworkRecords {
       this.#touchPorts(this.#portsOf.get(endpoint.service_id) ?? [], dirty);
   }
 }
+
+const heldBy = (endpoint: NetworkEndpoint | undefined): readonly string[] =>
+  endpoint && !endpoint.replaced ? endpoint.addresses : [];
 
 type Place = Pick<NetworkEndpoint, 'node_id' | 'network_id'>;
 const placeKey = ({ node_id, network_id }: Place): string => `${node_id}/${network_id}`;

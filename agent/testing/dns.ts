@@ -49,6 +49,7 @@ export function endpoint(
       aliases: [],
       serving: true,
       lasting_names: [],
+      replaced: false,
     },
     ...more,
   };

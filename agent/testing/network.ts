@@ -29,6 +29,7 @@ import { FakeTable } from './fake-table.js';
 import { FakeTunnel } from './fake-tunnel.js';
 import type { PathHost } from '../network/paths/paths.js';
 import type { Device } from '../network/readback.js';
+import { RESETS_REMOVAL } from '../network/resets/table.js';
 import { trialText } from '../network/table.js';
 import { nothingDirty, Records } from '../network/records.js';
 
@@ -255,7 +256,8 @@ export class FakeHost implements Commands {
     if (line === `nft list table ${FALLBACK_TABLE}`)
       return this.fallback === undefined ? outcome('Error: No such file or directory') : said(this.fallback);
     if (`${line} ${input}`.includes(ERRORS_TABLE)) return this.errorsTable.run(input);
-    if (line === 'nft -f -') return outcome(input === trialText() ? '' : this.table.load(input));
+    if (line === 'nft -f -')
+      return outcome(input === trialText() ? '' : this.table.load(input.replace(RESETS_REMOVAL, '')));
     if (line === 'nft -j -s -n list chains') return said('{"nftables":[]}');
     if (line.startsWith('nft -j -s -n list')) {
       return this.table.exists ? said(this.table.json()) : outcome('Error: No such file or directory');

@@ -18,6 +18,7 @@ import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import { SystemCommands } from '../../agent/network/commands.js';
 import { NameServer } from '../../agent/network/dns/server.js';
 import { Networks } from '../../agent/network/networks.js';
+import { sendSyn } from '../../agent/network/resets/syn.js';
 import { Gate } from '../../agent/task/gate.js';
 import { Images } from '../../agent/task/images.js';
 import { Pods } from '../../agent/task/pod.js';
@@ -66,6 +67,7 @@ const networks = new Networks({
   nodeId,
   engine,
   commands,
+  sendSyn,
   stateDir: '/var/lib/networks',
   selfAddr: () => address,
   ownPort: () => Number(ownPort),

@@ -89,10 +89,17 @@ export class Stage {
    * Runs a task with these addresses, by network. Its echo server answers with the task's id. The task becomes a
    * serving endpoint, but no host knows it yet.
    */
-  async run(host: string, id: string, serviceId: string, addresses: Record<string, string>, port = 80): Promise<void> {
-    const networks = Object.entries(addresses).map(([network_id, address]) => {
-      this.cluster.endpoint(id, serviceId, network_id, host, [address]);
-      return { network_id, addresses: [`${address}/24`] };
+  async run(
+    host: string,
+    id: string,
+    serviceId: string,
+    addresses: Record<string, string | string[]>,
+    port = 80,
+  ): Promise<void> {
+    const networks = Object.entries(addresses).map(([network_id, some]) => {
+      const all = [some].flat();
+      this.cluster.endpoint(id, serviceId, network_id, host, all);
+      return { network_id, addresses: all.map((address) => `${address}/${address.includes(':') ? 64 : 24}`) };
     });
     const task = { id, service_id: serviceId, service_name: serviceId, slot: 1, networks };
     const spec = { container_spec: { image: LOCAL_IMAGE, command: RUNS } };

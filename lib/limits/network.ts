@@ -40,9 +40,8 @@ export const network = {
   /** The same while it reports none, or if checks are slow, as with thousands of services. Damage must not last longer. */
   network_check_period_max_ms: 60_000,
   /**
-   * Milliseconds for which the node closes connections to a container that has ended, as soon as they send something. A
-   * connection that is silent for longer may not notice the end. The address is reused much later, except for
-   * containers that are started by hand.
+   * Milliseconds for which the node closes connections to a container that has ended, as soon as they send something.
+   * The address is reused much later, except for containers that are started by hand.
    */
   network_gone_ms: 600_000,
   /** Addresses remembered for that purpose: as many as a whole /16 network has. */
@@ -52,6 +51,8 @@ export const network = {
    * themselves.
    */
   network_forgotten_max: 1_000,
+  /** Connections of lost tasks that are reset at a time, which bounds the table and the burst. The others follow. */
+  network_resets_max: 2_000,
   /**
    * Milliseconds that a container may wait for an address that a stopping container still uses. Longer than any stop
    * takes after its SIGKILL.

@@ -10,6 +10,7 @@ import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import type { CreateProxy } from '../../agent/ingress/proxy.js';
 import type { AgentOwner, NodeUpdate } from '../../agent/owner.js';
 import { sendProbe } from '../../agent/network/paths/probe.js';
+import { sendSyn } from '../../agent/network/resets/syn.js';
 import { hostProbes } from '../../agent/ready/probes.js';
 import { nodeTunnels, type CreateTunnels } from '../../agent/tunnels.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
@@ -82,6 +83,7 @@ export class AgentHost implements Part, AgentOwner {
       allowed: options.allowed,
       commands: options.commands,
       sendProbe,
+      sendSyn,
       shortcomings: options.shortcomings,
       disk: diskSpace,
       meter: meterOf(options),

@@ -350,7 +350,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "NetworkPosition": () => ({ groups: [], network_ids: [], source: "", index: 0 }),
   "NetworkChanges": () => ({ update_networks: [], remove_networks: [], update_endpoints: [], remove_endpoints: [], update_services: [], remove_services: [], update_ports: [], remove_ports: [], update_peers: [], remove_peers: [], update_proxies: [], remove_proxies: [], update_routes: [], remove_routes: [], update_targets: [], remove_targets: [], update_certificates: [], remove_certificates: [], update_lost: [], remove_lost: [] }),
   "NodeNetwork": () => ({ ipam: [], options: {}, labels: {}, id: "", name: "", vni: 0, internal: false, attachable: false, ingress: false, range: "", node_address: "", data_path_port: 0, node_address6: "", extension: false, encryption: "unset", behind_nat: false }),
-  "NetworkEndpoint": () => ({ addresses: [], aliases: [], lasting_names: [], key: "", network_id: "", task_id: "", service_id: "", node_id: "", name: "", mac: "", serving: false }),
+  "NetworkEndpoint": () => ({ addresses: [], aliases: [], lasting_names: [], key: "", network_id: "", task_id: "", service_id: "", node_id: "", name: "", mac: "", serving: false, replaced: false }),
   "NetworkService": () => ({ aliases: [], key: "", network_id: "", service_id: "", name: "", virtual_ip: "", sticky: false, checked_by_name: false }),
   "PublishedPort": () => ({ key: "", service_id: "", protocol: "tcp", published_port: 0, target_port: 0, host_ip: "", sticky: false }),
   "NetworkPeer": () => ({ other_addrs: [], node_id: "", addr: "", ingress_address: "", ingress_mac: "", wireguard_key: "", ingress_address6: "", encryption: "unable", mtu: 0 }),

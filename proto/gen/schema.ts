@@ -9416,6 +9416,10 @@ export const schema: object = {
          "rule": "repeated",
          "type": "string",
          "id": 11
+        },
+        "replaced": {
+         "type": "bool",
+         "id": 12
         }
        }
       },

@@ -238,10 +238,7 @@ test('networks: connections survive a withdrawal but not a removal, and UDP flow
   const keys = withdrawn.map(({ key = '' }) => key);
   cluster.changes.update_endpoints = cluster.changes.update_endpoints.filter(({ key = '' }) => !keys.includes(key));
   await Promise.all(stage.nodes.map((node) => node.update({ remove_endpoints: keys })));
-  for (const talk of [viaVip, viaMesh]) {
-    talk.say('and now?');
-    assert.equal(await talk.next(), 'closed ECONNRESET');
-  }
+  for (const talk of [viaVip, viaMesh]) assert.equal(await talk.next(), 'closed ECONNRESET', 'although it is silent');
   // A new connection from the same port must reach another container, because the kernel's old entry is removed.
   const again = async (): Promise<string[]> => [
     ...(await stage.ask(inside, 'tcp', '10.0.1.2', 80, 1, vipPort)),

@@ -189,3 +189,12 @@ export function newTask(
   const isBlocked = needsAddresses(made) || made.spec.network_owner !== '';
   return isBlocked ? { ...made, status: { ...made.status, state: 'new', ...AWAITS_ADDRESSES } } : made;
 }
+
+/** In the order of their creation, oldest first. */
+export function tasksOfSlot(
+  view: StoreView,
+  { service_id, slot, node_id }: Pick<Task, 'service_id' | 'slot' | 'node_id'>,
+): Task[] {
+  if (slot !== 0) return [...view.tasks.bySlot(service_id, slot)];
+  return [...view.tasks.byNode(node_id)].filter((task) => task.service_id === service_id && task.slot === 0);
+}

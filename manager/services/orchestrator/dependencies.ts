@@ -22,13 +22,13 @@ import type { ServiceDependency, Service, ServiceRevision, Task } from '../../..
 import type { Moment, Plan, Waits } from '../../rules/tasks/plan.js';
 import { joined } from '../../rules/tasks/pods.js';
 import { versionFor } from '../../rules/tasks/slot-version.js';
-import { hasEnded, isAlive, isDirty, isLost, takesTasks } from '../../rules/tasks/task.js';
+import { hasEnded, isAlive, isDirty, isLost, takesTasks, tasksOfSlot } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import type { StoreView } from '../../store/types.js';
 import { inheritedMigrations } from './migrations.js';
 import { outageOf } from './outage.js';
 import { admission } from './pods.js';
-import { sideOf, tasksOfSlot } from './reap.js';
+import { sideOf } from './reap.js';
 import { givenUpAt, slotState } from './slot.js';
 
 /** Limits how often a message with a count is written. In a large service, the count changes with every task. */

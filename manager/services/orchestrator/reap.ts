@@ -4,7 +4,7 @@ import { isCompletion, isJob } from '../../../model/service/job-runs.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { isAttempt } from '../../rules/tasks/restart.js';
-import { endedByItself, hasEnded } from '../../rules/tasks/task.js';
+import { endedByItself, hasEnded, tasksOfSlot } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 import { evidenceOf } from './evidence.js';
 import { originOf } from './move-back.js';
@@ -91,10 +91,4 @@ function historyLimit(view: StoreView): number {
 function attemptsOf(tasks: readonly Task[], { spec }: Service): Task[] {
   const attempts = spec.task_template.restart_policy?.max_attempts ?? 0;
   return attempts > 0 ? tasks.slice(0, -1).filter(isAttempt).slice(-attempts) : [];
-}
-
-/** In the order of their creation, oldest first. */
-export function tasksOfSlot(view: StoreView, { service_id, slot, node_id }: SlotRef): Task[] {
-  if (slot !== 0) return [...view.tasks.bySlot(service_id, slot)];
-  return [...view.tasks.byNode(node_id)].filter((task) => task.service_id === service_id && task.slot === 0);
 }

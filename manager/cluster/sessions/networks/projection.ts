@@ -29,6 +29,7 @@ import {
   type Group,
   type ProjectedRecord,
 } from './records.js';
+import { abandonedBeside } from './replaced.js';
 import { certificateRecords, proxyRecord, routeRecords, targetRecords } from './route-records.js';
 
 /** What a commit has changed in the projection. */
@@ -195,6 +196,7 @@ export class NetworkProjection {
   #noteTask(event: EventOf<'task'>): void {
     const { object: task, action } = event;
     const old = action === 'update' ? event.old : undefined;
+    this.#putTasks(abandonedBeside(task, this.#view));
     if (task.networks.length === 0 && !old?.networks.length) return;
     this.#put('task', task.id, action === 'remove' ? [] : this.#recordsOf(task));
     // The networks that a node keeps depend on its tasks, including ended ones.
@@ -218,8 +220,10 @@ export class NetworkProjection {
     if (changesPart || !sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
     // Whether its tasks serve depends only on its state, and their lasting names on its description.
     const isDown = node.status.state === 'down';
-    if (!old || (old.status.state === 'down') !== isDown || !isSameHost(old.description, node.description))
-      this.#putTasks(this.#view.tasks.byNode(node.id));
+    if (!old || (old.status.state === 'down') !== isDown || !isSameHost(old.description, node.description)) {
+      const tasks = [...this.#view.tasks.byNode(node.id)];
+      this.#putTasks(new Set(tasks.flatMap((task) => [task, ...abandonedBeside(task, this.#view)])));
+    }
   }
   /** Derives again the records that refer to the network. All may refer to the ingress network, which rarely changes. */
   #noteNetwork({ id, spec }: Network, action: StoreEvent['action']): void {

@@ -25,6 +25,7 @@ import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
 import { lastingNames } from './lasting-names.js';
+import { isReplaced } from './replaced.js';
 
 /**
  * Records that go to the same nodes. The records of a network go to the nodes that take part in it. The records of
@@ -54,6 +55,7 @@ export const keyOf = ({ kind, value }: ProjectedRecord): string => (kind === 'pe
 export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   if (!isAssigned(task) || isTerminal(task.status.state)) return [];
   const serving = isServing(task, view);
+  const replaced = isReplaced(task, view);
   const servesHere = isWilling(task) && !isOnStandby(task, view);
   const node = view.nodes.get(task.node_id);
   return task.networks.map(({ network_id, addresses }) => {
@@ -71,9 +73,10 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
       mac: macOf(plain[0] ?? ''),
       aliases: [],
       serving,
+      replaced,
       lasting_names: isOfMesh || task.run ? [] : lastingNames(task, network_id, node),
     };
-    const own = serving === servesHere ? value : { ...value, serving: servesHere };
+    const own = serving === servesHere && !replaced ? value : { ...value, serving: servesHere, replaced: false };
     const isLocal = isOfMesh && !runsForPeers(task);
     return { group: network_id, kind: 'endpoints', value, own, isLocal };
   });
@@ -181,6 +184,7 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
       aliases,
       lasting_names: [],
       serving: node.status.state !== 'down',
+      replaced: false,
     };
     records.push({ group: network_id, kind: 'endpoints', value, own: value, isLocal: false });
   }

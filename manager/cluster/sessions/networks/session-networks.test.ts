@@ -164,6 +164,7 @@ test('networks: a node that was away may still connect its clients to a task, so
 
   const again = new Told(await join('n1'));
   assert.deepEqual([again.serving(), again.agent.assignments], [['b'], ['full 1 +a:running']]);
+  two.acknowledge(); // that it no longer resets the task's connections
   await clock.advance(limits.endpoint_settle_ms);
   assert.equal(again.agent.assignments.length, 1, 'the others have given it up long before');
   again.acknowledge();

@@ -13,6 +13,7 @@ export interface NetworkEndpointInput {
   'aliases'?: (string)[];
   'serving'?: (boolean);
   'lasting_names'?: (string)[];
+  'replaced'?: (boolean);
 }
 
 export interface NetworkEndpoint {
@@ -27,4 +28,5 @@ export interface NetworkEndpoint {
   'aliases': (string)[];
   'serving': (boolean);
   'lasting_names': (string)[];
+  'replaced': (boolean);
 }

@@ -1,0 +1,14 @@
+import { connect } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
+
+/** Sends the first packet of a TCP connection, and no other. Rejects if the host cannot send it. */
+export type SendSyn = (address: string, port: number) => Promise<void>;
+
+export const sendSyn: SendSyn = async (address, port) => {
+  const socket = connect({ host: address, port });
+  try {
+    await Promise.race([setImmediate(), new Promise((_, reject) => socket.on('error', reject))]);
+  } finally {
+    socket.destroy();
+  }
+};

@@ -1,0 +1,82 @@
+/**
+ * The rules that reset TCP connections whose other end is gone, also silent ones. Pure.
+ *
+ * A socket accepts a reset only with the sequence number that it expects, which no program here knows. So it first gets
+ * a _tickle ACK_: a segment in the name of its peer, with a wrong number. TCP answers that with the right numbers, and
+ * a rule rejects the answer. Unlike `ss --kill`, this needs no option of the kernel and no access to the socket, so it
+ * also reaches the clients of published ports.
+ *
+ * Node.js has no raw sockets. So each tickle begins as a SYN to the loopback address, which a rule rewrites.
+ */
+import { limits } from '../../../lib/limits.js';
+
+const RESETS_TABLE = 'inet swarm_resets';
+export const RESETS_REMOVAL = `table ${RESETS_TABLE}\ndelete table ${RESETS_TABLE}\n`;
+
+/** No program can listen at this port, so the rule takes nobody's packets. */
+export const TICKLE_PORT = 0;
+
+/**
+ * The flags of the tickles, one round for each. Every TCP answers the first, but stateful firewalls drop it. The second
+ * looks like a late duplicate of the handshake, which those of Linux pass on to a client.
+ */
+export const TICKLE_FLAGS = { ack: 0x10, synAck: 0x12 };
+
+/** The end of a connection that is left, with the addresses as its socket sees them. */
+export interface HalfOpen {
+  address: string;
+  port: string;
+  peer: string;
+  peerPort: string;
+  /** The server's own address. It tells this connection from a new one with the same ports, to another backend. */
+  responder: string;
+}
+
+const IPV4 = { ip: 'ip', type: 'ipv4_addr', loopback: '127.0.0.1' };
+const IPV6 = { ip: 'ip6', type: 'ipv6_addr', loopback: '::1' };
+export const familyOf = ({ address }: HalfOpen) => (address.includes(':') ? IPV6 : IPV4);
+
+/** Returns commands that create the table, or replace it. Each SYN then tickles the next socket of its family. */
+export function resetsText(all: readonly HalfOpen[], flags: number): string {
+  const parts = [IPV4, IPV6].flatMap((family) => {
+    const sockets = all.filter((socket) => familyOf(socket) === family);
+    return sockets.length === 0 ? [] : [tickling(family, sockets, flags), rejecting(family, sockets)];
+  });
+  return `${RESETS_REMOVAL}table ${RESETS_TABLE} {${parts.join('')}\n}\n`;
+}
+
+/** Before connection tracking. A chain of the type `route` finds the way to the new destination. */
+function tickling({ ip, loopback }: typeof IPV4, sockets: readonly HalfOpen[], flags: number): string {
+  const next = (field: keyof HalfOpen): string =>
+    `numgen inc mod ${sockets.length} map { ${sockets.map((socket, i) => `${i} : ${socket[field]}`).join(', ')} }`;
+  return `
+  chain rewrite_${ip} {
+    notrack tcp flags set ${flags}
+    ${ip} saddr set ${next('peer')} tcp sport set ${next('peerPort')}
+    ${ip} daddr set ${next('address')} tcp dport set ${next('port')}
+  }
+  chain tickle_${ip} {
+    type route hook output priority -300
+    ${ip} daddr ${loopback} tcp dport ${TICKLE_PORT} goto rewrite_${ip}
+  }`;
+}
+
+/**
+ * After connection tracking, and before addresses are translated. The hook `output` sees programs of this host. The
+ * elements expire in case swarmd crashes.
+ */
+function rejecting({ ip, type }: typeof IPV4, sockets: readonly HalfOpen[]): string {
+  const keys = sockets.map((each) => [each.address, each.port, each.peer, each.peerPort, each.responder].join(' . '));
+  const key = `${ip} saddr . tcp sport . ${ip} daddr . tcp dport . ct reply ${ip} saddr`;
+  const chain = (hook: string): string => `
+  chain ${hook}_${ip} {
+    type filter hook ${hook} priority -151
+    ${key} @sockets_${ip} reject with tcp reset
+  }`;
+  return `
+  set sockets_${ip} {
+    type ${type} . inet_service . ${type} . inet_service . ${type}
+    timeout ${limits.network_command_ms / 1000}s
+    elements = { ${keys.join(', ')} }
+  }${chain('prerouting')}${chain('output')}`;
+}

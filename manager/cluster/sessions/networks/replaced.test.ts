@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { must } from '../../../../lib/assert.js';
+import { SimClock } from '../../../../lib/clock.js';
+import type { Node, Task } from '../../../../proto/types.js';
+import { newNode, web } from '../../../testing/dispatcher.js';
+import { inNetwork, network } from '../../../testing/networks.js';
+import { storeWith } from '../../../testing/store.js';
+import { recordsFor } from './node-networks.js';
+import { NetworkProjection } from './projection.js';
+
+/** The task `old` runs on n1, and its peer on n2. */
+async function setUp() {
+  const store = await storeWith(new SimClock(), [
+    ...[web, network('7', 7), ...['n1', 'n2', 'n3'].map((id) => newNode(id))],
+    inNetwork('old', 'n1', 'running', ['10.0.7.2']),
+    inNetwork('peer', 'n2', 'running', ['10.0.7.3'], 'web', [], 2),
+  ]);
+  const projection = new NetworkProjection(store.view);
+  store.watch((commit) => void projection.note(commit));
+  const setTask = (id: string, change: (task: Task) => Partial<Task>) =>
+    store.update(({ tasks }) => {
+      const task = must(tasks.get(id), id);
+      return [{ action: 'update', kind: 'task', object: { ...task, ...change(task) } }];
+    });
+  const setNode = (id: string, state: Node['status']['state']) =>
+    store.update(({ nodes }) => {
+      const node = must(nodes.get(id), id);
+      return [{ action: 'update', kind: 'node', object: { ...node, status: { ...node.status, state } } }];
+    });
+  for (const id of ['n1', 'n2', 'n3']) await setNode(id, 'ready');
+  const isReplaced = (seenBy = 'n2') => recordsFor(projection, seenBy).endpoints.get('old/7')?.replaced;
+  return { store, setTask, setNode, isReplaced };
+}
+
+test('replaced: a task on a lost node is, while its successor has a node that answers', async () => {
+  const { store, setTask, setNode, isReplaced } = await setUp();
+  await setNode('n1', 'down');
+  assert.equal(isReplaced(), false, 'it waits for its node');
+  await store.update(() => [inNetwork('next', '', 'pending', [])]);
+  await setTask('old', () => ({ desired_state: 'shutdown' }));
+  assert.equal(isReplaced(), false, 'its successor fits nowhere');
+  await setTask('next', ({ status }) => ({ node_id: 'n3', status: { ...status, state: 'assigned' } }));
+  assert.deepEqual([isReplaced(), isReplaced('n1')], [true, false]);
+  await setNode('n3', 'down');
+  assert.equal(isReplaced(), false);
+});
+
+test('replaced: a task that is told to stop without a successor is, only while its node is lost', async () => {
+  const { setTask, setNode, isReplaced } = await setUp();
+  await setTask('old', () => ({ desired_state: 'remove' }));
+  assert.equal(isReplaced(), false);
+  await setNode('n1', 'down');
+  assert.equal(isReplaced(), true);
+  await setNode('n1', 'ready');
+  assert.equal(isReplaced(), false);
+});
