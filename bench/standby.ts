@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { until } from '../e2e/lab/run.js';
 import { Bank } from '../e2e/scenarios/standby/bank.js';
 import { failOver, STRIKES } from '../e2e/scenarios/standby/failovers.js';
+import { createPooledApp, failOverBusyPool } from '../e2e/scenarios/standby/pooled-app.js';
 import { must } from '../lib/assert.js';
 
 /*
@@ -10,7 +11,8 @@ import { must } from '../lib/assert.js';
  *
  * A pause is the longest gap between the confirmed rows of a client that writes ten times a second, first with an almost
  * empty database, and then with the tables of pgbench. The other pair has the same image, hosts and overlay network,
- * and pgbench runs against both in turns. The machine must be idle.
+ * and pgbench runs against both in turns. At each power loss, an app has all connections of the default pool of `pg`
+ * busy, and a visitor waits for its first good answer. The machine must be idle.
  */
 
 const { values } = parseArgs({
@@ -22,12 +24,15 @@ const { values } = parseArgs({
 });
 const rounds = Number(values.rounds);
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 async function pauses(bank: Bank): Promise<void> {
   const size = await bank.sql('SELECT pg_size_pretty(pg_database_size(current_database()))');
-  for (let round = 0; round < rounds; round++)
-    for (const kind of ['a command', 'a power loss'] as const)
-      print(`${size}, ${kind}: no writes for ${((await failOver(bank, STRIKES[kind])) / 1000).toFixed(1)} s`);
+  for (let round = 0; round < rounds; round++) {
+    print(`${size}, a command: no writes for ${seconds(await failOver(bank, STRIKES['a command']))}`);
+    const { writes, app } = await failOverBusyPool(bank, STRIKES['a power loss']);
+    print(`${size}, a power loss: no writes for ${seconds(writes)}, a busy pool serves after ${seconds(app)}`);
+  }
 }
 
 async function inClient({ cluster }: Bank, program: string, host: string, ...args: string[]): Promise<string> {
@@ -74,6 +79,7 @@ async function throughput(bank: Bank): Promise<void> {
 
 void test('a database with a standby', async (t) => {
   const bank = must(await Bank.open(t, 15), 'the image of PostgreSQL');
+  await createPooledApp(bank);
   await pauses(bank);
   await pairByHand(bank);
   await throughput(bank);

@@ -42,7 +42,7 @@ async function appLayer(): Promise<Layer> {
 }
 
 /** Returns these npm packages and their dependencies, as they are installed here, but only the files that run. */
-async function modules(names: readonly string[]): Promise<Entry[]> {
+export async function modules(names: readonly string[]): Promise<Entry[]> {
   const all = new Set(names);
   for (const name of all) {
     const { dependencies = {} } = JSON.parse(readFileSync(join(MODULES, name, 'package.json'), 'utf8')) as {

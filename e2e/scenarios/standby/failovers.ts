@@ -7,7 +7,7 @@ import { until } from '../../lab/run.js';
 import type { Bank } from './bank.js';
 
 /** Takes the primary's host away, and returns how to bring it back. */
-type Strike = (bank: Bank, host: string) => Promise<() => Promise<unknown>>;
+export type Strike = (bank: Bank, host: string) => Promise<() => Promise<unknown>>;
 
 /** The call of `swarm node reboot`, since these hosts have no sshd. */
 export const planReboot = ({ cluster }: Bank, ref: string, action: 'begin' | 'cancel'): Promise<unknown> =>

@@ -5,8 +5,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { chapters } from '../chapters.js';
 import { Bank } from './bank.js';
-import { failOver, STRIKES } from './failovers.js';
+import { STRIKES } from './failovers.js';
 import { BY_VOLUME_CP, switchesOverAfterOlderData } from './older-data.js';
+import { createPooledApp, failOverBusyPool } from './pooled-app.js';
 
 test('standby: it takes over with every confirmed row', async (t) => {
   const bank = await Bank.open(t, 15);
@@ -17,8 +18,9 @@ test('standby: it takes over with every confirmed row', async (t) => {
     switchesOverAfterOlderData(bank, BY_VOLUME_CP),
   );
 
-  await chapter('from a primary that is cut off', async () => {
-    await failOver(bank, STRIKES['a cut link']);
+  await chapter('from a primary that is cut off, and an app whose pool waits for it serves again', async () => {
+    await createPooledApp(bank);
+    await failOverBusyPool(bank, STRIKES['a cut link']);
     await bank.isProtected();
     assert.equal(await bank.sql('SELECT sync_state FROM pg_stat_replication'), 'sync');
   });
