@@ -16,6 +16,7 @@ import { Complaint } from './complaint.js';
 import { Forgetting, StaleFlows } from './conntrack.js';
 import type { Devices, DevicesState } from './devices.js';
 import { Fallback } from './dns/fallback.js';
+import { gatewaysOf } from './dns/rules.js';
 import type { NameServer } from './dns/server.js';
 import { keepInputChains, keepRules, openings, probeOpenings, tunnelRules, wantedRules } from './firewall.js';
 import { Gone, type Claimant } from './gone.js';
@@ -310,10 +311,9 @@ export class Applier {
   }
   async #listen(): Promise<string> {
     const { nameServer, records } = this.#options;
-    const there = [...records.networks.values()].filter(({ vni }) => this.isThere(vni));
-    const ipv4 = there.flatMap(({ ipam }) => ipam.filter(({ subnet }) => !subnet.includes(':')));
-    const gateways = ipv4.map(({ gateway }) => gateway);
-    const [unheard] = await Promise.all([nameServer.listen(gateways), this.#fallback.keep(gateways)]);
+    const gateways = gatewaysOf([...records.networks.values()].filter(({ vni }) => this.isThere(vni)));
+    const unheard = await nameServer.listen(gateways);
+    await this.#fallback.keep(gateways);
     return unheard;
   }
 }

@@ -31,6 +31,7 @@ import type { Commands } from './commands.js';
 import { Complaint } from './complaint.js';
 import { DeviceReconciler } from './device-reconciler.js';
 import { Devices } from './devices.js';
+import { gatewaysOf } from './dns/rules.js';
 import type { NameServer } from './dns/server.js';
 import { watchNetworks } from './engine-events.js';
 import { factsInForce, misaddressed } from './facts.js';
@@ -247,6 +248,8 @@ export class Networks {
     this.#store.write(this.#filter.refused); // deletes them from the disk
     this.#applier.told();
     this.#reconciler.changed(this.#records.networks.keys());
+    // Lookups are waiting, and the first check needs the engine. It tries again, and reports, where a bridge is missing.
+    await this.#options.nameServer.listen(gatewaysOf(this.#records.networks.values()));
   }
 
   /** Public key of this node's end of encrypted networks. "" if it cannot encrypt, or this is not known yet. */

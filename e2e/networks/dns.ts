@@ -48,3 +48,13 @@ export const asking = (name: string, { server = '127.0.0.11', over = 'udp', time
   over,
   String(times),
 ];
+
+/**
+ * Returns a client that prints the address that glibc finds. It gives up at once after a refusal, and has more attempts
+ * than by default, for busy machines.
+ */
+export const lookingUp = (name: string): string[] => [
+  ...['env', 'RES_OPTIONS=attempts:5', 'node', '-e'],
+  `require('dns').promises.lookup(process.argv[1], 4).then(({ address }) => console.log(address))`,
+  name,
+];

@@ -53,6 +53,8 @@ export const network = {
   network_forgotten_max: 1_000,
   /** Connections of lost tasks that are reset at a time, which bounds the table and the burst. The others follow. */
   network_resets_max: 2_000,
+  /** Milliseconds for which lookups wait for a stopped swarmd, before they fail at once. Longer than a slow restart. */
+  name_server_wait_ms: 30_000,
   /**
    * Milliseconds that a container may wait for an address that a stopping container still uses. Longer than any stop
    * takes after its SIGKILL.

@@ -1,12 +1,14 @@
 /**
- * Lets the kernel answer queries with SERVFAIL while our name server does not listen, as when swarmd restarts. Its
- * usual refusal by ICMP would leave clients waiting for seconds: it has a rate limit, and the resolver of Engine 20.10
- * does not pass it on.
+ * What the kernel does with queries while our name server does not listen. At first it drops them, since swarmd
+ * probably restarts: resolvers repeat a query without an answer, but give up after a refusal. If swarmd stays away, the
+ * kernel answers with SERVFAIL, so that clients no longer wait. Its usual refusal by ICMP would not do: that has a rate
+ * limit, and the resolver of Engine 20.10 does not pass it on.
  *
  * The rules have a table of their own. `dup` does not exist in the family `inet`, and networks must also work with a
  * kernel that lacks `dup` or `socket`.
  */
 import { messageOf, SwarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { output, outputIfAny, type Commands } from '../commands.js';
 import { Complaint } from '../complaint.js';
@@ -23,16 +25,22 @@ const REMOVAL = `table ${FALLBACK_TABLE}\ndelete table ${FALLBACK_TABLE}\n`;
 
 /**
  * Runs after the chain `input` of ../table.ts, which decides who may ask. `socket` matches only if a socket would
- * receive the packet. Otherwise the query itself becomes the reply, and `dup` sends it. UDP over IPv4 needs no
- * checksum.
+ * receive the packet. The first query that a gateway misses starts its wait, so a crash is covered too. After the wait,
+ * the query itself becomes the reply, and `dup` sends it. UDP over IPv4 needs no checksum.
  */
-const CREATION = `${REMOVAL}table ${FALLBACK_TABLE} {
+export const FALLBACK_TEXT = `${REMOVAL}table ${FALLBACK_TABLE} {
+  set missed { type ipv4_addr; flags dynamic; }
+  set awaited { type ipv4_addr; flags dynamic, timeout; timeout ${limits.name_server_wait_ms / 1000}s; }
   chain input {
     type filter hook input priority -5
     iifname "sw-*" udp dport ${NAME_SERVER_PORT} ct status dnat jump query
+    iifname "sw-*" tcp dport ${NAME_SERVER_PORT} tcp flags & (syn | ack) == syn ct status dnat jump query
   }
   chain query {
     socket transparent 0 return
+    ip daddr != @missed add @awaited { ip daddr } add @missed { ip daddr }
+    ip daddr @awaited drop
+    meta l4proto tcp return
     ${IS_REPLY} drop
     ip daddr set ct original ip saddr ip saddr set ct original ip daddr
     udp dport set udp sport udp sport set 53
@@ -53,10 +61,13 @@ export class Fallback {
 
   constructor({ commands, log }: { commands: Commands; log: Log }) {
     this.#commands = commands;
-    this.#refused = new Complaint(log, 'lookups of containers may wait for seconds while swarmd restarts');
+    this.#refused = new Complaint(log, 'lookups of containers may fail while swarmd restarts');
   }
 
-  /** Creates or repairs the table, or removes it if there are no gateways. A failure is only logged. */
+  /**
+   * Creates or repairs the table, which empties its sets, or removes it if there are no gateways. Call it when the name
+   * server listens. A failure is only logged.
+   */
   async keep(gateways: readonly string[]): Promise<void> {
     try {
       await (gateways.length > 0 ? this.#create(gateways) : this.#remove());
@@ -74,7 +85,7 @@ export class Fallback {
     const found = await this.#list();
     if (found !== undefined && found === this.#created) return;
     if (found === undefined && !this.#isRefused) await this.#forgetUnredirected(gateways);
-    await output(this.#commands, ['nft', '-f', '-'], CREATION);
+    await output(this.#commands, ['nft', '-f', '-'], FALLBACK_TEXT);
     this.#created = await this.#list();
   }
   async #remove(): Promise<void> {

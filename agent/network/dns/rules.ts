@@ -1,4 +1,5 @@
 /** What the kernel does with DNS queries: parts of the rules in ../table.ts and ../firewall.ts. Pure. */
+import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**
  * Where our name server listens at each gateway. The kernel leads queries for port 53 there, so that port 53 stays free
@@ -6,6 +7,10 @@
  * can take it while swarmd is stopped.
  */
 export const NAME_SERVER_PORT = 335;
+
+/** Returns the addresses at which it listens for these networks. */
+export const gatewaysOf = (networks: Iterable<NodeNetwork>): string[] =>
+  [...networks].flatMap(({ ipam }) => ipam.flatMap(({ subnet, gateway }) => (subnet.includes(':') ? [] : gateway)));
 
 const DNS = 'meta l4proto { tcp, udp } th dport 53';
 

@@ -147,15 +147,19 @@ test('name server: forwards nothing from internal networks, but lets the engine 
   assert.equal(await over(askUdp, WEB, FRONT, 'example.com'), 'SERVFAIL');
 });
 
-test('name server: answers open queries when it closes', async (t) => {
+test('name server: leaves open queries unanswered when it closes, so that clients repeat them', async (t) => {
   const { server, resolvConf } = await setUp(t);
   const silent = await new Upstream(() => undefined).open(local(220));
   t.after(() => silent.close());
   await writeFile(resolvConf, `nameserver ${local(220)}\n`);
-  const reply = over(askUdp, WEB, FRONT, 'example.com');
+  const client = createSocket('udp4').bind({ address: WEB });
+  t.after(() => client.close());
+  const first = once(client, 'message');
+  client.send(question('example.com'), PORT, FRONT);
   await silent.until(1);
   await server.close();
-  assert.equal(await reply, 'SERVFAIL');
+  client.send('the end', client.address().port, WEB);
+  assert.equal(String((await first)[0]), 'the end');
 });
 
 test('name server: a container run by hand also finds names in its engine’s networks; a task does not', async (t) => {

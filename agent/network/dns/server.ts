@@ -88,7 +88,7 @@ export class NameServer {
   update(records: NetworkRecords, self: string, changes?: ChangesUnderWay): void {
     this.#table = new NameTable(records, self, changes);
   }
-  /** Open queries get SERVFAIL, so that their clients do not wait. */
+  /** Open queries get no reply, so that their clients repeat them for the next process. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const giveUp of this.#open) giveUp();
@@ -102,9 +102,7 @@ export class NameServer {
       if (!query || 'reply' in query) return query?.reply;
       const decision = decide(query, { table: this.#table, asked, random: this.#random });
       if ('reply' in decision) return decision.reply;
-      return (
-        (await this.#untilClosed(this.#forward(query, decision.forwardFor, asked))) ?? replyOf(query, rcodes.SERVFAIL)
-      );
+      return await this.#untilClosed(this.#forward(query, decision.forwardFor, asked));
     } catch (error) {
       this.#log.error({ ...asked, err: messageOf(error) }, 'the name server could not answer a question');
       return undefined;

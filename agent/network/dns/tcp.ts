@@ -101,7 +101,7 @@ class Conversation {
     void serve(message, { source: socket.remoteAddress ?? '', gateway: this.#gateway, overTcp: true }).then((reply) => {
       this.#underWay--;
       if (socket.destroyed) return;
-      if (!reply) return void socket.destroy(); // the client sends something other than queries
+      if (!reply) return void socket.destroy(); // the client sends something other than queries, or the server closes
       this.#stir();
       socket.write(framed(reply));
       this.#proceed();

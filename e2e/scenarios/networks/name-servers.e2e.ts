@@ -5,7 +5,7 @@ import { must } from '../../../lib/assert.js';
 import type { Task } from '../../../proto/types.js';
 import { until } from '../../lab/run.js';
 import { loadProbeImage } from '../../load/probe-image.js';
-import { asking, nameServer } from '../../networks/dns.js';
+import { asking, lookingUp, nameServer } from '../../networks/dns.js';
 import { Cluster } from '../cluster.js';
 import { addressIn, differences, mustInTask } from '../probe.js';
 
@@ -14,7 +14,7 @@ const FROM = { overlay: '192.0.2.1', container: '192.0.2.2', port: '192.0.2.3', 
 const TRANSPORTS = ['udp', 'tcp'];
 const IDLE = ['sleep', '1d'];
 
-test('name servers: those of users work beside ours, and no lookup waits for a stopped swarmd', async (t) => {
+test('name servers: those of users work beside ours, and lookups outlast a restart of swarmd', async (t) => {
   const cluster = await Cluster.up(t, 2);
   const { lab } = cluster;
   await loadProbeImage(lab);
@@ -110,9 +110,31 @@ test('name servers: those of users work beside ours, and no lookup waits for a s
     });
   }
 
-  await t.test('while swarmd is stopped, each lookup fails at once', async () => {
-    await cluster.waitLongForNodes();
+  await cluster.waitLongForNodes();
+  for (const [signal, over] of [
+    ['SIGTERM', 'udp'],
+    ['SIGKILL', 'udp'],
+    ['SIGKILL', 'tcp'],
+  ] as const) {
+    await t.test(`a lookup over ${over} waits for the swarmd that follows a ${signal}`, async () => {
+      const isAwaited = async () => (await lab.must('h2', ['nft', 'list set ip swarm_names missed'])).includes(gateway);
+      await lab.kill('h2', 'swarmd', signal);
+      const [found] = await Promise.all([
+        mustInTask(
+          cluster,
+          client,
+          over === 'udp' ? lookingUp('resolver') : asking('resolver', { server: gateway, over }),
+        ),
+        until('the kernel has seen the query', isAwaited).then(() => lab.startSwarmd('h2')),
+      ]);
+      assert.equal(found.trim(), virtual);
+      await until('the next restart may begin', async () => !(await isAwaited()));
+    });
+  }
+
+  await t.test('when swarmd stays away, each lookup fails at once', async () => {
     await lab.kill('h2', 'swarmd');
+    await until('the wait is over', async () => (await ask(client, 'resolver', { server: gateway })) === 'SERVFAIL');
     // More than the kernel would refuse by ICMP, which has a rate limit.
     for (const server of ['127.0.0.11', gateway])
       assert.equal(await ask(client, 'resolver', { server, times: 50 }), 'SERVFAIL');

@@ -2,15 +2,17 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { toBatches } from '../../../agent/network/batches.js';
+import { FALLBACK_TEXT } from '../../../agent/network/dns/fallback.js';
 import { planMtuErrors } from '../../../agent/network/mtu-errors.js';
 import { entry } from '../../../agent/network/program.js';
 import { readDevices } from '../../../agent/network/readback.js';
+import { resetsText, TICKLE_FLAGS } from '../../../agent/network/resets/table.js';
 import { tableText } from '../../../agent/network/table.js';
 import { Lab } from '../../lab/lab.js';
 import { foldersOf, INSTALLED } from '../../lab/software.js';
 import { available } from '../available.js';
 
-test('networks: the oldest supported nft accepts our table', async (t) => {
+test('networks: the oldest supported nft accepts our tables', async (t) => {
   const software = { engine: INSTALLED, tools: 'bullseye', node: INSTALLED };
   if (!(await available(t, foldersOf(software)))) return;
   const lab = await Lab.up({ name: `tools-${process.pid}`, hosts: 1, owned: true, software });
@@ -28,6 +30,20 @@ test('networks: the oldest supported nft accepts our table', async (t) => {
   const devices = readDevices(await lab.must('h1', ['ip', '-json', '-details', 'address', 'show']));
   const errors = planMtuErrors({ devices, routes: [], chains: undefined });
   await lab.must('h1', ['ip', '-batch', '-'], { input: [...errors.ip, ''].join('\n') });
-  const input = [tableText(), ...toBatches(chains).nft, ...errors.nft, ''].join('\n');
+  const sockets = ['10.0.1.2', 'fd00::2'].map((at) => ({
+    address: at,
+    port: '1',
+    peer: at,
+    peerPort: '2',
+    responder: at,
+  }));
+  const input = [
+    tableText(),
+    ...toBatches(chains).nft,
+    ...errors.nft,
+    FALLBACK_TEXT,
+    resetsText(sockets, TICKLE_FLAGS.ack),
+    '',
+  ].join('\n');
   await lab.must('h1', ['sh', '-c', 'cat | nft -f -'], { input }); // nft reads files and pipes, but not sockets
 });
