@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import type { Task } from '../../../proto/types.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs, until } from '../../lab/run.js';
 import { loadProbeImage } from '../../load/probe-image.js';
 import { asking, lookingUp, nameServer } from '../../networks/dns.js';
 import { Cluster } from '../cluster.js';
@@ -125,7 +125,7 @@ test('name servers: those of users work beside ours, and lookups outlast a resta
           client,
           over === 'udp' ? lookingUp('resolver') : asking('resolver', { server: gateway, over }),
         ),
-        until('the kernel has seen the query', isAwaited).then(() => lab.startSwarmd('h2')),
+        asSoonAs('the kernel has seen the query', isAwaited).then(() => lab.startSwarmd('h2')),
       ]);
       assert.equal(found.trim(), virtual);
       await until('the next restart may begin', async () => !(await isAwaited()));

@@ -6,7 +6,7 @@ import { file, layerOf } from '../../images/layer.js';
 import { loadImage } from '../../images/load.js';
 import { nodeLayer } from '../../images/programs.js';
 import { modules } from '../../images/voting-app.js';
-import { until } from '../../lab/run.js';
+import { asSoonAs, until } from '../../lab/run.js';
 import type { Bank } from './bank.js';
 import { failOver, type Strike } from './failovers.js';
 
@@ -35,7 +35,7 @@ export async function failOverBusyPool(bank: Bank, strike: Strike): Promise<{ wr
   const clock = new SystemClock();
   const visit = (seconds: number, ...flags: string[]) =>
     cluster.lab.exec('h1', ['curl', '--silent', ...flags, `http://${cluster.address('h1')}:${PORT}/${seconds}`]);
-  const serves = () => until('the app serves', async () => (await visit(0, '--fail')).code === 0, { everyMs: 100 });
+  const serves = () => asSoonAs('the app serves', async () => (await visit(0, '--fail')).code === 0, { everyMs: 100 });
   let app = 0;
   const writes = await failOver(bank, async (_, host) => {
     await serves();
