@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
 import { Lab } from '../e2e/lab/lab.js';
+import { releaseOf } from '../e2e/lab/release.js';
 import { stopSignal } from '../e2e/lab/signals.js';
 import { messageOf } from '../lib/errors.js';
 import { TICKS_PER_SECOND, useOf, type Use } from './use.js';
@@ -13,10 +14,15 @@ import { TICKS_PER_SECOND, useOf, type Use } from './use.js';
  * in a network behind a published port. For each host it prints the processor time of `swarmd` with the programs that
  * it starts, and of the engine (`dockerd`, `containerd` and its shims), both in percent of one core. It also prints
  * their resident memory, and how often `swarmd` woke up per second. Then it repeats this while our service is updated.
+ *
+ * With `--beside COMMIT`, an earlier version takes the place of Docker Swarm. Runs at different times differ too much to
+ * compare versions.
  */
 
 interface Cluster {
   name: string;
+  /** The folder with the programs of an earlier version. */
+  release?: string;
   /** The last one is the worker. */
   hosts: readonly [string, ...string[]];
   /** What comes before `init` and `join`, and before `service`. */
@@ -33,7 +39,6 @@ const DOCKERS: Cluster = {
   hosts: ['h5', 'h6', 'h7', 'h8'],
   commands: { swarm: ['docker', 'swarm'], other: ['docker'] },
 };
-const CLUSTERS = [OURS, DOCKERS];
 /** Both clusters collect the garbage of their start in this time. */
 const SETTLING_MS = 60_000;
 
@@ -100,21 +105,29 @@ async function measure(lab: Lab, clusters: readonly Cluster[], title: string, wo
   }
 }
 
-async function run(lab: Lab, seconds: number): Promise<void> {
-  await Promise.all(OURS.hosts.map((host) => lab.startSwarmd(host)));
-  await Promise.all(CLUSTERS.map((cluster) => form(lab, cluster)));
+async function run(lab: Lab, other: Cluster, seconds: number): Promise<void> {
+  const clusters = [OURS, other];
+  const earlier = other.release === undefined ? [] : other.hosts;
+  for (const host of earlier) lab.install(host, other.release);
+  await Promise.all([...OURS.hosts, ...earlier].map((host) => lab.startSwarmd(host)));
+  await Promise.all(clusters.map((cluster) => form(lab, cluster)));
   await sleep(SETTLING_MS);
-  await measure(lab, CLUSTERS, 'at rest', () => sleep(seconds * 1000));
+  await measure(lab, clusters, 'at rest', () => sleep(seconds * 1000));
   await measure(lab, [OURS], 'three updates of all tasks', () => update(lab, OURS));
 }
 
+async function clusterOf(commit: string): Promise<Cluster> {
+  return { ...OURS, name: commit, hosts: DOCKERS.hosts, release: await releaseOf(commit) };
+}
+
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { seconds: { type: 'string', default: '60' } } });
+  const { values } = parseArgs({ options: { seconds: { type: 'string', default: '60' }, beside: { type: 'string' } } });
+  const other = values.beside === undefined ? DOCKERS : await clusterOf(values.beside);
   const stopped = stopSignal();
-  const hosts = CLUSTERS.flatMap((cluster) => cluster.hosts).length;
+  const hosts = OURS.hosts.length + other.hosts.length;
   const lab = await Lab.up({ name: `idle-${process.pid}`, hosts, owned: true });
   try {
-    const signal = await Promise.race([run(lab, Number(values.seconds)), stopped]);
+    const signal = await Promise.race([run(lab, other, Number(values.seconds)), stopped]);
     if (signal !== undefined) throw new Error(`ended by ${signal}`);
   } finally {
     await lab.down();
