@@ -143,6 +143,8 @@ if (fstatSync(process.stdout.fd).isFile()) {
   };
 }
 
+// When nothing is left to do, this saves the time in which Node.js would free its heap.
+process.once('beforeExit', () => process.exit());
 waitForFarHosts();
 process.exitCode = exitCodes.failed; // in case Node.js runs out of work while the command still waits
 void run(process.argv.slice(2), io).then((code) => {

@@ -13,6 +13,8 @@ import { withAdvice } from './unknown-command.js';
 import { withFileOption, withOption } from './unknown-option.js';
 import type { Noun, Verb } from './verb.js';
 
+type OnCall = (command: Command) => void;
+
 /** Carries out a command. `argv`: the arguments after the program's name. */
 export async function run(argv: readonly string[], io: Io): Promise<ExitCode> {
   const app = new App(legible(io));
@@ -73,31 +75,31 @@ function buildProgram(app: App): Command {
 /**
  * Adds the text that help lists for each command, and the rest of a command when it is called or its help is requested.
  */
-function addCommands(
-  parent: Command,
-  rows: readonly (Verb | Noun)[],
-  app: App,
-  onCall: (command: Command) => void,
-): void {
+function addCommands(parent: Command, rows: readonly (Verb | Noun)[], app: App, onCall?: OnCall): void {
   const complete = async (command: Command): Promise<void> => {
-    await completeCommand(command, rows, app);
-    onCall(command);
+    await completeCommand(command, rows, app, onCall);
+    onCall?.(command);
   };
   for (const row of rows) {
     const command = parent.command(row.name).description(row.says);
-    if ('verbs' in row)
-      addCommands(command.enablePositionalOptions(), [...row.verbs, ...(row.nouns ?? [])], app, onCall);
-    else command.aliases(row.aliases ?? []);
+    if (!('verbs' in row)) command.aliases(row.aliases ?? []);
   }
   parent.hook('preSubcommand', (_, command) => complete(command));
   parent.addCommand(helpCommand(parent, complete));
 }
 
-/** Adds the operands, flags and work of a command, if its row has any. */
-async function completeCommand(command: Command, rows: readonly (Verb | Noun)[], app: App): Promise<void> {
-  const load = rows.find(({ name }) => name === command.name())?.load;
-  if (!load) return;
-  (await load())(command, app);
+/** Adds the subcommands, operands, flags and work of a command, if its row has any. */
+async function completeCommand(
+  command: Command,
+  rows: readonly (Verb | Noun)[],
+  app: App,
+  onCall?: OnCall,
+): Promise<void> {
+  const row = rows.find(({ name }) => name === command.name());
+  if (row && 'verbs' in row)
+    addCommands(command.enablePositionalOptions(), [...row.verbs, ...(row.nouns ?? [])], app, onCall);
+  if (!row?.load) return;
+  (await row.load())(command, app);
   addWords(command);
 }
 

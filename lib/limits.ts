@@ -28,42 +28,43 @@ import { specs } from './limits/specs.js';
 import { timeline } from './limits/timeline.js';
 import { usage } from './limits/usage.js';
 import { volumes } from './limits/volumes.js';
+import { merged } from './merged.js';
 
 /**
  * Every limit of the system. The files in limits/ give the reasons. Reaching a limit is an error (LIMIT_REACHED), never
  * silent growth.
  */
-export const limits = {
-  ...access,
-  ...api,
-  ...backupRuns,
-  ...backupSets,
-  ...ca,
-  ...channels,
-  ...dns,
-  ...files,
-  ...host,
-  ...hostPaths,
-  ...images,
-  ...incidents,
-  ...logs,
-  ...moves,
-  ...names,
-  ...network,
-  ...orchestration,
-  ...raft,
-  ...releases,
-  ...page,
-  ...projectFiles,
-  ...restic,
-  ...routes,
-  ...rpc,
-  ...sessions,
-  ...specs,
-  ...timeline,
-  ...usage,
-  ...volumes,
-} as const;
+export const limits = merged(
+  access,
+  api,
+  backupRuns,
+  backupSets,
+  ca,
+  channels,
+  dns,
+  files,
+  host,
+  hostPaths,
+  images,
+  incidents,
+  logs,
+  moves,
+  names,
+  network,
+  orchestration,
+  raft,
+  releases,
+  page,
+  projectFiles,
+  restic,
+  routes,
+  rpc,
+  sessions,
+  specs,
+  timeline,
+  usage,
+  volumes,
+);
 
 assert(limits.raft_entry_bytes_max < limits.message_bytes_max, 'a raft entry fits into one message');
 assert(limits.raft_entry_bytes_max < limits.raft_uncommitted_bytes_max, 'at least one entry may be in flight');

@@ -10,7 +10,8 @@ const nanoseconds = new Map<string, bigint>([
   ['m', 60_000_000_000n],
   ['h', 3_600_000_000_000n],
 ]);
-const durationPart = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/y;
+// Escaped, since one character beyond Latin-1 doubles the memory that the source of its whole chunk takes.
+const durationPart = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/y;
 
 /** Parses "1m30s", "1.5h" or "300ms" (Go's time.ParseDuration). Returns nanoseconds. */
 export function parseDuration(text: string): number | undefined {

@@ -11,10 +11,16 @@ import { anyMessage } from './testing/arbitrary.js';
 
 const SEED = 21;
 
+function newRoot(): protobuf.Root {
+  const root = new protobuf.Root();
+  for (const [name, json] of Object.entries(schema)) root.define('swarm.v1', { [name]: JSON.parse(json) as object });
+  return root;
+}
+
 /**
  * protobufjs reads and writes the same schema on its own. Earlier versions used it, and their logs must stay readable.
  */
-const root = protobuf.Root.fromJSON(schema);
+const root = newRoot();
 
 test('protobufjs reads what we write, and we read what it writes', () => {
   for (const name of Object.keys(blanks)) {
@@ -49,7 +55,7 @@ test('unusual keys and invalid characters of users are read as they will be stor
 });
 
 test('messages of a newer version may have unknown fields and enumeration values', () => {
-  const newer = protobuf.Root.fromJSON(schema);
+  const newer = newRoot();
   const spec = newer.lookupType('swarm.v1.NodeSpec').add(new protobuf.Field('mood', 500, 'string'));
   newer.lookupEnum('swarm.v1.NodeSpec.Role').add('observer', 77);
   const bytes = spec.encode(spec.fromObject({ name: 'h1', mood: 'good', role: 'observer' })).finish();

@@ -27,7 +27,7 @@ interface Method {
   requestStream?: boolean;
   responseStream?: boolean;
 }
-/** A message, an enumeration, a service, or a package. */
+/** A message, an enumeration or a service. */
 interface Definition {
   fields?: Readonly<Record<string, Field>>;
   oneofs?: Readonly<Record<string, { oneof: readonly string[] }>>;
@@ -37,9 +37,15 @@ interface Definition {
 }
 
 const PACKAGE = 'swarm.v1';
-const whole = PACKAGE.split('.').reduce<Definition>((at, part) => must(at.nested?.[part], part), schema);
-const definitionOf = (name: string): Definition | undefined =>
-  name.split('.').reduce<Definition | undefined>((at, part) => at?.nested?.[part], whole);
+const parsed = new Map<string, Definition>();
+
+function definitionOf(name: string): Definition | undefined {
+  const dot = name.lastIndexOf('.');
+  if (dot >= 0) return definitionOf(name.slice(0, dot))?.nested?.[name.slice(dot + 1)];
+  const json = schema[name];
+  if (json !== undefined && !parsed.has(name)) parsed.set(name, JSON.parse(json) as Definition);
+  return parsed.get(name);
+}
 
 /**
  * Returns the codec of a message. In TypeScript, names are as in the files, 64-bit numbers are numbers (all of ours

@@ -9,7 +9,7 @@ import type { Metafile, Plugin } from 'esbuild';
  */
 
 /** A module is common if this share of the commands uses it. */
-const COMMON = 0.12;
+const COMMON = 0.45;
 
 /** Returns the modules that loading `roots` loads at once. */
 function loadedWith({ inputs }: Metafile, roots: readonly string[]): Set<string> {

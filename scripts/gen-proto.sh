@@ -15,7 +15,8 @@ node_modules/.bin/proto-loader-gen-types --longs=Number --enums=String --default
 node -e '
   const { Root } = require("protobufjs");
   const root = new Root().loadSync(process.argv.slice(1), { keepCase: true });
-  console.log("// The .proto files as protobufjs reads them.\nexport const schema: object = " + JSON.stringify(root.toJSON(), null, 1) + ";");
+  const rows = Object.entries(root.lookup("swarm.v1").toJSON().nested).map(([name, each]) => `  ${name}: \`${JSON.stringify(each)}\`,`);
+  console.log("// The definitions of swarm.v1 in the JSON of protobufjs. A program parses those that it uses.\nexport const schema: Readonly<Record<string, string>> = {\n" + rows.join("\n") + "\n};");
 ' "${files[@]/#/proto/}" >"$out/schema.ts"
 node -e '
   const { Root, Enum } = require("protobufjs");

@@ -1,3 +1,4 @@
+import { merged } from '../merged.js';
 import { access } from './access.js';
 import { agent } from './agent.js';
 import { api } from './api.js';
@@ -27,31 +28,31 @@ import { sessions } from './sessions.js';
 import { volumes } from './volumes.js';
 
 /** Every error that a caller may get. `npm run docs` writes docs/reference/errors.md from it. */
-export const errorTable = {
-  ...general,
-  ...raft,
-  ...control,
-  ...releases,
-  ...routes,
-  ...dns,
-  ...access,
-  ...page,
-  ...members,
-  ...ca,
-  ...channels,
-  ...sessions,
-  ...node,
-  ...agent,
-  ...logKeeping,
-  ...network,
-  ...engine,
-  ...backupRuns,
-  ...api,
-  ...restic,
-  ...moves,
-  ...volumes,
-  ...projectFiles,
-  ...cli,
-  ...remote,
-  ...hosts,
-} satisfies Record<string, Row>;
+export const errorTable = merged(
+  general,
+  raft,
+  control,
+  releases,
+  routes,
+  dns,
+  access,
+  page,
+  members,
+  ca,
+  channels,
+  sessions,
+  node,
+  agent,
+  logKeeping,
+  network,
+  engine,
+  backupRuns,
+  api,
+  restic,
+  moves,
+  volumes,
+  projectFiles,
+  cli,
+  remote,
+  hosts,
+) satisfies Record<string, Row>;

@@ -178,7 +178,7 @@ function normalNetworks(written: readonly string[], refuse: (why: string) => nev
 
 /** Converts only international names, since the conversion also decodes `%` and drops invisible characters. */
 export function normalHost(text: string): string {
-  const isInternational = /[^ -~]/.test(text) && /^[\p{L}\p{M}\p{N}*.。-]+$/u.test(text);
+  const isInternational = /[^ -~]/.test(text) && /^[\p{L}\p{M}\p{N}*.\u3002-]+$/u.test(text);
   return ((isInternational && domainToASCII(text)) || text.toLowerCase()).replace(/\.$/, '');
 }
 

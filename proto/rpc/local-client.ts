@@ -196,15 +196,16 @@ export function localClient<C extends Client>(service: string, to: string | Dial
   const dialer = typeof to === 'string' ? { addr: () => to, dial: () => Promise.resolve(openSocket(to)) } : to;
   const connection = new Connection(dialer, author);
   const methods = Object.entries(methodsOf(service)).map(([name, { requestStream, requestType, responseType }]) => {
-    const method = { path: methodPath(service, name), request: codec(requestType), response: codec(responseType) };
+    const path = methodPath(service, name);
     const ask = (...words: Words): Call => {
+      const method = { path, request: codec(requestType), response: codec(responseType) };
       const [options, answered] = (requestStream ? words : words.slice(1)) as [Timed?, Answered?];
       const call = new Call(connection, method, options?.deadline);
       if (answered) hearAnswer(call, answered);
       if (!requestStream) call.end(words[0]);
       return call;
     };
-    return [name, Object.assign(ask, { path: method.path })] as const;
+    return [name, Object.assign(ask, { path })] as const;
   });
   const client = { ...Object.fromEntries(methods), close: () => connection.close() };
   connections.set(client, connection);

@@ -1,3 +1,4 @@
+import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isPutOff, isUpdatePaused } from '../../../model/service/update-state.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { App } from '../../app.js';
@@ -15,7 +16,6 @@ import {
   type AddCommand,
   type ListOptions,
 } from '../shared.js';
-import { noteVolumes } from '../volume/notes.js';
 
 export const addCommand: AddCommand = (command, app) => {
   addListOptions(command).action(
@@ -32,7 +32,8 @@ export async function noteServices(app: App, rows: readonly ServiceRow[], option
   const services = rows.map(({ service }) => service);
   noteProblems(app, services, options);
   if (isForPeople(options)) app.io.err(asLines(runningImageLines(rows)));
-  await noteVolumes(app, rows, options);
+  const withData = rows.filter(({ service }) => localVolumes(service.spec.task_template).length > 0);
+  if (withData.length > 0) await (await import('../volume/notes.js')).noteVolumes(app, withData, options);
 }
 
 /** Returns services with their counts, sorted by name. */

@@ -1,6 +1,5 @@
 /** What lists tell people about the data of services, on stderr. */
 import { taskReason } from '../../../model/reasons.js';
-import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
 import { taskName } from '../../../model/task/name.js';
 import { doubtLine } from '../../../model/volume/doubts.js';
@@ -16,9 +15,12 @@ import { listRequest, listTasks, type ListOptions } from '../shared.js';
 import { doubtsAbout, listVolumes } from './records.js';
 
 /** Reports tasks that wait for their data, doubts about it, and failed backups. Scripts request a format or only ids. */
-export async function noteVolumes(app: App, all: readonly ServiceRow[], { format, quiet }: ListOptions): Promise<void> {
-  const rows = all.filter(({ service }) => localVolumes(service.spec.task_template).length > 0);
-  if (format !== undefined || quiet || rows.length === 0) return;
+export async function noteVolumes(
+  app: App,
+  rows: readonly ServiceRow[],
+  { format, quiet }: ListOptions,
+): Promise<void> {
+  if (format !== undefined || quiet) return;
   const names = new Set(rows.map(({ service }) => service.spec.name));
   const volumes = await listVolumes(app);
   if (volumes.length === 0) return;
