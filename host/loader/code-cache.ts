@@ -21,7 +21,7 @@ import { crc32 } from 'node:zlib';
 /** An entry is a checksum, followed by V8's data. */
 const CHECKSUM_BYTES = 4;
 /** The caches of one program. A user may alternate between a few versions of Node.js. */
-export const VARIANTS_MAX = 3;
+const VARIANTS_MAX = 3;
 /** Over ten times the largest entry. */
 const ENTRY_BYTES_MAX = 32 * 1024 * 1024;
 const ROOT_USER = 0;
