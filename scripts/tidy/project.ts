@@ -37,8 +37,14 @@ export const isGenerated = (path: string): boolean => path.startsWith('proto/gen
 export const isTypeScript = (path: string): boolean => /\.tsx?$/.test(path);
 export const folderOf = (path: string): string => path.split('/')[0] ?? '';
 
+const trees = new WeakMap<ProjectFile, ts.SourceFile>();
+const PARSING = { languageVersion: ts.ScriptTarget.Latest, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
+
+/** Parses each file once, for all checks. */
 export function parse(file: ProjectFile): ts.SourceFile {
-  return ts.createSourceFile(file.path, file.text, ts.ScriptTarget.Latest, true);
+  const tree = trees.get(file) ?? ts.createSourceFile(file.path, file.text, PARSING, true);
+  trees.set(file, tree);
+  return tree;
 }
 
 export function lineOf(source: ts.SourceFile, node: ts.Node): number {
