@@ -1,7 +1,5 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { CHECKOUT } from '../e2e/lab/programs.js';
 import { e2e } from './e2e.js';
@@ -13,11 +11,11 @@ import { TIERS, type Tier } from './tiers.js';
 import { unit } from './unit.js';
 
 /*
- * `npm test`: types, unit tests, end-to-end tests and lint, in this order, until one of them fails. The last line says
+ * `npm test`: types, lint, unit tests and end-to-end tests, in this order, until one of them fails. The last line says
  * how many tests passed, failed and were skipped. If a part without tests fails, it counts as one failure. `npm run
  * test:promises` runs only the tests of the second tier (tiers.ts). `npm run test:all` runs all tiers, and end-to-end
  * tests on other engines and tools. With `--continue`, each leaves out the files that have passed since its last start
- * without that flag. With `--shard K/N`, it runs one of N parts of the files.
+ * without that flag. With `--shard K/N`, it runs one of N parts of the files. The first part has the lint.
  */
 
 type Part = [name: string, run: () => Promise<Tally>];
@@ -25,46 +23,18 @@ type Part = [name: string, run: () => Promise<Tally>];
 const NOTHING: Tally = { passed: 0, failed: 0, skipped: 0 };
 const tallyOf = (status: number | null): Tally => (status === 0 ? NOTHING : { ...NOTHING, failed: 1 });
 
-const build = (): Promise<Tally> => {
-  const line = 'bash scripts/build.sh && node dist/scripts/bundle.js';
-  return Promise.resolve(tallyOf(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
-};
-
-/** Lint takes minutes and can use only one core, so it runs beside the tests. */
-async function lint(): Promise<{ output: string; tally: Tally }> {
-  const child = spawn('bash', ['-c', 'npm run --silent lint 2>&1'], {
-    cwd: CHECKOUT,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
-  return { output, tally: tallyOf(child.exitCode) };
-}
+const shell = (line: string) => (): Promise<Tally> =>
+  Promise.resolve(tallyOf(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
 
 function partsOf(command: 'main' | 'promises' | 'all', journal: Journal, shard?: Shard): Part[] {
   const tiers: readonly Tier[] = command === 'all' ? TIERS : [command];
-  const unitTests = (): Promise<Tally> => unit({ tiers, journal, shard });
-  const scenarios: Part = ['end-to-end tests', () => e2e({ tiers, journal, shard })];
-  if (command === 'promises') return [['unit tests', unitTests], scenarios];
-  let linting: ReturnType<typeof lint> | undefined;
-  const parts: Part[] = [
-    ['types', build],
-    [
-      'unit tests',
-      () => {
-        linting = lint();
-        return unitTests();
-      },
-    ],
-    scenarios,
-    [
-      'lint',
-      async () => {
-        const { output, tally } = await (linting ?? lint());
-        process.stdout.write(output);
-        return tally;
-      },
-    ],
-  ];
+  const parts: Part[] = [];
+  if (command !== 'promises') {
+    parts.push(['types', shell('npm run --silent bundle')]);
+    if (!shard || shard.number === 1) parts.push(['lint', shell('npm run --silent lint')]);
+  }
+  parts.push(['unit tests', () => unit({ tiers, journal, shard })]);
+  parts.push(['end-to-end tests', () => e2e({ tiers, journal, shard })]);
   if (command === 'all')
     parts.push(['end-to-end tests on other engines and tools', () => e2eMatrix({ journal, shard })]);
   return parts;

@@ -14,8 +14,13 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     uses: ./.github/workflows/lab.yml
-    with: { command: .ci/run }
+    with:
+      command: .ci/run --shard ${{ matrix.shard }}/${{ strategy.job-total }}
 
   site:
     runs-on: ubuntu-24.04

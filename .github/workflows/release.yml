@@ -9,8 +9,13 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     uses: ./.github/workflows/lab.yml
-    with: { command: .ci/run }
+    with:
+      command: .ci/run --shard ${{ matrix.shard }}/${{ strategy.job-total }}
 
   build:
     runs-on: ubuntu-24.04
