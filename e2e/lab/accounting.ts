@@ -93,8 +93,9 @@ const expand = (packed: number): number => (packed & 0x1fff) * 8 ** (packed >> 1
 
 /** Node.js counts as a command if it ends between two samples. */
 function nodeProgram(commandLine: string | undefined): string {
-  if (commandLine === undefined || /\b(swarm|cli\/main\.js)\0/.test(commandLine)) return 'swarm';
-  return /\b(swarmd|node\/main\.js)\0/.test(commandLine) ? 'swarmd' : 'node';
+  if (commandLine === undefined) return 'swarm';
+  if (/\b(swarmd|node\/main\.js)\0/.test(commandLine)) return 'swarmd';
+  return /\b(swarm|cli\/main\.js)\0/.test(commandLine) ? 'swarm' : 'node';
 }
 
 /** Adds up the uses of each program. The most expensive program is first. */
