@@ -1,3 +1,4 @@
+// Tier: promises
 /**
  * Sends requests of every method, framing and spelling, as raw bytes, to the places that check requests before an
  * engine gets them. Each body is itself a request, which an engine would run if the framing were lost on the way.

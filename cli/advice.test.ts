@@ -1,3 +1,4 @@
+// Tier: promises
 /** Advice is tested by following it. Where it needs a human's choice, its command must at least parse. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: promises
 /**
  * Autolock on whole daemons: what a locked host reports, what unlocks it, and that the managers' files follow the
  * cluster's unlock key.

@@ -1,3 +1,4 @@
+// Tier: promises
 import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import test, { type TestContext } from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: promises
 /**
  * Puts a marker into every hidden field, lets tasks fail in each way, and looks for the marker in all that `view` may
  * ask. No program or engine repeats its settings here: what they print is not hidden.

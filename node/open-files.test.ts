@@ -1,3 +1,4 @@
+// Tier: promises
 /** A daemon in a process that may open few files, with more silent connections than that at each way in. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

@@ -1,3 +1,4 @@
+// Tier: promises
 /**
  * Random tests of groups with one to five founders. Messages are lost, repeated and reordered, and members are cut off.
  * Crashes and new input occur between any two steps of a Ready. Logs are compacted, and one or several members at once

@@ -1,3 +1,4 @@
+// Tier: promises
 /** Checks the figures in docs/internals/raft.md with a tenth of their 10,000 seeds. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

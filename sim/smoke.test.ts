@@ -1,4 +1,5 @@
-/** Runs a thousand worlds like `npm run sim`. This part of the search runs with every test. */
+// Tier: promises
+/** Runs a thousand worlds like `npm run sim`. This part of the search runs in CI. */
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import test from 'node:test';

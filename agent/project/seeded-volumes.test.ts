@@ -1,3 +1,4 @@
+// Tier: promises
 /** The two rules, on a real folder: what a task has written stays, and an edit arrives or is named. */
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** Simulates a few clusters. `npm run sim -- --clusters` runs any number. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: promises
 /**
  * From any stored state, even one that no history leads to, the decisions come to an end and leave the tasks in order.
  */

@@ -1,3 +1,4 @@
+// Tier: promises
 /** During updates and moves, the number of tasks always stays within the limits of order, parallelism and replicas. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,3 +1,4 @@
+// Tier: promises
 /** Simulates a few clusters with a database. `npm run sim -- --clusters --world data` runs any number. */
 import assert from 'node:assert/strict';
 import test from 'node:test';

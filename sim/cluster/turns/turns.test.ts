@@ -1,3 +1,4 @@
+// Tier: promises
 /** The engine's containers are the judge. `SWARM_SEED` is the first seed, and `SWARM_RUNS` the number of seeds. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
