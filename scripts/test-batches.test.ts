@@ -10,7 +10,7 @@ test('test-batches: each file runs once, and one that changes its process runs a
   const root = mkdtempSync(join(tmpdir(), 'swarm-batches-'));
   t.after(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, 'dist/model'), { recursive: true });
-  const numbers = Array.from({ length: 25 }, (_, n) => String(n));
+  const numbers = Array.from({ length: 55 }, (_, n) => String(n));
   const files = numbers.map((n) => {
     const path = join(root, `dist/model/${n}.test.js`);
     writeFileSync(path, `console.log('${n}'); ${n === '3' ? 'process.chdir("/")' : ''}`);

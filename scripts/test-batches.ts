@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { groupBy } from '../lib/group-by.js';
 import { committedTimes } from './test-record.js';
 
-const FILES_PER_BATCH = 20;
+const FILES_PER_BATCH = 50;
 /** A slower file would keep its batch running after all others have ended. */
 const SLOW_S = 15;
 
