@@ -1,3 +1,4 @@
+// Tier: promises
 /** Which names the leader keeps, and what it does when the provider fails. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
