@@ -26,14 +26,6 @@ import { compiledFiles, type Selection } from './unit.js';
 /** Each file has a cluster of three or four hosts. Some of them wait as much as they work. */
 const FILES_PER_CORE = { always: 1, most: 1.5 };
 
-const COST_TABLE = 'dist/test-costs.tsv';
-const costsOfRun = new Map<string, Costs>();
-
-/** Writes the table after each file, so that a stopped run leaves one too. */
-function onCosts(name: string, costs: Costs): void {
-  writeFileSync(join(CHECKOUT, COST_TABLE), costTable(costsOfRun.set(name, costs)));
-}
-
 interface Options extends Selection {
   /** How often each file runs. */
   times?: number;
@@ -52,9 +44,13 @@ export async function e2e({ times = 1, ...selection }: Options): Promise<Tally> 
   await Lab.sweep((line) => console.log(line));
   const rounds = Array.from({ length: times }, () => files).flat();
   const yieldAgain = takeTurns();
+  const table = `dist/test-costs${selection.tiers ? `-${selection.tiers.join('-')}` : ''}.tsv`;
+  const costs = new Map<string, Costs>();
+  const onCosts = (name: string, ofFile: Costs): void =>
+    writeFileSync(join(CHECKOUT, table), costTable(costs.set(name, ofFile)));
   const run = { files: rounds, perCore: FILES_PER_CORE, verbose: true, journal: selection.journal, onCosts };
   const tally = await runTests({ ...run, skipsFail: inCi, record: new TimeRecord(CHECKOUT) }).finally(yieldAgain);
-  console.log(`${COST_TABLE} shows where the processor time went.`);
+  console.log(`${table} shows where the processor time went.`);
   await Lab.sweep(console.log); // cleans up after files that were killed
   return tally;
 }

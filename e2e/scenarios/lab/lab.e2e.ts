@@ -6,6 +6,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'node:test';
+import { Accounting } from '../../lab/accounting.js';
 import { processesOf } from '../../lab/cgroups.js';
 import { asUser } from '../../lab/host.js';
 import { Lab } from '../../lab/lab.js';
@@ -113,4 +114,17 @@ test('lab: a checkout works in a folder that only root may enter, and that hosts
     console.log(await lab.must('h1', ${JSON.stringify(asUser(['swarm', '--help']))}).finally(() => lab.down()));
   `;
   assert.match(await must([process.execPath, '--input-type=module', '-e', program], { cwd: copy }), /Usage: +swarm/);
+});
+
+test('lab: accounting has the processor time of programs that have ended, also in containers', async (t) => {
+  const lab = await Lab.up({ name: `costs-${process.pid}`, hosts: 1, owned: true });
+  t.after(() => lab.down());
+  const host = lab.hosts[0]!;
+  const accounting = new Accounting();
+  await accounting.begin({ ...host, lab: lab.name, init: host.init! });
+  await lab.exec('h1', ['docker', 'run', '--ulimit', 'cpu=1', 'busybox', 'md5sum', '/dev/zero']);
+  for (let i = 0; i < 3; i++) await lab.swarm('h1', ['--version']);
+  const uses = new Map(accounting.end().map((use) => [use.program, use]));
+  assert.equal(Math.round(uses.get('md5sum')?.seconds ?? 0), 1);
+  assert.equal(uses.get('swarm')?.processes, 3);
 });
