@@ -11,8 +11,9 @@ import { folder } from './folder.js';
 import { hostOf } from './probe.js';
 
 const WRITE = `trap "exit 0" TERM
+run=$(cat /proc/sys/kernel/random/uuid)
 while :; do
-  id=$(cat /proc/sys/kernel/random/uuid)
+  id=$run-$((n += 1))
   echo $id >> /data/log && sync /data/log && echo $id >> /confirmed
   sleep 0.2 & wait $!
 done`;

@@ -23,7 +23,7 @@ test('sidecars: network_mode: service and volumes_from work as under Compose, on
       '    <<: *usual',
       '    command: sleep 1d',
       `    environment: {COUNTRY: ${country}}`,
-      '    healthcheck: {test: "true", interval: 200ms}',
+      '    healthcheck: {test: "true", interval: 2s}',
       '    ports: ["8080:80"]',
       '    deploy: {restart_policy: {delay: 100ms}, update_config: {monitor: 1s}}',
       '  app:',
