@@ -73,6 +73,7 @@ const OMITTED_AT_ZERO = new Set([
   'promotion',
   'former_id',
   'alert_delay',
+  'defaults',
   'max_pause',
   'not_ready',
   'extension',
@@ -80,6 +81,7 @@ const OMITTED_AT_ZERO = new Set([
   'idle_timeout',
   'log_requests',
   'strip_path',
+  'hold_off',
   'retry',
   'oom_kills',
 ]);

@@ -25,6 +25,19 @@ export function readMap(text: string): Map<string, string> {
   return new Map([...text.matchAll(/^0x\w+ (\S+) (\S+)$/gm)].map(([, key = '', value = '']) => [key, value]));
 }
 
+/** Reads `show table NAME`. Returns the open requests of each key. */
+export function readTable(text: string): Map<string, number> {
+  return new Map([...text.matchAll(/ key=(\S+) .* conn_cur=(\d+)/g)].map(([, key = '', open]) => [key, Number(open)]));
+}
+
+/** Reads `show fd`. Returns the connections to servers, each with the server's path and the proxy's own port. */
+export function readConnections(text: string): { path: string; ownPort: number }[] {
+  return [...text.matchAll(/ lport=(\d+) .*?\bsv=(\S+)/g)].map(([, port, path = '']) => ({
+    path,
+    ownPort: Number(port),
+  }));
+}
+
 /** Reads `show ssl crt-list FILE`. Returns pairs of a host and the name of its certificate. */
 export function readCertificates(text: string): [host: string, name: string][] {
   return [...text.matchAll(/^(\/\S+) (\S+)$/gm)].map(([, path = '', host = '']) => [host, basename(path, '.pem')]);

@@ -1,7 +1,8 @@
 /** The commands that give a running worker another setup with the same backends. Pure. */
-import { inside, routesFile } from './paths.js';
+import { HOLDS_FILE, inside, routesFile } from './paths.js';
 import { serverOptions } from './setup-files.js';
 import { SCHEMES, type Scheme, type Setup } from './setup.js';
+import { WAITING_ROOM } from './waiting-room.js';
 
 /** Names a server in commands. */
 export const serverPath = (backend: string, server: string): string => `${backend}/${server}`;
@@ -31,14 +32,38 @@ export function changesBetween(present: Setup, next: Setup, isClosed: (path: str
     }
     for (const server of had.keys()) if (!wanted.has(server)) closed.push(serverPath(backend, server));
   }
+  const holds = holdCommands(present.holds, next.holds);
   const commands = [
+    ...holds.begin,
     ...weighted,
     ...opened.map((path) => `set server ${path} state ready`),
     ...SCHEMES.flatMap((scheme) => routeCommands(scheme, present, next)),
     ...silenced,
     ...closed.map((path) => `set server ${path} state maint`),
+    ...holds.end,
   ];
   return { commands, opened, closed };
+}
+
+/** A waiting room is open only while the map names its backend. Otherwise requests would go round in a circle. */
+function holdCommands(
+  had: Setup['holds'] = new Map(),
+  wanted: Setup['holds'] = new Map(),
+): Record<'begin' | 'end', string[]> {
+  const file = inside(HOLDS_FILE);
+  const room = (backend: string, state: string): string =>
+    `set server ${serverPath(backend, WAITING_ROOM)} state ${state}`;
+  return {
+    begin: [...wanted]
+      .filter(([backend, deadline]) => had.get(backend) !== deadline)
+      .flatMap(([backend, deadline]) => [
+        `${had.has(backend) ? 'set' : 'add'} map ${file} ${backend} ${deadline}`,
+        room(backend, 'ready'),
+      ]),
+    end: [...had.keys()]
+      .filter((backend) => !wanted.has(backend))
+      .flatMap((backend) => [room(backend, 'maint'), `del map ${file} ${backend}`]),
+  };
 }
 
 /** Longer paths come first and go last, so that their requests never reach the route of a shorter one. */

@@ -1,4 +1,5 @@
 /** What a running worker can serve of a setup, although it cannot get new backends. Pure. */
+import type { Millis } from '../../lib/clock.js';
 import {
   answer,
   backendIn,
@@ -34,9 +35,15 @@ export function fit(wanted: Setup, present: Setup): Setup {
     return routes;
   };
   const routes = { http: fitRoutes('http'), https: fitRoutes('https') };
-  const serversOf = (name: string) =>
-    wanted.backends.get(name) ?? wanted.backends.get(successors.get(name) ?? '') ?? new Map<string, number>();
-  return { backends: new Map([...present.backends.keys()].map((name) => [name, serversOf(name)])), routes };
+  const backends = new Map<string, Servers>();
+  const holds = new Map<string, Millis>();
+  for (const name of present.backends.keys()) {
+    const model = wanted.backends.has(name) ? name : (successors.get(name) ?? '');
+    backends.set(name, wanted.backends.get(model) ?? new Map<string, number>());
+    const deadline = wanted.holds?.get(model);
+    if (deadline !== undefined) holds.set(name, deadline);
+  }
+  return { backends, routes, holds: present.holds && holds };
 }
 
 /** The reload may be refused. A private service may keep its former rules that long, but must not be without any. */

@@ -12,7 +12,7 @@ import { ProxyRecords } from './records.js';
 export class ProxyOnDemand implements Proxy {
   readonly #host: ProxyHost;
   readonly #events: ProxyEvents;
-  readonly #records = new ProxyRecords();
+  readonly #records: ProxyRecords;
   #loading: Promise<LoadedProxy> | undefined;
   #loaded: LoadedProxy | undefined;
   #hasFullSet = false;
@@ -20,6 +20,7 @@ export class ProxyOnDemand implements Proxy {
 
   constructor(host: ProxyHost, events: ProxyEvents) {
     this.#host = host;
+    this.#records = new ProxyRecords(host.clock);
     this.#events = events;
   }
 

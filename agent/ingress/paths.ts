@@ -11,6 +11,7 @@ export const SETTINGS_FILE = 'settings.cfg';
 export const BACKENDS_FILE = 'backends.cfg';
 export const routesFile = (scheme: Scheme): string => `${scheme}.map`;
 
+export const HOLDS_FILE = 'holds.map';
 export const CERTIFICATES_FILE = 'certificates.list';
 export const certificateFile = (name: string): string => `${name}.pem`;
 /** For clients that name no host, or one without a certificate. */
@@ -22,6 +23,8 @@ export const WORKER_SOCKET = 'worker.sock';
 /** The newest worker's too. Old workers pass their requests on there. */
 export const relayFile = (scheme: Scheme): string => `${scheme}.sock`;
 
+/** The newest worker's waiting room. */
+export const WAITING_SOCKET = 'waiting.sock';
 /** The agent listens there for the requests that workers log. */
 export const REQUESTS_SOCKET = 'requests.sock';
 

@@ -43,7 +43,7 @@ test('proxy plan: each host has an entry for its root, and HTTP leads to tasks o
     'c.test/ unknown',
     'd.test/ unknown',
   ]);
-  assert.deepEqual(files.get('backends.cfg')?.match(/server .*/g), [
+  assert.deepEqual(files.get('backends.cfg')?.match(/server t.*/g), [
     'server t1:10.0.0.1:80:http 10.0.0.1:80 weight 1 pool-purge-delay 100ms',
     'server t2:10.0.0.2:81:http 10.0.0.2:81 weight 1 pool-purge-delay 100ms',
   ]);
@@ -70,6 +70,7 @@ test('proxy plan: only a new backend needs a reload, and until then the old one 
   assert.deepEqual(fit(moved, present), {
     backends: new Map([['web:80:http:turns', new Map([['t1:10.0.0.1:81:http', 1]])]]),
     routes: present.routes,
+    holds: new Map(),
   });
 });
 

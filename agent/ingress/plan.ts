@@ -1,5 +1,7 @@
 /** From records to the setup that serves them. Pure. */
+import type { Millis } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
+import { limits } from '../../lib/limits.js';
 import { maintenancePage } from '../../model/route/maintenance.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import { isGuarded } from '../../model/route/rules.js';
@@ -20,15 +22,16 @@ import {
 } from './setup.js';
 import { weigh } from './weights.js';
 
-type Records = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided'>;
+type Records = Pick<ProxyRecords, 'proxy' | 'services' | 'targets' | 'avoided' | 'gaps'>;
 
 /** `certified`: the hosts for which the proxy has a certificate. */
 export function plan(
-  { proxy, services, targets, avoided }: Records,
+  { proxy, services, targets, avoided, gaps }: Records,
   certified: Pick<ReadonlySet<string>, 'has'>,
 ): Plan {
   const backends = new Map<string, Servers>();
   const rules = new Map<string, Rules>();
+  const holds = new Map<string, Millis>();
   const [http, https] = [new Map<string, string>(), new Map<string, string>()];
   const targetsOf = groupBy(byKey(targets), (target) => target.service_id);
   const challenge = proxy?.acme_thumbprint ? answer('challenge', proxy.acme_thumbprint) : answer('unknown');
@@ -48,6 +51,8 @@ export function plan(
     });
     if (!backends.has(name))
       backends.set(name, serversOf(preferred(targetsOf.get(key) ?? [], service, avoided), service, route));
+    const since = gaps.get(key);
+    if (since !== undefined && !route.hold_off) holds.set(name, since + limits.route_hold_ms);
     return name;
   };
 
@@ -76,7 +81,7 @@ export function plan(
       http.set(`${host}${CHALLENGE_PATH}`, challenge);
     }
   }
-  return { backends, routes: { http, https }, rules };
+  return { backends, routes: { http, https }, rules, holds };
 }
 
 const maintenanceAnswer = (page: string): string =>

@@ -48,6 +48,8 @@ export const serviceCheck = fields<Omit<RoutedService, '_canary_percent'>>({
   sticky: anything,
   guarded_id: orEmpty(id),
   user_lists: anything,
+  expects_task: anything,
+  drain: anything,
   canary_percent: optional(whole(0, 100)),
 });
 

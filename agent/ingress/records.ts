@@ -1,5 +1,6 @@
 /** The records of this node's proxy, in memory only. What cannot be used is left out, without an effect on the rest. */
 import { createHash } from 'node:crypto';
+import type { Clock, Millis } from '../../lib/clock.js';
 import { addressPart } from '../../lib/ip.js';
 import { isGuarded } from '../../model/route/rules.js';
 import { ipv4, shown, subnet, type Fault } from '../../proto/check.js';
@@ -68,6 +69,12 @@ export class ProxyRecords {
   #avoided: ReadonlySet<string> = new Set();
   #source = '';
   #version = 0;
+  #gaps: ReadonlyMap<string, Millis> = new Map();
+  readonly #clock: Pick<Clock, 'now'>;
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
+  }
 
   apply(changes: NetworkChanges, kind: 'full' | 'increment'): void {
     const source = addressPart(changes.update_networks.find(({ ingress }) => ingress)?.node_address ?? '');
@@ -83,7 +90,19 @@ export class ProxyRecords {
       this.#targets.apply(changes.update_targets, changes.remove_targets, kind),
       this.#certificates.apply(changes.update_certificates, changes.remove_certificates, kind),
     ];
-    if (changed.includes(true)) this.#version++;
+    if (!changed.includes(true)) return;
+    this.#version++;
+    this.#gaps = this.#findGaps();
+  }
+
+  #findGaps(): Map<string, Millis> {
+    const served = new Set<string>();
+    for (const { service_id: id, canary } of this.#targets.values())
+      if (!canary || this.#servicesById.get(id)?.canary_percent !== 0) served.add(id);
+    const waiting = [...this.#servicesById.values()].filter(
+      ({ key, expects_task }) => expects_task && !served.has(key),
+    );
+    return new Map(waiting.map(({ key }) => [key, this.#gaps.get(key) ?? Math.round(this.#clock.now())]));
   }
 
   /** Returns whether that is a change. */
@@ -108,6 +127,10 @@ export class ProxyRecords {
   }
   get targets(): ReadonlyMap<string, RouteTarget> {
     return this.#targets;
+  }
+  /** Since when each service that expects a task has had none, by its id. */
+  get gaps(): ReadonlyMap<string, Millis> {
+    return this.#gaps;
   }
   /** The ids of the tasks whose nodes are down. */
   get lost(): Pick<ReadonlySet<string>, 'has'> {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Row } from './answers.js';
 import { RequestCounts } from './request-counts.js';
 import { changesOf, recordsOf, service, target } from './testing/records.js';
+import { WAITING_ROOM } from './waiting-room.js';
 
 const NOTHING = { isClosed: false, weight: 1, open: 0, answers: 0, errors: 0, failures: 0, latency: 0 };
 const row = (task: string | undefined, figures: Partial<Row>): Row => ({
@@ -33,4 +34,13 @@ test('request counts: sums up workers, and gives a canary its failures, also aft
     { ...web, canary: true, requests: 6, errors: 3, latency: 0.5 },
   ]);
   assert.deepEqual(counts.take(20_000), [{ ...web, canary: false, requests: 0, errors: 0 }]);
+});
+
+test("request counts: a held request counts once, and only the proxy's own errors count as lost", () => {
+  const counts = new RequestCounts(recordsOf({ update_routes: [service('web', 'a.test:80')] }), 0);
+  // Five were held, two of them in vain. The task has answered a sixth with an error of its own.
+  const room = { ...row(undefined, { answers: 5, errors: 2, latency: 9_000 }), server: WAITING_ROOM };
+  counts.add([room, row('t1', { answers: 4, errors: 1, latency: 10 }), row(undefined, { answers: 11, errors: 5 })]);
+  assert.deepEqual(counts.latest('web'), { requests: 6, errors: 3, disrupted: { held: 3, lost: 2 } });
+  assert.equal(counts.take(10_000)[0]?.latency, 0.01);
 });

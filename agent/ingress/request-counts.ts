@@ -1,10 +1,11 @@
 /** Sums up the figures of all workers for each service, and for its canaries. */
 import type { Millis } from '../../lib/clock.js';
-import type { Counted } from '../../model/route/calls.js';
+import type { Counted, Disrupted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Row } from './answers.js';
 import type { ProxyRecords } from './records.js';
 import { backendOf, serverOf } from './setup.js';
+import { WAITING_ROOM } from './waiting-room.js';
 
 interface Sums {
   requests: number;
@@ -15,6 +16,8 @@ interface Sums {
 }
 const nothing = (): Sums => ({ requests: 0, errors: 0, answers: 0, waited: 0 });
 
+const UNDISTURBED: Disrupted = { held: 0, lost: 0 };
+
 export class RequestCounts {
   readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
   /** By service. */
@@ -24,6 +27,8 @@ export class RequestCounts {
   /** The services of tasks that were canaries when they were last seen in this period. They may be removed by now. */
   #canaries = new Map<string, string>();
   #since: Millis;
+  /** By service. No period ends these. */
+  readonly #disrupted = new Map<string, Disrupted>();
 
   constructor(records: Pick<ProxyRecords, 'services' | 'targets'>, now: Millis) {
     this.#records = records;
@@ -39,23 +44,36 @@ export class RequestCounts {
   }
 
   add(rows: readonly Row[]): void {
+    for (const row of rows) this.#noteDisrupted(row);
     for (const { backend, server, answers, errors, failures, latency } of rows) {
       const { serviceId } = backendOf(backend);
       const sums = this.#sums.get(serviceId) ?? { all: nothing(), canaries: nothing() };
       this.#sums.set(serviceId, sums);
       const timed = { answers, waited: answers * latency };
       if (server === undefined) addTo(sums.all, { requests: answers, errors });
+      // A held request enters its backend twice.
+      else if (server === WAITING_ROOM) addTo(sums.all, { requests: -answers, errors: -errors });
       else addTo(sums.all, timed);
       if (server !== undefined && this.#canaries.has(serverOf(server).taskId))
         addTo(sums.canaries, { requests: answers + failures, errors: errors + failures, ...timed });
     }
   }
 
+  /** The errors of a backend that none of its servers has sent are the proxy's own. */
+  #noteDisrupted({ backend, server, answers, errors }: Row): void {
+    const { serviceId } = backendOf(backend);
+    const { held, lost } = this.#disrupted.get(serviceId) ?? UNDISTURBED;
+    this.#disrupted.set(serviceId, {
+      held: held + (server === WAITING_ROOM ? answers - errors : 0),
+      lost: lost + (server === undefined ? errors : -errors),
+    });
+  }
+
   /** Returns a service's figures of this period and the one before. It does not end the period. */
   latest(serviceId: string): Counted {
     const sums = nothing();
     for (const period of [this.#before, this.#sums]) addTo(sums, period.get(serviceId)?.all ?? {});
-    return { requests: Math.max(sums.requests, sums.errors), errors: sums.errors };
+    return { ...possible(sums), disrupted: this.#disrupted.get(serviceId) ?? UNDISTURBED };
   }
 
   /** Returns the samples since the last call. */
@@ -68,11 +86,12 @@ export class RequestCounts {
       const surplus = Math.max(0, canaries.errors - all.errors);
       addTo(canaries, { requests: -surplus, errors: -surplus });
       const sample = (canary: boolean, { requests, errors, answers, waited }: Sums): RequestSample => ({
-        ...{ service_id: serviceId, canary, seconds, requests: Math.max(requests, errors), errors },
+        ...{ service_id: serviceId, canary, seconds, ...possible({ requests, errors }) },
         ...(answers > 0 && { latency: waited / answers / 1000 }),
       });
       return [sample(false, without(all, canaries)), ...(withCanaries.has(serviceId) ? [sample(true, canaries)] : [])];
     });
+    for (const id of this.#disrupted.keys()) if (!this.#records.services.has(id)) this.#disrupted.delete(id);
     this.#before = this.#sums;
     this.#sums = new Map();
     this.#canaries = new Map();
@@ -81,6 +100,12 @@ export class RequestCounts {
     return samples;
   }
 }
+
+/** A server counts an answer when it begins, and a backend when it ends, which may be in the next period. */
+const possible = ({ requests, errors }: Counted): Counted => ({
+  requests: Math.max(0, requests, errors),
+  errors: Math.max(0, errors),
+});
 
 function addTo(sums: Sums, { requests = 0, errors = 0, answers = 0, waited = 0 }: Partial<Sums>): void {
   sums.requests += requests;

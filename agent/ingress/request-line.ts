@@ -8,6 +8,7 @@ import type { Millis } from '../../lib/clock.js';
 import { shortId } from '../../lib/human.js';
 import { limits } from '../../lib/limits.js';
 import { serverOf } from './setup.js';
+import { WAITING_ROOM } from './waiting-room.js';
 
 const [METHOD_BYTES_MAX, HOST_BYTES_MAX, PATH_BYTES_MAX] = [32, 253, limits.request_log_path_bytes_max];
 export const REPORT_BYTES_MAX = 2 * (METHOD_BYTES_MAX + HOST_BYTES_MAX + PATH_BYTES_MAX) + 512;
@@ -55,6 +56,7 @@ export function readRequest(report: string): LoggedRequest | undefined {
     `${Number(bytes)}B`,
     `${Math.max(0, Number(time))}ms`,
     ...(server.includes(':') ? [`task=${shortId(serverOf(server).taskId)}`] : []),
+    ...(server === WAITING_ROOM ? ['(held)'] : []),
     ...(ENDS.has(end) ? [`(${ENDS.get(end) ?? ''})`] : []),
   ].join(' ');
   return { serviceId, at: Number(at), text };

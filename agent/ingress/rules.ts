@@ -11,14 +11,14 @@ import type { RateLimit } from '../../proto/gen/swarm/v1/RateLimit.js';
 import type { SiteUser } from '../../proto/gen/swarm/v1/SiteUser.js';
 import type { UserList } from '../../proto/gen/swarm/v1/UserList.js';
 import type { Route } from '../../proto/types.js';
-import { section, text } from './settings-file.js';
 import { rulesName, type Rules } from './setup.js';
+import { section, text } from './syntax.js';
 
 type Part = Pick<Rules, 'lines'> & Partial<Pick<Rules, 'sections'>>;
 
 /** `guarded`: the guarded routes of its service at its host. Returns undefined if the route needs no rules. */
 export function rulesOf(route: Route, guarded: readonly Route[], lists: readonly UserList[]): Rules | undefined {
-  const { allow, rate, users, strip_path, retry, path } = route;
+  const { allow, rate, users, strip_path, retry, hold_off, path } = route;
   const neighbours = guarded.filter((other) => other !== route && other.port === route.port);
   const parts: (Part | false | null)[] = [
     allow.length > 0 && allowing(allow),
@@ -28,11 +28,15 @@ export function rulesOf(route: Route, guarded: readonly Route[], lists: readonly
     strip_path && stripping(path),
     neighbours.length > 0 && refusingDetours(pathAtTasks(route), neighbours.map(pathAtTasks)),
     retry && RETRYING,
+    // Other routes to this port may hold, so it needs a backend of its own.
+    hold_off && { lines: ['# holds no requests'] },
   ];
   const used = parts.flatMap((part) => part || []);
   if (used.length === 0) return undefined;
   const [lines, sections] = [used.flatMap((part) => part.lines), used.flatMap((part) => part.sections ?? [])];
-  return { name: rulesName(isPrivate(route), digestOf([...lines, ...sections])), lines, sections };
+  const name = rulesName(isPrivate(route), digestOf([...lines, ...sections]));
+  // With `retry`, a request that crashes its task would use all tries.
+  return { name, lines, sections, failsFast: retry || hold_off };
 }
 
 const digestOf = (texts: readonly string[]): string =>

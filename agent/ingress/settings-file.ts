@@ -4,14 +4,22 @@ import { limits } from '../../lib/limits.js';
 import { HEALTH_PATH } from '../../model/route/settings.js';
 import { CERTIFICATES_FILE, inside, relayFile, REQUESTS_SOCKET, routesFile, WORKER_SOCKET } from './paths.js';
 import { REPORT_BYTES_MAX, REPORT_FORMAT } from './request-line.js';
-import { ANSWERS, CHALLENGE_PATH, SCHEMES, type FixedResponse, type Scheme, type Settings } from './setup.js';
+import {
+  ANSWERS,
+  CHALLENGE_PATH,
+  HANDED_OVER,
+  SCHEMES,
+  UNAVAILABLE,
+  type FixedResponse,
+  type Scheme,
+  type Settings,
+} from './setup.js';
+import { section, sinceVersion, text } from './syntax.js';
+import { AFTER_WAITING, WAITING_SECTIONS } from './waiting-room.js';
 
 export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
 const WORKER_USER = 99;
-
-/** Set in an old worker, which cannot change its servers any more. It then passes its requests to the newest. */
-export const HANDED_OVER = 'proc.handed_over';
 
 export interface SettingsFile {
   text: string;
@@ -29,14 +37,13 @@ export function settingsFile(settings: Settings): SettingsFile {
       section(`frontend from_old_${scheme}`, fromOld(scheme, settings)),
     ]),
     ...ANSWERS.map((kind) => section(`backend ${kind}`, ANSWER_RULES[kind])),
+    section(`backend ${STREAMS}`, ['stick-table type string len 256 size 100k expire 1s store conn_cur']),
+    WAITING_SECTIONS,
     section('defaults services from common', forServices(settings)),
   ].join('');
   const digest = createHash('sha256').update(GLOBAL.join()).update(rest).digest('hex').slice(0, 16);
   return { text: section('global', [`description ${digest}`, ...GLOBAL]) + rest, digest };
 }
-
-export const section = (head: string, lines: readonly string[]): string =>
-  `${head}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 
 const GLOBAL = [
   `uid ${WORKER_USER}`,
@@ -54,6 +61,7 @@ const GLOBAL = [
   // All headers must fit into one buffer, with the URL, our own headers and HAProxy's notes about each.
   `tune.bufsize ${limits.route_header_bytes + 8192}`,
   `tune.http.maxhdr ${limits.route_headers + 56}`,
+  ...sinceVersion('3.0', ['tune.stick-counters 4']),
 ];
 
 const DEFAULTS = [
@@ -96,8 +104,6 @@ const logging = (condition = ''): string[] => [
   'http-request set-var(txn.method) method if logged',
 ];
 
-const UNAVAILABLE = 'This site is not available at present.';
-
 /** The backends of services follow in the next file. */
 const forServices = ({ source }: Settings): string[] => [
   // Every node has the same gateway address, so a task's answer to that would stay on the task's node.
@@ -108,6 +114,26 @@ const forServices = ({ source }: Settings): string[] => [
   'srvtcpka-idle 10s',
   'srvtcpka-intvl 3s',
   'srvtcpka-cnt 4',
+  ...sinceVersion('3.0', [...SENT_ONCE, ...COUNTING_STREAMS]),
+  ...AFTER_WAITING,
+];
+
+/**
+ * When a reused connection breaks, HAProxy tells the client that its request was not processed, and browsers repeat it.
+ * So a request that may change something gets a new connection, whose end is a 502. Connections with a type of service,
+ * even the usual 0, have a pool of their own, and "close" keeps that pool empty.
+ */
+const SENT_ONCE = [
+  'http-request set-bc-tos 0 if !METH_GET',
+  'http-request set-header connection close if !METH_GET !{ req.hdr(upgrade) -m found }',
+];
+
+/** The table of open WebSockets and event streams, by the paths of their servers. These never end by themselves. */
+export const STREAMS = 'streams';
+const COUNTING_STREAMS = [
+  'acl has_events res.hdr(content-type) -m beg -i text/event-stream',
+  'http-response set-var-fmt(txn.stream) %b/%s if { status 101 } || has_events METH_GET',
+  `http-response track-sc3 var(txn.stream) table ${STREAMS}`,
 ];
 
 const HOST = 'req.fhdr(host),field(1,:/),lower,rtrim(.)';
@@ -160,12 +186,10 @@ const routing = (scheme: Scheme, { trustedNetworks }: Settings): string[] => [
  * While a request has not ended, as in a two-way stream, the client's timeout counts. Only a frontend can set it, so it
  * reads the protocol and the timeout from the backend's name (setup.ts).
  */
-const CLIENT_TIMEOUTS = [
-  '.if version_atleast(2.9)',
+const CLIENT_TIMEOUTS = sinceVersion('2.9', [
   `http-request set-timeout client ${limits.route_stream_idle_ms}ms if { var(txn.to),field(3,:) -m str h2c }`,
   `http-request set-timeout client ${BACKEND},field(5,:) if { ${BACKEND},field(5,:) -m int gt 0 }`,
-  '.endif',
-];
+]);
 
 /** Looks for the longest path of the host, and else of the wildcard that covers the host. */
 function lookUp(scheme: Scheme, condition = ''): string[] {
@@ -209,10 +233,6 @@ const AFTER_BALANCERS_TLS = [
   'http-request unset-var(txn.to) if wants_tls { req.hdr(x-forwarded-proto,1) -m str -i https }',
   ...lookUp('https', UNLESS_FOUND),
 ];
-
-export function text(status: number, line: string): string {
-  return `return status ${status} content-type text/plain string "${line}\\n"`;
-}
 
 const ARGUMENT = '%[var(txn.to),field(2,|)]';
 

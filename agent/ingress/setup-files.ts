@@ -1,19 +1,29 @@
 /** A setup and its certificates as the files that HAProxy loads. Pure. */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
-import { BACKENDS_FILE, CERTIFICATES_FILE, certificateFile, FALLBACK, inside, routesFile } from './paths.js';
-import { section } from './settings-file.js';
+import {
+  BACKENDS_FILE,
+  certificateFile,
+  CERTIFICATES_FILE,
+  FALLBACK,
+  HOLDS_FILE,
+  inside,
+  routesFile,
+} from './paths.js';
 import { backendOf, SCHEMES, serverOf, type Plan, type Servers } from './setup.js';
+import { section } from './syntax.js';
+import { holding } from './waiting-room.js';
 
 /** The names of certificates, by host. */
 export type Certificates = ReadonlyMap<string, string>;
 
 /** Returns the texts by the names of their files. */
-export function setupFiles({ backends, routes, rules }: Plan, certificates: Certificates): Map<string, string> {
+export function setupFiles({ backends, routes, rules, holds }: Plan, certificates: Certificates): Map<string, string> {
   const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
   const listed = [...certificates].map(([host, name]) => certificateLine(host, name));
   return new Map([
-    [BACKENDS_FILE, backendsFile({ backends, rules })],
+    [BACKENDS_FILE, backendsFile({ backends, rules, holds })],
+    [HOLDS_FILE, lines([...(holds ?? [])].map((pair) => pair.join(' ')))],
     ...SCHEMES.map((scheme) => [routesFile(scheme), lines([...routes[scheme]].map((pair) => pair.join(' ')))] as const),
     // The first one is the default.
     [CERTIFICATES_FILE, lines([inside(certificateFile(FALLBACK)), ...listed])],
@@ -24,11 +34,13 @@ export function setupFiles({ backends, routes, rules }: Plan, certificates: Cert
 export const certificateLine = (host: string, name: string): string => `${inside(certificateFile(name))} ${host}`;
 
 /** A backend whose rules are no longer known is left out. Requests for it get 404. */
-function backendsFile({ backends, rules }: Pick<Plan, 'backends' | 'rules'>): string {
+function backendsFile({ backends, rules, holds }: Omit<Plan, 'routes'>): string {
   const sections = [...backends].flatMap(([name, servers]) => {
     const rulesName = backendOf(name).rules;
-    const own = rulesName === '' ? { lines: [], sections: [] } : rules.get(rulesName);
-    return own ? [...own.sections, backendSection(name, own.lines, servers)] : [];
+    const own = rulesName === '' ? { lines: [], sections: [], failsFast: false } : rules.get(rulesName);
+    if (!own) return [];
+    const lines = [...own.lines, ...holding({ isHeld: holds?.has(name) ?? false, failsFast: own.failsFast })];
+    return [...own.sections, backendSection(name, lines, servers)];
   });
   return [...new Set(sections)].join('');
 }

@@ -19,6 +19,8 @@ export interface Setup {
    * "/api" from matching "/apix".
    */
   routes: Readonly<Record<Scheme, ReadonlyMap<string, string>>>;
+  /** Until when backends hold requests, by their names and the host's clock. Undefined: this worker cannot hold. */
+  holds: ReadonlyMap<string, Millis> | undefined;
 }
 
 /** A setup with all that is needed to start a worker. */
@@ -33,6 +35,8 @@ export interface Rules {
   lines: readonly string[];
   /** Those that the lines refer to. Several backends may share one. */
   sections: readonly string[];
+  /** Whether a request gets only the usual few tries, even if its task may be about to get a successor. */
+  failsFast: boolean;
 }
 export const rulesName = (isPrivate: boolean, digest: string): string =>
   `${isPrivate ? 'private' : 'public'}-${digest}`;
@@ -47,6 +51,11 @@ export interface Settings {
   /** Whether any route does. */
   logsRequests: boolean;
 }
+
+/** Set in an old worker, which cannot change its servers any more. It then passes its requests to the newest. */
+export const HANDED_OVER = 'proc.handed_over';
+
+export const UNAVAILABLE = 'This site is not available at present.';
 
 /** RFC 8555, section 8.3. */
 export const CHALLENGE_PATH = '/.well-known/acme-challenge/';

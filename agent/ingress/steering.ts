@@ -11,7 +11,7 @@ import type { Counted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { generateKeys, privateKeyToPem, SIGNATURE_ALGORITHM, X509CertificateGenerator } from '../../proto/x509.js';
 import type { Commands } from '../network/commands.js';
-import { abortConnections } from './abort.js';
+import { abortConnections, type Connection } from './abort.js';
 import { Configuration } from './configuration.js';
 import type { Processes } from './containers.js';
 import type { ProxyFolder } from './folder.js';
@@ -156,8 +156,7 @@ export class Steering implements Processes {
       // A proxy that has just ended is no news to report.
       this.#failure = hasCode(error, 'PROXY_GONE') ? '' : messageOf(error);
     }
-    await this.#abortLost();
-    await this.#workers.each((worker) => worker.drain());
+    await this.#workers.each((worker) => worker.drain(records, (connections) => this.#reset(connections)));
     onRound();
     if (pause === undefined) return undefined;
     const untilReload = (this.#configuration.reloadAt ?? Infinity) - clock.monotonic();
@@ -167,11 +166,11 @@ export class Steering implements Processes {
     return 0;
   }
 
-  async #abortLost(): Promise<void> {
+  async #reset(connections: readonly Connection[]): Promise<void> {
     const { records, commands, log } = this.#options;
-    const servers = this.#workers.all.flatMap((worker) => worker.giveUp(records.lost));
-    await abortConnections(commands, records.source, servers).catch((error: unknown) =>
-      log.warn({ err: messageOf(error) }, 'cannot reset the connections to lost tasks'),
+
+    await abortConnections(commands, records.source, connections).catch((error: unknown) =>
+      log.warn({ err: messageOf(error) }, 'cannot reset connections to tasks'),
     );
   }
 

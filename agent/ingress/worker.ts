@@ -3,34 +3,34 @@
  *
  * Owns: a copy of its setup. That is read from the worker, at first and after each failed command.
  */
-import type { Clock, Millis } from '../../lib/clock.js';
+import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { limits } from '../../lib/limits.js';
-import { readDigest, readIsStopping, readMap, readRefusals, readRows, type Row } from './answers.js';
+import { groupBy } from '../../lib/group-by.js';
+import type { Connection } from './abort.js';
+import {
+  readConnections,
+  readDigest,
+  readIsStopping,
+  readMap,
+  readRefusals,
+  readRows,
+  readTable,
+  type Row,
+} from './answers.js';
 import { changesBetween, serverPath, type Changes } from './changes.js';
+import { drainAction, type ClosedServer, type DrainRecords } from './drain.js';
 import { fit, withServersOf } from './fit.js';
-import { inside, routesFile } from './paths.js';
-import { HANDED_OVER } from './settings-file.js';
-import { serverOf, type Server, type Setup } from './setup.js';
+import { HOLDS_FILE, inside, routesFile } from './paths.js';
+import { STREAMS } from './settings-file.js';
+import { HANDED_OVER, serverOf, type Setup } from './setup.js';
 import type { Ask } from './socket.js';
+import { WAITING_ROOM } from './waiting-room.js';
 import { WorkerCertificates } from './worker-certificates.js';
 
 /** Half of HAProxy's default buffer. */
 const LINE_MOST = 8_000;
 /** `show stat` takes a sum of these. */
 const [BACKENDS, SERVERS] = [2, 4];
-/** The time that HAProxy has to move requests to other tasks, after their connections were reset. */
-const AFTER_LOSS: Millis = 1_000;
-
-/** A server that gets no new requests. */
-interface Closed {
-  /** When its requests are ended. */
-  until: Millis;
-  hasRequests: boolean;
-  isLost?: true;
-}
-
-const serverAt = (path: string): Server => serverOf(path.slice(path.indexOf('/') + 1));
 
 export class Worker {
   readonly certificates: WorkerCertificates;
@@ -38,9 +38,9 @@ export class Worker {
   readonly #prefix: string;
   readonly #clock: Clock;
   #digest = '';
-  #setup: Setup = { backends: new Map(), routes: { http: new Map(), https: new Map() } };
+  #setup: Setup = { backends: new Map(), routes: { http: new Map(), https: new Map() }, holds: undefined };
   /** By path. */
-  readonly #closed = new Map<string, Closed>();
+  readonly #closed = new Map<string, ClosedServer>();
   #isHandedOver = false;
   /** Undefined: the copy must be read. Null: it was read, and has followed nothing since. */
   #followed: Setup | null | undefined;
@@ -71,7 +71,8 @@ export class Worker {
   *tasksInUse(): Iterable<string> {
     for (const servers of this.#setup.backends.values())
       for (const server of servers.keys()) yield serverOf(server).taskId;
-    for (const path of this.#draining()) yield serverAt(path).taskId;
+    for (const { server, open, resetAt } of this.#closed.values())
+      if (open > 0 && resetAt === undefined) yield server.taskId;
   }
 
   /** Gives it as much of `wanted` as it can take. Throws PROXY_REFUSED after it has taken the rest. */
@@ -109,31 +110,19 @@ export class Worker {
     );
   }
 
-  /** Stops waiting for the requests of lost tasks. Returns their servers, each only once. */
-  giveUp(lost: Pick<ReadonlySet<string>, 'has'>): Server[] {
-    return [...this.#closed].flatMap(([path, closed]) => {
-      if (closed.isLost || !lost.has(serverAt(path).taskId)) return [];
-      closed.isLost = true;
-      closed.until = Math.min(closed.until, this.#clock.monotonic() + AFTER_LOSS);
-      return serverAt(path);
-    });
-  }
-
-  /** Finds out which closed servers have ended their requests. When their time is over, ends the rest, and deletes them. */
-  async drain(): Promise<void> {
-    for (const backend of new Set(this.#draining().map((path) => path.slice(0, path.indexOf('/'))))) {
-      for (const { server = '', open } of await this.#rows(backend, SERVERS)) {
-        const closed = this.#closed.get(serverPath(backend, server));
-        if (closed) closed.hasRequests = open > 0;
-      }
-    }
-    for (const [path, closed] of this.#closed) {
-      if (!this.#isOverdue(closed)) continue;
-      if (closed.hasRequests) await this.#run([`shutdown sessions server ${path}`]);
-      closed.hasRequests = false;
-      // HAProxy refuses while the server has connections.
-      if (!this.#isHandedOver && (await this.#run([`del server ${path}`])).length === 0) this.#closed.delete(path);
-    }
+  /** Takes the next step with each closed server. */
+  async drain(records: DrainRecords, reset: (connections: Connection[]) => Promise<void>): Promise<void> {
+    await this.#countOpen();
+    const now = this.#clock.monotonic();
+    const due = groupBy([...this.#closed], ([, closed]) => drainAction(closed, records, now));
+    const overdue = new Map(due.get('reset'));
+    await reset(await this.#connectionsTo(overdue, records));
+    for (const closed of overdue.values()) closed.resetAt = now;
+    await this.#run((due.get('shutdown') ?? []).map(([path]) => `shutdown sessions server ${path}`));
+    if (this.#isHandedOver) return;
+    // HAProxy refuses while the server has connections.
+    for (const [path] of due.get('delete') ?? [])
+      if ((await this.#run([`del server ${path}`])).length === 0) this.#closed.delete(path);
   }
 
   /** Returns the figures since the last call. HAProxy's mean latency follows recent requests only after a reset. */
@@ -143,19 +132,40 @@ export class Worker {
 
   #note({ opened, closed }: Changes, setup: Setup, wanted: Setup): void {
     for (const path of opened) this.#closed.delete(path);
-    for (const path of closed) this.#closed.set(path, this.#closing(true));
+    for (const path of closed) this.#close(path, Infinity);
     this.#setup = setup;
     this.#followed = wanted;
   }
 
-  #draining(): string[] {
-    return [...this.#closed].flatMap(([path, closed]) => (closed.hasRequests && !this.#isOverdue(closed) ? path : []));
+  #close(path: string, open: number): void {
+    const [backend = '', name = ''] = path.split('/');
+    this.#closed.set(path, { backend, server: serverOf(name), since: this.#clock.monotonic(), open, streams: 0 });
   }
-  #closing(hasRequests: boolean): Closed {
-    return { until: this.#clock.monotonic() + limits.route_drain_ms, hasRequests };
+
+  /** Requests only end, or become streams. So with the streams counted last, no other request can pass for one. */
+  async #countOpen(): Promise<void> {
+    const busy = [...this.#closed].filter(([, { open }]) => open > 0);
+    if (busy.length === 0) return;
+    const opens = new Map<string, number>();
+    for (const backend of new Set(busy.map(([, closed]) => closed.backend)))
+      for (const { server = '', open } of await this.#rows(backend, SERVERS))
+        opens.set(serverPath(backend, server), open);
+    const streams = readTable(await this.#show(`show table ${STREAMS}`));
+    for (const [path, closed] of busy) {
+      closed.open = opens.get(path) ?? 0;
+      closed.streams = streams.get(path) ?? 0;
+    }
   }
-  #isOverdue({ until }: Closed): boolean {
-    return this.#clock.monotonic() >= until;
+
+  /** A task that is not lost may still serve other backends at the same port. */
+  async #connectionsTo(servers: ReadonlyMap<string, ClosedServer>, { lost }: DrainRecords): Promise<Connection[]> {
+    const whole = [...servers.values()].map(({ server }) => server).filter(({ taskId }) => lost.has(taskId));
+    if (whole.length === servers.size) return whole;
+    const single = readConnections(await this.#show('show fd')).flatMap(({ path, ownPort }) => {
+      const closed = servers.get(path);
+      return closed ? { ...closed.server, ownPort } : [];
+    });
+    return [...whole, ...single];
   }
 
   async #read(): Promise<void> {
@@ -165,16 +175,25 @@ export class Worker {
     const rows = await this.#rows('-1', BACKENDS + SERVERS);
     const http = readMap(await this.#show(`show map ${inside(routesFile('http'))}`));
     const https = readMap(await this.#show(`show map ${inside(routesFile('https'))}`));
+    const holds = await this.#readHolds(rows);
     const backends = new Map(rows.map(({ backend }) => [backend, new Map<string, number>()]));
     this.#closed.clear();
     for (const { backend, server, weight, isClosed, open } of rows) {
-      if (server === undefined) continue;
+      if (server === undefined || server === WAITING_ROOM) continue;
       if (!isClosed) backends.get(backend)?.set(server, weight);
-      else this.#closed.set(serverPath(backend, server), this.#closing(open > 0));
+      else this.#close(serverPath(backend, server), open);
     }
     this.#digest = digest;
-    this.#setup = { backends, routes: { http, https } };
+    this.#setup = { backends, routes: { http, https }, holds };
     this.#followed = null;
+  }
+
+  /** A hold that was begun or ended only half gets the deadline 0, which differs from any that is wanted. */
+  async #readHolds(rows: readonly Row[]): Promise<Setup['holds']> {
+    const rooms = new Map(rows.filter(({ server }) => server === WAITING_ROOM).map((row) => [row.backend, row]));
+    if (rooms.size === 0) return undefined;
+    const listed = [...readMap(await this.#show(`show map ${inside(HOLDS_FILE)}`))].filter(([name]) => rooms.has(name));
+    return new Map(listed.map(([name, deadline]) => [name, rooms.get(name)?.isClosed ? 0 : Number(deadline)]));
   }
 
   async #rows(backend: string, kinds: number, then = ''): Promise<Row[]> {

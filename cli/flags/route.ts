@@ -10,9 +10,9 @@ import { replaceBy, without, type Edit, type Missed } from './edit.js';
 export const routeEdit: Edit = {
   name: 'route',
   takes: 'host[:port][/path]',
-  says: 'Serve the tasks over HTTPS through the reverse proxy. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=',
+  says: 'Serve the tasks over HTTPS through the reverse proxy. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=, hold=',
   addSays:
-    'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=',
+    'Add or change a route. Options follow after commas: tls=, certificate=, protocol=, redirect=, timeout=, log=, allow=, users=, rate=, strip=, retry=, hold=',
   rmTakes: 'host[/path]',
   rmSays: 'Remove a route',
   add: ({ spec }, values) => {

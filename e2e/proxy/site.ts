@@ -7,6 +7,7 @@ import { HEADER_ROOM, manyHeaders } from './headers.js';
 /*
  * A task behind the proxy: node site.js NAME. Speaks HTTP at 8080 and 8082, and h2c at 8081. Prints "ready", and "pending"
  * for each request that it keeps open. The line "release" ends these, and "count" prints how many came to /crash.
+ * "release POST" ends only POSTs. "orders" prints the values of x-order that it has got since it last did so.
  * /quiet never answers, nor does the task that x-hang names.
  * After /idle, it prints how many milliseconds the proxy has kept that connection.
  * /headers answers with large headers, and /echo of h2c sends back what it gets.
@@ -24,6 +25,7 @@ export interface Seen {
 const [, , task = ''] = process.argv;
 const pending: ServerResponse[] = [];
 let crashes = 0;
+const orders: unknown[] = [];
 
 const servers = [8080, 8082].map((port) =>
   createServer({ keepAliveTimeout: 0, maxHeaderSize: HEADER_ROOM }, (request, response) => {
@@ -31,6 +33,7 @@ const servers = [8080, 8082].map((port) =>
     let bytes = 0;
     request.on('data', (chunk: Buffer) => (bytes += chunk.length));
     request.on('end', () => {
+      if (headers['x-order']) orders.push(headers['x-order']);
       const answer = (): void =>
         void response.end(JSON.stringify({ task, port, url, peer: socket.remoteAddress, headers, bytes }));
       if (url === '/idle') {
@@ -75,5 +78,8 @@ await Promise.all([...servers, h2c].map((server) => once(server, 'listening')));
 console.log('ready');
 for await (const line of createInterface({ input: process.stdin })) {
   if (line === 'count') console.log(crashes);
-  else for (const response of pending.splice(0)) response.end('data: last\n\n');
+  else if (line === 'orders') console.log(JSON.stringify(orders.splice(0)));
+  else
+    for (const response of pending.splice(0))
+      if (line === 'release' || line.endsWith(` ${response.req.method}`)) response.end('data: last\n\n');
 }

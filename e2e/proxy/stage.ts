@@ -85,6 +85,12 @@ export class ProxyStage {
     return must(this.#sites.get(name), name);
   }
 
+  /** Returns the orders that the site has got since the last call, sorted. */
+  async ordersOf(name: Site): Promise<string[]> {
+    this.site(name).say('orders');
+    return (JSON.parse(await this.site(name).next()) as string[]).sort();
+  }
+
   /** `routes`: as users write them. */
   route(service: string, routes: readonly string[], more: RoutedServiceInput = {}): void {
     this.services.set(service, { key: service, name: service, routes: routes.map(parseRoute), ...more });

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { PROXY_IMAGE } from '../../model/route/settings.js';
 import { haproxyImage, type HaproxyRelease } from '../images/haproxy.js';
@@ -16,6 +17,14 @@ export async function proxySuite(t: TestContext, release: HaproxyRelease): Promi
   t.after(() => it.down());
   await requestTests(t, it);
   await limitTests(t, it, { hasClientTimeouts: release !== 'bookworm' });
+  if (release === 'bookworm')
+    await t.test('a version that cannot hold requests answers 503', async () => {
+      it.route('gap', ['gap.test:8080,tls=none'], { expects_task: true });
+      await it.tellUntil('http://gap.test/', 503);
+      it.tasks('gap', 'a');
+      await it.tellUntil('http://gap.test/');
+      assert.equal(await it.problem(), '');
+    });
   await logTests(t, it);
   await changeTests(t, it);
 }

@@ -1,6 +1,7 @@
 /** A client of one proxy, through the sockets of relay.ts. */
 import { once } from 'node:events';
 import { request, type Agent, type IncomingMessage } from 'node:http';
+import { connect as connectHttp2, type OutgoingHttpHeaders } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
@@ -52,6 +53,28 @@ export class Visitor {
   async status(url: string, visit?: Visit): Promise<number> {
     return (await this.get(url, visit)).status;
   }
+  /** A client with HTTP/2. Its requests resolve to their status, or to the error of their stream. */
+  http2(host: string): {
+    send: (headers: OutgoingHttpHeaders, signal?: AbortSignal) => Promise<number | string>;
+    close: () => void;
+  } {
+    const open = () =>
+      connectHttp2(`https://${host}`, { createConnection: () => this.secure(host, 'h2') }).on('error', () => undefined);
+    let session = open();
+    const send = (headers: OutgoingHttpHeaders, signal?: AbortSignal): Promise<number | string> =>
+      new Promise((resolve) => {
+        // An old worker asks its clients to leave.
+        if (session.closed || session.destroyed) session = open();
+        const stream = session.request(headers, signal && { signal });
+        stream.on('response', (answer) => resolve(answer[':status'] ?? 0));
+        stream
+          .on('error', (error: Error) => resolve(error.message))
+          .resume()
+          .end();
+      });
+    return { send, close: () => session.destroy() };
+  }
+
   /** Throws unless a task answers with success. */
   async seen(url: string, visit?: Visit): Promise<Seen> {
     const { status, body } = await this.get(url, visit);

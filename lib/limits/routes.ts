@@ -24,6 +24,12 @@ export const routes = {
   maintenance_bytes_max: 256 * 1024,
   /** Milliseconds that a task may work on its open requests, WebSockets included, before it is told to stop. */
   route_drain_ms: 30_000,
+  /** Milliseconds for which a proxy holds the requests of a service without a task. Balancers commonly wait as long. */
+  route_hold_ms: 60_000,
+  /** Requests that a proxy holds for one route. */
+  route_held_max: 1_000,
+  /** The same for all routes together. Each takes buffers and three sockets. */
+  proxy_held_max: 5_000,
   /** Milliseconds for which a WebSocket or a stream of gRPC may be quiet, unless its route has a timeout. */
   route_stream_idle_ms: 3_600_000,
   /** Milliseconds of the longest timeout of a route. A connection to a visitor who has vanished stays so long. */

@@ -103,8 +103,8 @@ function tlsProblem({ host, tls, secret_id, secret_name }: Route): string | unde
 export const RATE_FORM = `"rate" is a number of requests from 1 to ${limits.route_rate_max} in a second, a minute or an hour, such as 10/s or 600/m`;
 
 function rulesProblem(route: Route): string | undefined {
-  const { redirect, path, allow, users, rate, strip_path, retry } = route;
-  if (redirect !== '' && (hasRules(route) || retry))
+  const { redirect, path, allow, users, rate, strip_path, retry, hold_off } = route;
+  if (redirect !== '' && (hasRules(route) || retry || hold_off))
     return 'a redirect reaches no task: give the rules to the route that it leads to';
   if (strip_path && path === '') return '"strip" removes the path of the route, but it has none';
   if (users && !/^[\w.-]+$/.test(users.secret_name)) return '"users" is the name of a secret with the users';

@@ -28,10 +28,11 @@ export const formatRate = ({ requests, seconds }: RateLimit): string =>
   `${requests}/${Object.entries(RATE_UNITS).find(([, length]) => length === seconds)?.[0] ?? `${seconds}s`}`;
 
 /** Returns the rules as options of the short form. */
-export const rulesInWords = ({ allow, users, rate, strip_path, retry }: Route): string[] => [
+export const rulesInWords = ({ allow, users, rate, strip_path, retry, hold_off }: Route): string[] => [
   ...(allow.length > 0 ? [`allow=${allow.join(',')}`] : []),
   ...(users ? [`users=${users.secret_name}`] : []),
   ...(rate ? [`rate=${formatRate(rate)}`] : []),
   ...(strip_path ? ['strip=true'] : []),
   ...(retry ? ['retry=true'] : []),
+  ...(hold_off ? ['hold=false'] : []),
 ];

@@ -31,11 +31,12 @@ export interface WrittenRoute {
   rate?: string;
   strip?: string | boolean;
   retry?: string | boolean;
+  hold?: string | boolean;
 }
 
 /** An empty one is refused. It may come from a variable that is not set, and would leave the route open. */
 export const GUARD_KEYS = ['allow', 'users', 'rate'];
-const FLAG_KEYS = ['log', 'strip', 'retry'] as const;
+const FLAG_KEYS = ['log', 'strip', 'retry', 'hold'] as const;
 const KEYS = [
   'host',
   'path',
@@ -114,8 +115,8 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
     written[key] === undefined
       ? undefined
       : (words.find((one) => one === written[key]?.toLowerCase()) ?? refuse(`"${key}" is one of ${words.join(', ')}`));
-  const flag = (key: (typeof FLAG_KEYS)[number]): boolean => {
-    const value = String(written[key] ?? false);
+  const flag = (key: (typeof FLAG_KEYS)[number], byDefault = false): boolean => {
+    const value = String(written[key] ?? byDefault);
     return YES.test(value) || (NO.test(value) ? false : refuse(`"${key}" is true or false`));
   };
 
@@ -139,6 +140,7 @@ export function routeOf(written: WrittenRoute, shown = written.host): Route {
     rate: rate === undefined ? null : (parseRate(rate) ?? refuse(RATE_FORM)),
     strip_path: flag('strip'),
     retry: flag('retry'),
+    hold_off: !flag('hold', true),
   };
   const isOpen = port === undefined && redirect === undefined;
   const why =

@@ -9,7 +9,7 @@ export const changesOf = (input: NetworkChangesInput): NetworkChanges =>
   codec<NetworkChangesInput, NetworkChanges>('NetworkChanges').canonical(input);
 
 export function recordsOf(input: NetworkChangesInput): ProxyRecords {
-  const records = new ProxyRecords();
+  const records = new ProxyRecords({ now: () => 0 });
   records.apply(changesOf(input), 'full');
   return records;
 }

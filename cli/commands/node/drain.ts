@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { nanosToMillis, parseTime, rfc3339, type Millis, type Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { stopTimeOf } from '../../../model/route/drain.js';
 import type { NodeSpec, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -11,7 +12,6 @@ import { drainAdvice } from '../../../model/convergence/drain-obstacles.js';
 import { DrainWatch } from '../../../model/convergence/drain-watch.js';
 import { taskName } from '../../../model/task/name.js';
 import { poll, type Look } from '../../progress/poll.js';
-import { graceOf } from '../../../model/service/defaults.js';
 import { tasksOf } from '../tasks-of.js';
 import { chooseDisplay } from '../await-services.js';
 import { listTasks, nodeNames } from '../shared.js';
@@ -85,7 +85,7 @@ export async function awaitDrain(app: App, { ref, id, time, before }: Drain): Pr
   const rest = time === undefined ? until - clock.now() : nanosToMillis(time);
   const watch = new DrainWatch(before);
   let left = before;
-  const grace = graceOf(left.map(({ spec }) => spec));
+  const grace = stopTimeOf(left);
   const deadline = Number.isNaN(rest) ? Infinity : clock.monotonic() + Math.max(0, rest) + grace + STOP_MS;
   const look = async (): Promise<Look> => {
     const node = await app.cluster.getNode({ ref: id });

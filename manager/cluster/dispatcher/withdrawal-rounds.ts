@@ -46,7 +46,7 @@ export class WithdrawalRounds {
       question: { ...question, index: Math.max(question.index, view.index) },
       nodes: new Set(searchingIn(question.network_ids)),
       relays: new Set(),
-      cancel: clock.after(patienceFor(question.task_ids), () => this.#rounds.delete(id)),
+      cancel: clock.after(patienceFor(question), () => this.#rounds.delete(id)),
     };
     this.#rounds.set(id, round);
     if (round.nodes.size === 0) this.#askAll(id, round);

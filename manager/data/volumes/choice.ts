@@ -2,7 +2,7 @@
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { graceOf } from '../../../model/service/defaults.js';
+import { stopTimeOf } from '../../../model/route/drain.js';
 import { admits, checkAdmits, type DataRequest } from '../../../model/volume/arbiter.js';
 import {
   copyOn,
@@ -111,7 +111,7 @@ function chosen(view: StoreView, volume: Volume, choice: Choice, now: Millis): V
   /** The user gives up what a task writes while it is stopped, but not what one writes that nobody can stop. */
   const givenUp = (node_id: string): Fate => {
     const tasks = tasksOn(view, { ...volume, node_id }).filter((task) => !isLost(task, view));
-    const stop = tasks.length > 0 ? graceOf(tasks.map(({ spec }) => spec)) + limits.volume_stop_ms : 0;
+    const stop = tasks.length > 0 ? stopTimeOf(tasks) + limits.volume_stop_ms : 0;
     return stale(rfc3339(now + stop));
   };
   const returned = copyOn(volume, nodeId);

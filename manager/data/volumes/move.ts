@@ -4,7 +4,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { formatBytes, formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { loginFor } from '../../../model/image/registry-login.js';
-import { graceOf } from '../../../model/service/defaults.js';
+import { stopTimeOf } from '../../../model/route/drain.js';
 import type { Changes } from '../../../model/volume/calls/transfer.js';
 import { copyOn, stale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
 import type { Volume } from '../../../proto/types.js';
@@ -128,7 +128,7 @@ class Move {
     const asked = nanosToMillis(this.#run.operation.max_pause);
     if (asked > 0 && expected > asked)
       throw swarmError('MOVE_PAUSE_TOO_LONG', { expected: formatWait(expected), limit: formatWait(asked) });
-    const grace = graceOf(this.#plan().followers.map(({ task }) => task.spec));
+    const grace = stopTimeOf(this.#plan().followers.map(({ task }) => task));
     return asked || grace + Math.max(limits.move_pause_least_ms, 1000 * Math.ceil((LEEWAY * expected) / 1000));
   }
 

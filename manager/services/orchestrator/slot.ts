@@ -1,14 +1,15 @@
 /** Decides about the tasks of one slot: a replica's number, or one node of a global service. */
 import { must } from '../../../lib/assert.js';
-import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import type { TaskError } from '../../../model/reasons.js';
+import { stopTimeOf } from '../../../model/route/drain.js';
 import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-runs.js';
 import { runsReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { getsQuickChecks, holdOf } from '../../rules/tasks/head-start.js';
 import { hasOutrunFailure } from '../../rules/tasks/pace.js';
-import { stopGraceOf, STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
+import { STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
 import { pastOf, trialOf } from '../../rules/tasks/record.js';
 import { isFollowedLate, limitsAttempts, restartAt, shouldRestart } from '../../rules/tasks/restart.js';
@@ -306,6 +307,5 @@ function startWhenFree(plan: Plan, service: Service, slot: Slot, task: Task): vo
 
 /** Returns until when a stopping task may delay its successors. */
 export function givenUpAt(task: Task, now: Millis): Millis {
-  const grace = task.stop_grace_period ?? stopGraceOf(task.spec);
-  return waitsUntil(parseTime(task.updated_at), nanosToMillis(grace) + STOP_SLACK_MS, now);
+  return waitsUntil(parseTime(task.updated_at), stopTimeOf([task]) + STOP_SLACK_MS, now);
 }

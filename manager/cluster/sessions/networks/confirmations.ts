@@ -25,7 +25,7 @@ export class Confirmations {
   }
 
   /** Gives no answer once the stop that depends on it has begun anyway. */
-  asked({ id, index, network_ids, task_ids }: InForceQuestion): void {
+  asked({ id, index, network_ids, task_ids, drain }: InForceQuestion): void {
     const { clock, log, applied, sessionsIn, answer } = this.#options;
     const behind = new Set<Session>();
     const cancels: Cancel[] = [];
@@ -50,7 +50,7 @@ export class Confirmations {
       answerIfDone();
     };
     this.#open.add(end);
-    cancels.push(clock.after(patienceFor(task_ids), giveUp));
+    cancels.push(clock.after(patienceFor({ task_ids, drain }), giveUp));
     cancels.push(applied.when(index, waitForNodes));
   }
   /** Forgets all questions. Those of another leader have other ids. */

@@ -14,6 +14,7 @@ import { needsWireguard } from '../../../rules/networks/reserved-ports.js';
 import { changesStandby } from '../../../rules/tasks/canary-traffic.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../../store/types.js';
 import { dispatch, type Watches } from '../../../store/watches.js';
+import { expectsTask } from './expected-task.js';
 import { RecordLog } from './record-log.js';
 import {
   endpointsOf,
@@ -132,6 +133,8 @@ export class NetworkProjection {
     this.#index = commit.index;
     this.#touched = untouched();
     for (const event of commit.events) dispatch(this.#watches, event);
+    const withTaskChanges = commit.events.flatMap((event) => (event.kind === 'task' ? event.object.service_id : []));
+    for (const id of new Set(withTaskChanges)) this.#followExpectation(id);
     return this.#touched;
   }
   /** Forgets the records that were removed up to `index`. An agent that has not learnt of them needs all records. */
@@ -209,6 +212,12 @@ export class NetworkProjection {
     const has = action !== 'remove' && keepsAliases(task, service);
     if (had !== has) this.#putService(service);
   }
+  #followExpectation(serviceId: string): void {
+    const service = this.#view.services.get(serviceId);
+    const told = this.#origins.service.get(serviceId)?.find((record) => record.kind === 'routes');
+    if (service && told && told.value.expects_task !== expectsTask(service, this.#view)) this.#putService(service);
+  }
+
   #noteNode(event: EventOf<'node'>): void {
     const { object: node } = event;
     const old = event.action === 'update' ? event.old : undefined;

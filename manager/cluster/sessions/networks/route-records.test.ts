@@ -183,3 +183,40 @@ test('routes: the tasks of a node are lost while it is down, and not when they o
   await w.setService('web', version('v2', {}));
   assert.equal(n1().lost.size, 0);
 });
+
+test('route records: a task is expected through a crash, but not in a crash loop', async () => {
+  const { w, n1 } = await world();
+  const seen: unknown[] = [];
+  for (let crash = 0; crash < 3; crash++) {
+    for (const task of w.wanted('web')) await w.report(task, 'failed');
+    const atOnce = n1().routes.get('web')?.expects_task;
+    await w.decide();
+    seen.push([atOnce, n1().routes.get('web')?.expects_task]);
+    await pass(w, 6_000);
+  }
+  assert.deepEqual(seen, [
+    [true, true],
+    [true, true],
+    [false, false],
+  ]);
+  assert.equal(n1().routes.get('web')?.expects_task, true, 'its tasks run again');
+});
+
+test('route records: no task is expected of a service that is stopped, has no replicas or waits for its data', async () => {
+  const { w, n1 } = await world();
+  const isExpected = async () => rest(w).then(() => n1().routes.get('web')?.expects_task);
+  for (const [reason_code, expected] of [
+    ['volume_held', true],
+    ['awaits_volume', false],
+  ] as const) {
+    for (const task of w.wanted('web'))
+      await w.write({ action: 'update', kind: 'task', object: { ...task, status: { ...task.status, reason_code } } });
+    assert.equal(n1().routes.get('web')?.expects_task, expected, reason_code);
+  }
+  await w.setStopped(true, 'web');
+  assert.equal(await isExpected(), false);
+  await w.setStopped(false, 'web');
+  assert.equal(await isExpected(), true);
+  await w.setService('web', { mode: { replicated: { replicas: 0 } } });
+  assert.equal(await isExpected(), false);
+});

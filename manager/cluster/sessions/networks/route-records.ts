@@ -1,5 +1,7 @@
 /** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
+import { millisToNanos } from '../../../../lib/clock.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
+import { drainOf } from '../../../../model/route/drain.js';
 import { formerSite, siteInSecret } from '../../../../model/route/former-certificate.js';
 import { isWildcard, routesAt } from '../../../../model/route/hosts.js';
 import { hostsInMaintenance, needsRules } from '../../../../model/route/maintenance.js';
@@ -12,6 +14,7 @@ import { isAtLeast, isTerminal } from '../../../../model/task/state.js';
 import type { UserList } from '../../../../proto/gen/swarm/v1/UserList.js';
 import type { Route, Service, Task } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/types.js';
+import { expectsTask } from './expected-task.js';
 import { isServing, PROXY, withoutPrefix, type ProjectedRecord } from './records.js';
 
 export function proxyRecord(view: StoreView): ProjectedRecord {
@@ -43,6 +46,8 @@ export function routeRecords(service: Service, view: StoreView): ProjectedRecord
     sticky,
     ...share,
     user_lists: userLists(routes, view),
+    expects_task: expectsTask(service, view),
+    drain: millisToNanos(drainOf(service.spec)),
   };
   return [{ group: PROXY, kind: 'routes', value }];
 }

@@ -3,10 +3,11 @@
  * endpoints are withdrawn.
  */
 import { must } from '../../../../lib/assert.js';
-import type { Clock, Millis } from '../../../../lib/clock.js';
+import { millisToNanos, type Clock, type Millis } from '../../../../lib/clock.js';
 import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
 import { runsForPeers } from '../../../../model/task/readiness.js';
+import { drainOf } from '../../../../model/route/drain.js';
 import { isAtLeast } from '../../../../model/task/state.js';
 import type { AgentHello } from '../../../../proto/gen/swarm/v1/AgentHello.js';
 import type { InForceAnswer } from '../../../../proto/gen/swarm/v1/InForceAnswer.js';
@@ -135,7 +136,7 @@ export class SessionNetworks {
     const routedIds = this.#routedIds(tasks);
     const onOut = (): void => session.send({ withdrawal_ack: {} });
     // A host that shuts down does not wait as long as open requests may take.
-    const times = { linger: 0, patience: limits.endpoint_withdrawal_ms };
+    const times = { drain: 0, linger: 0, patience: limits.endpoint_withdrawal_ms };
     this.#withdrawals.begin([{ id: session.nodeId, networkIds, routedIds, ...times, onOut }], this.projection.index);
   }
   acknowledged(session: Session, { sequence, err }: NetworkAck): void {
@@ -213,7 +214,10 @@ export class SessionNetworks {
     };
     const linger = Math.max(0, (this.#lingering.get(task.id) ?? 0) - clock.monotonic());
     const routedIds = this.#routedIds([task]);
-    return { id: task.id, networkIds: networkIdsOf(task), routedIds, linger, patience: patienceFor(routedIds), onOut };
+    const spec = view.services.get(task.service_id)?.spec;
+    const drain = spec ? millisToNanos(drainOf(spec)) : 0;
+    const patience = patienceFor({ task_ids: routedIds, drain });
+    return { id: task.id, networkIds: networkIdsOf(task), routedIds, drain, linger, patience, onOut };
   }
   #routedIds(tasks: readonly Task[]): string[] {
     return tasks.filter((task) => isRouted(task, this.#options.view)).map(({ id }) => id);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '../../../../lib/limits.js';
-import { makeNetwork, makeTask } from '../../../../proto/objects.js';
+import { makeNetwork, makeService, makeTask } from '../../../../proto/objects.js';
 import type { StoreChange } from '../../../store/types.js';
 import { change, cluster, newNode, type Agent } from '../../../testing/dispatcher.js';
 
@@ -67,8 +67,13 @@ test('a node’s withdrawal does not wait for a node whose session has ended', a
 });
 
 /** t1 is routed and must stop. All nodes have confirmed that, but the proxy of n2 still has a request open. */
-async function draining() {
+async function draining(stop_grace_period = 10e9) {
   const { dispatcher, store, clock, join } = await cluster(network, taskOn(1, [80]), taskOn(2, [80]));
+  const object = makeService({
+    ...store.view.services.get('web'),
+    spec: { name: 'web', task_template: { container_spec: { stop_grace_period } } },
+  });
+  await store.update(() => [{ action: 'update', kind: 'service', object }]);
   const agents = [await join('n1'), await join('n2')] as const;
   for (const agent of agents) acknowledge(agent);
   await change(store, 't1', { desired_state: 'shutdown' });
@@ -100,6 +105,16 @@ test('a routed task is told to stop only when no proxy has an open request to it
 test('a node cannot keep a task from stopping by naming it forever', async () => {
   const { dispatcher, wait, isStopped } = await draining();
   await wait((limits.route_drain_ms + limits.endpoint_withdrawal_ms) / 1_000 + 1);
+  assert.ok(isStopped());
+  await dispatcher.stop();
+});
+
+test('a longer grace period lengthens the wait, which still ends with the last request', async () => {
+  const { dispatcher, open, wait, isStopped } = await draining(120e9);
+  await wait(100);
+  assert.ok(!isStopped());
+  open();
+  await wait(3);
   assert.ok(isStopped());
   await dispatcher.stop();
 });

@@ -7,10 +7,11 @@
  * A node whose host or engine stops waits in the same way, for all its tasks at once. So an `id` is a task's or a
  * node's.
  */
-import type { Cancel, Clock, Millis } from '../../../../lib/clock.js';
+import type { Cancel, Clock, Millis, Nanos } from '../../../../lib/clock.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
+import { drainIn } from '../../../../model/route/drain.js';
 import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
 
 /** A routed task may have clients of other kinds too. */
@@ -29,6 +30,8 @@ export interface Withdrawal {
   networkIds: string[];
   /** The tasks whose open requests must end. */
   routedIds: string[];
+  /** How long these may take. */
+  drain: Nanos;
   /** Shortest and longest time to wait. */
   linger: Millis;
   patience: Millis;
@@ -42,9 +45,9 @@ interface Waiting extends Withdrawal {
   cancel: Cancel;
 }
 
-/** Returns how long the answer to a question about these routed tasks is waited for. */
-export const patienceFor = (routedIds: readonly string[]): Millis =>
-  limits.endpoint_withdrawal_ms + (routedIds.length > 0 ? limits.route_drain_ms : 0);
+/** Returns how long the answer to a question is waited for. */
+export const patienceFor = (question: Pick<InForceQuestion, 'task_ids' | 'drain'>): Millis =>
+  limits.endpoint_withdrawal_ms + (question.task_ids.length > 0 ? drainIn(question) : 0);
 
 export class Withdrawals {
   readonly #options: WithdrawalsOptions;
@@ -59,8 +62,8 @@ export class Withdrawals {
   /** Waits for the changes up to `index`. If some nodes do not confirm them, the wait ends after a time limit. */
   begin(withdrawals: readonly Withdrawal[], index: number): void {
     for (const alike of groupBy(withdrawals, (one) => [...one.networkIds, ...one.routedIds].join()).values()) {
-      const { networkIds = [], routedIds = [] } = alike[0] ?? {};
-      const question = { id: ++this.#asked, index, network_ids: networkIds, task_ids: routedIds };
+      const { networkIds = [], routedIds = [], drain = 0 } = alike[0] ?? {};
+      const question = { id: ++this.#asked, index, network_ids: networkIds, task_ids: routedIds, drain };
       this.#questions.set(question.id, {
         question,
         waiting: new Set(alike.map((one) => this.#wait(one, question.id))),

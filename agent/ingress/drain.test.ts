@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { drainAction, type ClosedServer } from './drain.js';
+import { serverOf } from './setup.js';
+import { recordsOf, service, target } from './testing/records.js';
+
+/** Returns the first action, and its second. The service's grace period is two minutes. */
+function firstAction(state: Partial<ClosedServer>, more = {}): string {
+  const update_routes = [{ ...service('web', 'a.test:80'), expects_task: true, drain: 120e9 }];
+  const records = recordsOf({ update_routes, update_targets: [target('web', 2)], ...more });
+  const closed = {
+    backend: 'web:80:http:turns',
+    server: serverOf('t1:10.0.0.1:80:http'),
+    since: 0,
+    open: 1,
+    streams: 0,
+    ...state,
+  };
+  for (let second = 0; ; second++) {
+    const action = drainAction(closed, records, second * 1_000);
+    if (action !== 'wait') return `${action} at ${second}`;
+  }
+}
+const [LAST, LOST] = [{ update_targets: [] }, { update_lost: [{ key: 't1' }] }];
+
+test('drain: a request has the whole grace period, also at the last task', () => {
+  assert.equal(firstAction({}), 'reset at 120');
+  assert.equal(firstAction({ open: 2, streams: 1 }, LAST), 'reset at 120');
+});
+
+test('drain: streams get no more time by a grace period, and none while visitors wait', () => {
+  assert.equal(firstAction({ streams: 1 }), 'shutdown at 30');
+  assert.equal(firstAction({ streams: 1 }, LAST), 'shutdown at 0');
+});
+
+test('drain: if a reset has no effect, only the requests of a lost task are ended soon', () => {
+  assert.equal(firstAction({}, LOST), 'reset at 0');
+  assert.equal(firstAction({ resetAt: 0 }, LOST), 'shutdown at 1');
+  assert.equal(firstAction({ resetAt: 0 }), 'shutdown at 120');
+});

@@ -1,0 +1,16 @@
+/** Parts of HAProxy's configuration language. Pure. */
+
+export const section = (head: string, lines: readonly string[]): string =>
+  `${head}\n${lines.map((line) => `  ${line}\n`).join('')}`;
+
+/** Older versions skip these lines. */
+export const sinceVersion = (version: string, lines: readonly string[]): string[] => [
+  `.if version_atleast(${version})`,
+  ...lines,
+  '.endif',
+];
+
+/** The action that answers with one line of text. */
+export function text(status: number, line: string): string {
+  return `return status ${status} content-type text/plain string "${line}\\n"`;
+}
