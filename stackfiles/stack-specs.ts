@@ -1,6 +1,7 @@
 /**
  * What the files of a stack request from the cluster. `convert`, `plan` and the stack commands share this interface.
  */
+import type { Rollout } from '../model/service/update-order.js';
 import type { DriverInput } from '../proto/gen/swarm/v1/Driver.js';
 import type { NetworkSpecInput } from '../proto/gen/swarm/v1/NetworkSpec.js';
 import type { ServiceSpecInput } from '../proto/gen/swarm/v1/ServiceSpec.js';
@@ -19,6 +20,8 @@ export interface StackSpecs {
   configs: StackObject[];
   /** Names of the volumes whose backup method comes from their service's image, and not from the files. */
   inferredBackups?: string[];
+  /** By the names of services: their settings for which the files give an `order`. */
+  chosenOrders?: Record<string, Rollout[]>;
 }
 
 /** A network in the stack's files. */

@@ -2,6 +2,7 @@ import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Random } from '../../lib/random.js';
+import { parseDefaults } from '../../model/defaults.js';
 import { checkAlertDelay } from '../../model/health/times.js';
 import { checkRetention } from '../../model/logs/retention.js';
 import { encryptionOf } from '../../model/network/encryption.js';
@@ -84,6 +85,7 @@ export class SettingsApi {
         alert_delay,
         log_retention,
         network_encryption,
+        defaults: asked.defaults || cluster.spec.defaults,
         ...nextRouteSettings(asked, cluster.spec),
       };
       if (encryptionOf(cluster) === 'off' && encryptionOf({ spec }) !== 'off') checkWireguardPort(view);
@@ -128,6 +130,8 @@ export function validateClusterSpec(spec: ClusterSpec): void {
   checkRouteSettings(spec);
   checkRetention(spec.log_retention);
   knownWord('encryption', spec.network_encryption);
+  if (spec.defaults !== '' && parseDefaults('defaults', spec.defaults) !== spec.defaults)
+    throw swarmError('INVALID_FIELD', { field: 'defaults', value: spec.defaults, expected: 'a version such as 0.17' });
   knownWord('on-loss', spec.on_loss);
   if (spec.on_loss === 'restore')
     throw swarmError('INVALID_FIELD', { field: 'on-loss', value: spec.on_loss, expected: CLUSTER_ON_LOSS });

@@ -34,6 +34,7 @@ const OPEN_KEYS = [
   'driver', 'internal', 'attachable', 'ingress', 'enable_ipv6', 'ipam.driver',
   // Of a node, a backup target and the cluster
   'name', 'version', 'engine_version', 'region', 'managers_schedule', 'managers_keep.*',
+  'defaults',
   'task_history_limit', 'dispatcher_heartbeat', 'alert_delay', 'cert_expiry', 'autolock', 'on_loss', 'feature_level',
   'proxy_image', 'proxy_trusted', 'acme_profile', 'keep_logs', 'keep_logs_size', 'keep_logs_off',
 ];

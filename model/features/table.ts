@@ -146,6 +146,8 @@ export const FEATURES: readonly Feature[] = [
     indicators: ['VolumePolicy.standby', 'Volume.standby', 'VolumeOperation.promotion', 'VolumeCopy.cause=failed_over'],
   },
   { name: 'swarm volume use --standby', level: 15, indicators: ['VolumeOperation.forced', 'VolumeCopy.cause=ahead'] },
+  { name: 'the option hold of a route', level: 16, indicators: ['Route.hold_off'] },
+  { name: 'the setting --defaults', level: 16, indicators: ['ClusterSpec.defaults'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

@@ -41,18 +41,23 @@ test('route warnings: the first route restarts tasks, opens a way out, and bypas
   assert.deepEqual(await warnings('b:80', {}), []);
 });
 
-test('route warnings: the only task stops before the next one starts', () => {
+test('route warnings: the only task stops before the next one starts', async () => {
   const site = (replicas: number, more = {}) =>
     makeServiceSpec({ name: 'web', routes: parseRoutes('a:80'), mode: { replicated: { replicas } }, ...more });
-  const warnings = (spec: ReturnType<typeof site>, before = site(2)) =>
-    updateGapWarnings({ services: [{ spec, before }] });
-  assert.match(warnings(site(1)).join('\n'), /^web: it has one task, so visitors get 503[^\n]*$/);
-  assert.deepEqual(warnings(site(1), site(1)), []);
-  assert.deepEqual(warnings(site(3)), []);
-  assert.deepEqual(warnings(site(1, { routes: [] })), []);
-  assert.deepEqual(warnings(site(1, { update_config: { order: 'start_first' } })), []);
+  const warnings = (spec: ReturnType<typeof site>, before: typeof spec | null = null, defaults = '') => {
+    const cluster = { getCluster: () => Promise.resolve(makeCluster({ spec: { defaults } })) };
+    return updateGapWarnings({ services: [{ spec, before }] }, { cluster, call });
+  };
+  assert.match((await warnings(site(1))).join('\n'), /^web: updates stop its only task first.*--defaults latest"$/);
+  assert.match((await warnings(site(1), null, '0.17')).join('\n'), /order start-first$/);
+  assert.deepEqual(await warnings(site(1), site(1)), []);
   const mounts = [{ type: 'volume', source: 'data', target: '/data' }];
-  assert.deepEqual(warnings(site(1, { task_template: { container_spec: { mounts } } })), []);
+  const others = [
+    { routes: [] },
+    { update_config: { order: 'stop_first' } },
+    { task_template: { container_spec: { mounts } } },
+  ];
+  for (const spec of [site(3), ...others.map((more) => site(1, more))]) assert.deepEqual(await warnings(spec), []);
 });
 
 test('route warnings: a misspelt label', () => {

@@ -4,8 +4,10 @@ import { plural } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
+import { sameMessage } from '../../proto/objects.js';
 import type { Network, Route, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { hasDefault } from '../defaults.js';
 import { ROUTE_LABEL, STACK_LABEL } from '../labels.js';
 import { encryptionOf } from '../network/encryption.js';
 import { isEncrypted, storedNetworks, usesMesh } from '../network/needs.js';
@@ -16,6 +18,7 @@ import { leadsToTasks, PROXY_PORTS } from '../route/ports.js';
 import { isSameTls, tlsInWords } from '../route/service-routes.js';
 import { PROXY_LABEL, runsProxy } from '../route/settings.js';
 import { forecastOrNone, type ForecastAccess } from '../service/forecast.js';
+import { suitsStartFirst } from '../service/update-order.js';
 import { listenersByUse } from './port-listeners.js';
 import type { Proposal } from './proposal.js';
 
@@ -57,24 +60,31 @@ export async function routedNetworkWarnings(
 const PLAIN_TEXT =
   'it has an encrypted network, but requests travel from the proxies to its tasks in plain text, since the ingress network is not encrypted';
 
-/** Whether each update leaves the routes without a task. With a volume, two tasks at once would be the worse fault. */
-function hasGapInUpdates(spec: ServiceSpec | null): boolean {
-  if (!spec || !isRouted(spec) || spec.canary || spec.autoscale) return false;
-  const stopsFirst = spec.update_config?.order !== 'start_first';
-  const hasData = spec.task_template.container_spec.mounts.some(
-    ({ type, read_only }) => type !== 'tmpfs' && !read_only,
+/** Whether each update leaves the routes without a task, although nothing requires that. */
+const hasGapInUpdates = (spec: ServiceSpec): boolean =>
+  suitsStartFirst(spec) &&
+  !spec.canary &&
+  !spec.autoscale &&
+  spec.mode.replicated?.replicas === 1 &&
+  spec.update_config === null;
+
+/** An upgraded swarm names the default that it lacks. Any setting for updates ends the warning. */
+export async function updateGapWarnings(
+  { services }: Proposal,
+  { cluster, call }: ClusterAccess<'getCluster'>,
+): Promise<string[]> {
+  const changed = services.filter(
+    ({ spec, before }) => hasGapInUpdates(spec) && !sameMessage(spec.task_template, before?.task_template),
   );
-  return spec.mode.replicated?.replicas === 1 && stopsFirst && !hasData;
+  if (changed.length === 0) return [];
+  // Docker's clients do not apply the swarm's defaults.
+  const advice = hasDefault(await cluster.getCluster({}, call), 'routed_start_first')
+    ? ''
+    : ', or run "swarm update --defaults latest"';
+  return changed.map(({ spec }) => `${spec.name}: ${UPDATE_GAP}${advice}`);
 }
-
-/** It is said once, since some sites can afford the gap. */
-export const updateGapWarnings = ({ services }: Proposal): string[] =>
-  services
-    .filter(({ spec, before }) => hasGapInUpdates(spec) && !hasGapInUpdates(before))
-    .map(({ spec }) => `${spec.name}: ${UPDATE_GAP}`);
-
 const UPDATE_GAP =
-  'it has one task, so visitors get 503 during each update. To avoid that, run two tasks or use the update order start-first';
+  'updates stop its only task first, so visitors must wait, and a broken release can take the site down. Use the update order start-first';
 
 export async function ingressRoomWarnings({ services, forecast }: Proposal, access: ForecastAccess): Promise<string[]> {
   const specs = services.filter(becomesRouted).map(({ spec }) => spec);

@@ -1,4 +1,5 @@
 /** Converts a project to specifications for the cluster, as docker/cli's cli/compose/convert does. */
+import { ROLLOUTS, type Rollout } from '../../model/service/update-order.js';
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -36,6 +37,7 @@ export function convert(written: Project, stack: string): StackSpecs {
   const project = withStackDefaults(written);
   const once = servicesThatRunOnce(project);
   const names = otherNames(project);
+  const orders = chosenOrders(project, stack);
   return {
     services: Object.entries(project.services).flatMap(([key, service]) => {
       const spec = convertService(service, { key, otherNames: names.get(key) }, project, stack);
@@ -46,7 +48,15 @@ export function convert(written: Project, stack: string): StackSpecs {
     secrets: convertSecrets(project, stack),
     configs: convertConfigs(project, stack),
     ...(written.backup && { inferredBackups: inferredBackups(written, stack) }),
+    ...(orders.length > 0 && { chosenOrders: Object.fromEntries(orders) }),
   };
+}
+
+function chosenOrders({ services }: Project, stack: string): [name: string, chosen: Rollout[]][] {
+  return Object.entries(services).flatMap(([key, { deploy }]) => {
+    const chosen = ROLLOUTS.filter((which) => deploy?.[which]?.order !== undefined);
+    return chosen.length > 0 ? [[`${stack}_${key}`, chosen]] : [];
+  });
 }
 
 type Deploy = NonNullable<ServiceConfig['deploy']>;

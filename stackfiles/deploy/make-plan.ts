@@ -17,6 +17,7 @@ import type { ProjectFiles } from '../project-files/resolve.js';
 import type { StackSpecs } from '../stack-specs.js';
 import { otherClusterWarnings, withFeasibleBackups } from './backups.js';
 import type { Context, Report } from './context.js';
+import { withSwarmDefaults } from './defaults.js';
 import { withFileChanges } from './filesets.js';
 import { readHistory, readRevisionNeeds, type History } from './history.js';
 
@@ -51,7 +52,7 @@ export interface Planned {
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
   const { stack, prune, credentials } = request;
-  const wanted = await withFeasibleBackups(context, request.wanted);
+  const wanted = await withSwarmDefaults(context, await withFeasibleBackups(context, request.wanted));
   const history = await readHistory(context, stack);
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
   const configs = await withData(context, listedConfigs, request);

@@ -20,6 +20,7 @@ import { createLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
+import { settleOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { submit } from './submit.js';
 
@@ -64,6 +65,7 @@ Examples:
       const draft = startDraft(emptySpec(image, args, options, app.io), app.io);
       applyFlags(command, createFlags, draft);
       settleCapabilities(draft);
+      await settleOrder(app, draft, command);
       settleFailureAction(draft, command);
       const { spec } = draft;
       if (options.replicas !== undefined) checkAutoscaled(spec);

@@ -1,3 +1,4 @@
+import { defaultsOf } from '../../../model/defaults.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { parseAddr } from '../../../proto/rpc/address.js';
@@ -42,6 +43,7 @@ interface ClusterFacts {
   on_loss: OnLoss;
   keep_logs: string;
   encryption: EncryptionMode;
+  defaults: string;
 }
 
 /**
@@ -59,6 +61,7 @@ async function factsOf(app: App, { manager }: LocalStatus): Promise<ClusterFacts
       data_path_port: data_path_port || DEFAULT_DATA_PATH_PORT,
       feature_level,
       encryption: modeOf(cluster.spec.network_encryption),
+      defaults: defaultsOf(cluster),
       on_loss: cluster.spec.on_loss ?? 'inherit',
       keep_logs: keptText(cluster.spec.log_retention, feature_level),
     };
@@ -124,6 +127,7 @@ function factLines(facts: ClusterFacts | undefined): string[] {
     ` On Loss: ${facts.on_loss === 'inherit' ? 'empty (not chosen: see --on-loss of "swarm update")' : facts.on_loss}`,
     ` Keep Logs: ${facts.keep_logs}`,
     ` Encryption: ${facts.encryption}`,
+    ` Defaults: ${facts.defaults}`,
     ` Default Address Pool: ${facts.default_addr_pool.join('  ')}`,
     ` SubnetSize: ${facts.subnet_size}`,
     ` Data Path Port: ${facts.data_path_port}`,

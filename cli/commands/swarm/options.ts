@@ -4,6 +4,7 @@ import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { spanOf } from '../../../lib/moment.js';
 import { PAGE_FLAGS, pageSettingsOf, type PageFlags } from '../../../model/access/page-flags.js';
+import { parseDefaults } from '../../../model/defaults.js';
 import { checkRetention } from '../../../model/logs/retention.js';
 import { ALLOW_HELP, parseAllow, type OptIn } from '../../../model/service/opt-ins.js';
 import { CLUSTER_ON_LOSS } from '../../../model/volume/policy.js';
@@ -229,6 +230,13 @@ export const clusterFlags = (autolockSays: string): readonly Flag<ClusterSpec>[]
       const mode = ENCRYPTION_MODES.find((each) => each === value.toLowerCase());
       if (!mode) throw swarmError('INVALID_FIELD', { field: flag, value, expected: 'on, required or off' });
       spec.network_encryption = mode;
+    },
+  ),
+  text(
+    '--defaults <version>',
+    'Take the defaults of this release, or "latest". Each service gets them with its next deploy (default latest in a new swarm)',
+    (spec, value, flag) => {
+      spec.defaults = parseDefaults(flag, value);
     },
   ),
   text(

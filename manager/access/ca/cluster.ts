@@ -3,6 +3,7 @@ import { nanosToMillis, type Millis, type Nanos } from '../../../lib/clock.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { LATEST_DEFAULTS } from '../../../model/defaults.js';
 import type { ClusterSpecInput } from '../../../proto/gen/swarm/v1/ClusterSpec.js';
 import { rootDigest } from '../../../proto/join-token.js';
 import { makeCluster } from '../../../proto/objects.js';
@@ -43,6 +44,7 @@ export async function createCluster(options: {
       node_cert_expiry: spec.node_cert_expiry || CERT_EXPIRY,
       on_loss: spec.on_loss === 'empty' ? 'empty' : 'wait',
       network_encryption: encryption === 'unset' ? 'on' : encryption,
+      defaults: spec.defaults || LATEST_DEFAULTS,
     },
     root_ca: {
       certificate: Buffer.from(root.certificatePem),

@@ -37,6 +37,7 @@ const settings = message<ClusterSpec & Pick<Cluster, 'feature_level'>>({
     list(({ protocol }) => protocol),
   ),
   network_encryption: at('encryption', withDefault('unset', always)),
+  defaults: at('defaults'),
   on_loss: at('on_loss', withDefault('inherit', always)),
   proxy: message({ image: at('proxy_image'), trusted_networks: at('proxy_trusted') }),
   acme: message({

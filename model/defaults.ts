@@ -1,0 +1,36 @@
+/**
+ * The one setting for all better defaults that could break a working set-up. A new swarm has the latest. An upgraded
+ * swarm keeps its own until `swarm update --defaults`. Pure.
+ */
+import { swarmError } from '../lib/errors.js';
+import type { Cluster } from '../proto/types.js';
+
+/** The values of the setting, oldest first. Each includes those before it. */
+export const DEFAULTS_VERSIONS = ['0.16', '0.17'] as const;
+type Version = (typeof DEFAULTS_VERSIONS)[number];
+export const LATEST_DEFAULTS: Version = '0.17';
+
+/** Each default, with the version that brings it. */
+const SINCE = {
+  routed_start_first: '0.17',
+} satisfies Record<string, Version>;
+
+export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];
+
+/** The swarm may be newer than this program, and have a version that is not listed here. */
+export function hasDefault(cluster: Pick<Cluster, 'spec'>, name: keyof typeof SINCE): boolean {
+  const earlier: readonly string[] = DEFAULTS_VERSIONS.slice(0, DEFAULTS_VERSIONS.indexOf(SINCE[name]));
+  return !earlier.includes(defaultsOf(cluster));
+}
+
+/** Reads a value as users write it. Throws INVALID_FIELD. */
+export function parseDefaults(field: string, value: string): Version {
+  const word = value
+    .trim()
+    .toLowerCase()
+    .replace(/^v?(\d+\.\d+)(\.\d+)?$/, '$1');
+  const version = word === 'latest' ? LATEST_DEFAULTS : DEFAULTS_VERSIONS.find((each) => each === word);
+  if (!version)
+    throw swarmError('INVALID_FIELD', { field, value, expected: `latest, ${DEFAULTS_VERSIONS.join(' or ')}` });
+  return version;
+}
