@@ -45,6 +45,7 @@ import type { MergedLogs } from '../monitoring/logs/merged-logs.js';
 import { purgeLogs } from '../monitoring/logs/purge-requests.js';
 import { clientsOf, forwardLogs, hasOlderAgents, serveLogs } from '../monitoring/logs/requests.js';
 import { DnsZoneApi } from '../routes/dns/requests.js';
+import { countDisruptions } from '../routes/networks/disruptions.js';
 import { setMaintenance } from '../routes/networks/maintenance.js';
 import { NetworkApi } from '../routes/networks/requests.js';
 import { listRoutes } from '../routes/networks/routes.js';
@@ -249,6 +250,7 @@ function handlers(options: Options): Handlers {
     findListeners: (request, call) => nodeQuestions(options, call.caller).findListeners(request),
     findHostPaths: (request, { signal }) => findHostPaths(options, request, signal),
 
+    countDisruptions: (request, { signal }) => countDisruptions(options, request, signal),
     listRoutes: (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal),
     setMaintenance: (request) => setMaintenance(options, request),
 

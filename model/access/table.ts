@@ -74,6 +74,7 @@ export const CLUSTER_CALLS = {
   findHostPaths: 'admin',
 
   listRoutes: 'view',
+  countDisruptions: 'view',
   setMaintenance: 'deploy',
 
   addDnsZone: 'admin',

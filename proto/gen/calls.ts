@@ -55,6 +55,7 @@ export interface ControlCalls {
   FindListeners: { request: import("./swarm/v1/FindListenersRequest.js").FindListenersRequest; answer: import("./swarm/v1/FindListenersResponse.js").FindListenersResponse; answerName: "FindListenersResponse"; isStream: false };
   FindHostPaths: { request: import("./swarm/v1/FindHostPathsRequest.js").FindHostPathsRequest; answer: import("./swarm/v1/FindHostPathsResponse.js").FindHostPathsResponse; answerName: "FindHostPathsResponse"; isStream: false };
   ListRoutes: { request: import("./swarm/v1/ListRoutesRequest.js").ListRoutesRequest; answer: import("./swarm/v1/ListRoutesResponse.js").ListRoutesResponse; answerName: "ListRoutesResponse"; isStream: false };
+  CountDisruptions: { request: import("./swarm/v1/CountDisruptionsRequest.js").CountDisruptionsRequest; answer: import("./swarm/v1/CountDisruptionsResponse.js").CountDisruptionsResponse; answerName: "CountDisruptionsResponse"; isStream: false };
   SetMaintenance: { request: import("./swarm/v1/SetMaintenanceRequest.js").SetMaintenanceRequest; answer: import("./swarm/v1/SetMaintenanceResponse.js").SetMaintenanceResponse; answerName: "SetMaintenanceResponse"; isStream: false };
   AddDnsZone: { request: import("./swarm/v1/AddDnsZoneRequest.js").AddDnsZoneRequest; answer: import("./swarm/v1/DnsZone.js").DnsZone; answerName: "DnsZone"; isStream: false };
   UpdateDnsZone: { request: import("./swarm/v1/UpdateDnsZoneRequest.js").UpdateDnsZoneRequest; answer: import("./swarm/v1/DnsZone.js").DnsZone; answerName: "DnsZone"; isStream: false };

@@ -102,6 +102,7 @@ const table: Record<string, Record<string, Row>> = {
     FindListeners: reads(USERS),
     FindHostPaths: reads(USERS),
     ListRoutes: reads(USERS),
+    CountDisruptions: reads(USERS),
     SetMaintenance: acts(USERS),
     AddDnsZone: acts(USERS),
     UpdateDnsZone: updates(USERS),

@@ -11,6 +11,7 @@ export type DeployMethod =
   | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`
   | `get${'Service' | 'Config' | 'RevisionNeeds'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
+  | 'countDisruptions'
   | 'createNetwork'
   | 'deployStack'
   | 'commitFilesets'

@@ -2,12 +2,13 @@
 import { nanosToMillis, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { Judge } from '../../model/convergence/judge.js';
-import { emptyObserved, type Observed, type Verdict } from '../../model/convergence/observed.js';
+import type { Observed, Verdict } from '../../model/convergence/observed.js';
 import { changedBy, isUnderWay, needsProgress } from '../../model/revision/stack-history.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { Context } from './context.js';
 import type { Obstacle } from './obstacle.js';
-import { warningsIn, type Waited } from './wait.js';
+import { WaitNotes } from './wait-notes.js';
+import type { Waited } from './wait.js';
 import { watchUntil } from './watch.js';
 
 /** How far a revision is. */
@@ -42,10 +43,10 @@ export async function followRevision(
 ): Promise<Waited & DeployState> {
   const { stack, number, created_at, timeout } = started;
   let standing: DeployState = { revision: undefined, rollback: undefined, names: [], verdicts: [] };
-  let last = emptyObserved();
+  const notes = new WaitNotes();
   let judging: { key: string; judge: Judge } | undefined;
   const judge = (seen: Observed): Millis | undefined => {
-    last = seen;
+    notes.see(seen);
     // A stack that was removed and deployed again counts from 1 again.
     const stored = seen.revisions.get(number);
     const revision = stored?.created_at === created_at ? stored : undefined;
@@ -73,5 +74,5 @@ export async function followRevision(
   // Without a leader, nobody enforces the revision's time limit.
   const outageMs = needsProgress(started) ? limits.deploy_progress_ms : nanosToMillis(timeout) || Infinity;
   const end = await watchUntil(context, { serviceIds: [], stack, judge, onBreak, outageMs });
-  return { ...standing, interrupted: end === 'interrupted', warnings: warningsIn(last) };
+  return { ...standing, interrupted: end === 'interrupted', warnings: notes.warnings() };
 }

@@ -6,10 +6,9 @@ import { nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
 import { failLate, Judge, timeoutText, type Case } from '../../model/convergence/judge.js';
 import { emptyObserved, hasEnded, type Observed, type Verdict } from '../../model/convergence/observed.js';
 import { LEAST_MS } from '../../model/convergence/steadiness.js';
-import { nodeName } from '../../model/node/name.js';
-import { engineWarnings } from '../../model/warnings/engine.js';
 import type { Context } from './context.js';
 import type { Obstacle } from './obstacle.js';
+import { WaitNotes } from './wait-notes.js';
 import { watchUntil } from './watch.js';
 
 export type WaitProgress =
@@ -39,9 +38,11 @@ export async function waitForServices(
 ): Promise<Waited> {
   const ofServices = new Judge(context.clock, which);
   let verdicts: Verdict[] = [];
+  const notes = new WaitNotes();
   let last = emptyObserved();
   const judge = (seen: Observed): Millis | undefined => {
     last = seen;
+    notes.see(seen);
     const judgement = ofServices.judge(seen);
     ({ verdicts } = judgement);
     report?.({ type: 'verdicts', verdicts });
@@ -51,7 +52,7 @@ export async function waitForServices(
   const limit = timeout > 0 && { timeoutMs: nanosToMillis(timeout) };
   const end = await watchUntil(context, { serviceIds: which.serviceIds, judge, onBreak, ...limit });
   if (end === 'late') verdicts = failLate(ofServices.judge(last).verdicts, timeoutText(timeout));
-  return { interrupted: end === 'interrupted', verdicts, warnings: warningsIn(last) };
+  return { interrupted: end === 'interrupted', verdicts, warnings: notes.warnings() };
 }
 
 /** Waits until no task of the removed services runs any more, or until the timeout. */
@@ -62,14 +63,4 @@ export async function waitForEnd(
   const judge = (seen: Observed): Millis | undefined =>
     wait.serviceIds.every((id) => hasEnded(seen, id)) ? LEAST_MS : undefined;
   return { interrupted: (await watchUntil(context, { ...wait, judge })) === 'interrupted' };
-}
-
-export function warningsIn({ services, tasks, nodes }: Observed): string[] {
-  const all = [...tasks.values()].flatMap((ofService) => [...ofService.values()]);
-  const ofZones = new Set([...services.values()].flatMap(({ zone_warning }) => zone_warning || []));
-  const ofEngines = engineWarnings(all, (id) => {
-    const node = nodes.get(id);
-    return node ? nodeName(node) : id;
-  });
-  return [...ofZones, ...ofEngines];
 }

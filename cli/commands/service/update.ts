@@ -20,6 +20,8 @@ import { settleVolumePolicies } from '../../flags/volume-policies.js';
 import { updateLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { parseWords } from '../../flags/words.js';
+import { reportingDisruptions } from '../disruptions.js';
+import { settleOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { rollBack } from './rollback.js';
 import { submit } from './submit.js';
@@ -99,10 +101,13 @@ async function update(app: App, command: Command, ref: string, options: Options)
   if (isGiven(command, replicas)) checkAutoscaled(draft.spec);
   settleCapabilities(draft);
   settleVolumePolicies(draft.spec);
+  await settleOrder(app, draft, command, service.spec);
   settleFailureAction(draft, command, service.spec);
   const send = (spec: ServiceSpec): Promise<Service> => changeService(contextOf(app), service, spec);
   const resolveImage = options.resolveImage && isGiven(command, image);
-  return submit(app, { draft, before: service, send, ref }, { ...options, resolveImage });
+  return reportingDisruptions(app, [service], options, () =>
+    submit(app, { draft, before: service, send, ref }, { ...options, resolveImage }),
+  );
 }
 
 function othersGiven(command: Command): boolean {

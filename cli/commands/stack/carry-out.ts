@@ -9,6 +9,7 @@ import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
 import { addTimeoutOption, addWaitOptions, converge, type WaitFlags } from '../await-services.js';
+import { reportingDisruptions } from '../disruptions.js';
 import { awaitRevision, warnOfFault } from './await-revision.js';
 import { showLastLines } from './last-lines.js';
 
@@ -19,7 +20,14 @@ export const addDeployOptions = (command: Command): Command =>
   addTimeoutOption(addWaitOptions(command), 'Count it as failed if it is not done after this time, such as 5m');
 
 /** Has the managers check the plan, makes its changes, and waits for the end unless `--detach` is given. */
-export async function carryOut(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
+export function carryOut(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
+  const changed = planned.plan.operations.flatMap((one) =>
+    one.kind === 'service' && one.action === 'update' ? one.current : [],
+  );
+  return reportingDisruptions(app, changed, flags, () => deployAndWait(app, planned, flags));
+}
+
+async function deployAndWait(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
   const { io } = app;
   const { stack, restores } = planned.plan;
   const began = io.clock.now();

@@ -91,6 +91,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   getNetwork: (answer, own) => ({ ...answer, network: answer.network && network(answer.network as Network, own) }),
   removeNetwork: asItIs,
   findListeners: asItIs,
+  countDisruptions: asItIs,
 
   listRoutes: asItIs, // every role sees all services, and a route has no value that could be a password
   setMaintenance: asItIs,

@@ -1,31 +1,18 @@
-/** Asks the nodes what their engines have besides the cluster's objects. Nodes that do not answer at once are left out. */
-import type { Clock, Millis } from '../../../lib/clock.js';
-import { SwarmError, swarmError } from '../../../lib/errors.js';
+/** Asks the nodes what their engines have besides the cluster's objects. */
 import { limits } from '../../../lib/limits.js';
-import { inTime } from '../../../lib/within.js';
 import { nodeName } from '../../../model/node/name.js';
-import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import type { FindComposeProjectsRequest } from '../../../proto/gen/swarm/v1/FindComposeProjectsRequest.js';
 import type { FindComposeProjectsResponse } from '../../../proto/gen/swarm/v1/FindComposeProjectsResponse.js';
 import type { FindImageVolumesRequest } from '../../../proto/gen/swarm/v1/FindImageVolumesRequest.js';
 import type { FindImageVolumesResponse } from '../../../proto/gen/swarm/v1/FindImageVolumesResponse.js';
 import type { ListAnonymousVolumesRequest } from '../../../proto/gen/swarm/v1/ListAnonymousVolumesRequest.js';
 import type { ListAnonymousVolumesResponse } from '../../../proto/gen/swarm/v1/ListAnonymousVolumesResponse.js';
-import type { Node } from '../../../proto/types.js';
-import type { CallNode } from '../../access/tunnels/node-calls.js';
-import type { Store } from '../../store/types.js';
-import { canBeAsked } from './survey.js';
-
-interface Options {
-  store: Pick<Store, 'view'>;
-  callNode: CallNode;
-  clock: Clock;
-}
+import { pollNodes, type PollOptions } from './poll-nodes.js';
 
 export class NodeFindings {
-  readonly #options: Options;
+  readonly #options: PollOptions;
 
-  constructor(options: Options) {
+  constructor(options: PollOptions) {
     this.#options = options;
   }
 
@@ -34,7 +21,7 @@ export class NodeFindings {
     signal: AbortSignal,
   ): Promise<FindComposeProjectsResponse> {
     const ms = request.is_quick ? limits.findings_quick_ms : limits.findings_ms;
-    const answers = await this.#ask('compose-projects', { volumes: request.volumes }, { ms, signal });
+    const answers = await pollNodes(this.#options, 'compose-projects', { volumes: request.volumes }, { ms, signal });
     return {
       projects: answers.flatMap(({ node, projects }) => projects.map((one) => ({ ...one, node: nodeName(node) }))),
       existing_volumes: [...new Set(answers.flatMap(({ existing }) => existing))],
@@ -42,7 +29,7 @@ export class NodeFindings {
   }
 
   async imageVolumes({ images }: FindImageVolumesRequest, signal: AbortSignal): Promise<FindImageVolumesResponse> {
-    const answers = await this.#ask('image-volumes', { images }, { signal });
+    const answers = await pollNodes(this.#options, 'image-volumes', { images }, { signal });
     return { images: [...new Map(answers.flatMap(({ images }) => images).map((one) => [one.image, one])).values()] };
   }
 
@@ -51,7 +38,10 @@ export class NodeFindings {
     signal: AbortSignal,
   ): Promise<ListAnonymousVolumesResponse> {
     const among = new Set(node_ids.length > 0 ? node_ids : services.flatMap((name) => this.#nodesOf(name)));
-    const answers = await this.#ask('anonymous-volumes', services.length > 0 ? { services } : {}, { among, signal });
+    const answers = await pollNodes(this.#options, 'anonymous-volumes', services.length > 0 ? { services } : {}, {
+      among,
+      signal,
+    });
     return { volumes: answers.flatMap(({ node, volumes }) => volumes.map((one) => ({ ...one, node_id: node.id }))) };
   }
 
@@ -60,32 +50,5 @@ export class NodeFindings {
     const id = services.byName(service)?.id;
     const own = id === undefined ? [] : [...tasks.byService(id)];
     return own.filter(({ status }) => status.state === 'running').map(({ node_id }) => node_id);
-  }
-
-  /** `among`: ids of nodes. The oldest are asked first, since a swarm begins on the server that ran Compose. */
-  async #ask<Name extends CallName>(
-    name: Name,
-    request: RequestOf<Name>,
-    { among, ms = limits.findings_ms, signal }: { among?: ReadonlySet<string>; ms?: Millis; signal: AbortSignal },
-  ): Promise<(ResultOf<Name> & { node: Node })[]> {
-    const { store, callNode, clock } = this.#options;
-    const nodes = [...store.view.nodes.values()]
-      .filter((node) => canBeAsked(node) && (among?.has(node.id) ?? true))
-      .sort((a, b) => a.created_at.localeCompare(b.created_at))
-      .slice(0, limits.findings_nodes_max);
-    const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
-    const answers = await inTime(clock, { ms, late, signal }, (over) =>
-      Promise.all(
-        nodes.map(async (node) => {
-          try {
-            return [{ ...(await callNode(node.id, name, request, { signal: over })), node }];
-          } catch (error) {
-            if (error instanceof SwarmError) return [];
-            throw error;
-          }
-        }),
-      ),
-    );
-    return answers.flatMap((some) => some);
   }
 }

@@ -27,6 +27,7 @@ export interface ClusterSpecInput {
   'acme'?: (_swarm_v1_AcmeSettingsInput | null);
   'log_retention'?: (_swarm_v1_LogRetentionInput | null);
   'network_encryption'?: (_swarm_v1_Encryption_ModeInput);
+  'defaults'?: (string);
   '_task_history_retention_limit'?: "task_history_retention_limit";
 }
 
@@ -47,4 +48,5 @@ export interface ClusterSpec {
   'acme': (_swarm_v1_AcmeSettings | null);
   'log_retention': (_swarm_v1_LogRetention | null);
   'network_encryption': (_swarm_v1_Encryption_Mode);
+  'defaults': (string);
 }

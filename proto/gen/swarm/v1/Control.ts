@@ -19,6 +19,8 @@ import type { ClusterInput as _swarm_v1_ClusterInput, Cluster as _swarm_v1_Clust
 import type { CommitFilesetsRequestInput as _swarm_v1_CommitFilesetsRequestInput, CommitFilesetsRequest as _swarm_v1_CommitFilesetsRequest } from '../../swarm/v1/CommitFilesetsRequest.js';
 import type { CommitFilesetsResponseInput as _swarm_v1_CommitFilesetsResponseInput, CommitFilesetsResponse as _swarm_v1_CommitFilesetsResponse } from '../../swarm/v1/CommitFilesetsResponse.js';
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
+import type { CountDisruptionsRequestInput as _swarm_v1_CountDisruptionsRequestInput, CountDisruptionsRequest as _swarm_v1_CountDisruptionsRequest } from '../../swarm/v1/CountDisruptionsRequest.js';
+import type { CountDisruptionsResponseInput as _swarm_v1_CountDisruptionsResponseInput, CountDisruptionsResponse as _swarm_v1_CountDisruptionsResponse } from '../../swarm/v1/CountDisruptionsResponse.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from '../../swarm/v1/CreateBackupTargetRequest.js';
 import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, CreateConfigRequest as _swarm_v1_CreateConfigRequest } from '../../swarm/v1/CreateConfigRequest.js';
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from '../../swarm/v1/CreateNetworkRequest.js';
@@ -259,6 +261,15 @@ export interface ControlClient extends grpc.Client {
   commitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
   commitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
   commitFilesets(argument: _swarm_v1_CommitFilesetsRequestInput, callback: grpc.requestCallback<_swarm_v1_CommitFilesetsResponse>): grpc.ClientUnaryCall;
+  
+  CountDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
+  CountDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
+  CountDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
+  CountDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
+  countDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
+  countDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
+  countDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
+  countDisruptions(argument: _swarm_v1_CountDisruptionsRequestInput, callback: grpc.requestCallback<_swarm_v1_CountDisruptionsResponse>): grpc.ClientUnaryCall;
   
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
   CreateBackupTarget(argument: _swarm_v1_CreateBackupTargetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupTargetResponse>): grpc.ClientUnaryCall;
@@ -1170,6 +1181,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CommitFilesets: grpc.handleUnaryCall<_swarm_v1_CommitFilesetsRequest, _swarm_v1_CommitFilesetsResponseInput>;
   
+  CountDisruptions: grpc.handleUnaryCall<_swarm_v1_CountDisruptionsRequest, _swarm_v1_CountDisruptionsResponseInput>;
+  
   CreateBackupTarget: grpc.handleUnaryCall<_swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponseInput>;
   
   CreateConfig: grpc.handleUnaryCall<_swarm_v1_CreateConfigRequest, _swarm_v1_ConfigInput>;
@@ -1389,6 +1402,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CancelVolumeOperation: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   CheckBackupTarget: MethodDefinition<_swarm_v1_CheckBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CheckBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CommitFilesets: MethodDefinition<_swarm_v1_CommitFilesetsRequestInput, _swarm_v1_CommitFilesetsResponseInput, _swarm_v1_CommitFilesetsRequest, _swarm_v1_CommitFilesetsResponse>
+  CountDisruptions: MethodDefinition<_swarm_v1_CountDisruptionsRequestInput, _swarm_v1_CountDisruptionsResponseInput, _swarm_v1_CountDisruptionsRequest, _swarm_v1_CountDisruptionsResponse>
   CreateBackupTarget: MethodDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_BackupTargetResponseInput, _swarm_v1_CreateBackupTargetRequest, _swarm_v1_BackupTargetResponse>
   CreateConfig: MethodDefinition<_swarm_v1_CreateConfigRequestInput, _swarm_v1_ConfigInput, _swarm_v1_CreateConfigRequest, _swarm_v1_Config>
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>

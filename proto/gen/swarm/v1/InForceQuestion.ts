@@ -7,6 +7,7 @@ export interface InForceQuestionInput {
   'index'?: (number | string | Long);
   'network_ids'?: (string)[];
   'task_ids'?: (string)[];
+  'drain'?: (number | string | Long);
 }
 
 export interface InForceQuestion {
@@ -14,4 +15,5 @@ export interface InForceQuestion {
   'index': (number);
   'network_ids': (string)[];
   'task_ids': (string)[];
+  'drain': (number);
 }

@@ -57,6 +57,7 @@ export interface RouteInput {
   'rate'?: (_swarm_v1_RateLimitInput | null);
   'strip_path'?: (boolean);
   'retry'?: (boolean);
+  'hold_off'?: (boolean);
 }
 
 export interface Route {
@@ -76,4 +77,5 @@ export interface Route {
   'rate': (_swarm_v1_RateLimit | null);
   'strip_path': (boolean);
   'retry': (boolean);
+  'hold_off': (boolean);
 }

@@ -2,6 +2,7 @@
 
 import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
 import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from '../../swarm/v1/UserList.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface RoutedServiceInput {
   'key'?: (string);
@@ -12,6 +13,8 @@ export interface RoutedServiceInput {
   'stack'?: (string);
   'guarded_id'?: (string);
   'user_lists'?: (_swarm_v1_UserListInput)[];
+  'expects_task'?: (boolean);
+  'drain'?: (number | string | Long);
   '_canary_percent'?: "canary_percent";
 }
 
@@ -24,4 +27,6 @@ export interface RoutedService {
   'stack': (string);
   'guarded_id': (string);
   'user_lists': (_swarm_v1_UserList)[];
+  'expects_task': (boolean);
+  'drain': (number);
 }

@@ -1,0 +1,29 @@
+/** Says how many requests a change has held or lost. */
+import { plural } from '../../lib/format.js';
+import type { Service } from '../../proto/types.js';
+import { watchDisruptions } from '../../stackfiles/deploy/disruptions.js';
+import type { App } from '../app.js';
+import { contextOf } from '../cluster-client.js';
+import { exitCodes, type ExitCode } from '../exit-codes.js';
+import type { WaitFlags } from './await-services.js';
+
+/** `change` changes `services`, and waits for the result unless `--detach` is given. */
+export async function reportingDisruptions(
+  app: App,
+  services: readonly Service[],
+  { detach, quiet }: WaitFlags,
+  change: () => Promise<ExitCode>,
+): Promise<ExitCode> {
+  if (detach) return change();
+  const disruptions = watchDisruptions(contextOf(app), services);
+  const code = await change();
+  if (code === exitCodes.interrupted) return code;
+  const requests = (count: number): string => `${count} ${plural(count, 'request')}`;
+  for (const { service, held, lost } of await disruptions()) {
+    if (lost > 0) {
+      const others = held > 0 ? `. The proxy held and then served ${held} more` : '';
+      app.io.err(`Warning: ${service} lost ${requests(lost)} during this change, since no task answered${others}\n`);
+    } else if (!quiet) app.io.err(`The proxy held ${requests(held)} while ${service} restarted, and lost none\n`);
+  }
+  return code;
+}

@@ -1,0 +1,43 @@
+/** Asks many nodes the same question. Those that do not answer at once are left out. */
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { inTime } from '../../../lib/within.js';
+import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
+import type { Node } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { Store } from '../../store/types.js';
+import { canBeAsked } from './survey.js';
+
+export interface PollOptions {
+  store: Pick<Store, 'view'>;
+  callNode: CallNode;
+  clock: Clock;
+}
+
+/** `among`: ids of nodes. The oldest are asked first, since a swarm begins on the server that ran Compose. */
+export async function pollNodes<Name extends CallName>(
+  { store, callNode, clock }: PollOptions,
+  name: Name,
+  request: RequestOf<Name>,
+  { among, ms = limits.findings_ms, signal }: { among?: ReadonlySet<string>; ms?: Millis; signal: AbortSignal },
+): Promise<(ResultOf<Name> & { node: Node })[]> {
+  const nodes = [...store.view.nodes.values()]
+    .filter((node) => canBeAsked(node) && (among?.has(node.id) ?? true))
+    .sort((a, b) => a.created_at.localeCompare(b.created_at))
+    .slice(0, limits.findings_nodes_max);
+  const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
+  const answers = await inTime(clock, { ms, late, signal }, (over) =>
+    Promise.all(
+      nodes.map(async (node) => {
+        try {
+          return [{ ...(await callNode(node.id, name, request, { signal: over })), node }];
+        } catch (error) {
+          if (error instanceof SwarmError) return [];
+          throw error;
+        }
+      }),
+    ),
+  );
+  return answers.flatMap((some) => some);
+}

@@ -1,0 +1,23 @@
+/** Asks the proxies how many requests they have held or lost. */
+import { runsProxy } from '../../../model/route/settings.js';
+import type { CountDisruptionsRequest } from '../../../proto/gen/swarm/v1/CountDisruptionsRequest.js';
+import type { CountDisruptionsResponse } from '../../../proto/gen/swarm/v1/CountDisruptionsResponse.js';
+import { pollNodes, type PollOptions } from '../../data/volumes/poll-nodes.js';
+
+export async function countDisruptions(
+  options: PollOptions,
+  { service_ids }: CountDisruptionsRequest,
+  signal: AbortSignal,
+): Promise<CountDisruptionsResponse> {
+  const { nodes, services } = options.store.view;
+  const serviceIds = [...new Set(service_ids)].filter((id) => services.get(id));
+  const among = new Set([...nodes.values()].filter(runsProxy).map(({ id }) => id));
+  const answers = await pollNodes(options, 'route-answers', { serviceIds }, { among, signal });
+  const disruptions = answers.flatMap(({ node, counts }) =>
+    serviceIds.flatMap((service_id, at) => {
+      const counted = counts[at]?.disrupted;
+      return counted ? { node_id: node.id, service_id, held: counted.held, lost: Math.max(0, counted.lost) } : [];
+    }),
+  );
+  return { disruptions };
+}

@@ -1,0 +1,17 @@
+// Original file: proto/route.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface DisruptionInput {
+  'node_id'?: (string);
+  'service_id'?: (string);
+  'held'?: (number | string | Long);
+  'lost'?: (number | string | Long);
+}
+
+export interface Disruption {
+  'node_id': (string);
+  'service_id': (string);
+  'held': (number);
+  'lost': (number);
+}
