@@ -6,13 +6,14 @@ const NO_BROWSER = 'the page needs chromium for its tests (scripts/setup.sh --le
 /** Returns why this machine cannot show the page, or undefined if it can. */
 export const browserProblem = (): string | undefined => (pathOf('chromium') === undefined ? NO_BROWSER : undefined);
 
-/** Starts the machine's Chromium without a window. It resolves no name, so it reaches only 127.0.0.1. */
-export function launchBrowser(): Promise<Browser> {
+/** Starts the machine's Chromium without a window. It reaches only 127.0.0.1, to which it resolves `localName`. */
+export function launchBrowser(localName?: string): Promise<Browser> {
   const executablePath = pathOf('chromium');
   if (executablePath === undefined) throw new Error(NO_BROWSER);
+  const local = localName === undefined ? '' : `MAP ${localName} 127.0.0.1, `;
   return chromium.launch({
     executablePath,
-    args: ['--disable-gpu', '--disable-quic', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'],
+    args: ['--disable-gpu', '--disable-quic', `--host-resolver-rules=${local}MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`],
     timeout: 0,
     // The caller removes its lab first.
     handleSIGINT: false,
