@@ -29,11 +29,13 @@ const [BACKEND_FIELD, VISITS_FIELD] = ['0xE0', '0xE1'];
 /** `backend`: an expression for its name. */
 const server = (backend: string): string =>
   [
-    `server ${WAITING_ROOM} unix@${inside(WAITING_SOCKET)} pool-max-conn 0 max-reuse 0 send-proxy-v2`,
+    `server ${WAITING_ROOM} unix@${inside(WAITING_SOCKET)} send-proxy-v2`,
     `set-proxy-v2-tlv-fmt(${BACKEND_FIELD}) %[${backend}]`,
     `set-proxy-v2-tlv-fmt(${VISITS_FIELD}) %[var(txn.visits,0),add(1)]`,
     // With HTTP/1.1, HAProxy would not notice that a paused request was cancelled.
     'proto h2 ws h1',
+    // No connection is reused, but each stays long enough to pass on a cancellation.
+    'pool-conn-name uuid pool-purge-delay 100ms',
   ].join(' ');
 
 /** Returns the lines of a service's backend. */
@@ -69,15 +71,17 @@ const FRONTEND = [
   `http-request set-var(txn.visits) fc_pp_tlv(${VISITS_FIELD})`,
   `http-request set-var(txn.deadline) ${DEADLINE}`,
   'http-request track-sc0 var(txn.backend)',
-  // A released request keeps its connection, but no longer waits.
+  'http-request track-sc2 str(all)',
+  // A released request is still tracked, but no longer waits.
   `http-request set-var(txn.released) str(released),table_conn_cur(${FRONTEND_NAME})`,
   `acl is_too_much sc_conn_cur(0) gt ${limits.route_held_max}`,
-  `acl is_too_much fe_conn,sub(txn.released) gt ${limits.proxy_held_max}`,
+  `acl is_too_much sc_conn_cur(2),sub(txn.released) gt ${limits.proxy_held_max}`,
   `acl is_too_much var(txn.visits) -m int gt ${VISITS_MAX}`,
   'http-request set-var(txn.refused) bool(1) if is_too_much',
   'http-request allow if is_refused',
   // The language has no loops.
   ...Array<string>(limits.route_hold_ms / PAUSE).fill(`http-request pause ${PAUSE}ms if is_held has_time !is_old`),
+  'http-request return status 400 if { fs.aborted -m bool }',
   'http-request set-var(txn.refused) bool(1) if is_held !is_old',
   'http-request track-sc1 str(released)',
   'use_backend to_newest_room if is_old !is_refused',
@@ -93,8 +97,6 @@ const TO_NEWEST = [
 ];
 
 export const WAITING_SECTIONS = `${ifAble([
-  // It ends the pauses of a request that the first backend has given up. In 3.2, a frontend can only inherit it.
-  section('defaults room from common', ['option abortonclose']),
   section(`frontend ${FRONTEND_NAME}`, FRONTEND),
   section('backend to_newest_room', TO_NEWEST),
 ]).join('\n')}\n`;

@@ -55,7 +55,7 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
           headers: {
             'x-order': 'large',
             cookie: 'a'.repeat(30_000),
-            expect: '100-continue',
+            ...(isDisturbed && { expect: '100-continue' }),
             'transfer-encoding': 'chunked',
           },
           body: Buffer.alloc(5e6),
