@@ -1,4 +1,5 @@
 import { createSocket } from 'node:dgram';
+import { appendFileSync, existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 
 /*
@@ -25,5 +26,6 @@ const server = createServer(({ headers: { 'x-order': order } }, response) => {
 if (!DEAF) process.on('SIGTERM', () => process.exit(0));
 setTimeout(() => {
   if (BROKEN) throw new Error('this release is broken');
+  if (existsSync('/data')) appendFileSync('/data/starts', `${Date.now()}\n`.repeat(1_000));
   server.listen(8080, () => (listensSince = Date.now()));
 }, Number(START_MS));

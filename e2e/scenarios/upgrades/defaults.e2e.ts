@@ -1,0 +1,91 @@
+// Tier: rest
+/** A swarm of 0.15.0 with a website is upgraded, and then takes the new defaults. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { haproxyImage } from '../../images/haproxy.js';
+import { loadImage } from '../../images/load.js';
+import { releaseOf } from '../../lab/release.js';
+import { until } from '../../lab/run.js';
+import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
+import { available } from '../available.js';
+import { chapters } from '../chapters.js';
+import { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+
+test('defaults: neither the upgrade nor the new defaults restart a task', async (t) => {
+  const needed = await available(t, Promise.all([releaseOf('a78100d7'), haproxyImage(), plainAppImage()]));
+  if (!needed) return;
+  const [old, ...images] = needed;
+  const cluster = await Cluster.up(t, 1, 0);
+  const { lab } = cluster;
+  lab.install('h1', old);
+  await cluster.form(1, 1);
+  for (const image of images) await loadImage(lab, image);
+  const customers = await Customers.at(t, lab);
+  const [chapter, write] = [chapters(t), folder(t)];
+  const deploy = async (RELEASE: number, ...flags: string[]): Promise<string> => {
+    const environment = { RELEASE, START_MS: 2_000, LEDGER: lab.address('h1') };
+    const file = write(
+      'blog.yml',
+      JSON.stringify({ services: { web: { image: PLAIN_APP, environment, 'x-route': routesOf('blog') } } }),
+    );
+    const { code, stdout, stderr } = await cluster.trySwarm(
+      'stack',
+      'deploy',
+      '-c',
+      file,
+      '--resolve-image',
+      'never',
+      ...flags,
+      'blog',
+    );
+    assert.equal(code, 0, stderr);
+    return stdout + stderr;
+  };
+  const unnoticed = async (event: () => Promise<unknown>) =>
+    assert.deepEqual(await customers.failuresDuring('blog', event), []);
+  const containers = () => lab.must('h1', ['docker', 'ps', '--quiet']);
+  await deploy(1);
+  await until(
+    'it serves',
+    async () => (await customers.visitor.status('https://blog.internal/').catch(String)) === 200,
+  );
+
+  await chapter('the upgrade, and a deploy of the same file', async () => {
+    const before = await containers();
+    await unnoticed(async () => {
+      lab.install('h1');
+      await lab.kill('h1', 'swarmd', 'SIGTERM');
+      await lab.startSwarmd('h1');
+      await until('the level has risen', async () =>
+        (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
+      );
+      await deploy(1);
+    });
+    assert.equal(await containers(), before);
+    assert.match(await cluster.swarm('info'), /Defaults: 0\.16/);
+  });
+
+  await chapter('a release still stops first, holds its requests, and names the command', () =>
+    unnoticed(async () => assert.match(await deploy(2), /"swarm update --defaults latest".*The proxy held/s)),
+  );
+
+  await chapter('that command outlasts an update by the docker command, and applies with the next deploy', async () => {
+    const before = await containers();
+    await cluster.swarm('update', '--defaults', 'latest');
+    await lab.must('h1', [
+      'docker',
+      '-H',
+      'unix:///run/swarm/docker.sock',
+      'swarm',
+      'update',
+      '--task-history-limit',
+      '4',
+    ]);
+    assert.match(await deploy(2, '--dry-run'), /update_config\.order.*start-first/);
+    await deploy(2);
+    assert.equal(await containers(), before);
+    await unnoticed(async () => assert.doesNotMatch(await deploy(3), /held|Warning/));
+  });
+});
