@@ -3,10 +3,9 @@
 // Failure: replicas that have their own copies begin to share one, and its node is drained and then lost
 /** A site with uploads, whose two replicas mount one volume, as under Compose. */
 import assert from 'node:assert/strict';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import test from 'node:test';
 import { assertEvery } from '../../../lib/testing/every.js';
-import { initWithCheapKey } from '../../backups/cheap-key.js';
 import { loadImage } from '../../images/load.js';
 import { resticImage } from '../../images/restic.js';
 import { until } from '../../lab/run.js';
@@ -16,7 +15,6 @@ import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
-import { clusterIdOf } from '../sets/vault.js';
 
 const HOSTS = ['h1', 'h2', 'h3'];
 const FILES = '/var/lib/docker/volumes/blog_site/_data';
@@ -48,7 +46,6 @@ test('replicas that share a volume', async (t) => {
   const [write, chapter] = [folder(t), chapters(t)];
   const password = write('password', 'a long password');
   await loadImage(lab, restic);
-  await initWithCheapKey(join(dirname(password), await clusterIdOf(cluster), 'blog_site'), password);
   await cluster.swarm('volume', 'target', 'create', '--password-file', password, 'vault', dirname(password));
 
   const url = `http://${cluster.address('h1')}:8000/photo`;
