@@ -1,6 +1,6 @@
 /** A node's side of the WAL archive: the calls of model/volume/calls/archive.ts. */
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
-import type { Repository } from '../../model/volume/calls/backup.js';
+import type { Pooled, Repository } from '../../model/volume/calls/backup.js';
 import { repositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
 import type { CallHandlers } from '../server/calls.js';
 import type { BackupDeps } from './deps.js';
@@ -12,8 +12,8 @@ import { pastLocks } from './unlock.js';
 /** Their ids must fit into a command line. */
 const REMOVALS_MAX = 1000;
 
-type InRepository = <Result>(
-  repository: Repository,
+export type InRepository = <Result>(
+  request: Pooled & { repository: Repository },
   signal: AbortSignal,
   use: (restic: Restic) => Promise<Result>,
 ) => Promise<Result>;
@@ -24,11 +24,9 @@ export function archiveCalls(deps: BackupDeps, inRepository: InRepository): Call
     'archive-fingerprint': (request, { signal }) =>
       inTurn(request.archive, () => fingerprintSpool(deps, request, signal)),
     'archive-ship': (request, { signal }) => inTurn(request.repository, () => ship(deps, request, signal)),
-    'archive-list': async ({ repository }, { signal }) => ({
-      parts: await inRepository(repository, signal, archiveParts),
-    }),
-    'archive-forget': ({ repository, snapshots }, { signal }) =>
-      inTurn(repository, () => inRepository(repository, signal, (restic) => forget(restic, snapshots))),
+    'archive-list': async (request, { signal }) => ({ parts: await inRepository(request, signal, archiveParts) }),
+    'archive-forget': (request, { signal }) =>
+      inTurn(request.repository, () => inRepository(request, signal, (restic) => forget(restic, request.snapshots))),
   };
 }
 
@@ -46,9 +44,8 @@ function inTurn<Result>(repository: RepositoryName, work: () => Promise<Result>)
 }
 
 async function forget(restic: Restic, snapshots: readonly string[]): Promise<object> {
-  const alone = (...args: string[]) => pastLocks(restic, { exclusive: true }, () => restic.run(args));
-  await alone('forget', '--', ...snapshots.slice(0, REMOVALS_MAX));
   // No log is stored meanwhile, so it moves little data.
-  await alone('prune', '--max-repack-size', '256M');
+  const args = ['forget', '--prune', '--max-repack-size', '256M', '--', ...snapshots.slice(0, REMOVALS_MAX)];
+  await pastLocks(restic, { exclusive: true }, () => restic.run(args));
   return {};
 }

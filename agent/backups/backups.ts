@@ -1,7 +1,7 @@
 /**
  * The entry to this folder. It loads the rest at the first call, since many nodes never get one.
  *
- * Owns: the containers of restic and of loaders. Never: removes one that a call uses.
+ * Owns: the containers of restic and of loaders. Never: removes one that a call or a pool uses.
  */
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -14,13 +14,17 @@ type Handlers = CallHandlers<keyof BackupCalls | keyof ArchiveCalls>;
 
 export class Backups {
   readonly #deps: BackupDeps;
+  #handlers: Handlers | undefined;
 
   constructor(options: BackupOptions) {
     this.#deps = { ...options, used: new Set() };
   }
 
   get calls(): Handlers {
-    const loaded = async (): Promise<Handlers> => (await import('./calls.js')).backupCalls(this.#deps);
+    const loaded = async (): Promise<Handlers> => {
+      const { backupCalls } = await import('./calls.js');
+      return (this.#handlers ??= backupCalls(this.#deps));
+    };
     return {
       'target-check': async (...call) => (await loaded())['target-check'](...call),
       'target-list': async (...call) => (await loaded())['target-list'](...call),
@@ -28,6 +32,7 @@ export class Backups {
       'backup-confirm': async (...call) => (await loaded())['backup-confirm'](...call),
       'backup-list': async (...call) => (await loaded())['backup-list'](...call),
       'backup-read': async (...call) => (await loaded())['backup-read'](...call),
+      'backup-close-pool': async (...call) => (await loaded())['backup-close-pool'](...call),
       'backup-clock': async (...call) => (await loaded())['backup-clock'](...call),
       'backup-check': async (...call) => (await loaded())['backup-check'](...call),
       'backup-restore': async (...call) => (await loaded())['backup-restore'](...call),

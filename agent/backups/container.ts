@@ -1,5 +1,5 @@
 /**
- * The container in which restic runs for one call.
+ * The container in which restic runs.
  *
  * Never: puts credentials anywhere but into a tmpfs of the container; runs a script on a user's files (see sandbox.ts).
  */
@@ -14,6 +14,7 @@ import type { BackupTargetSpec } from '../../proto/types.js';
 import { accessTo, layoutOf, type Access, type ContainerLayout } from './access.js';
 import type { BackupDeps } from './deps.js';
 import { isRecentEnough } from './output.js';
+import type { Snapshot } from './snapshots.js';
 import { ToolContainer, type ToolSettings } from './tool-container.js';
 
 /** The volume with restic's cache. It spares downloads, is encrypted, and can be removed at any time. */
@@ -33,6 +34,8 @@ export class ResticContainer extends ToolContainer {
   readonly target: BackupTargetSpec;
   readonly layout: ContainerLayout;
   readonly access: Access;
+  /** The snapshots that were last listed in its pool, by the address of their repository. */
+  listings = new Map<string, Snapshot[]>();
 
   private constructor(deps: BackupDeps, { target, signal }: ContainerOptions) {
     super(deps, target.image, signal);
@@ -41,15 +44,26 @@ export class ResticContainer extends ToolContainer {
     this.access = accessTo(target, this.layout);
   }
 
-  /** Runs `use` with a new container, and removes it. Throws RESTIC_IMAGE, RESTIC_UNUSABLE, TARGET_FOLDER_MISSING. */
+  /** Throws RESTIC_IMAGE, RESTIC_UNUSABLE, TARGET_FOLDER_MISSING. */
+  static async open(deps: BackupDeps, options: ContainerOptions): Promise<ResticContainer> {
+    const container = new ResticContainer(deps, options);
+    try {
+      await container.#open(options);
+      return container;
+    } catch (error) {
+      await container.remove();
+      throw error;
+    }
+  }
+
+  /** Runs `use` with a new container, and removes it. */
   static async use<Result>(
     deps: BackupDeps,
     options: ContainerOptions,
     use: (container: ResticContainer) => Promise<Result>,
   ): Promise<Result> {
-    const container = new ResticContainer(deps, options);
+    const container = await ResticContainer.open(deps, options);
     try {
-      await container.#open(options);
       return await use(container);
     } finally {
       await container.remove();

@@ -36,7 +36,7 @@ export interface BackupOptions extends TaskHost {
 }
 
 export interface BackupDeps extends BackupOptions {
-  /** Names of the containers that calls use. */
+  /** Names of the containers that calls and pools use. */
   used: Set<string>;
 }
 

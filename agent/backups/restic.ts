@@ -81,20 +81,41 @@ export class Restic {
     return text.trim() === '' ? undefined : (JSON.parse(text) as Answer);
   }
 
-  /** Needs no lock, so neither a dead run nor a target that is full or read-only is in its way. */
-  async snapshots(): Promise<Snapshot[]> {
-    return (await this.json<Snapshot[] | null>(['snapshots', '--no-lock'])) ?? [];
+  /** Without a lock, neither a dead run nor a target that is full or read-only is in the way. */
+  async snapshots({ lock = false } = {}): Promise<Snapshot[]> {
+    return this.#listed((await this.json<Snapshot[] | null>(['snapshots', ...(lock ? [] : ['--no-lock'])])) ?? []);
   }
 
-  async createIfMissing(): Promise<void> {
-    try {
-      await this.run(['cat', 'config', '--no-lock', '--json']);
-    } catch (error) {
-      if (!hasCode(error, 'REPOSITORY_MISSING')) throw error;
-      await this.run(['init', '--json']);
-    }
+  /** Lists the snapshots, and tells which of them `restic forget` would remove with these options. */
+  async planRetention(policy: readonly string[]): Promise<{ snapshots: Snapshot[]; expired: Snapshot[] }> {
+    if (policy.length === 0) return { snapshots: await this.snapshots(), expired: [] };
+    type Group = Record<'keep' | 'remove', Snapshot[] | null>;
+    const groups = (await this.json<Group[] | null>(['forget', '--dry-run', '--no-lock', ...policy])) ?? [];
+    const expired = groups.flatMap(({ remove }) => remove ?? []);
+    return { snapshots: this.#listed([...groups.flatMap(({ keep }) => keep ?? []), ...expired]), expired };
+  }
+
+  /** What an earlier call of the pool has listed. Snapshots may have come and gone since, but they never change. */
+  get knownSnapshots(): Snapshot[] | undefined {
+    return this.container.listings.get(this.address);
+  }
+
+  async init(): Promise<void> {
+    await this.run(['init', '--json']);
+  }
+
+  #listed(snapshots: Snapshot[]): Snapshot[] {
+    this.container.listings.set(this.address, snapshots);
+    return snapshots;
   }
 }
+
+/** Resolves with undefined if the repository does not exist. */
+export const unlessMissing = <Result>(work: Promise<Result>): Promise<Result | undefined> =>
+  work.catch((error: unknown) => {
+    if (!hasCode(error, 'REPOSITORY_MISSING')) throw error;
+    return undefined;
+  });
 
 /** One run of restic, with the watch over it. */
 class Command {
@@ -114,7 +135,7 @@ class Command {
     const [name = ''] = args;
     const { clock } = container.deps;
     const { program, inside, options: common } = container.access;
-    const patience = LONG.has(name) ? limits.restic_stall_ms : limits.restic_short_stall_ms;
+    const patience = LONG.has(name) || args.includes('--prune') ? limits.restic_stall_ms : limits.restic_short_stall_ms;
     const hopeless = new AbortController();
     this.#container = container;
     this.#signal = AbortSignal.any([signal, hopeless.signal]);

@@ -7,13 +7,12 @@ import type { StoredBackup } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import { repositoryFolder } from '../../model/volume/repository.js';
 import type { CallContext } from '../server/calls.js';
-import { ResticContainer } from './container.js';
-import type { BackupDeps } from './deps.js';
 import { loadDump } from './load-dump.js';
+import type { PoolDeps } from './pool.js';
 import { recoverDatabase } from './postgres/recover.js';
 import { Restic } from './restic.js';
 import { RESTORED, stagingMount, type Restorer } from './restorer.js';
-import { backupsIn } from './snapshots.js';
+import { backupsIn, type Snapshot } from './snapshots.js';
 import { withDiskReserve } from './disk-reserve.js';
 
 const restoreFiles: Restorer = async ({ restic, backup, context }) => {
@@ -31,15 +30,15 @@ const RESTORERS: Partial<Record<StoredBackup['kind'], Restorer>> = {
 };
 
 export function restoreBackup(
-  deps: BackupDeps,
+  deps: PoolDeps,
   request: RequestOf<'backup-restore'>,
   context: CallContext,
 ): Promise<ResultOf<'backup-restore'>> {
-  const { repository, volume, staging } = request;
+  const { repository, pool, volume, staging } = request;
   // The other kinds are what a user's image has printed, and that image runs on the staging volume.
   const mounts = request.backup.kind === 'files' ? [stagingMount(staging)] : [];
   const fill = (signal: AbortSignal): Promise<ResultOf<'backup-restore'>> =>
-    ResticContainer.use(deps, { target: repository.target, signal, mounts }, async (container) => {
+    deps.pools.use({ pool, target: repository.target, signal, mounts }, async (container) => {
       const restic = new Restic(container, repositoryFolder(repository));
       const { backup, restore } = await confirmed(restic, request.backup);
       const restored = await restore({ deps, restic, backup, request, context: { ...context, signal } });
@@ -60,8 +59,9 @@ async function confirmed(
   restic: Restic,
   { snapshot, kind }: StoredBackup,
 ): Promise<{ backup: StoredBackup; restore: Restorer }> {
-  const backups = backupsIn(await restic.snapshots(), { withSuspect: true });
-  const backup = backups.find((each) => each.snapshot === snapshot && each.kind === kind);
+  const findIn = (snapshots: Snapshot[] = []): StoredBackup | undefined =>
+    backupsIn(snapshots, { withSuspect: true }).find((each) => each.snapshot === snapshot && each.kind === kind);
+  const backup = findIn(restic.knownSnapshots) ?? findIn(await restic.snapshots());
   const restore = backup && RESTORERS[kind];
   if (restore) return { backup, restore };
   const detail = `it has no confirmed backup ${snapshot} of a volume`;

@@ -1,6 +1,5 @@
 /** Takes the WAL from a receiver's volume to the target, as parts. */
 import { parseTime, rfc3339 } from '../../lib/clock.js';
-import { hasCode } from '../../lib/errors.js';
 import { lastFingerprint, PART_PATH, reachOf, SPOOL } from '../../model/volume/archive.js';
 import type { ArchivePart } from '../../model/volume/calls/archive.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
@@ -8,9 +7,9 @@ import { repositoryFolder } from '../../model/volume/repository.js';
 import { parseFingerprint } from '../../model/volume/wal.js';
 import { ResticContainer } from './container.js';
 import type { BackupDeps } from './deps.js';
-import { Restic } from './restic.js';
+import { Restic, unlessMissing } from './restic.js';
 import { Sandbox } from './sandbox.js';
-import { tagOf, tagOptions } from './snapshots.js';
+import { tagOf, tagOptions, type Snapshot } from './snapshots.js';
 import { Spool, type GatheredSegments } from './spool.js';
 import { listRepositories } from './target.js';
 import { pastLocks } from './unlock.js';
@@ -44,21 +43,26 @@ export async function ship(deps: BackupDeps, request: Shipment, signal: AbortSig
   const mounts = [{ ...mountOf(name), ReadOnly: true }];
   const shipped = await ResticContainer.use(deps, { target, signal, mounts }, async (container) => {
     const restic = new Restic(container, repositoryFolder(repository));
-    if (create) {
+    const snapshots = await unlessMissing(restic.snapshots());
+    if (!snapshots && create) {
       await listRepositories(container); // as in createRepository. But the index lists only volumes
-      await restic.createIfMissing();
+      await restic.init();
     }
     return Sandbox.use(deps, { image: target.image, signal, mounts: [mountOf(name)] }, (sandbox) =>
-      storeChains(restic, new Spool(sandbox), request),
+      storeChains(restic, new Spool(sandbox), request, partsIn(snapshots)),
     );
   });
   if (request.chain === '') await engine.removeUnused(name);
   return shipped;
 }
 
-async function storeChains(restic: Restic, spool: Spool, request: Shipment): Promise<Shipped> {
+async function storeChains(
+  restic: Restic,
+  spool: Spool,
+  request: Shipment,
+  parts: readonly ArchivePart[],
+): Promise<Shipped> {
   const { chain: present, until, position = '', fingerprint = '', segmentsMax = Infinity } = request;
-  const parts = await archiveParts(restic);
   let shipped: Shipped = { next: '' };
   for (const chain of await spool.chains()) {
     const gathered = await spool.gather(chain, chain === present ? { until, position } : undefined);
@@ -106,10 +110,10 @@ async function storePart(
 
 /** Returns the oldest first. `restic`: for the repository of the log. */
 export async function archiveParts(restic: Restic): Promise<ArchivePart[]> {
-  const snapshots = await restic.snapshots().catch((error: unknown) => {
-    if (!hasCode(error, 'REPOSITORY_MISSING')) throw error;
-    return [];
-  });
+  return partsIn(await unlessMissing(restic.snapshots()));
+}
+
+function partsIn(snapshots: readonly Snapshot[] = []): ArchivePart[] {
   return snapshots
     .filter(({ hostname }) => hostname === HOST)
     .map((snapshot) => {

@@ -54,10 +54,10 @@ test('the index names each repository once', () => {
 
 test('"keep" counts confirmed snapshots in one group, and removes nothing without a number', () => {
   const none = { last: 0, hourly: 0, daily: 0, weekly: 0, monthly: 0, yearly: 0 };
-  assert.deepEqual(keepOptions(none, 'confirmed'), []);
+  assert.deepEqual(keepOptions(none), []);
   assert.equal(
-    keepOptions({ ...none, daily: 7, yearly: 1 }, 'confirmed').join(' '),
-    '--host confirmed --group-by host --keep-daily 7 --keep-yearly 1',
+    keepOptions({ ...none, daily: 7, yearly: 1 }).join(' '),
+    '--group-by host --keep-daily 7 --keep-yearly 1',
   );
 });
 

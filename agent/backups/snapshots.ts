@@ -124,8 +124,8 @@ export function chainStarts(backups: readonly StoredBackup[], expired: ReadonlyS
 
 const PERIODS = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly'] as const;
 
-/** Returns the options of `restic forget` that apply `keep` to all backups of a host name. Empty: all stay. */
-export function keepOptions(keep: BackupRetention, host: string): string[] {
+/** Returns the options of `restic forget` that apply `keep` to the snapshots of each host name. Empty: all stay. */
+export function keepOptions(keep: BackupRetention): string[] {
   const counts = PERIODS.flatMap((period) => (keep[period] > 0 ? [`--keep-${period}`, String(keep[period])] : []));
-  return counts.length === 0 ? [] : ['--host', host, '--group-by', 'host', ...counts];
+  return counts.length === 0 ? [] : ['--group-by', 'host', ...counts];
 }

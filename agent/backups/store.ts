@@ -11,13 +11,13 @@ import { repositoryFolder } from '../../model/volume/repository.js';
 import type { CallContext } from '../server/calls.js';
 import { inUse } from '../volumes/engine.js';
 import { readMark } from '../volumes/marks.js';
-import { ResticContainer } from './container.js';
 import { isOfBackup, type BackupDeps } from './deps.js';
 import type { Source } from '../exec/exec.js';
 import type { ResticLine } from './output.js';
+import type { PoolDeps } from './pool.js';
 import { Restic, type RunOptions } from './restic.js';
-import { PATHS, setTagOptions, tagOptions, UNCONFIRMED } from './snapshots.js';
-import { createRepository, diskWarnings } from './target.js';
+import { backupsIn, PATHS, setTagOptions, tagOptions, UNCONFIRMED, type Snapshot } from './snapshots.js';
+import { createRepository, diskWarnings, probeRepository } from './target.js';
 import { checkIsTasks, outputOf, runHook } from './task-commands.js';
 import { pastLocks } from './unlock.js';
 
@@ -27,7 +27,7 @@ type Stored = ResultOf<'backup-store'>;
 /** Label of a volume that the engine has created for restic's mount, because somebody had just removed it. */
 const UNWANTED_LABEL = 'com.docker.swarm.created-by-backup';
 
-export async function storeBackup(deps: BackupDeps, request: Request, context: CallContext): Promise<Stored> {
+export async function storeBackup(deps: PoolDeps, request: Request, context: CallContext): Promise<Stored> {
   const { source, before, after } = request;
   checkIsTasks(deps, 'before', before);
   checkIsTasks(deps, 'after', after);
@@ -42,21 +42,18 @@ export async function storeBackup(deps: BackupDeps, request: Request, context: C
   return { ...stored.value, warnings: [...stored.value.warnings, ...warnings] };
 }
 
-async function store(deps: BackupDeps, request: Request, context: CallContext): Promise<Stored> {
-  const { repository, source, create, before, onCue } = request;
+async function store(deps: PoolDeps, request: Request, context: CallContext): Promise<Stored> {
+  const { repository, pool, source, before, onCue } = request;
   const { signal } = context;
   const checkEarly = (): Promise<void> =>
     checkVolume(deps, onCue && source.kind === 'files' ? { ...source, atRest: false } : source);
   await checkEarly();
   const mounts = source.kind === 'files' ? [mountOf(source.volume)] : [];
-  const options = { target: repository.target, signal, mounts, onCreated: checkEarly };
+  const options = { pool, target: repository.target, signal, mounts, onCreated: checkEarly };
   try {
-    return await ResticContainer.use(deps, options, async (container) => {
+    return await deps.pools.use(options, async (container) => {
       const restic = new Restic(container, repositoryFolder(repository));
-      if (create) await createRepository(restic, repository);
-      // A lock or a wrong password must show before a command has begun, and before an upload is read.
-      if (before || source.kind !== 'files')
-        await pastLocks(restic, SHARED, () => restic.run(['cat', 'config', '--json']));
+      const snapshots = await prepare(restic, request);
       if (before) await runHook(deps, 'before', before, signal);
       if (onCue) {
         await context.download(CUE);
@@ -71,12 +68,23 @@ async function store(deps: BackupDeps, request: Request, context: CallContext): 
         bytes: summary.total_bytes_processed ?? 0,
         addedBytes: summary.data_added_packed ?? 0,
         warnings: await diskWarnings(container),
+        ...(snapshots && { backups: backupsIn(snapshots) }),
       };
     });
   } catch (error) {
     if (source.kind === 'files' && hasCode(error, 'BACKUP_VOLUME_MISSING')) await removeUnwanted(deps, source.volume);
     throw error;
   }
+}
+
+/** Returns the snapshots of the repository, if it had to be opened. */
+async function prepare(
+  restic: Restic,
+  { repository, source, create, before }: Request,
+): Promise<Snapshot[] | undefined> {
+  if (create) return createRepository(restic, repository);
+  // A lock or a wrong password must show before a command has begun, and before an upload is read.
+  return before || source.kind !== 'files' ? probeRepository(restic) : undefined;
 }
 
 const CUE = Buffer.of(1);

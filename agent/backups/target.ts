@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import { INDEX_FOLDER, repositoryFolder, type RepositoryName } from '../../model/volume/repository.js';
 import type { ResticContainer } from './container.js';
-import { Restic } from './restic.js';
-import { repositoriesIn, tagOptions } from './snapshots.js';
+import { Restic, unlessMissing } from './restic.js';
+import { repositoriesIn, tagOptions, type Snapshot } from './snapshots.js';
 import { pastLocks } from './unlock.js';
 
 const indexOf = (container: ResticContainer): Restic => new Restic(container, INDEX_FOLDER);
@@ -14,9 +14,11 @@ export async function checkTarget(
   { create }: RequestOf<'target-check'>,
 ): Promise<ResultOf<'target-check'>> {
   const index = indexOf(container);
-  if (create) await index.createIfMissing();
   // Its lock is a file that it writes and removes, as backups must.
-  const { detail } = await pastLocks(index, { exclusive: false }, () => index.run(['snapshots', '--json']));
+  const probe = () => pastLocks(index, { exclusive: false }, () => index.run(['snapshots', '--json']));
+  const existing = await (create ? unlessMissing(probe()) : probe());
+  if (!existing) await index.init();
+  const { detail } = existing ?? (await probe());
   const said = detail === '' ? [] : [`restic says: ${detail}`];
   return { warnings: [...said, ...(await diskWarnings(container))] };
 }
@@ -25,14 +27,23 @@ export async function listRepositories(container: ResticContainer): Promise<Repo
   return repositoriesIn(await indexOf(container).snapshots());
 }
 
+/** Lists the snapshots with a lock, which proves that the repository can take a backup now. */
+export const probeRepository = (restic: Restic): Promise<Snapshot[]> =>
+  pastLocks(restic, { exclusive: false }, () => restic.snapshots({ lock: true }));
+
 /**
  * Creates a repository unless it exists, and notes it in the index. The index must exist. So no repository is created
- * in the mount point of a disk that is missing, or with another password than the others.
+ * in the mount point of a disk that is missing, or with another password than the others. Returns its snapshots.
  */
-export async function createRepository(restic: Restic, { clusterId, volumeId }: RepositoryName): Promise<void> {
+export async function createRepository(restic: Restic, name: RepositoryName): Promise<Snapshot[]> {
   const known = await listRepositories(restic.container);
-  await restic.createIfMissing();
-  if (known.some((name) => repositoryFolder(name) === restic.folder)) return;
+  const snapshots = await unlessMissing(probeRepository(restic));
+  if (!snapshots) await restic.init();
+  if (!known.some((each) => repositoryFolder(each) === restic.folder)) await addToIndex(restic, name);
+  return snapshots ?? [];
+}
+
+async function addToIndex(restic: Restic, { clusterId, volumeId }: RepositoryName): Promise<void> {
   const index = indexOf(restic.container);
   const tags = tagOptions({ cluster: clusterId, volume: volumeId });
   const args = ['backup', '--json', '--host', 'index', '--stdin', '--stdin-filename', 'folder', ...tags];

@@ -1,6 +1,6 @@
 /**
- * A container of restic's image, for the time of one call. Its first process only waits for the end of its input, which
- * is a connection of swarmd. So when the call ends or swarmd dies, it interrupts restic, and the engine removes it.
+ * A container of restic's image. Its first process only waits for the end of its input, which is a connection of swarmd.
+ * So when swarmd closes that or dies, the process interrupts restic, and the engine removes the container.
  */
 import type { Duplex } from 'node:stream';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
@@ -29,8 +29,8 @@ export type ToolSettings = Pick<ContainerConfig, 'Hostname' | 'Env' | 'HostConfi
 
 export abstract class ToolContainer {
   readonly deps: BackupDeps;
-  /** That of the call. */
-  readonly signal: AbortSignal;
+  /** That of the call that uses it. */
+  signal: AbortSignal;
   readonly name: string;
   readonly #image: string;
   #id = '';
@@ -47,6 +47,9 @@ export abstract class ToolContainer {
 
   get id(): string {
     return this.#id;
+  }
+  get isRunning(): boolean {
+    return !this.#removed && this.#input?.readable === true;
   }
 
   /** Returns the end of the output of a short script. Throws RESTIC_UNUSABLE. */

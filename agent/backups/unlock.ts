@@ -57,7 +57,8 @@ async function look(restic: Restic, exclusive: boolean): Promise<LockPlan> {
   const containers = await engine.listContainers({ [BACKUP_LABEL]: nodeId });
   return planLocks(locks, {
     nodeId,
-    running: new Set(containers.map(({ name }) => name)),
+    // No restic runs in this container now, so a lock with its name is left from an earlier command.
+    running: new Set(containers.map(({ name }) => name).filter((name) => name !== restic.container.name)),
     now: clock.now(),
     exclusive,
   });

@@ -1,7 +1,6 @@
 /** Lets a snapshot count, removes old ones, and looks for damage. */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import type { KeptSets } from '../../model/volume/calls/backup.js';
 import type { RequestOf, ResultOf } from '../../model/volume/calls/calls.js';
 import type { Restic } from './restic.js';
 import {
@@ -27,7 +26,7 @@ export async function confirmBackup(
   const host = suspect ? SUSPECT : CONFIRMED;
   const rewrite = () => restic.run(['rewrite', '--new-host', host, '--', snapshot]);
   const { detail } = await pastLocks(restic, { exclusive: false }, rewrite);
-  const snapshots = await restic.snapshots();
+  const { snapshots, expired } = await restic.planRetention(keepOptions(keep));
   const [backup] = backupsIn(
     snapshots.filter(({ original }) => original === snapshot),
     { withSuspect: true },
@@ -37,31 +36,19 @@ export async function confirmBackup(
     throw swarmError('RESTIC_FAILED', { command: 'rewrite', address: restic.address, detail: why });
   }
   const failure = await removeOld(restic, snapshots, {
-    policy: keepOptions(keep, host),
+    expired: expired.filter((one) => one.hostname === host && !isPinned(one, keptSets)),
     newest: backup.snapshot,
-    keptSets,
   }).catch(messageOf);
   return { backup, warnings: failure === '' ? [] : [`old backups were not removed: ${failure}`] };
 }
 
 interface Retention {
-  /** Options of `restic forget`. */
-  policy: string[];
+  expired: Snapshot[];
   newest: string;
-  keptSets: KeptSets | undefined;
 }
 
 /** Returns what restic has complained about, or "". */
-async function removeOld(
-  restic: Restic,
-  snapshots: Snapshot[],
-  { policy, newest, keptSets }: Retention,
-): Promise<string> {
-  const groups =
-    policy.length === 0
-      ? []
-      : await restic.json<{ remove: Snapshot[] | null }[]>(['forget', '--dry-run', '--no-lock', ...policy]);
-  const expired = (groups ?? []).flatMap(({ remove }) => remove ?? []).filter((one) => !isPinned(one, keptSets));
+async function removeOld(restic: Restic, snapshots: Snapshot[], { expired, newest }: Retention): Promise<string> {
   const spared = chainStarts(backupsIn(snapshots), new Set(expired.map(({ id }) => id)));
   const old = expired.filter(({ id }) => !spared.includes(id));
   const unconfirmed = snapshots.filter(({ hostname }) => hostname === UNCONFIRMED);
@@ -84,9 +71,11 @@ export async function checkRepository(restic: Restic, whole: boolean): Promise<R
 }
 
 async function bytesToRead(restic: Restic): Promise<number> {
-  const snapshots = await restic.snapshots().catch((error: unknown) => {
-    if (!hasCode(error, 'RESTIC_FAILED')) throw error;
-    return []; // the check names the damage
-  });
+  const snapshots =
+    restic.knownSnapshots ??
+    (await restic.snapshots().catch((error: unknown) => {
+      if (!hasCode(error, 'RESTIC_FAILED')) throw error;
+      return []; // the check names the damage
+    }));
   return Math.max(limits.restic_check_bytes_min, Math.ceil((backupsIn(snapshots).at(-1)?.bytes ?? 0) / 10));
 }

@@ -4,6 +4,10 @@ export const restic = {
   restic_memory_bytes: 2 * 1024 ** 3,
   /** restic has this long to remove its lock when it is stopped. */
   restic_stop_ms: 10_000,
+  /** A container waits this long for the next call of its operation. Most tasks stop within that time. */
+  restic_pool_idle_ms: 30_000,
+  /** An operation waits this long for the removal of its idle containers. */
+  restic_pool_close_ms: 5_000,
   /** A command that moves data fails after this time without progress. restic itself would try for 15 minutes. */
   restic_stall_ms: 2 * 60_000,
   /** The same for a command that reads or writes a few small files. Somebody may be waiting for it. */

@@ -5,11 +5,12 @@ import { shortSnapshot, suspectSizes } from '../../../model/volume/suspect.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import { checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
+import { withPool } from './pool.js';
 import { timeLimit, withStatus } from './repository.js';
 import { VolumeBackup } from './volume-backup.js';
 
 export const backupProcedure = (callNode: CallNode): Procedure => ({
-  run: (run) => backUp(run, callNode),
+  run: (run) => withPool({ callNode, clock: run.clock }, run.operation.id, (pooled) => backUp(run, pooled.callNode)),
   failed: (volume, failure) => withStatus(volume, { failure }),
 });
 

@@ -21,6 +21,7 @@ import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { Watches } from '../../store/watches.js';
+import { withPool } from './pool.js';
 import {
   checkRepository,
   isCheckDue,
@@ -66,7 +67,7 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     if (wait === undefined) return;
     if (wait > 0) return this.enqueueAfter(id, wait);
     try {
-      await this.#backUp(target, now);
+      await withPool(this.options, `managers ${id}`, ({ callNode }) => this.#backUp(callNode, target, now));
       this.#retries.delete(id);
     } catch (error) {
       this.jobs.signal.throwIfAborted();
@@ -85,14 +86,14 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
   }
   protected readonly watches: Watches = { backup_target: ({ object }) => this.enqueue(object.id) };
 
-  async #backUp(target: BackupTarget, began: Millis): Promise<void> {
-    const { store, clock, log, callNode, own } = this.options;
+  async #backUp(callNode: CallNode, target: BackupTarget, began: Millis): Promise<void> {
+    const { store, clock, log, own } = this.options;
     const { id, spec, managers_status: before } = target;
     const repository = ownRepository(store.view, target, MANAGERS);
     const caller = { callNode, clock, nodeId: own.nodeId, signal: this.jobs.signal };
     const limit = timeLimit('backup', limits.backup_timeout_default_ms, caller.signal);
     const { backup, warnings } = await inTime(clock, limit, async (signal) => {
-      const snapshot = await this.#store(repository, isNew(before, repository), signal);
+      const snapshot = await this.#store(callNode, repository, isNew(before, repository), signal);
       const request = { repository, snapshot, keep: keepOf(spec.managers_keep) };
       return callNode(own.nodeId, 'backup-confirm', request, { signal });
     });
@@ -108,8 +109,8 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     log.info({ loop: this.name, target: spec.name, warnings }, 'the managers were backed up');
   }
 
-  async #store(repository: Repository, create: boolean, signal: AbortSignal): Promise<string> {
-    const { store, callNode, own } = this.options;
+  async #store(callNode: CallNode, repository: Repository, create: boolean, signal: AbortSignal): Promise<string> {
+    const { store, own } = this.options;
     const node = shownNode(store.view, own.nodeId);
     const request = { repository, create, source: { kind: 'upload' } as const, node, generation: 0 };
     return (await callNode(own.nodeId, 'backup-store', request, { signal, upload: await own.backup() })).snapshot;

@@ -28,6 +28,7 @@ import { planBackup } from './backup-plan.js';
 import { beforeRevision } from './before-revision.js';
 import { findRepository, originOf, repositoryOf, targetFor, targetOfManagers } from './choice.js';
 import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from './nodes.js';
+import { withPool } from './pool.js';
 import { addressOf, clusterIdOf, isNew } from './repository.js';
 import { searchBackup } from './search.js';
 
@@ -73,7 +74,10 @@ export class BackupApi {
         ? needsConsent(store.view, known, request)
         : known.backup_status.suspect && backup.snapshot === '';
     const wish = { kind, automatic: false, node_id: node.id, backup } as const;
-    if (mayFail) await searchBackup({ view: store.view, callNode, clock, signal }, known, wish);
+    if (mayFail)
+      await withPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
+        searchBackup(pooled, known, wish),
+      );
     return this.#write((view) => {
       const volume = recordOf(view, ref);
       const { id: node_id } = placeOf(view, volume, request);
@@ -101,7 +105,10 @@ export class BackupApi {
     return { ...wish, target: name, cluster_id: clusterId, volume_id: volumeId, snapshot: wish.snapshot.toLowerCase() };
   }
 
-  async list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
+  list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
+    return withPool(this.#options, `list ${request.ref}`, (pooled) => new BackupApi(pooled).#list(request, signal));
+  }
+  async #list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
     const { view } = this.#options.store;
     const volume = request.ref === '' ? undefined : findVolume(view, request.ref);
     const volumeId = volume?.id ?? request.ref;

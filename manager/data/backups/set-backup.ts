@@ -18,6 +18,7 @@ import { flushArchive } from './archive/flush.js';
 import { canBackUp, checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
 import { cued } from './cues.js';
 import { driverOf } from './methods.js';
+import { withPool } from './pool.js';
 import { timeLimit, withStatus } from './repository.js';
 import { VolumeBackup } from './volume-backup.js';
 
@@ -26,7 +27,9 @@ export const setBackupProcedure = (callNode: CallNode): Procedure => ({
     const policy = stackPolicyOf(run.view.services.byStack(run.operation.stack));
     if (!policy) throw swarmError('CANCELLED', { why: 'the stack no longer has x-backup' });
     return inTime(run.clock, timeLimit('backup', timeoutOf(policy), run.signal), (signal) =>
-      new SetBackup(run, callNode, signal).carryOut(policy),
+      withPool({ callNode, clock: run.clock }, run.operation.id, (pooled) =>
+        new SetBackup(run, pooled.callNode, signal).carryOut(policy),
+      ),
     );
   },
 });

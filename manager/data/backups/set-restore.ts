@@ -5,9 +5,10 @@ import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { draftOf } from '../../store/draft.js';
 import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volumes/run.js';
+import { withPool } from './pool.js';
 import { adopt, ADOPTING, afterFailure, keepLastCommits, oldPlaces, withRestoredData } from './restore.js';
 import { about } from './set-backup.js';
-import { discard, stage, type StageOptions } from './stage.js';
+import { discard, stageInPool, type StageOptions } from './stage.js';
 
 export const setRestoreProcedure = (options: StageOptions): Procedure => ({
   run: (run) => restore(run, options),
@@ -19,12 +20,14 @@ export const setRestoreProcedure = (options: StageOptions): Procedure => ({
 });
 
 async function restore(run: Run, options: StageOptions): Promise<Outcome> {
-  const { view, operation, signal } = run;
+  const { view, operation, clock, signal } = run;
   run.report({ step: 'restoring the volumes' });
-  const all = await mapConcurrently(partsOf(run), limits.set_copies_max, async (part) => {
-    if (operation.attempts > 1) await discard(part, options, signal);
-    return { part, staged: await about(part.volume, stage(part, options)) };
-  });
+  const all = await withPool({ ...options, clock }, operation.id, (pooled) =>
+    mapConcurrently(partsOf(run), limits.set_copies_max, async (part) => {
+      if (operation.attempts > 1) await discard(part, options, signal);
+      return { part, staged: await about(part.volume, stageInPool(part, pooled)) };
+    }),
+  );
   await Promise.all(all.map(({ part }) => keepLastCommits(part, options)));
   await run.enter('staged', 'waiting for the services to stop');
   // The hold ends with the commit. From then on, only the stop keeps the present version from the restored data.

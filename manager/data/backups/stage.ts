@@ -19,6 +19,7 @@ import { progressOf, type VolumeRun } from '../volumes/run.js';
 import type { Wish } from './choice.js';
 import { completenessOf, type Completeness } from './completeness.js';
 import { loaderOfBase, loaderOfDump, type LoaderOf } from './loader.js';
+import { withPool } from './pool.js';
 import { timeLimit } from './repository.js';
 import { searchBackup, type Found } from './search.js';
 
@@ -45,7 +46,11 @@ const KINDS: Record<StoredBackup['kind'], { step: string; loaderOf?: LoaderOf }>
   set: FILES,
 };
 
-export function stage(run: VolumeRun, { callNode, random }: StageOptions): Promise<Staged> {
+export const stage = (run: VolumeRun, options: StageOptions): Promise<Staged> =>
+  withPool({ ...options, clock: run.clock }, run.operation.id, (pooled) => stageInPool(run, pooled));
+
+/** For several volumes, whose caller has one pool for all of them. */
+export function stageInPool(run: VolumeRun, { callNode, random }: StageOptions): Promise<Staged> {
   const { volume, operation, view, clock } = run;
   const wish = { ...operation, backup: operation.backup ?? makeBackupChoice() };
   return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {

@@ -52,17 +52,18 @@ export class VolumeBackup {
     const { policy, repository, pass } = this.plan;
     await checkDataLocation(run, pass.source, this.#callNode, signal);
     const create = isNew(run.volume.backup_status, repository);
-    await this.#store(driverOf(policy).step, { ...pass, create }, signal);
+    const { backups } = await this.#store(driverOf(policy).step, { ...pass, create }, signal);
     if (create) await run.update((volume) => withStatus(volume, withRepository(volume.backup_status, repository)));
     // The repository is the measure. The record may be from a backup of the managers, or about another target or method.
-    this.#good = (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
+    this.#good =
+      backups ?? (await this.#callNode(run.volume.node_id, 'backup-list', { repository }, { signal })).backups;
   }
 
   /** Fails if a task uses the volume. */
-  secondPass(signal: AbortSignal, cues?: CueOptions): Promise<void> {
+  async secondPass(signal: AbortSignal, cues?: CueOptions): Promise<void> {
     const { name, mark } = this.run.volume;
     const source = { kind: 'files', volume: name, atRest: true, mark } as const;
-    return this.#store('storing what has changed', { source, create: false }, signal, cues);
+    await this.#store('storing what has changed', { source, create: false }, signal, cues);
   }
 
   /** Lets the last pass count, and removes the backups that have expired. */
@@ -117,7 +118,7 @@ export class VolumeBackup {
     pass: BackupPlan['pass'] & { create: boolean },
     signal: AbortSignal,
     cues?: CueOptions,
-  ): Promise<void> {
+  ): Promise<ResultOf<'backup-store'>> {
     const { run } = this;
     const { node_id: nodeId, generation } = run.volume;
     const { id, stack } = run.operation;
@@ -129,6 +130,7 @@ export class VolumeBackup {
       signal,
       onProgress: progressOf(run),
     });
+    return this.#stored;
   }
 }
 

@@ -2,6 +2,7 @@
 import { messageOf, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { preemptedBy } from '../../../model/volume/arbiter.js';
+import { withPool } from '../../data/backups/pool.js';
 import { backUp } from './backup.js';
 import { cancelVolumes, ending, type OperationResult } from './record.js';
 import { removeCopy } from './remove-copy.js';
@@ -14,7 +15,9 @@ export async function carryOut(options: SetOptions, assignment: StackAssignment)
   const run = new StackRun(options, assignment);
   try {
     const { kind } = run.operation;
-    const { state, message } = run.isIn('removing') ? run.operation : await verdictOf(run);
+    const { state, message } = run.isIn('removing')
+      ? run.operation
+      : await withPool(options, assignment.id, (pooled) => verdictOf(new StackRun(pooled, assignment)));
     if (kind === 'test') {
       await run.advance(() => ({
         operation: { phase: 'removing', state, message },

@@ -14,6 +14,7 @@ import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreSt
 import type { StackBackup } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { isGone, nodeForTarget } from '../../data/backups/nodes.js';
+import { withPool } from '../../data/backups/pool.js';
 import { clusterIdOf, type Caller } from '../../data/backups/repository.js';
 import { invalid, isServiceName } from '../../rules/validate/problem.js';
 import type { Store } from '../../store/types.js';
@@ -46,7 +47,7 @@ export class BackupSetApi {
   }
 
   list(request: ListBackupSetsRequest, signal: AbortSignal): Promise<ListBackupSetsResponse> {
-    return listSets(this.#options.store.view, this.#caller(signal), request);
+    return this.#reading(request.stack, signal, (caller) => listSets(this.#options.store.view, caller, request));
   }
 
   async backUp({ stack, accept }: BackupStackRequest, { author = '' }: Asker): Promise<StackBackup> {
@@ -72,10 +73,12 @@ export class BackupSetApi {
     const stack = destinationOf(request);
     checkStackAdmits(recordOf(view, stack), 'restore');
     const [{ planRestore }, { readSet }] = await Promise.all([import('./restore-plan.js'), import('./set-archive.js')]);
-    const { set, warnings } = await this.#choose(request, signal);
-    const { steps, replaces, ...plan } = await readSet(view, this.#caller(signal), set, (manifest) =>
-      planRestore({ view, now: clock.now(), newId: () => newId(random) }, manifest, { ...request, stack }),
-    );
+    const { set, warnings, manifest } = await this.#reading(stack, signal, async (caller) => {
+      const chosen = await this.#choose(request, caller);
+      return { ...chosen, manifest: await readSet(view, caller, chosen.set, (manifest) => manifest) };
+    });
+    const context = { view, now: clock.now(), newId: () => newId(random) };
+    const { steps, replaces, ...plan } = planRestore(context, manifest, { ...request, stack });
     await checkBindSources(this.#options, { stack, services: plan.services }, signal);
     const answer = { set, stack, steps, replaces, warnings: [...warnings, ...plan.warnings], operation_id: '' };
     if (request.dry_run || (replaces && !request.replace && !test)) return answer;
@@ -105,12 +108,12 @@ export class BackupSetApi {
     return this.#shown(stack);
   }
 
-  async #choose(request: RestoreStackRequest, signal: AbortSignal): Promise<ReturnType<typeof chooseSet>> {
+  async #choose(request: RestoreStackRequest, caller: Caller): Promise<ReturnType<typeof chooseSet>> {
     const { view } = this.#options.store;
     const {
       sets,
       warnings: [unread],
-    } = await this.list(request, signal);
+    } = await listSets(view, caller, request);
     // The sets that cannot be read may be the ones with the data.
     if (
       unread !== undefined &&
@@ -135,8 +138,9 @@ export class BackupSetApi {
     return { ...record, operation: operation && { ...withoutWork(operation), progress } };
   }
 
-  #caller(signal: AbortSignal): Caller {
-    return { ...this.#options, signal, nodeId: nodeForTarget(this.#options.store.view).id };
+  #reading<Result>(stack: string, signal: AbortSignal, read: (caller: Caller) => Promise<Result>): Promise<Result> {
+    const caller = { ...this.#options, signal, nodeId: nodeForTarget(this.#options.store.view).id };
+    return withPool(caller, `sets ${stack}`, read);
   }
 }
 

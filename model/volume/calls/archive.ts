@@ -1,6 +1,6 @@
 /** The calls that take the log of a database to a target. docs/internals/volumes.md explains the words. */
 import type { RepositoryName } from '../repository.js';
-import type { ContainerCommand, Repository } from './backup.js';
+import type { ContainerCommand, Pooled, Repository } from './backup.js';
 
 /** A snapshot with segments of one chain. Their names sort in the order in which they were written. */
 export interface ArchivePart {
@@ -53,7 +53,7 @@ export interface ArchiveCalls {
     result: { next: string; lacksArchived?: true };
   };
   /** Oldest first. A repository that is missing has none. */
-  'archive-list': { request: { repository: Repository }; result: { parts: ArchivePart[] } };
+  'archive-list': { request: Pooled & { repository: Repository }; result: { parts: ArchivePart[] } };
   /** Removes parts, and frees their space. */
-  'archive-forget': { request: { repository: Repository; snapshots: string[] }; result: object };
+  'archive-forget': { request: Pooled & { repository: Repository; snapshots: string[] }; result: object };
 }

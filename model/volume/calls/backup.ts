@@ -10,6 +10,14 @@ export interface Repository {
   volumeId: string;
 }
 
+/**
+ * Calls that name the same pool may share their containers. The result then has `pooled: true`, and the caller ends
+ * with `backup-close-pool`. A node before 0.17.0 ignores the name.
+ */
+export interface Pooled {
+  pool?: string | undefined;
+}
+
 /** A command in a running container of a task. */
 export interface ContainerCommand {
   containerId: string;
@@ -118,12 +126,12 @@ export interface BackupCalls {
   'target-check': { request: { target: BackupTargetSpec; create: boolean }; result: { warnings: string[] } };
   /** Returns the repositories of all clusters, from the target's index. */
   'target-list': {
-    request: { target: BackupTargetSpec };
+    request: Pooled & { target: BackupTargetSpec };
     result: { repositories: { clusterId: string; volumeId: string }[] };
   };
   /** Stores a snapshot that does not count yet. `create`: makes the repository if it is missing. */
   'backup-store': {
-    request: {
+    request: Pooled & {
       repository: Repository;
       create: boolean;
       source: BackupSource;
@@ -139,7 +147,8 @@ export interface BackupCalls {
       /** Also runs if the call fails, or its connection ends. */
       after?: ContainerCommand;
     };
-    result: { snapshot: string; bytes: number; addedBytes: number; warnings: string[] };
+    /** `backups`: as from `backup-list`, if the node has listed them anyway. */
+    result: { snapshot: string; bytes: number; addedBytes: number; warnings: string[]; backups?: StoredBackup[] };
   };
   /**
    * Lets a snapshot count, which gives it another id. Then drops those that do not count, and applies `keep`. A failure
@@ -147,7 +156,7 @@ export interface BackupCalls {
    * node below MARKS_LEVEL ignores that. A backup that belongs to a set stays, unless `keptSets` shows that this is gone.
    */
   'backup-confirm': {
-    request: {
+    request: Pooled & {
       repository: Repository;
       snapshot: string;
       keep: BackupRetention;
@@ -157,19 +166,24 @@ export interface BackupCalls {
     result: { backup: StoredBackup; warnings: string[] };
   };
   /** Oldest first. Suspect ones only on request, since an older leader would take them for good ones. */
-  'backup-list': { request: { repository: Repository; withSuspect?: boolean }; result: { backups: StoredBackup[] } };
+  'backup-list': {
+    request: Pooled & { repository: Repository; withSuspect?: boolean };
+    result: { backups: StoredBackup[] };
+  };
   /** Sends the archive of a backup set as its download. */
-  'backup-read': { request: { repository: Repository; snapshot: string }; result: object };
+  'backup-read': { request: Pooled & { repository: Repository; snapshot: string }; result: object };
+  /** Removes the containers of a pool. */
+  'backup-close-pool': { request: { pool: string }; result: object };
   /** Returns the node's time, in RFC 3339. */
   'backup-clock': { request: Record<string, never>; result: { time: string } };
   /** Frees unused space, and reads a part of the data, or with `whole` all. `damage` is "" if all is well. */
-  'backup-check': { request: { repository: Repository; whole?: boolean }; result: { damage: string } };
+  'backup-check': { request: Pooled & { repository: Repository; whole?: boolean }; result: { damage: string } };
   /**
    * Fills a new staging volume (staging.ts) with a backup, verifies it, and writes it to the disk. After a failure,
    * nothing is left. All kinds but `files` need `loader`. Without `replay`, a base backup is restored as it ended.
    */
   'backup-restore': {
-    request: {
+    request: Pooled & {
       repository: Repository;
       backup: StoredBackup;
       volume: string;

@@ -29,6 +29,7 @@ export const backupCalls = ({ clock, vault, archive, servers }: Parts) =>
   ({
     'target-check': () => ({ warnings: [] }),
     'target-list': () => ({ repositories: vault.repositories() }),
+    'backup-close-pool': () => ({}),
     'backup-clock': () => ({ time: rfc3339(clock.now()) }),
     'backup-store': async (request, host, context) => {
       const began = clock.now();

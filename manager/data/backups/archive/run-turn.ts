@@ -9,6 +9,7 @@ import type { LoopOptions } from '../../../loops/keyed-loop.js';
 import { statusOf, withArchive } from '../../../rules/volumes/archive-status.js';
 import { updated } from '../../../rules/volumes/operation.js';
 import { archiverOf } from '../methods.js';
+import { withPool } from '../pool.js';
 import { clusterIdOf, ownRepository } from '../repository.js';
 import { afterAnswer, afterFailure, mayFail } from './answers.js';
 import { databaseIn, ship, targetNamed, type ArchiveCaller } from './flush.js';
@@ -19,7 +20,10 @@ import { archivedTask, nextStep } from './turn.js';
 export type TurnOptions = LoopOptions & { callNode: CallNode };
 
 /** Returns when the next turn is due. Throws VOLUME_CHANGED if another copy becomes the true one meanwhile. */
-export async function runTurn(
+export const runTurn: typeof takeSteps = (options, volume, memory, signal) =>
+  withPool(options, `archive ${volume.id}`, (pooled) => takeSteps(pooled, volume, memory, signal));
+
+async function takeSteps(
   { store, callNode, clock, random, log }: TurnOptions,
   first: Volume,
   memory: ArchiveMemory,

@@ -1,0 +1,107 @@
+// Tier: rest
+/** Each run of restic derives a key, and each container costs as much again. So their numbers must not grow unnoticed. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
+import { ResticRuns } from '../../backups/restic-runs.js';
+import { postgresImage } from '../../images/postgres.js';
+import { until } from '../../lab/run.js';
+import { Cluster } from '../cluster.js';
+import { clusterWith } from '../data/postgres-stack.js';
+import { folder } from '../folder.js';
+import { Vault } from './vault.js';
+
+const NEVER = { to: 'vault', schedule: '@never' };
+const STACK = {
+  'x-backup': NEVER,
+  services: {
+    app: {
+      image: DEFAULT_RESTIC_IMAGE,
+      init: true,
+      entrypoint: ['sh', '-c', 'date >>/files/starts; exec sleep 1d'],
+      volumes: ['files:/files'],
+      deploy: { update_config: { monitor: '1s' } },
+    },
+  },
+  volumes: { files: { 'x-backup': { ...NEVER, method: 'stop' } } },
+};
+const DATABASE = {
+  services: {
+    db: { image: 'postgres:15', environment: { POSTGRES_PASSWORD: 'open' }, volumes: ['db:/var/lib/postgresql/data'] },
+  },
+  volumes: { db: { 'x-backup': { ...NEVER, method: 'postgres' } } },
+};
+
+const CONFIRM = 'rewrite, forget --dry-run, forget';
+const TWO_PASSES = `backup, snapshots, backup, ${CONFIRM}`;
+const CREATE = 'snapshots, snapshots, backup';
+const SET_RESTORE = ['snapshots, snapshots, dump', 'dump, snapshots', 'restore'];
+
+/** A command, and what restic runs for it in each container. */
+const EXPECTED: [string, string[]][] = [
+  ['volume backup shop_files', [`${CREATE}, backup, backup, ${CONFIRM}, check, prune`]],
+  ['volume backup shop_files', [TWO_PASSES]],
+  ['volume backups shop_files', ['snapshots']],
+  ['volume restore --test shop_files', ['snapshots', 'restore']],
+  ['volume restore --replace shop_files', ['snapshots', 'restore']],
+  ['stack backup shop', ['snapshots', TWO_PASSES, `${CREATE}, backup, ${CONFIRM}, check, prune`]],
+  ['stack backup shop', ['snapshots', TWO_PASSES, `snapshots, backup, ${CONFIRM}`]],
+  ['stack backups shop', ['snapshots, snapshots']],
+  ['stack restore --test shop', SET_RESTORE],
+  ['stack restore --replace shop', SET_RESTORE],
+];
+const OF_ARCHIVE = {
+  shipment: 'snapshots, backup',
+  'base backup': `snapshots, backup, ${CONFIRM}`,
+  restore: 'snapshots, snapshots, dump, dump',
+  retention: 'snapshots, snapshots, forget --prune',
+};
+
+test('backups and restores start restic no more often than they must, and leave no container', async (t) => {
+  const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1));
+  if (!cluster) return;
+  const { lab } = cluster;
+  await new Vault(t).addTo(cluster, ['shop_files', '_stack.shop', 'pg_db', '_archive.pg_db']);
+  const deploy = (name: string, stack: object) =>
+    cluster.swarm(
+      'stack',
+      'deploy',
+      '--resolve-image',
+      'never',
+      '-c',
+      folder(t)('stack.json', JSON.stringify(stack)),
+      name,
+    );
+  await deploy('shop', STACK);
+  const runs = new ResticRuns(lab, 'h1');
+  await runs.take();
+  for (const [command, expected] of EXPECTED)
+    await t.test(command, async (t) => {
+      await cluster.swarm(...command.split(' '));
+      const containers = await runs.take();
+      t.diagnostic(`${containers.flat().length} runs in ${containers.length} containers`);
+      assert.deepEqual(
+        containers.map((commands) => commands.join(', ')),
+        expected,
+      );
+      assert.equal(await lab.must('h1', ['docker', 'ps', '--quiet', '--filter', 'name=swarm-restic']), '');
+    });
+
+  await t.test('a WAL archive, whose turns run beside the commands', async (t) => {
+    await deploy('pg', DATABASE);
+    await until('the database is protected', async () =>
+      (await cluster.volumes()).some(
+        ({ operation, backup_status: { archive } }) => !operation && archive?.has_base && archive.stored_until !== '',
+      ),
+    );
+    await cluster.swarm('volume', 'restore', '--test', 'pg_db');
+    await cluster.swarm('volume', 'backup', 'pg_db');
+    await until('repeated parts are removed', () => runs.has(/prune --max-repack-size/));
+    const seen = (await runs.take()).map((commands) => commands.join(', '));
+    t.diagnostic(seen.join(' | '));
+    assert.deepEqual(
+      Object.entries(OF_ARCHIVE).filter(([, commands]) => !seen.includes(commands)),
+      [],
+    );
+  });
+});

@@ -1,0 +1,32 @@
+/** Lets the calls of one piece of work share their containers of restic (agent/backups/pool.ts). */
+import type { Clock } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { inTime } from '../../../lib/within.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
+
+/** Runs `work` with calls that name the pool, and then closes the pool on all nodes that have kept a container. */
+export async function withPool<Caller extends { callNode: CallNode; clock: Clock }, Result>(
+  caller: Caller,
+  pool: string,
+  work: (caller: Caller) => Promise<Result>,
+): Promise<Result> {
+  const nodeIds = new Set<string>();
+  const callNode: CallNode = async (nodeId, name, request, options) => {
+    const runsRestic = 'repository' in request || name === 'target-list';
+    const result = await caller.callNode(nodeId, name, runsRestic ? { ...request, pool } : request, options);
+    if ('pooled' in result) nodeIds.add(nodeId);
+    return result;
+  };
+  const closeOn = (nodeId: string): Promise<object> =>
+    inTime(caller.clock, { ms: limits.restic_pool_close_ms }, (signal) =>
+      caller.callNode(nodeId, 'backup-close-pool', { pool }, { signal }),
+    );
+  // A node that is not reached removes its idle containers by itself.
+  const close = (): Promise<unknown> => Promise.allSettled([...nodeIds].map(closeOn));
+  const result = await work({ ...caller, callNode }).catch((error: unknown) => {
+    void close(); // stopped tasks must not wait for a node that may be the cause
+    throw error;
+  });
+  await close();
+  return result;
+}
