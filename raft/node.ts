@@ -35,7 +35,7 @@ const PATIENCE_TIMEOUTS = 10;
 const PATIENCE_MS_MAX = 15_000;
 /** How long a former leader waits for its entries to be committed by the next leader. */
 const GRACE_MS = 2 * ELECTION_TICKS * TICK_MS;
-const CORE_CONFIG = {
+export const CORE_CONFIG = {
   heartbeatTicks: 1,
   electionTicks: ELECTION_TICKS,
   restTicks: 9, // two heartbeats a second
