@@ -56,7 +56,9 @@ export class Pools<Container extends Poolable = ResticContainer> {
   #take({ pool, target, mounts = [], signal }: PoolRequest): Member<Container> | undefined {
     const fits = (opened: PoolRequest): boolean =>
       isDeepStrictEqual(opened.target, target) && (mounts.length === 0 || isDeepStrictEqual(opened.mounts, mounts));
-    const member = this.#membersOf(pool).findLast((each) => each.wake && each.container.isRunning && fits(each.request));
+    const member = this.#membersOf(pool).findLast(
+      (each) => each.wake && each.container.isRunning && fits(each.request),
+    );
     if (!member) return undefined;
     member.wake?.();
     member.wake = undefined;

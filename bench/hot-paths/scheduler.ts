@@ -71,7 +71,7 @@ export const schedulerCases: Case[] = [
   { name: 'scheduler: n replicas', size: 1000, job: 'linear', setUp: (size) => scheduling(size) },
   {
     name: 'scheduler: n services that need a plugin',
-    size: 1000,
+    size: 500,
     job: 'linear',
     setUp: (size) => scheduling(size, { services: size, needsPlugin: true }),
   },

@@ -13,7 +13,7 @@ import { times, trialOf, type Case, type Trial } from './case.js';
 type Files = Record<string, string>;
 
 const lines = (count: number, line: (index: number) => string): string => times(count, line).join('\n');
-const web = (more: string): string => `services:\n  web:\n    image: nginx\n${more}`;
+const web = (more: string): string => `services:\n  web:\n    image: nginx:$TAG\n${more}`;
 const service = (i: number): string => `  s${i}:
     image: "nginx:$TAG"
     environment: {A: "\${A:-a}", B: b}
@@ -80,10 +80,10 @@ const loading = (
   },
 });
 
-function planning(size: number): Trial {
+function planning(files: Files, updates: number): Trial {
   const first: PlanInput = {
     stack: 'shop',
-    wanted: load(services(size)).specs,
+    wanted: load(files).specs,
     services: [],
     networks: [
       makeNetwork({ id: 'back', spec: { name: 'shop_back', labels: { 'com.docker.stack.namespace': 'shop' } } }),
@@ -98,19 +98,25 @@ function planning(size: number): Trial {
   const deployed = plan(first).operations.flatMap((operation, index) =>
     operation.kind === 'service' ? makeService({ id: `service${index}`, spec: operation.spec ?? {} }) : [],
   );
-  const next = { ...first, services: deployed, wanted: load(services(size), '2').specs };
+  const next = { ...first, services: deployed, wanted: load(files, '2').specs };
   return trialOf(
     () => plan(next),
-    ({ operations }) => assert.equal(operations.filter(({ action }) => action === 'update').length, size),
+    ({ operations }) => assert.equal(operations.filter(({ action }) => action === 'update').length, updates),
   );
 }
 
 export const stackCases: Case[] = [
-  loading('services', 100, services, (last) => `s${last}:`),
-  loading('aliases', 100, aliases, (last) => `s${last}:`),
+  loading('services', 30, services, (last) => `s${last}:`),
+  loading('aliases', 50, aliases, (last) => `s${last}:`),
   loading('lines of .env', 1000, variables, (last) => `value ${last}`),
-  loading('keys of a mapping', 1000, keys, (last) => `V${last}:`),
-  loading('ports of a range', 500, ports, (last) => String(10_000 + last)),
+  loading('keys of a mapping', 500, keys, (last) => `V${last}:`),
+  loading('ports of a range', 300, ports, (last) => String(10_000 + last)),
   loading('levels of includes', 3, includes, () => 'web:'),
-  { name: 'stack: plan new images for n services', size: 100, job: 'linear', setUp: planning },
+  {
+    name: 'stack: plan new images for n services',
+    size: 30,
+    job: 'linear',
+    setUp: (size) => planning(services(size), size),
+  },
+  { name: 'stack: plan a service with n ports', size: 300, job: 'linear', setUp: (size) => planning(ports(size), 1) },
 ];

@@ -77,8 +77,10 @@ const givesUp = (one: Changed): boolean => portsGivenUp(one).length > 0 || route
 /** Whether `one` needs a port or a route that `giver` releases. */
 function takesFrom({ spec }: Changed, giver: Changed): boolean {
   const [ports, routes] = [portsGivenUp(giver), routesGivenUp(giver)];
+  const freed = byNumber(ports);
   const takesPort = (port: PortConfig): boolean =>
-    ports.some((other) => exclude(port, other)) || (routes.size > 0 && isProxyPort(port));
+    (freed.get(port.published_port) ?? []).some((other) => exclude(port, other)) ||
+    (routes.size > 0 && isProxyPort(port));
   const takesRoute = (route: Route): boolean => routes.has(routeKey(route)) || ports.some(isProxyPort);
   return portsOf(spec).some(takesPort) || spec.routes.some(takesRoute);
 }
@@ -94,7 +96,15 @@ const portsOf = ({ endpoint_spec }: ServiceSpec): PortConfig[] =>
 
 function portsGivenUp({ current, spec }: Changed): PortConfig[] {
   const before = current ? portsOf(current.spec) : [];
-  return before.filter((port) => !portsOf(spec).some((other) => overlap(port, other)));
+  const kept = byNumber(portsOf(spec));
+  return before.filter((port) => !kept.get(port.published_port)?.some((other) => overlap(port, other)));
+}
+
+/** A range may have thousands of ports. */
+function byNumber(ports: readonly PortConfig[]): Map<number, PortConfig[]> {
+  const found = new Map<number, PortConfig[]>();
+  for (const port of ports) found.set(port.published_port, [...(found.get(port.published_port) ?? []), port]);
+  return found;
 }
 
 /** Whether both are the same port at a common address. */
