@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../lib/assert.js';
+import { nextTurn } from '../../lib/clock.js';
 import { changesOf, node, WEB } from '../testing/network.js';
 
 test('restart: the stored names are answered before any program of the host has ended', async (t) => {
@@ -13,7 +14,7 @@ test('restart: the stored names are answered before any program of the host has 
   let resume = (): void => undefined;
   host.paused = new Promise((resolve) => (resume = resolve));
   const opening = open();
-  while (!listening.has('10.0.1.1')) await new Promise(setImmediate);
+  while (!listening.has('10.0.1.1')) await nextTurn();
   const { networks } = must(names.table.asker('10.0.1.11', '10.0.1.1'), 'the local task');
   assert.deepEqual(names.table.addressesOf(networks, 'web'), ['10.0.1.2']);
   resume();
