@@ -74,7 +74,8 @@ test('docker inspect: a failed health check is reported with its exit code and l
 test('docker inspect: the command of a health check is the one that the engine runs', () => {
   const Healthcheck = { Test: ['CMD-SHELL', 'test -f /up'], StartPeriod: 9e9 };
   const times = { timeout: 30e9, startPeriod: 9e9, startInterval: 0 };
-  assert.deepEqual(readCheck({ Healthcheck }), { command: ['/bin/sh', '-c', 'test -f /up'], ...times });
-  assert.deepEqual(readCheck({ Healthcheck, Shell: ['bash', '-ec'] }).command, ['bash', '-ec', 'test -f /up']);
-  assert.deepEqual(readCheck({ Healthcheck: { Test: ['CMD', 'ping', 'db'] } }).command, ['ping', 'db']);
+  assert.deepEqual(readCheck({ Healthcheck }, 41), { command: ['/bin/sh', '-c', 'test -f /up'], ...times });
+  assert.deepEqual(readCheck({ Healthcheck, Shell: ['bash', '-ec'] }, 41).command, ['bash', '-ec', 'test -f /up']);
+  assert.deepEqual(readCheck({ Healthcheck: { Test: ['CMD', 'ping', 'db'] } }, 41).command, ['ping', 'db']);
+  assert.equal(readCheck({ Healthcheck }, 46).startInterval, 5e9);
 });

@@ -4,17 +4,18 @@ import type { ContainerInfo, ContainerInspectInfo, HealthConfig, ImageInfo, Netw
 import { isOfTask } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
-import type {
-  Container,
-  ContainerCheck,
-  ContainerPort,
-  Distribution,
-  EngineEvent,
-  EngineInfo,
-  EngineNetwork,
-  NetworkContainer,
-  NetworkEnd,
-  NetworkEvent,
+import {
+  DEFAULT_START_INTERVAL,
+  type Container,
+  type ContainerCheck,
+  type ContainerPort,
+  type Distribution,
+  type EngineEvent,
+  type EngineInfo,
+  type EngineNetwork,
+  type NetworkContainer,
+  type NetworkEnd,
+  type NetworkEvent,
 } from './engine.js';
 
 /** The part of GET /info that is used here. dockerode's type for it is `any`. */
@@ -98,8 +99,11 @@ export function readDistribution({ Descriptor, Platforms }: DistributionAnswer):
   return { digest: Descriptor.digest, platforms: platforms.filter(({ os }) => os !== '' && os !== 'unknown') };
 }
 
-/** `emptySince`: the engine's last start at which no container was running, by the host's clock. */
-export function readContainer(answer: ContainerInspectInfo, emptySince: Millis): Container {
+/**
+ * `emptySince`: the engine's last start at which no container was running, by the host's clock. `apiMinor`: the newest
+ * version of its API, such as 41.
+ */
+export function readContainer(answer: ContainerInspectInfo, emptySince: Millis, apiMinor: number): Container {
   const { State: state, Config: config } = answer;
   const nameservers = (answer.HostConfig.Dns ?? []).map(String);
   const endedAt = Math.max(0, parseTime(state.FinishedAt) || 0); // the year 1 means never
@@ -116,7 +120,7 @@ export function readContainer(answer: ContainerInspectInfo, emptySince: Millis):
     error: state.Error,
     health: state.Running ? readHealth(state.Health?.Status) : 'none',
     ...(state.Running && state.Health?.Status === 'unhealthy' && { complaint: readComplaint(state.Health.Log) }),
-    ...(state.Running && state.Health?.Status === 'starting' && { check: readCheck(config) }),
+    ...(state.Running && state.Health?.Status === 'starting' && { check: readCheck(config, apiMinor) }),
     ports: readPorts(answer.NetworkSettings.Ports),
     addresses: state.Running ? readAddresses(answer.NetworkSettings.Networks) : [],
     ...(nameservers.length > 0 && { nameservers }),
@@ -131,15 +135,18 @@ interface CheckAnswer {
   Healthcheck?: HealthConfig | undefined;
 }
 
+/** The API of Engine 27. Engines 25 and 26 know the start interval, but not all apply its default. */
+const DEFAULT_START_INTERVAL_SINCE = 46;
+
 /** The defaults are the engine's (Docker reference: "Dockerfile", HEALTHCHECK and SHELL). */
-export function readCheck({ Shell, Healthcheck = {} }: CheckAnswer): ContainerCheck {
+export function readCheck({ Shell, Healthcheck = {} }: CheckAnswer, apiMinor: number): ContainerCheck {
   const { Test: [form, ...words] = [], Timeout, StartPeriod = 0, StartInterval = 0 } = Healthcheck;
   const shell = Shell?.length ? Shell : ['/bin/sh', '-c'];
   return {
     command: form === 'CMD-SHELL' ? [...shell, ...words] : words,
     timeout: Timeout || 30e9,
     startPeriod: StartPeriod,
-    startInterval: StartInterval,
+    startInterval: StartInterval || (apiMinor < DEFAULT_START_INTERVAL_SINCE ? 0 : DEFAULT_START_INTERVAL),
   };
 }
 

@@ -204,7 +204,7 @@ export class DockerEngine implements Engine {
     return this.#call(context, async () => {
       const answer = await this.#reconnecting.get<ContainerInspectInfo>(`/containers/${id}/json`);
       const hasEnded = !answer.State.Running && answer.State.Status !== 'created';
-      return readContainer(answer, hasEnded ? await this.#emptySince() : 0);
+      return readContainer(answer, hasEnded ? await this.#emptySince() : 0, await this.#version.newest());
     });
   }
   /**

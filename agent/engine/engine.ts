@@ -63,12 +63,15 @@ export interface Distribution {
 
 export type ContainerHealth = 'none' | 'starting' | 'healthy' | 'unhealthy';
 
+/** Docker reference: "Dockerfile", HEALTHCHECK. */
+export const DEFAULT_START_INTERVAL: Nanos = 5e9;
+
 /** A health check as the engine has stored it, with the settings of the image. */
 export interface ContainerCheck {
   command: string[];
   timeout: Nanos;
   startPeriod: Nanos;
-  /** 0 also if the engine does not know the setting, as before version 25. */
+  /** 0 if the engine may apply none: before version 25, and before 27 unless one is written. */
   startInterval: Nanos;
 }
 

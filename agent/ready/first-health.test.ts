@@ -2,16 +2,23 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { HealthConfigInput } from '../../proto/gen/swarm/v1/HealthConfig.js';
+import type { HostPort } from '../../proto/rpc/address.js';
 import type { ContainerHealth } from '../engine/engine.js';
 import { setUp } from '../testing/task.js';
 
 const FAILED = { how: 'its command ended with 1', said: '' };
 const ENGINE_20 = { command: ['test', '-f', '/up'], timeout: 30e9, startPeriod: 60e9, startInterval: 0 };
 
-async function starting(extra_start_time: number, healthcheck: HealthConfigInput = {}, check = ENGINE_20) {
+async function starting(
+  extra_start_time: number,
+  healthcheck: HealthConfigInput = {},
+  check = ENGINE_20,
+  listeners: HostPort[] = [],
+) {
   const world = setUp({ app: { hasHealthcheck: true } });
   const { clock, engine, statuses, checks } = world;
   checks.answer = () => FAILED;
+  checks.listeners = () => listeners;
   const runner = world.run({ extra_start_time, spec: { container_spec: { image: 'app', healthcheck } } });
   await clock.advance(0);
   const container = engine.ofTask('t1');
@@ -76,5 +83,18 @@ test('first health: the node checks only in the start period, and only if the en
     const { clock, checks, status } = await starting(0, { start_interval: 2e9 }, check);
     await clock.advance(300_000);
     assert.deepEqual([checks.asked.length, status().state], [expected, 'starting']);
+  }
+});
+
+test('first health: without a written start interval, it checks every 5 s once the program listens, or after 30 s', async () => {
+  for (const [listeners, expected] of [
+    [[{ host: '::', port: 5432 }], [5, 12]],
+    [[], [0, 7]],
+  ] as const) {
+    const { clock, checks } = await starting(0, {}, ENGINE_20, [...listeners]);
+    await clock.advance(29_000);
+    const early = checks.asked.length;
+    await clock.advance(300_000);
+    assert.deepEqual([early, checks.asked.length], expected);
   }
 });

@@ -1,16 +1,18 @@
 /**
  * Follows a starting container until its health check passes for the first time. Until then, the engine's verdict is
- * not the last word: the task may have extra time, and an engine before 25 knows no start interval.
+ * not the last word: the task may have extra time, and an old engine applies no start interval.
  *
  * Owns: the health that counts. Never: reports or stops anything. The task's runner does, by task/step.ts.
  */
 import { millisToNanos, nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
 import { inTime } from '../../lib/within.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
-import type { Container, ContainerCheck } from '../engine/engine.js';
+import { DEFAULT_START_INTERVAL, type Container, type ContainerCheck } from '../engine/engine.js';
 import { pause } from '../pause.js';
 import type { CheckerDeps } from './checker.js';
+import { untilListening } from './listening.js';
 
 type Phase =
   | { is: 'starting' }
@@ -51,13 +53,13 @@ export class FirstHealth {
   }
 
   /** Must be called with each inspection of the running container. */
-  note({ spec, extra_start_time: extra }: Task, { id, health, check }: Container): void {
+  note(task: Task, container: Container): void {
+    const { health, check } = container;
     if (this.#stop.signal.aborted) return;
     if (health === 'healthy') this.#pass();
     if (this.#phase.is !== 'starting') return;
-    if (health === 'unhealthy') return this.#overrun(nanosToMillis(extra));
-    const interval = spec.container_spec.healthcheck?.start_interval ?? 0;
-    if (interval > 0 && check?.startInterval === 0) this.#probing ??= this.#probe(id, check, nanosToMillis(interval));
+    if (health === 'unhealthy') return this.#overrun(nanosToMillis(task.extra_start_time));
+    if (check?.startInterval === 0 && check.startPeriod > 0) this.#probing ??= this.#probe(task, container, check);
   }
   /** Ends all waits and checks for good. Resolves when no check is under way. */
   async end(): Promise<void> {
@@ -82,20 +84,27 @@ export class FirstHealth {
       this.#onChange();
     });
   }
-  /** Runs the check during the start period, in which only a success counts. */
-  async #probe(containerId: string, { command, timeout, startPeriod }: ContainerCheck, every: Millis): Promise<void> {
+  /** Runs the check during the start period, as newer engines do. Only a success counts. */
+  async #probe(task: Task, { id, pid }: Container, { command, timeout, startPeriod }: ContainerCheck): Promise<void> {
     const { probes, clock } = this.#deps;
     const { signal } = this.#stop;
+    const { interval = 0, start_interval: written = 0 } = task.spec.container_spec.healthcheck ?? {};
+    const every = written || DEFAULT_START_INTERVAL;
+    if (interval > 0 && interval <= every) return;
     const end = clock.monotonic() + nanosToMillis(startPeriod);
-    const probe = probes.check({ check: makeReadyCheck({ command, timeout }), containerId, addresses: [] });
+    const probe = probes.check({ check: makeReadyCheck({ command, timeout }), containerId: id, addresses: [] });
     const limit = { ms: nanosToMillis(timeout), late: () => new Error('the check is late'), signal };
     const isWanted = (): boolean => this.#phase.is === 'starting' && !signal.aborted;
-    while (isWanted() && clock.monotonic() < end) {
-      await pause(clock, every, signal);
+    // Checks that no user has asked for wait for the program.
+    const patience = { ms: limits.listener_wait_ms, signal };
+    const listening =
+      written > 0 ? Promise.resolve() : inTime(clock, patience, (late) => untilListening(this.#deps, task, pid, late));
+    do {
+      await Promise.all([listening, pause(clock, nanosToMillis(every), signal)]);
       if (isWanted() && (await inTime(clock, limit, probe)) === 'passed' && isWanted()) {
         this.#pass();
         this.#onChange();
       }
-    }
+    } while (isWanted() && clock.monotonic() < end);
   }
 }

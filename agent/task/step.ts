@@ -110,7 +110,11 @@ export function nextStep(view: TaskView): Step {
   }
   if (isAtLeast(desired, 'shutdown')) {
     if (isRunning(container)) return { do: 'stop', cause: '' };
-    return view.mayReturn ? { do: 'await-return' } : report('shutdown', 'shutdown');
+    if (view.mayReturn) return { do: 'await-return' };
+    // The error says why its update has failed.
+    if (view.reason === 'port_overdue')
+      return { ...report('shutdown', 'shutdown', view.err), reason_code: view.reason };
+    return report('shutdown', 'shutdown');
   }
   switch (state) {
     case 'new':

@@ -280,7 +280,7 @@ export class TaskRunner implements PodTask {
     if (this.#isEnding || this.#isShutDown || withdrawn || isTerminal(state)) void this.#endChecks();
     else if (container?.state === 'running') {
       this.#health.note(this.#task, container);
-      this.#quick.noteHealth(container, this.#health.hasPassed);
+      if (this.#health.hasPassed) this.#quick.noteConfirmed();
       this.#amend(this.#quick.facts);
       const addresses = this.#deps.pods.addressesOf(this);
       if (addresses) {
@@ -317,7 +317,7 @@ export class TaskRunner implements PodTask {
       awaitsPort: this.#status.awaits_port,
       ports: this.#ports.wait,
       wasHealthy: this.#health.hasPassed,
-      readiness: this.#quick.readiness(this.#checker.verdict),
+      readiness: this.#checker.verdict,
       err: this.#status.err,
       reason: taskReason(this.#status),
       lostAddress: container && preparer.lostAddress(this.#task, container),

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,13 +12,17 @@ const ONLY_DEPENDS = ['recommends', 'suggests', 'conflicts', 'breaks', 'replaces
 /** Libraries to leave out. The machine's own C library is used, and queries are not compiled to machine code. */
 const LEFT_OUT = /^lib(c6|llvm\d+)$/;
 
+/** In a folder with a very long path, apt-get downloads nothing, and reports success. */
+const NAME_MAX = 100;
+
 /**
  * Returns a folder with the content of these Debian packages and of the libraries they depend on. The packages are
  * downloaded and unpacked but not installed, so this machine gets no programs or services from them. The folder is
  * cached in node_modules.
  */
 export async function unpacked(packages: readonly string[]): Promise<string> {
-  const root = join(CACHE, 'debian', packages.join('_'));
+  const name = packages.join('_');
+  const root = join(CACHE, 'debian', name.length > NAME_MAX ? createHash('sha256').update(name).digest('hex') : name);
   if (existsSync(root)) return root;
   const draft = `${root}.${randomUUID()}`;
   try {

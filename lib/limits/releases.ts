@@ -42,16 +42,19 @@ export const releases = {
    */
   extra_start_ms_min: 30_000,
   extra_start_ms_max: 300_000,
-  /** How long after a container's start its quick checks end at the latest. Their pauses grow, so they are below 70. */
-  quick_checks_ms: 300_000,
-  /** The least pause between quick checks, before and after the task runs. Each command costs the engine an exec. */
-  quick_start_pause_ms: 200,
-  quick_check_pause_ms: 500,
+  /** The least pause between two looks at a container's sockets. For each, the kernel walks through all of the host's. */
+  listeners_pause_ms_min: 250,
+  /** From a program's first port to its first quick check. The port may be a helper's, such as Erlang's epmd. */
+  listener_settle_ms: 1_000,
+  /** How long the node's checks in a start period wait for the program to listen: the engine's default interval. */
+  listener_wait_ms: 30_000,
   /** Commands of quick checks that a node runs at once, so that 100 new tasks leave the engine time to start them. */
   quick_checks_concurrent_max: 2,
-  /** A quick check hangs if it takes this much more than twice the time of the one before. A busy node needs slack. */
-  quick_check_slack_ms: 3_000,
-  /** How long an update keeps the pace of the engine's health checks, beyond its trial: their default interval. */
+  /** How long a quick check may go on when its task or the daemon stops. Then it is killed. */
+  quick_check_end_ms: 3_000,
+  /** How long a task must have been healthy before others of its version take traffic early from older ones. */
+  young_version_ms: 30_000,
+  /** How long a head start prolongs the trial of a version: the default interval of the engine's health checks. */
   head_start_hold_ms_max: 30_000,
   /** How long after a deploy the next one may wait for its watch. An urgent fix must not wait for a long interval. */
   deploy_watch_wait_ms: 60_000,

@@ -55,7 +55,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false, ends
     message: update.message,
   };
   const mayEndEarly =
-    endsEarly && [...bySlot.values()].every(({ best }) => best.quick_checks) && running === slots.length;
+    endsEarly && [...bySlot.values()].every(({ best }) => best.quick_checks !== 'never') && running === slots.length;
   const pause =
     update.busy && !mayEndEarly
       ? pauseOf(

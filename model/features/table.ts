@@ -206,8 +206,8 @@ export const UNAPPROVED_HOSTS_LEVEL = 13;
 export const PURPOSES_LEVEL = 13;
 /** From this level on, a node keeps the backups that a stack's backup set names. */
 export const BACKUP_SETS_LEVEL = 13;
-/** From this level on, tasks get quick checks. An older leader would take a head start for time that a task has run. */
-export const QUICK_CHECKS_LEVEL = 14;
+/** From this level on, tasks get quick checks. An older manager would drop the field that asks for them. */
+export const QUICK_CHECKS_LEVEL = 16;
 /** From this level on, tasks wait for their routed ports. An older manager would hide such a task from its peers. */
 export const PORT_CHECKS_LEVEL = 16;
 /** From this level on, a node can promote the standby of a database. */

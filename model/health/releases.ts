@@ -152,7 +152,10 @@ const seeHistory = (stack: string): string => `Use "swarm stack history ${shellQ
 const failedTask = (services: readonly Service[], from: string, { view }: Facts): Task | undefined =>
   services
     .flatMap(({ id }) => [...view.tasks.byService(id)])
-    .find((task) => task.created_at >= from && (hasFailed(task) || taskReason(task.status) === 'answered_worse'));
+    .find((task) => task.created_at >= from && (hasFailed(task) || wasGivenUp(task)));
+
+const wasGivenUp = ({ status }: Task): boolean =>
+  taskReason(status) === 'answered_worse' || taskReason(status) === 'port_overdue';
 
 function withFailure(title: string, services: readonly Service[], from: string, facts: Facts): string {
   const task = failedTask(services, from, facts);

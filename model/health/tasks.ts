@@ -204,6 +204,7 @@ export function failureOf(task: Task): string {
   if (wasNeverHealthy(task)) return 'its health check does not pass in time (start_period)';
   if (reason === 'unhealthy') return 'its health check fails';
   if (reason === 'never_ready') return 'it does not become ready';
+  if (reason === 'port_overdue') return cut(status.err, REASON_BYTES_MAX);
   if (reason === 'start_failed') return 'its container does not start';
   if (reason === 'answered_worse') return status.err; // the leader's words and figures
   if (status.state === 'rejected')

@@ -151,8 +151,16 @@ const tour: Tour = async (stage) => {
 
   await stage.step('a route whose requests fail needs attention, and other views tell of it', async () => {
     const broken = 'broken.example.test';
-    // Its task runs, but does not listen.
-    const flags = ['--route', `${broken}:8000,tls=none`, '--init', '--detach', '--no-resolve-image'];
+    // Its task is ready, but does not listen.
+    const flags = [
+      '--route',
+      `${broken}:8000,tls=none`,
+      '--ready-cmd',
+      'true',
+      '--init',
+      '--detach',
+      '--no-resolve-image',
+    ];
     await cluster.swarm('service', 'create', '--name', 'broken', ...flags, 'busybox', 'sleep', '1d');
     await tab.open('/routes?show=attention');
     const row = routes.getByRole('row', { name: /Requests fail .*100%/ });

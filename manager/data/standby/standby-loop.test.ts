@@ -23,7 +23,7 @@ for (const [name, [copy, lose]] of Object.entries(LOSSES))
     await lose(world);
     await cluster.settle(10_000);
     assert.equal(cluster.shown('db'), `running on ${standby}`);
-    assert.ok(cluster.task('db').quick_checks, 'it waits for no interval of a health check');
+    assert.equal(cluster.task('db').quick_checks, 'from_start', 'it waits for no interval of a health check');
     assert.deepEqual(cluster.records(), [`data on ${standby} for db; ${copy} on ${primary}`]);
     assert.ok(isInSync(cluster.volume()));
     assert.notEqual(cluster.volume().standby?.node_id, primary);

@@ -102,6 +102,7 @@ export class Plan implements Context {
   readonly #changed = new Set<string>();
   #hasOpenNode: boolean | undefined;
   #trial: Millis | undefined;
+  #saferTasks: number | undefined;
   #lastStarted: { task: Task | undefined } | undefined;
   #outage: { waits: Waits | undefined } | undefined;
 
@@ -126,6 +127,10 @@ export class Plan implements Context {
   /** How long a task of the service's present version must run before old tasks stop for it. Calls `look` only once. */
   trial(look: () => Millis): Millis {
     return (this.#trial ??= look());
+  }
+  /** How many tasks serve in a version that is better tried than the present one. Calls `look` only once. */
+  saferTasks(look: () => number): number {
+    return (this.#saferTasks ??= look());
   }
   /** The service's task that has begun to run last. Calls `look` only once. */
   lastStarted(look: () => Task | undefined): Task | undefined {

@@ -14,8 +14,8 @@ import { makeRoute } from '../../../proto/objects.js';
 import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { hasOutrunFailure } from './pace.js';
-import { endedByItself, isDirty, isRefused, serves } from './task.js';
+import { hasTakenOver } from './head-start.js';
+import { isDirty, isRefused, serves } from './task.js';
 
 /** What a task is made from. */
 type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'confinement'>;
@@ -28,8 +28,7 @@ export function versionFor(tasks: readonly Task[], service: Service, view: Store
   if (tasks.at(-1)?.canary) return service;
   if (hasFailedToTakeOver(service, view) && !keepsStable(service)) {
     // A version that has failed is not tried beside the one that serves, nor in new slots.
-    const isAhead = hasOutrunFailure(tasks, service, view);
-    const last = lastToServe(isAhead ? tasks.filter((task) => isDirty(task, service, view)) : tasks, view);
+    const last = lastToServe(tasks, view);
     return last ? versionOf(last, service, view) : (stableVersion(service, view) ?? service);
   }
   if (!isPutOff(service) && !keepsStable(service)) return service;
@@ -116,13 +115,13 @@ function hasReferences(task_template: Task['spec'], view: StoreView): boolean {
 
 /**
  * Returns the task that runs, or the last one that ended. A successor (`ran_well`) can stand for the task that ran
- * before it, which may already be deleted. One that has failed before its engine called it healthy does not count.
+ * before it, which may already be deleted.
  */
 export function lastToServe(tasks: readonly Task[], view: StoreView): Task | undefined {
   const running = tasks.findLast((task) => serves(task, view));
   if (running) return running;
   return tasks
-    .filter((task) => (task.running_since !== '' && !(task.status.unconfirmed && endedByItself(task))) || task.ran_well)
+    .filter((task) => hasTakenOver(task) || task.ran_well)
     .reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
 }
 

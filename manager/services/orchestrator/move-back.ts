@@ -17,6 +17,7 @@ import { dataNodeOf } from '../../rules/volumes/data-node.js';
 import { movesWithVolume } from '../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../store/types.js';
 import { extraStartTime } from './extra-start-time.js';
+import { quickChecksOf } from './quick-checks.js';
 
 /** Returns whether it has changed the slot. */
 export function moveBack(plan: Plan, service: Service, { place, tasks }: Slot): boolean {
@@ -37,6 +38,7 @@ export function moveBack(plan: Plan, service: Service, { place, tasks }: Slot): 
     {
       desired_state: 'ready',
       ran_well: true,
+      quick_checks: quickChecksOf(plan, service, false),
       extra_start_time: extraStartTime(plan, tasks, service),
       data_node_id: dataNodeOf(tasks, service, view),
       move_failure,

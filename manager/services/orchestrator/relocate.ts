@@ -31,6 +31,7 @@ import { excludesSuccessor, movesWithVolume } from '../../rules/volumes/slot-vol
 import type { StoreView } from '../../store/types.js';
 import { extraStartTime } from './extra-start-time.js';
 import { originOf } from './move-back.js';
+import { quickChecksOf } from './quick-checks.js';
 import { awaitedUntil } from './unready.js';
 
 /**
@@ -178,11 +179,14 @@ function startMove(plan: Plan, service: Service, slot: Slot, old: Task, cause: C
     return plan.giveUpMove(old, failureOf(failed));
   const after = failed && restartAt(failed, service, plan.now);
   const place = { ...slot.place, node_id: cause.kind === 'asked' ? cause.to : '' };
+  const startsFirst = isStartFirst(service, old, plan.view);
   const task = newTask(plan, service, place, {
-    desired_state: after === undefined && isStartFirst(service, old, plan.view) ? 'running' : 'ready',
+    desired_state: after === undefined && startsFirst ? 'running' : 'ready',
     start_after: after === undefined ? '' : rfc3339(after),
     crashes: crashesUpTo(failed, service),
     extra_start_time: extraStartTime(plan, slot.tasks, service),
+    // Beside the old task, the successor can wait for its engine's verdict on the new node.
+    quick_checks: startsFirst ? 'never' : quickChecksOf(plan, service, false),
     ran_well: true, // otherwise it would not move
     data_node_id: cause.kind === 'drained' ? dataNodeOf(slot.tasks, service, plan.view) : '',
     replaces: old.id,

@@ -7,8 +7,7 @@ import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-
 import { runsReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { getsQuickChecks, holdOf } from '../../rules/tasks/head-start.js';
-import { hasOutrunFailure } from '../../rules/tasks/pace.js';
+import { holdOf } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
 import { pastOf, trialOf } from '../../rules/tasks/record.js';
@@ -46,6 +45,7 @@ import { makeWay } from './make-way.js';
 import { moveBack } from './move-back.js';
 import { isExcused, outageOf } from './outage.js';
 import { whyOffPod } from './pods.js';
+import { quickChecksOf } from './quick-checks.js';
 import { continueMove } from './relocate.js';
 
 /** In swarmkit's wording. */
@@ -101,16 +101,16 @@ function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAft
   const isPresent = service.spec_version.index === view.services.get(service.id)?.spec_version.index;
   const waits =
     (isPresent ? plan.waits : undefined) ?? (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
-  const past = pastOf(plan, tasks, service);
+  const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
   plan.create(
     newTask(plan, service, place, {
       desired_state: startAfter !== undefined || old ? 'ready' : 'running',
       start_after: startAfter === undefined ? '' : rfc3339(startAfter),
-      ...past,
-      quick_checks: getsQuickChecks(view, service, tasks, past),
+      ...pastOf(plan, tasks, service),
+      quick_checks: tasks.at(-1)?.canary ? 'never' : quickChecksOf(plan, service, follows !== ''),
       extra_start_time: extraStartTime(plan, tasks, service),
       data_node_id: dataNodeOf(tasks, service, view),
-      follows: old && !startsBesideOld(tasks, service, view) ? old.id : '',
+      follows,
     }),
     waits,
   );
@@ -142,9 +142,6 @@ export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boo
   // When their node is back, it is decided which of them stays, and whether an old task still writes to the volume.
   if (stranded.size > 1 || [...stranded.values()].some((stay) => 'why' in stay)) return;
   if (continueMove(plan, service, wanted)) return;
-  const isNewest = wanted.length === 1 && wanted[0] === slot.tasks.at(-1);
-  const mayGoBack = mayReplace && isNewest && hasOutrunFailure(slot.tasks, asked, view);
-  if (mayGoBack && wanted.some((task) => isDirty(task, service, view))) return fillWith(plan, service, slot);
   if (wanted.length > 1 && keepOne(plan, service, wanted)) return;
   for (const task of wanted) if (task.desired_state === 'ready') startWhenFree(plan, service, slot, task);
 }
@@ -262,17 +259,8 @@ function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: T
   }
   plan.isAttentive = true; // if the service's ports change meanwhile, no update is under way any more
   if (!isRefused(successor)) return !isAtLeast(successor.status.state, 'assigned');
-  if (!isAheadOfTrial(plan, service, successor)) makeWay(plan, service, old, successor);
+  makeWay(plan, service, old, successor);
   return true;
-}
-
-/** Whether the task is of a second batch that has begun during the trial of the first (rules/tasks/pace.ts). */
-function isAheadOfTrial(plan: Plan, service: Service, { created_at }: Task): boolean {
-  const { view } = plan;
-  if (plan.trial(() => trialOf(plan, service)) === 0) return false;
-  return [...view.tasks.byService(service.id)]
-    .filter((task) => holdOf(task) > 0 && task.running_since < created_at && serves(task, view))
-    .some((task) => !isDirty(task, service, view) && !hasStoodTrial(plan, service, task));
 }
 
 /** Whether the task runs and is ready, and its version has shown that it does not end soon after its start. */

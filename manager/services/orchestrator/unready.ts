@@ -34,7 +34,7 @@ function unreadyOf({ view }: Moment, { tasks }: Slot): Task | undefined {
 }
 
 export function awaitedUntil({ spec: { ready }, not_ready_since: since }: Task, now: Millis): Millis {
-  // Without a readiness check, it has failed a quick check, and its engine's verdict is to come.
+  // Without a readiness check, it has failed a quick check on a node before 0.17.0.
   const { start_period } = ready ? completeCheck(ready) : READY_DEFAULTS;
   return waitsUntil(parseTime(since), nanosToMillis(start_period), now);
 }

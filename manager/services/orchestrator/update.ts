@@ -14,15 +14,14 @@ import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task, UpdateStatus } from '../../../proto/types.js';
 import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
 import { withLastLogin, withRevision } from '../../rules/specs/service-history.js';
-import { lifeOf } from '../../rules/tasks/head-start.js';
-import { paceOf, watchedUntil } from '../../rules/tasks/pace.js';
+import { headStartOf, lifeOf } from '../../rules/tasks/head-start.js';
 import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
 import { statusToRetry, statusWithLeftImage, trialOf } from '../../rules/tasks/record.js';
 import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from '../../rules/tasks/task.js';
 import { rulesOf, type UpdateRules } from '../../rules/tasks/update-rules.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { dataAwaitedUntil } from '../../rules/volumes/data-node.js';
-import { excludesSuccessor, startsBesideOld } from '../../rules/volumes/slot-volumes.js';
+import { excludesSuccessor } from '../../rules/volumes/slot-volumes.js';
 import { portConflict } from '../../store/ports.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
@@ -153,10 +152,6 @@ function culpritOf({ rules }: Update, all: readonly Progress[]): Task | undefine
   return failed.reduce<Task | undefined>((a, b) => (a && a.updated_at > b.updated_at ? a : b), undefined);
 }
 
-/** Returns the update's first task in each slot whose task it has replaced. */
-const replacementsOf = (all: readonly Progress[]): Task[] =>
-  all.flatMap(({ first, touched, isNew }) => (first && touched && !isNew ? first : []));
-
 function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progress[]): void {
   const { view, now } = plan;
   let free = rules.parallelism;
@@ -180,13 +175,8 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     if (slot.tasks.some(isStopping)) room--;
     if (isPending && awaited === undefined) pending.push(slot);
   }
-  const ranked = pending.sort((a, b) => rank(a, service, view) - rank(b, service, view));
-  const tried = replacementsOf(all);
-  const pace = paceOf(isRollingBack(service) ? [] : tried, rules, now);
-  for (const [at, slot] of ranked.entries()) {
+  for (const slot of pending.sort((a, b) => rank(a, service, view) - rank(b, service, view))) {
     if (free-- <= 0 || room-- <= 0 || plan.full) return;
-    const due = pace(tried.length + at, startsBesideOld(slot.tasks, service, view));
-    if (due > now) return due === Infinity ? undefined : plan.wake(due);
     // A wanted task of the present spec has failed, which is why the slot gets another one.
     const stays = (task: Task): boolean =>
       isDirty(task, service, view) &&
@@ -236,8 +226,11 @@ function isQuiet(plan: Plan, { service, rules, since }: Update, all: readonly Pr
   // An unhealthy task has failed only when it has ended, which may take its whole grace period.
   if (tried.some((task) => (task.status.withdrawn || task.status.unconfirmed) && serves(task, view))) return false;
   const times = [parseTime(since), ...all.flatMap((progress) => progress.settledAt ?? [])];
+  const early = isRollingBack(service)
+    ? []
+    : tried.filter((task) => task.running_since !== '' && headStartOf(task) > 0);
   const until = Math.max(
-    isRollingBack(service) ? now : watchedUntil(tried, rules, now),
+    ...early.map((task) => waitsUntil(parseTime(task.running_since), headStartOf(task) + rules.monitor, now)),
     ...times.map((at) => waitsUntil(at, rules.monitor, now)),
   );
   if (until > now) plan.wake(until);

@@ -10,21 +10,7 @@ export type SetupName = keyof typeof SETUPS;
 /** What record.ts has printed on that commit. */
 const RECORDED = new URL('../../../../sim/cluster/releases/testdata/38317acd.tsv', import.meta.url);
 
-/** The price of quick checks. docs/reference/figures.md names it. */
-const WORSE: Partial<Record<`${SetupName}: ${keyof typeof KINDS}`, Partial<Damage>>> = {
-  // The second batch is ahead, and gets the old version back.
-  'start-first: crashes after 13 s': { replaced: 2 },
-  'six replicas: crashes after 13 s': { replaced: 2 },
-  'failure_action: rollback: crashes after 13 s': { replaced: 2 },
-  'default interval: crashes after 50 s': { replaced: 2 },
-  // It breaks before the engine's first check, and serves until a quick check has failed.
-  'stop-first: fails checks and requests after 3 s': { failed: 1 },
-  'default interval: fails checks and requests after 18 s': { failed: 6 },
-  'start-first: hangs after 3 s': { failed: 10 },
-  'stop-first: hangs after 3 s': { failed: 16 },
-  'six replicas: hangs after 3 s': { failed: 4 },
-  'default interval: hangs after 3 s': { failed: 10 },
-  'failure_action: rollback: hangs after 3 s': { failed: 10 },
+const CORRECTED: Partial<Record<`${SetupName}: ${keyof typeof KINDS}`, Partial<Damage>>> = {
   // The update completes in both, but that commit's deploy never ended.
   'x-ready: crashes after 13 s': { revision: 'succeeded' },
 };
@@ -44,7 +30,7 @@ function recorded(setup: string, kind: string): Damage {
 export function testDamage(setup: SetupName): void {
   for (const kind of Object.keys(KINDS) as (keyof typeof KINDS)[]) {
     test(`bad releases: ${setup}: ${kind}`, async () => {
-      const most = { ...recorded(setup, kind), ...WORSE[`${setup}: ${kind}`] };
+      const most = { ...recorded(setup, kind), ...CORRECTED[`${setup}: ${kind}`] };
       const damage = await damageOf(SETUPS[setup], KINDS[kind]);
       const both = JSON.stringify({ damage, most });
       assert.deepEqual([damage.revision, damage.update, damage.left], [most.revision, most.update, most.left], both);

@@ -1,4 +1,5 @@
-/** A routed task without a check, from the deploy to the records of its node. */
+// Tier: promises
+/** A routed task that opens its port, from the deploy to the records of its node. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { targetRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
@@ -51,7 +52,8 @@ for (const [failure_action, update] of [
     await rollout.pass(5_000);
     assert.deepEqual([rollout.update, routed(), rollout.images], [update, ['app:1'], ['app:1']]);
     const revisions = JSON.stringify([...rollout.cluster.view.stackRevisions.values()]);
-    assert.match(revisions, /routed port 8080 accepts no connections: the task listens on 80/);
+    for (const text of [revisions, await rollout.troubles()])
+      assert.match(text, /routed port 8080 accepts no connections: the task listens on 80/);
   });
 }
 
@@ -67,6 +69,7 @@ test('ports: peers reach a task that waits, which outlasts its deploy and a rest
   host.start();
   await rollout.pass(5_000);
   assert.match(warnings(), /web\.1: routed port 8080 .* only on 127\.0\.0\.1, and must listen on 0\.0\.0\.0/);
+  assert.match(await rollout.troubles(), /routed port 8080/);
   assert.deepEqual(routed(), []);
   checks.accepts = () => true;
   await rollout.pass(1_000);
@@ -90,4 +93,31 @@ test('ports: a further route withdraws no running task', async () => {
   checks.accepts = () => false;
   assert.equal(await rollout.deploy('app:1', web({}, [8080, 9000])), 'succeeded');
   assert.deepEqual([routed(), host.engine.containers.length], [['app:1'], 1]);
+});
+
+test('ports: a single task with data does not wait for its health interval, in a deploy or after a crash', async () => {
+  const { rollout, host, checks, routed } = await site();
+  const setup = {
+    service: { ...web().service, volumes: ['/srv:/srv'], healthcheck: { test: 'check', interval: '30s' } },
+  };
+  await rollout.deploy('app:1', setup);
+  await rollout.pass(40_000);
+  /** Opens the port later, and returns who has the route just before and after that. */
+  const opening = (after: number): string[][] => {
+    const seen: string[][] = [];
+    checks.accepts = () => false;
+    rollout.clock.after(after, () => {
+      seen.push(routed());
+      checks.accepts = () => true;
+      rollout.clock.after(250, () => seen.push(routed()));
+    });
+    return seen;
+  };
+  const inDeploy = opening(8_000);
+  assert.equal(await rollout.deploy('app:2', setup, { is: 'crashes', after: 20_000 }), 'succeeded');
+  assert.deepEqual(inDeploy, [[], ['app:2']]);
+  // The version has taken requests, so the earlier one does not get its data back.
+  const afterCrash = opening(20_000);
+  await rollout.pass(21_000);
+  assert.deepEqual([afterCrash, host.engine.containers.length], [[[], ['app:2']], 3]);
 });

@@ -34,6 +34,7 @@ type Container = Host['engine']['containers'][number];
 const TICK: Millis = 100;
 const CHECK = { command: ['check'], timeout: 30e9, startPeriod: 0, startInterval: 0 };
 const RETRIES = 3;
+const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
 const ignore = (): void => undefined;
 
 export class Rollout {
@@ -86,7 +87,6 @@ export class Rollout {
     for (const { engine } of this.cluster.hosts)
       engine.images.set(image, defect?.is === 'crashes' ? { exitsAfter: { ms: defect.after, code: 1 } } : {});
     const { api } = must(this.cluster.leader?.manager, 'the leader');
-    const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
     const context = { cluster: api, call, clock: this.clock, random: this.#dice };
     const wanted = must(specsOf({ services: { web: { image, ...service } } }), 'a valid file');
     const credentials = (): Promise<string> => Promise.resolve('');
@@ -101,6 +101,12 @@ export class Rollout {
       if (revision && !isUnderWay(revision)) return revision.state;
     }
     return 'waits';
+  }
+  /** Returns the troubles in `swarm status`, as JSON. */
+  async troubles(): Promise<string> {
+    const { api } = must(this.cluster.leader?.manager, 'the leader');
+    const [{ troubles }] = await Promise.all([api.getHealth({}, call), this.pass(1_000)]);
+    return JSON.stringify(troubles);
   }
   async pass(ms: Millis): Promise<void> {
     for (let passed = 0; passed < ms; passed += TICK) {

@@ -14,6 +14,24 @@ import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
 
+export const _swarm_v1_Task_QuickChecks = {
+  never: 'never',
+  after_trial: 'after_trial',
+  from_start: 'from_start',
+} as const;
+
+export type _swarm_v1_Task_QuickChecksInput =
+  | 'never'
+  | 0
+  | 'after_trial'
+  | 1
+  | 'from_start'
+  | 2
+
+export type _swarm_v1_Task_QuickChecks = typeof _swarm_v1_Task_QuickChecks[keyof typeof _swarm_v1_Task_QuickChecks]
+
+// Original file: proto/objects.proto
+
 export const _swarm_v1_Task_State = {
   new: 'new',
   pending: 'pending',
@@ -103,8 +121,8 @@ export interface TaskInput {
   'move_failure'?: (string);
   'expects_image'?: (boolean);
   'oom_killed_at'?: (string);
-  'quick_checks'?: (boolean);
   'checks_ports'?: (boolean);
+  'quick_checks'?: (_swarm_v1_Task_QuickChecksInput);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -148,6 +166,6 @@ export interface Task {
   'move_failure': (string);
   'expects_image': (boolean);
   'oom_killed_at': (string);
-  'quick_checks': (boolean);
   'checks_ports': (boolean);
+  'quick_checks': (_swarm_v1_Task_QuickChecks);
 }

@@ -1,0 +1,40 @@
+/**
+ * Decides which quick checks a new task gets (agent/ready/quick-checks.ts). It may serve before its engine's first
+ * health check, unless a young version would take traffic from older tasks that way. Pure.
+ */
+import { parseTime } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { QUICK_CHECKS_LEVEL } from '../../../model/features/table.js';
+import { isUp } from '../../../model/service/canary.js';
+import { isJob } from '../../../model/service/job-runs.js';
+import { hasOwnMonitor } from '../../../model/service/monitor.js';
+import { isRollingBack } from '../../../model/service/update-state.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import { headStartOf } from '../../rules/tasks/head-start.js';
+import type { Moment, Plan } from '../../rules/tasks/plan.js';
+import { isDirty, serves } from '../../rules/tasks/task.js';
+import { rulesOf } from '../../rules/tasks/update-rules.js';
+
+/** `service` is in the task's version. `stopsFirst`: an old task stops before this one starts. */
+export function quickChecksOf(plan: Plan, service: Service, stopsFirst: boolean): Task['quick_checks'] {
+  const { view } = plan;
+  const { update_config, rollback_config, task_template } = service.spec;
+  if (clusterLevel(view) < QUICK_CHECKS_LEVEL || isJob(service)) return 'never';
+  if (hasOwnMonitor(isRollingBack(service) ? rollback_config : update_config)) return 'never';
+  // Traefik sends no requests to a container whose health is `starting`.
+  if (Object.keys(task_template.container_spec.labels).some((key) => key.startsWith('traefik.'))) return 'never';
+  const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;
+  if (isEarlier || isRollingBack(service)) return 'from_start';
+  const stopping = stopsFirst ? rulesOf(service).parallelism : 0;
+  return plan.saferTasks(() => saferTasks(plan, service)) > stopping ? 'after_trial' : 'from_start';
+}
+
+/** Returns how many tasks of other versions serve, or 0 once the present version has proved itself. */
+function saferTasks({ view, now }: Moment, service: Service): number {
+  const serving = [...view.tasks.byService(service.id)].filter((task) => serves(task, view) && isUp(task));
+  const own = serving.filter((task) => !isDirty(task, service, view));
+  const isProof = (task: Task): boolean =>
+    !task.status.unconfirmed && now - parseTime(task.running_since) - headStartOf(task) >= limits.young_version_ms;
+  return own.some(isProof) ? 0 : serving.length - own.length;
+}
