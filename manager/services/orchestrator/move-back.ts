@@ -5,6 +5,7 @@
 import { failureOf, LOOP_MIN } from '../../../model/health/tasks.js';
 import { drainDeadline } from '../../../model/node/drain.js';
 import { taskReason } from '../../../model/reasons.js';
+import { isPortOverdue } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { fitsOn } from '../../rules/placement/place.js';
@@ -68,6 +69,7 @@ export function originOf(tasks: readonly Task[], service: Service, view: StoreVi
 /** One crash proves little, since a database that the task needs may be moving too. */
 function failureOfMove({ view, now }: Plan, origin: Task, next: Task, tasks: readonly Task[]): string | undefined {
   if (movesWithVolume(origin, view)) return undefined;
+  if (isPortOverdue(next)) return failureOf(next);
   if (endedByItself(next) && hasCrashed(next))
     return next.crashes + 1 >= LOOP_MIN || !shouldRestart(next, tasks, now) ? failureOf(next) : undefined;
   if (!hasNoNode(next)) return undefined;

@@ -15,7 +15,7 @@ import { limits } from '../../../lib/limits.js';
 import { failureOf } from '../../../model/health/tasks.js';
 import { drainDeadline } from '../../../model/node/drain.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
-import { runsReady, runsUnready } from '../../../model/task/readiness.js';
+import { isPortOverdue, runsReady, runsUnready } from '../../../model/task/readiness.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { fitsOn } from '../../rules/placement/place.js';
@@ -103,7 +103,11 @@ export function continueMove(plan: Plan, service: Service, wanted: readonly Task
   else if (!cause || isDirty(next, service, plan.view)) plan.desire(next, 'shutdown');
   else if (cause.kind === 'drained' && cause.deadline <= plan.now) plan.desire(old, 'shutdown');
   else if (takeover !== Infinity) plan.wake(takeover);
-  else if (!isRefused(next)) awaitSuccessor(plan, service, old, next);
+  else if (isPortOverdue(next)) {
+    if (cause.kind === 'asked') plan.stay(old);
+    else plan.giveUpMove(old, failureOf(next));
+    plan.desire(next, 'shutdown');
+  } else if (!isRefused(next)) awaitSuccessor(plan, service, old, next);
   else if (cause.kind === 'asked') {
     plan.stay(old);
     plan.desire(next, 'remove');

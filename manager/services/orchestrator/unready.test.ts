@@ -128,6 +128,19 @@ test('not ready: an update begins with old tasks that are not ready', async (t) 
   );
 });
 
+test('closed port: a drain is given up if the port does not open on the other node', async (t) => {
+  for (const order of ['stop_first', 'start_first'] as const) {
+    const { w, live, drain, newest, tell, nodes } = await cluster(t, 1, { order }, {});
+    await drain('n1');
+    for (let step = 0; step < 100 && newest(1).status.state !== 'starting'; step++) await live(0.25);
+    w.fitsNode = () => true;
+    const err = 'routed port 80 accepts no connections';
+    await tell(1, { awaits_port: true, reason_code: 'port_overdue', err });
+    await live(20);
+    assert.deepEqual([nodes(), newest(1).status.state, newest(1).move_failure], [['n1'], 'running', err], order);
+  }
+});
+
 test('budget: two drains and an update at once take no more tasks than one of them does', async (t) => {
   const { w, live, drain, ship, nodes } = await cluster(t, 4);
   let fewest = Infinity;
