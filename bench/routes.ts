@@ -4,6 +4,7 @@ import { loadImage } from '../e2e/images/load.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { messageOf } from '../lib/errors.js';
 import { addManyRoutes, measureChanges } from './routes/changes.js';
+import { measureHolds } from './routes/holds.js';
 import { measureLosses } from './routes/losses.js';
 import { addRuleRoutes, createBackend } from './routes/site.js';
 import { Throughput } from './routes/throughput.js';
@@ -39,6 +40,8 @@ try {
   } else {
     console.log('With one site');
     await throughput.measure(rounds);
+    await throughput.measurePosts(rounds);
+    await measureHolds(cluster, rounds);
     await measureChanges(cluster, 'few', rounds);
 
     await addManyRoutes(cluster, Number(values.routes));

@@ -17,6 +17,7 @@ import { GUARDED, LOGIN, PORT, RETRYING, SITE } from './site.js';
 
 const BY_HAND = 8443;
 const SECONDS = 5;
+const POSTING = '/run/post.lua';
 
 /** The last arguments of wrk. */
 type Target = readonly string[];
@@ -59,6 +60,7 @@ export class Throughput {
       lab.must('h1', ['sh', '-c', `mkdir -p /run/site && cat > /run/site/${name}`], { input });
     await write('site.pem', `${certificatePem}\n${keyPem}`);
     await write('haproxy.cfg', configFor(address));
+    await lab.must('h2', ['sh', '-c', `echo 'wrk.method = "POST"' >${POSTING}`]);
     const run = ['docker', 'run', '--detach', '--network', 'host', '--volume', '/run/site:/site:ro', PROXY_IMAGE];
     await lab.must('h1', [...run, 'haproxy', '-f', '/site/haproxy.cfg']);
     const root = await unpacked(['wrk']);
@@ -70,6 +72,11 @@ export class Throughput {
 
   measure(rounds: number): Promise<void> {
     return this.#compare(rounds, ['requests a second', OURS], ['by hand', THEIRS]);
+  }
+
+  /** Each POST gets a new connection to its task, which the other proxy spares itself. */
+  measurePosts(rounds: number): Promise<void> {
+    return this.#compare(rounds, ['POSTs a second', ['-s', POSTING, ...OURS]], ['by hand', ['-s', POSTING, ...THEIRS]]);
   }
 
   /** Compares a route that has all four rules, and one that retries, with a plain one. All lead to the same task. */
