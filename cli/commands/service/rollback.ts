@@ -11,6 +11,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { rollbackLines } from '../../render/service-history.js';
 import { asLines } from '../../render/visible.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
+import { reportingDisruptions } from '../disruptions.js';
 import { listNetworks, type AddCommand } from '../shared.js';
 
 interface Options extends WaitFlags {
@@ -56,7 +57,8 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
   for (const text of droppedRuleWarnings({ services: [{ spec: stored.spec, before: spec }] }))
     app.io.err(`Warning: ${text}\n`);
   const hint = `swarm service ps ${spec.name}`;
-  return converge(app, { services: [{ id, name: spec.name }], hint, rollback: true }, options);
+  const waiting = { services: [{ id, name: spec.name }], hint, rollback: true };
+  return reportingDisruptions(app, [service], options, () => converge(app, waiting, options));
 }
 
 function revisionNumber(value: string): number {

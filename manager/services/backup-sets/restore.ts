@@ -3,7 +3,7 @@ import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { isUnderWay, lastRequested } from '../../../model/revision/stack-history.js';
-import { graceOf } from '../../../model/service/defaults.js';
+import { stopTimeOf } from '../../../model/route/drain.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import type { BackupSet, StackOperation, StackRevision } from '../../../proto/types.js';
 import { clusterIdOf } from '../../data/backups/repository.js';
@@ -138,7 +138,7 @@ export async function stopServices(run: StackRun): Promise<void> {
   const live = servicesOf(view, run.stack);
   await setStopped(run.options, { refs: live.map(({ id }) => id), stopped: true });
   const tasks = () => live.flatMap(({ id }) => [...view.tasks.byService(id)]);
-  const patience = limits.stop_wait_ms + graceOf(live.map(({ spec }) => spec.task_template));
+  const patience = limits.stop_wait_ms + stopTimeOf(tasks());
   await run.until(() => tasks().every((task) => task.node_id === '' || hasEnded(task) || isLost(task, view)), patience);
 }
 
