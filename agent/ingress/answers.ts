@@ -25,8 +25,9 @@ export function readMap(text: string): Map<string, string> {
   return new Map([...text.matchAll(/^0x\w+ (\S+) (\S+)$/gm)].map(([, key = '', value = '']) => [key, value]));
 }
 
-/** Reads `show table NAME`. Returns the open requests of each key. */
-export function readTable(text: string): Map<string, number> {
+/** Reads `show table NAME`. Returns the open requests of each key, or undefined if there is no such table. */
+export function readTable(text: string): Map<string, number> | undefined {
+  if (!text.startsWith('# table')) return undefined;
   return new Map([...text.matchAll(/ key=(\S+) .* conn_cur=(\d+)/g)].map(([, key = '', open]) => [key, Number(open)]));
 }
 

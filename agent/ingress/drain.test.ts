@@ -23,9 +23,14 @@ function firstAction(state: Partial<ClosedServer>, more = {}): string {
 }
 const [LAST, LOST] = [{ update_targets: [] }, { update_lost: [{ key: 't1' }] }];
 
-test('drain: a request has the whole grace period, also at the last task', () => {
+test('drain: a request has the whole grace period, but the last task gets its signal after the usual time', () => {
   assert.equal(firstAction({}), 'reset at 120');
-  assert.equal(firstAction({ open: 2, streams: 1 }, LAST), 'reset at 120');
+  assert.equal(firstAction({ open: 2, streams: 1 }, LAST), 'release at 30');
+});
+
+test('drain: visitors do not wait through a long grace period for what may be a stream', () => {
+  assert.equal(firstAction({ backend: 'web:80:h2c:turns' }, LAST), 'reset at 30');
+  assert.equal(firstAction({ streams: undefined }, LAST), 'reset at 30');
 });
 
 test('drain: streams get no more time by a grace period, and none while visitors wait', () => {

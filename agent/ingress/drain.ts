@@ -10,17 +10,19 @@ export interface ClosedServer {
   server: Server;
   since: Millis;
   open: number;
-  /** Those of the open requests that are WebSockets or event streams. */
-  streams: number;
-  /** When its connections were reset. Its task may stop from then on. */
+  /** Those of the open requests that are WebSockets or event streams. Undefined: this HAProxy cannot tell. */
+  streams: number | undefined;
+  /** Its task may stop, although it has requests. */
+  isReleased?: true;
+  /** When its connections were reset.  */
   resetAt?: Millis;
 }
 
 /**
- * `reset` ends its connections in the kernel, so visitors get 502. `shutdown` ends them in HAProxy, which makes clients
- * repeat the requests that have no answer yet.
+ * `release` lets its task stop. `reset` also ends its connections in the kernel, so visitors get 502. `shutdown` ends
+ * them in HAProxy, which makes clients repeat the requests that have no answer yet.
  */
-export type DrainAction = 'wait' | 'reset' | 'shutdown' | 'delete';
+export type DrainAction = 'wait' | 'release' | 'reset' | 'shutdown' | 'delete';
 export type DrainRecords = Pick<ProxyRecords, 'services' | 'gaps' | 'lost'>;
 
 /** The time that HAProxy has to move requests to other tasks, after their connections were reset. */
@@ -32,13 +34,17 @@ export function drainAction(closed: ClosedServer, { services, gaps, lost }: Drai
     now >= start + time ? action : 'wait';
   // Its counts must get into a sample first.
   if (open === 0) return after(since, limits.route_drain_ms, 'delete');
-  const { serviceId } = backendOf(closed.backend);
+  const { serviceId, protocol } = backendOf(closed.backend);
   const drain = drainIn(services.get(serviceId) ?? { drain: 0 });
   const isLost = lost.has(closed.server.taskId);
   // Some kernels cannot reset. A task that stops ends its connections within its grace period.
   if (resetAt !== undefined) return after(resetAt, isLost ? AFTER_LOSS : drain, 'shutdown');
   if (isLost) return 'reset';
-  if (open > streams) return after(since, drain, 'reset');
-  // In a gap, all visitors would wait for these.
-  return after(since, gaps.has(serviceId) ? 0 : limits.route_drain_ms, 'shutdown');
+  // In a gap, all visitors wait for this task to end.
+  const isInGap = gaps.has(serviceId);
+  if (open <= (streams ?? 0)) return after(since, isInGap ? 0 : limits.route_drain_ms, 'shutdown');
+  if (!isInGap || now >= since + drain) return after(since, drain, 'reset');
+  // The program decides whether a request is worth its grace period, unless that request may never end.
+  const mayBeEndless = protocol === 'h2c' || streams === undefined;
+  return after(since, limits.route_drain_ms, mayBeEndless ? 'reset' : 'release');
 }

@@ -14,8 +14,8 @@ import {
   type Scheme,
   type Settings,
 } from './setup.js';
-import { section, sinceVersion, text } from './syntax.js';
-import { AFTER_WAITING, WAITING_SECTIONS } from './waiting-room.js';
+import { section, sectionsSince, sinceVersion, text } from './syntax.js';
+import { AROUND_WAITING, WAITING_SECTIONS } from './waiting-room.js';
 
 export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
@@ -37,7 +37,9 @@ export function settingsFile(settings: Settings): SettingsFile {
       section(`frontend from_old_${scheme}`, fromOld(scheme, settings)),
     ]),
     ...ANSWERS.map((kind) => section(`backend ${kind}`, ANSWER_RULES[kind])),
-    section(`backend ${STREAMS}`, ['stick-table type string len 256 size 100k expire 1s store conn_cur']),
+    sectionsSince('3.0', [
+      section(`backend ${STREAMS}`, ['stick-table type string len 256 size 100k expire 1s store conn_cur']),
+    ]),
     WAITING_SECTIONS,
     section('defaults services from common', forServices(settings)),
   ].join('');
@@ -115,7 +117,7 @@ const forServices = ({ source }: Settings): string[] => [
   'srvtcpka-intvl 3s',
   'srvtcpka-cnt 4',
   ...sinceVersion('3.0', [...SENT_ONCE, ...COUNTING_STREAMS]),
-  ...AFTER_WAITING,
+  ...AROUND_WAITING,
 ];
 
 /**

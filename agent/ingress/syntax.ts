@@ -10,6 +10,9 @@ export const sinceVersion = (version: string, lines: readonly string[]): string[
   '.endif',
 ];
 
+export const sectionsSince = (version: string, sections: readonly string[]): string =>
+  `${sinceVersion(version, sections).join('\n')}\n`;
+
 /** The action that answers with one line of text. */
 export function text(status: number, line: string): string {
   return `return status ${status} content-type text/plain string "${line}\\n"`;

@@ -9,13 +9,14 @@ import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { HOLDS_FILE, inside, WAITING_SOCKET } from './paths.js';
 import { HANDED_OVER, UNAVAILABLE, type FixedResponse } from './setup.js';
-import { section, sinceVersion, text } from './syntax.js';
+import { section, sectionsSince, sinceVersion, text } from './syntax.js';
 
 /** The name of that server. */
 export const WAITING_ROOM = 'waiting_room';
 
 /** The first with `http-request pause`. */
-const ifAble = (lines: readonly string[]): string[] => sinceVersion('3.2', lines);
+const VERSION = '3.2';
+const ifAble = (lines: readonly string[]): string[] => sinceVersion(VERSION, lines);
 
 const PAUSE: Millis = 100;
 /** Each reload adds a visit, and so does each successor that dies before it has taken the request. */
@@ -46,7 +47,9 @@ export const holding = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', bo
   ]);
 
 /** The last lines that all backends share. A refusal comes from there, so that each request enters its backend twice. */
-export const AFTER_WAITING = ifAble([
+export const AROUND_WAITING = ifAble([
+  // Some proxies send this with every request. The way to the room would take it for a real upgrade.
+  'http-request del-header connection if { req.hdr(connection) -m str -i upgrade } !{ req.hdr(upgrade) -m found }',
   'acl has_waited var(txn.visits) -m found',
   `http-request ${text(503, UNAVAILABLE)} if has_waited { var(txn.refused) -m found }`,
   // The route's rules have seen it already.
@@ -96,7 +99,7 @@ const TO_NEWEST = [
   server('var(txn.backend)'),
 ];
 
-export const WAITING_SECTIONS = `${ifAble([
+export const WAITING_SECTIONS = sectionsSince(VERSION, [
   section(`frontend ${FRONTEND_NAME}`, FRONTEND),
   section('backend to_newest_room', TO_NEWEST),
-]).join('\n')}\n`;
+]);

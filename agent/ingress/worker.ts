@@ -71,8 +71,7 @@ export class Worker {
   *tasksInUse(): Iterable<string> {
     for (const servers of this.#setup.backends.values())
       for (const server of servers.keys()) yield serverOf(server).taskId;
-    for (const { server, open, resetAt } of this.#closed.values())
-      if (open > 0 && resetAt === undefined) yield server.taskId;
+    for (const { server, open, isReleased } of this.#closed.values()) if (open > 0 && !isReleased) yield server.taskId;
   }
 
   /** Gives it as much of `wanted` as it can take. Throws PROXY_REFUSED after it has taken the rest. */
@@ -118,6 +117,7 @@ export class Worker {
     const overdue = new Map(due.get('reset'));
     await reset(await this.#connectionsTo(overdue, records));
     for (const closed of overdue.values()) closed.resetAt = now;
+    for (const [, closed] of [...overdue, ...(due.get('release') ?? [])]) closed.isReleased = true;
     await this.#run((due.get('shutdown') ?? []).map(([path]) => `shutdown sessions server ${path}`));
     if (this.#isHandedOver) return;
     // HAProxy refuses while the server has connections.
@@ -153,7 +153,7 @@ export class Worker {
     const streams = readTable(await this.#show(`show table ${STREAMS}`));
     for (const [path, closed] of busy) {
       closed.open = opens.get(path) ?? 0;
-      closed.streams = streams.get(path) ?? 0;
+      closed.streams = streams && (streams.get(path) ?? 0);
     }
   }
 

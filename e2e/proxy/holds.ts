@@ -62,7 +62,7 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
         });
         const socket = visitor.webSocket('held.test');
         const others = [
-          visitor.status(URL),
+          visitor.status(URL, { headers: { connection: 'upgrade' } }),
           browser.send({ ':method': 'POST', 'x-order': 'http2' }),
           grpc.send({ ':method': 'POST', 'content-type': 'application/grpc' }),
         ];
