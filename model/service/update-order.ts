@@ -6,12 +6,13 @@ import { withAllRoutes } from '../route/service-routes.js';
 export const ROLLOUTS = ['update_config', 'rollback_config'] as const;
 export type Rollout = (typeof ROLLOUTS)[number];
 
-/** Whether the service has visitors, and two of its tasks would share nothing that only one can have. */
-export function suitsStartFirst(spec: ServiceSpec): boolean {
-  const { routes, endpoint_spec: endpoint, task_template: task } = withAllRoutes(spec);
+export const suitsStartFirst = (spec: ServiceSpec): boolean =>
+  withAllRoutes(spec).routes.some(leadsToTasks) && canOverlap(spec);
+
+/** Whether two tasks of the service would share nothing that only one can have. */
+export function canOverlap({ endpoint_spec: endpoint, task_template: task }: ServiceSpec): boolean {
   const { mounts, devices } = task.container_spec;
   return (
-    routes.some(leadsToTasks) &&
     task.network_owner === '' &&
     devices.length === 0 &&
     mounts.every(({ type, read_only }) => type === 'tmpfs' || read_only) &&

@@ -165,3 +165,20 @@ test('route maintenance: takes hosts as people write them, and needs managers th
   assert.equal((await run('on', 'https://A.example/', 'a.example.')).out, 'a.example is in maintenance\n');
   assert.deepEqual(sent, [{ hosts: ['a.example'], on: true, page: '' }]);
 });
+
+test('service flags: the default order ends with an opt-out, or with a writable mount', async (t) => {
+  const { fake, swarm } = await start(t);
+  fake.cluster.spec.defaults = '0.17';
+  const changes = {
+    '--env-add A=1': 'start-first start-first',
+    '--update-order stop-first': 'stop-first stop-first',
+    '--mount-add type=bind,source=/srv,target=/data': 'stop-first stop-first',
+    '--mount-add type=bind,source=/srv,target=/data --update-order start-first': 'start-first start-first',
+  };
+  for (const [at, [flags, expected]] of Object.entries(changes).entries()) {
+    await swarm(`service create -d --name web${at} --route a${at}.example:80 a`);
+    assert.equal((await swarm(`service update -d ${flags} web${at}`)).code, 0);
+    const format = '{{.Spec.UpdateConfig.Order}} {{.Spec.RollbackConfig.Order}}';
+    assert.equal((await fake.swarm(['service', 'inspect', '-f', format, `web${at}`])).out.trim(), expected, flags);
+  }
+});
