@@ -80,7 +80,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "SetMaintenanceRequest": () => ({ hosts: [], on: false, page: "" }),
   "SetMaintenanceResponse": () => ({  }),
   "CountDisruptionsRequest": () => ({ service_ids: [] }),
-  "CountDisruptionsResponse": () => ({ disruptions: [] }),
+  "CountDisruptionsResponse": () => ({ disruptions: [], proxies: 0 }),
   "Disruption": () => ({ node_id: "", service_id: "", held: 0, lost: 0 }),
   "Version": () => ({ index: 0 }),
   "ExternalCa": () => ({ options: {}, protocol: "cfssl", url: "", ca_cert: Buffer.alloc(0) }),

@@ -1,5 +1,4 @@
 /** Finds out what visitors have noticed of a change. */
-import { groupBy } from '../../lib/group-by.js';
 import type { Disrupted } from '../../model/route/calls.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import type { Disruption } from '../../proto/gen/swarm/v1/Disruption.js';
@@ -8,11 +7,13 @@ import type { Context } from './context.js';
 
 export interface ServiceDisruption extends Disrupted {
   service: string;
+  /** The number of proxies that are too old to count, or have not answered. */
+  uncounted: number;
 }
 
 /**
  * Begins to count the held and lost requests of these services, without delaying the change. The returned function
- * gives the services that have had any since then. Proxies and managers that cannot tell are left out.
+ * gives the services that have had any since then. Managers that cannot tell give none.
  */
 export function watchDisruptions(
   { cluster, call }: Context<'countDisruptions'>,
@@ -20,23 +21,23 @@ export function watchDisruptions(
 ): () => Promise<ServiceDisruption[]> {
   const routed = services.filter(({ spec }) => spec.routes.some(leadsToTasks));
   if (routed.length === 0) return () => Promise.resolve([]);
-  const count = (): Promise<Disruption[]> =>
-    cluster.countDisruptions({ service_ids: routed.map(({ id }) => id) }, call).then(
-      ({ disruptions }) => disruptions,
-      () => [],
-    );
+  const count = () =>
+    cluster
+      .countDisruptions({ service_ids: routed.map(({ id }) => id) }, call)
+      .catch(() => ({ disruptions: [], proxies: 0 }));
   const first = count();
   return async () => {
-    const before = new Map((await first).map((one) => [keyOf(one), one]));
-    const after = groupBy(before.size > 0 ? await count() : [], ({ service_id }) => service_id);
-    // A swarmd that has restarted counts from 0 again.
-    const rise = (id: string, kind: keyof Disrupted): number =>
-      (after.get(id) ?? []).reduce(
-        (sum, one) => sum + Math.max(0, one[kind] - (before.get(keyOf(one)) ?? one)[kind]),
-        0,
-      );
+    const before = new Map((await first).disruptions.map((one) => [keyOf(one), one]));
+    if (before.size === 0) return [];
+    const { disruptions, proxies } = await count();
     return routed
-      .map(({ id, spec }) => ({ service: spec.name, held: rise(id, 'held'), lost: rise(id, 'lost') }))
+      .map(({ id, spec }) => {
+        const counted = disruptions.filter((one) => one.service_id === id && before.has(keyOf(one)));
+        // A swarmd that has restarted counts from 0 again.
+        const rise = (kind: keyof Disrupted): number =>
+          counted.reduce((sum, one) => sum + Math.max(0, one[kind] - (before.get(keyOf(one))?.[kind] ?? 0)), 0);
+        return { service: spec.name, held: rise('held'), lost: rise('lost'), uncounted: proxies - counted.length };
+      })
       .filter(({ held, lost }) => held + lost > 0);
   };
 }

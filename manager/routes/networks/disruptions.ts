@@ -11,7 +11,9 @@ export async function countDisruptions(
 ): Promise<CountDisruptionsResponse> {
   const { nodes, services } = options.store.view;
   const serviceIds = [...new Set(service_ids)].filter((id) => services.get(id));
-  const among = new Set([...nodes.values()].filter(runsProxy).map(({ id }) => id));
+  const among = new Set(
+    [...nodes.values()].filter((node) => runsProxy(node) && node.status.state !== 'down').map(({ id }) => id),
+  );
   const answers = await pollNodes(options, 'route-answers', { serviceIds }, { among, signal });
   const disruptions = answers.flatMap(({ node, counts }) =>
     serviceIds.flatMap((service_id, at) => {
@@ -19,5 +21,5 @@ export async function countDisruptions(
       return counted ? { node_id: node.id, service_id, held: counted.held, lost: Math.max(0, counted.lost) } : [];
     }),
   );
-  return { disruptions };
+  return { disruptions, proxies: among.size };
 }

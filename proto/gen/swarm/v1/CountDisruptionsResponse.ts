@@ -4,8 +4,10 @@ import type { DisruptionInput as _swarm_v1_DisruptionInput, Disruption as _swarm
 
 export interface CountDisruptionsResponseInput {
   'disruptions'?: (_swarm_v1_DisruptionInput)[];
+  'proxies'?: (number);
 }
 
 export interface CountDisruptionsResponse {
   'disruptions': (_swarm_v1_Disruption)[];
+  'proxies': (number);
 }
