@@ -21,6 +21,7 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
       'mesh',
       'overlay',
       'firewalls',
+      'lost-tasks',
       'name-servers',
       'narrow-path',
       'repairs',
@@ -31,7 +32,7 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
   },
   {
     software: { engine: INSTALLED, tools: 'bullseye', node: '24' },
-    scenarios: ['supported', 'networks-kernel', 'narrow-path', 'repairs'],
+    scenarios: ['supported', 'networks-kernel', 'lost-tasks', 'narrow-path', 'repairs'],
   },
 ];
 

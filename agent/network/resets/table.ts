@@ -17,10 +17,11 @@ export const RESETS_REMOVAL = `table ${RESETS_TABLE}\ndelete table ${RESETS_TABL
 export const TICKLE_PORT = 0;
 
 /**
- * The flags of the tickles, one round for each. Every TCP answers the first, but stateful firewalls drop it. The second
- * looks like a late duplicate of the handshake, which those of Linux pass on to a client.
+ * The flags of the tickles, one round for each. The first looks like a late duplicate of the handshake, so stateful
+ * firewalls of Linux pass it on to a client. Its answer is a challenge ACK (RFC 5961), whose rate a kernel may limit.
+ * The plain ACK is for the rest. It would not do alone: a kernel may ignore it if its random numbers look old.
  */
-export const TICKLE_FLAGS = { ack: 0x10, synAck: 0x12 };
+export const TICKLE_FLAGS = { synAck: 0x12, ack: 0x10 };
 
 /** The end of a connection that is left, with the addresses as its socket sees them. */
 export interface HalfOpen {
