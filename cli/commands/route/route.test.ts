@@ -28,7 +28,7 @@ On n3 (10.0.0.3), no proxy can be relied on: it is down. DNS should not lead the
 `;
 
 async function start(t: TestContext, listed = LISTED) {
-  const fake = await FakeSwarm.start({ ListRoutes: () => listed });
+  const fake = await FakeSwarm.start({ ListRoutes: () => listed, ListVolumes: () => ({ volumes: [] }) });
   t.after(() => fake.stop());
   fake.cluster.feature_level = ROUTES_LEVEL;
   return { fake, swarm: (line: string) => fake.swarm(line.split(' ')) };
@@ -177,7 +177,8 @@ test('service flags: the default order ends with an opt-out, or with a writable 
   };
   for (const [at, [flags, expected]] of Object.entries(changes).entries()) {
     await swarm(`service create -d --name web${at} --route a${at}.example:80 a`);
-    assert.equal((await swarm(`service update -d ${flags} web${at}`)).code, 0);
+    const { code, err } = await swarm(`service update -d ${flags} web${at}`);
+    assert.equal(code, 0, err);
     const format = '{{.Spec.UpdateConfig.Order}} {{.Spec.RollbackConfig.Order}}';
     assert.equal((await fake.swarm(['service', 'inspect', '-f', format, `web${at}`])).out.trim(), expected, flags);
   }
