@@ -55,7 +55,7 @@ test('https: one line serves a website at every node', async (t) => {
     const path = write(
       'app.yml',
       'services:',
-      `  web: {${common}, command: sleep 1d, ports: [${ports}], x-pre-deploy: [sh, -c, 'sleep 1; test $$V != 3'],`,
+      `  web: {${common}, command: httpd -f, ports: [${ports}], x-pre-deploy: [sh, -c, 'sleep 1; test $$V != 3'],`,
       '    deploy: {x-route: "app.internal:80", update_config: {monitor: 1s}}}',
       `  worker: {${common}, command: sleep 1d, depends_on: [web], deploy: {update_config: {monitor: 1s}}}`,
       `  init: {${common}, command: 'true', restart: on-failure, deploy: {update_config: {monitor: 2s}}}`,
