@@ -1,9 +1,10 @@
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
+import { knownFeatures } from '../../../model/features/features.js';
 import { unableNodes } from '../../../model/health/encryption.js';
 import { checkAlertDelay } from '../../../model/health/times.js';
 import { LAST_LINES_LABEL } from '../../../model/labels.js';
-import { checkRoutesAvailable } from '../../../model/route/available.js';
+import { checkLevel, checkRoutesAvailable } from '../../../model/route/available.js';
 import { runsCommands } from '../../../model/volume/methods/table.js';
 import type { Cluster, ClusterSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -72,6 +73,9 @@ export const addCommand: AddCommand = (command, app) => {
       const wasOff = cluster.spec.exec_off;
       applyFlags(command, flags, cluster.spec);
       applyFlags(command, routeSettingFlags, { spec: cluster.spec, readFile });
+      // An older manager would drop a setting that it does not know.
+      for (const feature of knownFeatures.above(cluster.feature_level, 'ClusterSpec', cluster.spec))
+        checkLevel(cluster, feature);
       warnOfSnapshots(app, cluster.spec);
       if (externalCa) {
         const root = cluster.root_ca.certificate;
