@@ -257,6 +257,7 @@ export class Agent {
       handlers: {
         onAssignments: (assignments, reply) => {
           talk.assigned(assignments, reply);
+          void this.#tunnels?.projectMounts?.wanted.assign(assignments);
           worker.assign(assignments);
         },
         onNetworkCheck: (check, sequence, reply) => talk.check(check, sequence, reply),

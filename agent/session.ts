@@ -393,6 +393,7 @@ function joined(parts: readonly Assignments[]): Assignments {
     update_tasks: parts.flatMap((part) => part.update_tasks),
     update_secrets: parts.flatMap((part) => part.update_secrets),
     update_configs: parts.flatMap((part) => part.update_configs),
+    project_versions: parts.find((part) => part.project_versions)?.project_versions ?? null,
     networks: networks.length > 0 ? joinedNetworkChanges(networks) : null,
     network_position: parts.findLast((part) => part.networks)?.network_position ?? null,
   };

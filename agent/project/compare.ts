@@ -1,7 +1,17 @@
 /** Compares a volume with what the project has put there. */
 import type { Millis } from '../../lib/clock.js';
 import { sameContent, type Entry, type Manifest } from '../../model/project/manifest.js';
-import { binaryFolders, pathsToRead, planMerge, type Found, type Merge } from '../../model/project/merge.js';
+import {
+  binaryFolders,
+  pathsToRead,
+  planMerge,
+  withoutOrphans,
+  type Found,
+  type Merge,
+  type MergeInput,
+  type MergeStep,
+  type Provenance,
+} from '../../model/project/merge.js';
 import type { SafeTree } from './safe-tree.js';
 
 /** File times advance in steps, so a file that has just changed may change again without a new time. */
@@ -38,23 +48,41 @@ export async function hasWrites(tree: SafeTree, base: Manifest, verified?: Verif
 }
 
 /** Changes nothing. */
-export async function mergeOf(tree: SafeTree, base: Manifest, wanted: Manifest): Promise<Merge> {
+export async function mergeOf(tree: SafeTree, input: Omit<MergeInput, 'found' | 'dataFolders'>): Promise<Merge> {
+  const { base, wanted } = input;
   const found = new Map<string, Found>();
   for (const path of pathsToRead(base, wanted)) {
     const entry = await tree.read(path, sizesOf(base.get(path), wanted.get(path)));
     // A file can only take the place of a folder that the merge empties.
     const isInTheWay = entry?.kind === 'folder' && (wanted.get(path)?.kind ?? 'folder') !== 'folder';
-    if (entry) found.set(path, isInTheWay && (await hasMore(tree, base, path)) ? { kind: 'other' } : entry);
+    if (entry) found.set(path, isInTheWay && (await hasMore(tree, input, path)) ? { kind: 'other' } : entry);
   }
   const dataFolders: string[] = [];
   for (const folder of binaryFolders(base, wanted))
     if (await hasWrittenBinary(tree, folder, base, wanted)) dataFolders.push(folder);
-  return planMerge({ base, wanted, found, dataFolders });
+  return planMerge({ ...input, found, dataFolders });
 }
 
-async function hasMore(tree: SafeTree, base: Manifest, folder: string): Promise<boolean> {
+/** Counts those of the steps that the volume shows as the project's. Otherwise they would look like writes of a task. */
+export async function withDoneSteps(
+  tree: SafeTree,
+  before: Provenance,
+  steps: readonly MergeStep[],
+): Promise<Provenance> {
+  const [base, taskPaths] = [new Map(before.base), new Set(before.taskPaths)];
+  for (const step of steps) {
+    const entry = step.do === 'put' ? step.entry : undefined;
+    if (step.do === 'chmod' || !isSame(await tree.read(step.path, sizesOf(entry)), entry)) continue;
+    if (entry) base.set(step.path, entry);
+    else base.delete(step.path);
+    taskPaths.delete(step.path);
+  }
+  return { base: withoutOrphans(base), taskPaths };
+}
+
+async function hasMore(tree: SafeTree, { base, taskPaths }: Provenance, folder: string): Promise<boolean> {
   for await (const { path } of tree.walk(folder))
-    if (!isSame(await tree.read(path, sizesOf(base.get(path))), base.get(path))) return true;
+    if (taskPaths.has(path) || !isSame(await tree.read(path, sizesOf(base.get(path))), base.get(path))) return true;
   return false;
 }
 

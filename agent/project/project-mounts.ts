@@ -10,8 +10,9 @@ import type { EngineVolume } from '../../engine/archives/volume-folder.js';
 import { isAtLeast } from '../../engine/versions.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
+import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import { filesetStackOf, mayBeReproducible } from '../../model/project/mounts.js';
+import { mayBeReproducible } from '../../model/project/mounts.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import type { FileMount } from '../engine/config/mounts.js';
@@ -21,12 +22,15 @@ import { userOf } from './container-user.js';
 import { FilesetCache, type FetchFileset } from './fileset-cache.js';
 import { SafeTree, type Owner } from './safe-tree.js';
 import { isReachable } from './seed-record.js';
-import type { Seed, SeededVolumes } from './seeded-volumes.js';
+import type { SeededVolumes } from './seeded-volumes.js';
 import { asBindMount, ensureFile, ensureFolder, holderOf, pinSource, subpathOf, SUBPATHS_SINCE } from './subpaths.js';
 import { unpack } from './unpack.js';
+import { WantedFiles } from './wanted-files.js';
 
 /** What tasks need of it. Its methods throw PROJECT_MOUNT_FAILED, FILESET_MISSING, FILESET_UNREACHABLE and the engine's errors. */
-export type TaskProjectMounts = Pick<ProjectMounts, 'prepare' | 'beforeStart' | 'written' | 'release' | 'sweep'>;
+export type TaskProjectMounts = Pick<ProjectMounts, 'prepare' | 'beforeStart' | 'written' | 'release' | 'sweep'> & {
+  wanted: Pick<WantedFiles, 'assign' | 'running'>;
+};
 
 interface Options {
   folder: string;
@@ -35,11 +39,13 @@ interface Options {
   volumes: SeededVolumes;
   clock: Clock;
   random: Random;
+  log: Log;
 }
 
 type Host = Pick<EngineInfo, 'apiVersion' | 'containerRoot'>;
 
 export class ProjectMounts {
+  readonly wanted: WantedFiles;
   readonly #options: Options;
   readonly #closing = new AbortController();
   readonly #cache: FilesetCache;
@@ -53,8 +59,10 @@ export class ProjectMounts {
       folder: join(options.folder, 'filesets'),
       signal: this.#closing.signal,
     });
+    this.wanted = new WantedFiles({ ...options, cache: this.#cache, folderOf: (task) => this.#folderOf(task) });
   }
   close(): void {
+    this.wanted.close();
     this.#closing.abort(swarmError('FILESET_UNREACHABLE', { detail: 'this node stops' }));
   }
 
@@ -83,9 +91,11 @@ export class ProjectMounts {
     await eachOf(spec, async (project) => {
       const volume = project.volume === '' ? undefined : await this.#volumeOf(project, spec);
       if (!volume) return;
-      const seed = this.#seedOf(task, project);
-      await volumes.reserve(volume, seed); // a copy may have emptied it since
-      await volumes.merge(volume, seed, ownerOf);
+      await volumes.reserve(volume, this.wanted.seedOf(task, project)); // a copy may have emptied it since
+      await volumes.merge(volume, this.wanted.seedOf(task, project), {
+        ownerOf,
+        mounted: this.wanted.mountedIn(volume.Name),
+      });
       const isWriter = mountsOf(project, spec).some(({ read_only }) => !read_only);
       if (isWriter) await volumes.offer(volume, await ownerOf(), host.containerRoot);
       await SafeTree.with(volume.Mountpoint, async (tree) => {
@@ -119,6 +129,7 @@ export class ProjectMounts {
   /** Removes the copies of a task that has ended. */
   async release({ id }: Pick<Task, 'id'>): Promise<void> {
     this.#stamps.delete(id);
+    this.wanted.ended(id);
     await this.#remove([id]);
   }
   /** Removes the copies of all other tasks. */
@@ -139,13 +150,15 @@ export class ProjectMounts {
   async #prepareCopy(task: Task, project: ProjectMount, at: number): Promise<FileMount> {
     const top = join(this.#folderOf(task), String(at));
     await mkdir(top, { recursive: true });
-    if (project.digest !== '') await this.#seedOf(task, project).read(() => undefined);
+    if (project.digest !== '') await this.wanted.seedOf(task, project).read(() => undefined);
     if (project.file !== '') await SafeTree.with(top, (tree) => ensureFile(tree, project.file));
     return { source: join(top, project.file), target: project.target };
   }
   async #fillCopy(task: Task, project: ProjectMount, at: number, spec: ContainerSpec, owner: Owner): Promise<void> {
     await SafeTree.with(join(this.#folderOf(task), String(at)), async (tree) => {
-      if (project.digest !== '') await this.#seedOf(task, project).read((fileset) => unpack(tree, fileset, owner));
+      const seed = this.wanted.seedOf(task, project);
+      const time = seed.time ?? this.#options.clock.now();
+      if (seed.digest !== '') await seed.read((fileset) => unpack(tree, fileset, { owner, time }));
       // The engine cannot make a mount point in a read-only folder.
       const folders = [
         ...spec.mounts.filter(({ type }) => type !== 'bind'),
@@ -168,24 +181,28 @@ export class ProjectMounts {
     const replaced = new Map<Mount, Mount[]>();
     const volume = await this.#volumeOf(project, spec);
     if (!volume) return replaced;
-    await this.#options.volumes.reserve(volume, this.#seedOf(task, project), async (tree, { manifest, isFirst }) => {
-      for (const mount of mountsOf(project, spec).filter(subpathOf)) {
-        const subpath = subpathOf(mount);
-        const present = await tree.stat(subpath);
-        const isFile = present
-          ? !present.isDirectory()
-          : subpath === project.file || manifest.get(subpath)?.kind === 'file';
-        if (!isFile) await ensureFolder(tree, subpath);
-        else if (isFirst) await ensureFile(tree, subpath);
-        if (isAtLeast(host.apiVersion, SUBPATHS_SINCE)) continue;
-        if (!isFile && task.confinement)
-          throw failed(project, `the role deploy needs Docker Engine 26 to mount its folder ${subpath} by itself`);
-        replaced.set(mount, [
-          await asBindMount(mount, volume, isFile),
-          ...(subpath === project.file ? [holderOf(mount)] : []),
-        ]);
-      }
-    });
+    await this.#options.volumes.reserve(
+      volume,
+      this.wanted.seedOf(task, project),
+      async (tree, { manifest, isFirst }) => {
+        for (const mount of mountsOf(project, spec).filter(subpathOf)) {
+          const subpath = subpathOf(mount);
+          const present = await tree.stat(subpath);
+          const isFile = present
+            ? !present.isDirectory()
+            : subpath === project.file || manifest.get(subpath)?.kind === 'file';
+          if (!isFile) await ensureFolder(tree, subpath);
+          else if (isFirst) await ensureFile(tree, subpath);
+          if (isAtLeast(host.apiVersion, SUBPATHS_SINCE)) continue;
+          if (!isFile && task.confinement)
+            throw failed(project, `the role deploy needs Docker Engine 26 to mount its folder ${subpath} by itself`);
+          replaced.set(mount, [
+            await asBindMount(mount, volume, isFile),
+            ...(subpath === project.file ? [holderOf(mount)] : []),
+          ]);
+        }
+      },
+    );
     return replaced;
   }
 
@@ -198,10 +215,6 @@ export class ProjectMounts {
     if (isReachable(volume)) return volume;
     if (project.digest === '' && !mounts.some(subpathOf)) return undefined;
     throw failed(project, `swarmd cannot reach the folder of the volume ${volume.Name}. Mount it read-only`);
-  }
-  #seedOf(task: Task, { digest, is_data: isData }: ProjectMount): Seed {
-    const fileset = { stack: filesetStackOf(task.service_labels), digest };
-    return { digest, isData, read: (use) => this.#cache.read(fileset, this.#folderOf(task), use) };
   }
   #folderOf({ id }: Pick<Task, 'id'>): string {
     return join(this.#options.folder, 'tasks', id);

@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
 import * as fs from 'node:fs/promises';
+import type { Millis } from '../../lib/clock.js';
 import {
   BINARY_PROBE_BYTES,
   childOf,
@@ -12,6 +13,7 @@ import {
   nameOf,
   parentOf,
   type Entry,
+  type FileEntry,
 } from '../../model/project/manifest.js';
 import type { Found } from '../../model/project/merge.js';
 
@@ -32,6 +34,8 @@ interface PutOptions {
   owner?: Owner;
   /** Resolves only when the disk has it. */
   flush?: boolean;
+  /** Of a file's last change. Default: the present. */
+  time?: Millis;
 }
 
 /** For a path that does not exist, or has a file or a link in the place of a folder. */
@@ -102,7 +106,7 @@ export class SafeTree {
   }
 
   /** Creates or replaces an entry. A reader sees the old file or the new one. */
-  async put(path: string, entry: Entry, { content = [], owner, flush = false }: PutOptions = {}): Promise<void> {
+  async put(path: string, entry: Entry, { content = [], owner, flush = false, time }: PutOptions = {}): Promise<void> {
     const folder = await this.#folder(parentOf(path));
     const place = inside(folder, nameOf(path) || '.');
     const old = await fs.lstat(place).catch(unlessAbsent);
@@ -123,6 +127,7 @@ export class SafeTree {
         for await (const piece of content) await file.writeFile(piece);
         await file.chown(uid, gid);
         await file.chmod(entry.mode);
+        if (time !== undefined) await file.utimes(time / 1000, time / 1000);
         if (flush) await file.sync();
       } finally {
         await file.close();
@@ -130,6 +135,24 @@ export class SafeTree {
     }
     if (draft !== place) await fs.rename(draft, place);
     if (flush) await folder.sync();
+  }
+  /** Changes a file itself, so that its mounts and hard links see the change. Replaces any other entry. */
+  async overwrite(path: string, entry: FileEntry, { content, time }: { content: Buffer; time: Millis }): Promise<void> {
+    const file = await fs.open(await this.#placeOf(path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK).catch(() => undefined);
+    try {
+      if (!file || !(await file.stat()).isFile())
+        return await this.put(path, entry, { content: [content], time, flush: true });
+      await file.writeFile(content);
+      await file.truncate(content.length);
+      await file.chmod(entry.mode);
+      await file.utimes(time / 1000, time / 1000);
+      await file.sync();
+    } finally {
+      await file?.close();
+    }
+  }
+  async touch(path: string, time: Millis): Promise<void> {
+    await fs.lutimes(await this.#placeOf(path), time / 1000, time / 1000).catch(unlessAbsent);
   }
   /** Leaves a folder that is not empty. */
   async remove(path: string): Promise<void> {

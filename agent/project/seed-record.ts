@@ -1,29 +1,34 @@
 /**
  * What the project has put into a volume. The record is a file beside the volume's folder, where no container sees it.
- * It counts only for the folder that it was written for, so not after a restore.
+ * It counts only for the folder that it was written for. Moves and backups take it along.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import type { Millis } from '../../lib/clock.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { MovedSeed } from '../../model/project/calls.js';
-import { manifestText, parseManifest, type Manifest } from '../../model/project/manifest.js';
+import { manifestText, parseManifest } from '../../model/project/manifest.js';
+import type { MergeStep, Provenance } from '../../model/project/merge.js';
 
 const FILE = 'swarm-seed';
 
-export interface SeedRecord {
+export interface SeedRecord extends Provenance {
   /** Of the fileset that was merged last. "": the first fill is not complete, so no task has run yet. */
   digest: string;
-  /** See `MergeInput.base`. */
-  base: Manifest;
   /** That merge had no conflicts, so `base` is the manifest of its fileset. */
   isSettled: boolean;
   /** A task has written to the volume, or it had data before. */
   isWritten: boolean;
+  /** The time that the files of that merge have got. */
+  time?: Millis;
+  /** Steps that `base` lacks: all of a merge that has begun, and afterwards the conflicts, which a user may resolve. */
+  pending?: MergeStep[];
 }
 
-interface Stored extends Omit<SeedRecord, 'base'> {
+interface Stored extends Omit<SeedRecord, 'base' | 'taskPaths'> {
+  taskPaths?: string[];
   folder: string;
   manifest: string;
 }
@@ -50,27 +55,44 @@ export function readSeed(volume: EngineVolume): SeedRecord | undefined {
   );
   if (text === undefined) return undefined;
   try {
-    const { folder, manifest, ...rest } = JSON.parse(text) as Stored;
-    return folder === identityOf(volume) ? { ...rest, base: parseManifest(manifest) } : undefined;
+    const { folder, manifest, taskPaths, ...rest } = JSON.parse(text) as Stored;
+    return folder === identityOf(volume)
+      ? { ...rest, base: parseManifest(manifest), taskPaths: new Set(taskPaths) }
+      : undefined;
   } catch {
     return undefined; // without a record, all that the volume has counts as written by tasks
   }
 }
 
-/** Returns the record for the node that the volume moves to. */
+/** Returns the record for a move or a backup. */
 export function exportSeed(volume: EngineVolume): MovedSeed | undefined {
   const record = readSeed(volume);
   if (!record?.digest) return undefined;
-  return { digest: record.digest, manifest: manifestText(record.base), isSettled: record.isSettled };
+  const { digest, base, isSettled, taskPaths } = record;
+  return { digest, manifest: manifestText(base), isSettled, taskPaths: [...taskPaths] };
 }
 
-/** Gives a volume that has moved here its record. */
-export const importSeed = async (volume: EngineVolume, { digest, manifest, isSettled }: MovedSeed): Promise<void> =>
-  writeSeed(volume, { digest, base: parseManifest(manifest), isSettled, isWritten: true });
+/** Gives a volume that was moved here or restored its record. */
+export const importSeed = async (
+  volume: EngineVolume,
+  { digest, manifest, isSettled, taskPaths }: MovedSeed,
+): Promise<void> =>
+  writeSeed(volume, {
+    digest,
+    base: parseManifest(manifest),
+    taskPaths: new Set(taskPaths),
+    isSettled,
+    isWritten: true,
+  });
 
 /** Resolves when the disk has it. */
-export async function writeSeed(volume: EngineVolume, { base, ...rest }: SeedRecord): Promise<void> {
-  const stored: Stored = { ...rest, folder: identityOf(volume), manifest: manifestText(base) };
+export async function writeSeed(volume: EngineVolume, { base, taskPaths, ...rest }: SeedRecord): Promise<void> {
+  const stored: Stored = {
+    ...rest,
+    folder: identityOf(volume),
+    manifest: manifestText(base),
+    taskPaths: [...taskPaths],
+  };
   const path = besideData(volume, FILE);
   await writeFile(`${path}.new`, JSON.stringify(stored), { flush: true, mode: 0o600 });
   await rename(`${path}.new`, path);

@@ -8,7 +8,7 @@ import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
 import { SystemClock } from '../../lib/clock.js';
 import { SystemRandom } from '../../lib/random.js';
-import { readFileset } from '../../model/project/fileset.js';
+import { readFileset, type Fileset } from '../../model/project/fileset.js';
 import { filesetOf, type Tree } from '../../model/project/testing/filesets.js';
 import type { CallContext } from '../server/calls.js';
 import { writeMark } from '../volumes/marks.js';
@@ -48,7 +48,7 @@ function rig(t: TestContext) {
   const context = {} as CallContext;
   const seedOf = (tree: Tree): Seed => {
     const { digest, pack } = filesetOf(tree);
-    return { digest, isData: false, read: (use) => readFileset(pack(), digest, use) };
+    return { digest, isData: false, isFirst: false, time: undefined, read: (use) => readFileset(pack(), digest, use) };
   };
   return {
     ...{ top, outside, marks, volumes, volume, seedOf, context },
@@ -67,7 +67,7 @@ function rig(t: TestContext) {
         context,
       );
       await volumes.reserve(volume, seedOf(tree));
-      await volumes.merge(volume, seedOf(tree), () => Promise.resolve(owner));
+      await volumes.merge(volume, seedOf(tree), { ownerOf: () => Promise.resolve(owner) });
       return conflicts.map(({ path, cause }) => `${path} ${cause}`);
     },
   };
@@ -96,6 +96,53 @@ test('seed: what a task has written stays, and each plan names the edit until it
   assert.deepEqual(await deploy(edited), ['deleted deleted', 'taken written']);
   await deploy({ ...edited, both: '3' });
   assert.equal(files()['both'], '3');
+});
+
+test("seed: a fetched file stays the task's, until a user puts the project's version there", async (t) => {
+  const { deploy, files, write } = rig(t);
+  await deploy({ conf: '1' });
+  for (const path of ['conf', 'up/photo']) write(path, 'task');
+  assert.deepEqual(await deploy({ conf: 'task', 'up/photo': 'task' }), []);
+  assert.deepEqual(await deploy({ conf: '1', up: 'a file' }), ['conf written', 'up written', 'up/photo written']);
+  assert.deepEqual(files(), { conf: 'task', 'up/photo': 'task' });
+  write('conf', '1');
+  assert.deepEqual(await deploy({ conf: '2' }), []);
+  assert.deepEqual(files(), { conf: '2', 'up/photo': 'task' });
+});
+
+test('seed: a merge that was cut short is no write, and can be taken back', async (t) => {
+  const { deploy, files, volumes, volume, seedOf, isWritten } = rig(t);
+  const first = { a: '1', gone: '1', z: '1' };
+  await deploy(first);
+  const seed = seedOf({ a: '2', b: '2', z: '2' });
+  async function* torn({ files }: Fileset) {
+    for await (const file of files) yield file.path === 'z' ? assert.fail('the disk is full') : file;
+  }
+  const read: Seed['read'] = (use) => seed.read((fileset) => use({ ...fileset, files: torn(fileset) }));
+  await assert.rejects(volumes.merge(volume, { ...seed, read }, {}), /full/);
+  assert.deepEqual([files(), await isWritten()], [{ a: '2', b: '2', z: '1' }, false]);
+  await volumes.merge(volume, seedOf(first), {});
+  assert.deepEqual(files(), first);
+});
+
+test('seed: the first version of a stack deletes only from a folder without data', async (t) => {
+  for (const hasData of [false, true]) {
+    const { deploy, files, write, volumes, volume, seedOf } = rig(t);
+    await deploy({ a: '1', key: '1' });
+    if (hasData) write('own', 'task');
+    await volumes.merge(volume, { ...seedOf({ a: '2' }), isFirst: true }, {});
+    await deploy({ a: '3' });
+    assert.deepEqual(files(), { a: '3', ...(hasData && { key: '1', own: 'task' }) });
+  }
+});
+
+test('seed: a file that a running task mounts by itself stays the same file', async (t) => {
+  const { deploy, top, volumes, volume, seedOf } = rig(t);
+  await deploy({ conf: 'the first' });
+  const mounted = fs.openSync(join(top, 'conf'), 'r');
+  t.after(() => fs.closeSync(mounted));
+  await volumes.merge(volume, seedOf({ conf: 'next' }), { mounted: new Set(['conf']) });
+  assert.equal(fs.readFileSync(mounted, 'utf8'), 'next');
 });
 
 test('seed: the files of two databases of an unknown kind are never mixed', async (t) => {
@@ -153,7 +200,7 @@ test('seed: writes from before a copy lost its mark do not mark the copy again, 
   }
 });
 
-test('seed: data that has come by a restore is taken as it is, and later edits arrive', async (t) => {
+test('seed: data that has come without a record is taken as it is, and later edits arrive', async (t) => {
   const { deploy, files, write, top, outside } = rig(t);
   await deploy({ a: 'long ago' });
   fs.renameSync(top, join(outside, 'old'));

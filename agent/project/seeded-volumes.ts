@@ -4,31 +4,43 @@
  * Owns: their seed records. Writes: the project's files, by model/project/merge.ts; a mark, once a task has written.
  */
 import { flush, type EngineVolume } from '../../engine/archives/volume-folder.js';
-import type { Clock } from '../../lib/clock.js';
+import type { Clock, Millis } from '../../lib/clock.js';
 import { newId } from '../../lib/id.js';
 import type { Random } from '../../lib/random.js';
 import { Turns } from '../../lib/turns.js';
 import type { ProjectCalls } from '../../model/project/calls.js';
 import type { Fileset } from '../../model/project/fileset.js';
-import { hasFiles, parseManifest, type Manifest } from '../../model/project/manifest.js';
-import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
+import { changedPaths, hasFiles, isLeaf, parseManifest, type Manifest } from '../../model/project/manifest.js';
+import type { Merge, MergeStep } from '../../model/project/merge.js';
+import type { ResultOf } from '../../model/volume/calls/calls.js';
 import type { CallHandlers } from '../server/calls.js';
 import { explained } from '../volumes/tree.js';
 import type { VolumeWork } from '../volumes/work.js';
-import { hasWrites, mergeOf } from './compare.js';
+import { hasWrites, mergeOf, withDoneSteps, type Verified } from './compare.js';
 import { SafeTree, type Owner } from './safe-tree.js';
 import { isReachable, readSeed, writeSeed, type SeedRecord } from './seed-record.js';
-import { applySteps, unpack } from './unpack.js';
+import { applySteps, retime, unpack } from './unpack.js';
 
 const EMPTY: Manifest = new Map([['', { kind: 'folder', mode: 0o755 }]]);
 
-/** The files that a task wants in a volume. */
+/** The files that a volume should have. */
 export interface Seed {
   /** "": none. */
   digest: string;
   /** It has only empty folders and the like, which matter for the first fill alone. */
   isData: boolean;
+  /** As in FolderVersion. */
+  isFirst: boolean;
+  /** The time for its files. Undefined: the present. */
+  time: Millis | undefined;
   read<Result>(use: (fileset: Fileset) => Promise<Result> | Result): Promise<Result>;
+}
+
+interface MergeOptions {
+  /** Asked for the first fill only. Undefined: no task starts, so only a change of the version is merged. */
+  ownerOf?: () => Promise<Owner>;
+  /** The paths that running tasks mount by themselves. */
+  mounted?: ReadonlySet<string>;
 }
 
 /** What the next start will put into a volume. */
@@ -58,8 +70,7 @@ export class SeededVolumes {
    * needs to be created, which would otherwise count as data.
    */
   reserve(volume: EngineVolume, seed: Seed, prepare?: (tree: SafeTree, next: Next) => Promise<void>): Promise<void> {
-    return this.#inTurn(volume, async (tree) => {
-      const record = readSeed(volume);
+    return this.#inTurn(volume, async (tree, record) => {
       const isFirst = record ? record.digest === '' : !(await hasWrites(tree, EMPTY));
       const isRead = isFirst ? seed.digest !== '' : isDue(seed, record);
       const manifest = isRead ? await seed.read((fileset) => fileset.manifest) : (record?.base ?? EMPTY);
@@ -68,19 +79,28 @@ export class SeededVolumes {
     });
   }
 
-  /** Brings the project's files into the volume. `ownerOf` is asked for the first fill only. */
-  merge(volume: EngineVolume, seed: Seed, ownerOf: () => Promise<Owner>): Promise<void> {
-    return this.#inTurn(volume, async (tree) => {
-      const record = readSeed(volume);
-      if (record?.digest === '') return this.#fill(volume, tree, seed, await ownerOf());
-      if (!isDue(seed, record)) return;
+  /** Brings the project's files into the volume. */
+  merge(volume: EngineVolume, seed: Seed, { ownerOf, mounted }: MergeOptions): Promise<void> {
+    return this.#inTurn(volume, async (tree, record) => {
       const { digest } = seed;
+      if (record?.digest === '') return ownerOf && this.#fill(volume, tree, seed, await ownerOf());
+      if (!isDue(seed, record) || (!ownerOf && record?.digest === digest)) return;
       await seed.read(async (fileset) => {
-        // The data has come by a restore or a copy, with the files that it had.
-        if (!record) return writeSeed(volume, { digest, base: fileset.manifest, isWritten: true, isSettled: true });
-        const { steps, base, conflicts } = await mergeOf(tree, record.base, fileset.manifest);
-        await applySteps(tree, fileset, steps);
-        await writeSeed(volume, { ...record, digest, base, isSettled: conflicts.length === 0 });
+        // The data has come by a copy, or from a backup without a record.
+        if (!record)
+          return writeSeed(volume, { ...UNFILLED, digest, base: fileset.manifest, isWritten: true, isSettled: true });
+        const { steps, conflicts, ...provenance } = await mergeInto(tree, record, fileset.manifest, seed.isFirst);
+        // Caches compare times, so a changed file must never get an earlier one.
+        const time = seed.time !== undefined && seed.time > (record.time ?? 0) ? seed.time : this.#clock.now();
+        await writeSeed(volume, { ...record, digest: UNFINISHED, pending: steps });
+        await applySteps(tree, fileset, steps, { time, mounted });
+        // A replica on another node may be filled anew. The times of a folder with data may mean something.
+        if (!record.isWritten) await retime(tree, provenance.base, record.time, time);
+        const pending = conflicts.flatMap(({ path }): MergeStep[] => {
+          const entry = fileset.manifest.get(path);
+          return entry ? [{ do: 'put', path, entry }] : [];
+        });
+        await writeSeed(volume, { ...record, ...provenance, digest, time, isSettled: conflicts.length === 0, pending });
       });
     });
   }
@@ -89,20 +109,20 @@ export class SeededVolumes {
    * which of its services starts first.
    */
   offer(volume: EngineVolume, owner: Owner, root: Owner): Promise<void> {
-    return this.#inTurn(volume, async (tree) => {
+    return this.#inTurn(volume, async (tree, record) => {
       if (owner.uid === root.uid || (await tree.stat(''))?.uid !== root.uid) return;
-      const record = readSeed(volume);
-      if (record && !record.isWritten && !(await hasWrites(tree, record.base))) await chownAll(tree, owner);
+      if (record && !(await holdsData(tree, record))) await chownAll(tree, owner);
     });
   }
   async #fill(volume: EngineVolume, tree: SafeTree, seed: Seed, owner: Owner): Promise<void> {
     await chownAll(tree, owner);
+    const time = seed.time ?? this.#clock.now();
     const base =
       seed.digest === ''
         ? EMPTY
-        : await seed.read((fileset) => unpack(tree, fileset, owner).then(() => fileset.manifest));
+        : await seed.read((fileset) => unpack(tree, fileset, { owner, time }).then(() => fileset.manifest));
     if (base !== EMPTY) await flush(this.#clock, volume.Mountpoint);
-    await writeSeed(volume, { digest: seed.digest || NO_FILES, base, isWritten: false, isSettled: true });
+    await writeSeed(volume, { ...UNFILLED, digest: seed.digest || NO_FILES, base, time, isSettled: true });
   }
 
   /**
@@ -111,10 +131,9 @@ export class SeededVolumes {
    */
   isWritten(volume: EngineVolume, stamps?: Map<string, string>): Promise<boolean | undefined> {
     if (!readSeed(volume)) return Promise.resolve(undefined);
-    return this.#inTurn(volume, async (tree) => {
-      const record = readSeed(volume);
+    return this.#inTurn(volume, async (tree, record) => {
       if (!record || record.isWritten || record.digest === '') return record?.isWritten;
-      if (!(await hasWrites(tree, record.base, stamps && { stamps, now: this.#clock.now() }))) return false;
+      if (!(await holdsData(tree, record, stamps && { stamps, now: this.#clock.now() }))) return false;
       await this.#work.mark(volume.Name, newId(this.#random), '');
       await writeSeed(volume, { ...record, isWritten: true });
       return true;
@@ -135,38 +154,64 @@ export class SeededVolumes {
         });
         return { volumes: await Promise.all(volumes.map(describe)).catch(explained) };
       },
-      'project-merge-preview': async ({ name, manifest }) => {
+      'project-merge-preview': async ({ name, manifest, isFirst = false }) => {
         const volume = await engine.named(name);
         if (!volume || !isReachable(volume)) return { conflicts: [] };
         const wanted = parseManifest(manifest);
-        return {
-          conflicts: await this.#inTurn(volume, (tree) => conflictsOf(tree, readSeed(volume), wanted)).catch(explained),
-        };
+        return this.#inTurn(volume, (tree, record) => previewOf(tree, record, wanted, isFirst)).catch(explained);
       },
     };
   }
 
-  #inTurn<Result>({ Name, Mountpoint }: EngineVolume, work: (tree: SafeTree) => Promise<Result>): Promise<Result> {
-    const turns = this.#turns.get(Name) ?? new Turns();
-    this.#turns.set(Name, turns);
-    return turns.take(() => SafeTree.with(Mountpoint, work));
+  #inTurn<Result>(
+    volume: EngineVolume,
+    work: (tree: SafeTree, record?: SeedRecord) => Promise<Result>,
+  ): Promise<Result> {
+    const turns = this.#turns.get(volume.Name) ?? new Turns();
+    this.#turns.set(volume.Name, turns);
+    return turns.take(() =>
+      SafeTree.with(volume.Mountpoint, async (tree) => {
+        const record = readSeed(volume);
+        if (!record?.pending?.length) return work(tree, record);
+        return work(tree, { ...record, ...(await withDoneSteps(tree, record, record.pending)) });
+      }),
+    );
   }
 }
 
-const UNFILLED: SeedRecord = { digest: '', base: EMPTY, isWritten: false, isSettled: false };
+const UNFILLED: SeedRecord = { digest: '', base: EMPTY, taskPaths: new Set(), isWritten: false, isSettled: false };
 /** In the place of a digest, for a volume that began empty. */
 const NO_FILES = 'none';
+/** In the place of a digest, while a merge changes the files. */
+const UNFINISHED = 'unfinished';
 
 async function chownAll(tree: SafeTree, owner: Owner): Promise<void> {
   for await (const { path, stats } of tree.walk()) if (stats) await tree.chown(path, owner);
   await tree.chown('', owner);
 }
 
-async function conflictsOf(tree: SafeTree, record: SeedRecord | undefined, wanted: Manifest): Promise<MergeConflict[]> {
-  if (record) return record.digest === '' ? [] : (await mergeOf(tree, record.base, wanted)).conflicts;
-  if (!(await hasWrites(tree, EMPTY))) return [];
+const holdsData = async (tree: SafeTree, record: SeedRecord, verified?: Verified): Promise<boolean> =>
+  record.isWritten || record.taskPaths.size > 0 || hasWrites(tree, record.base, verified);
+
+const mergeInto = async (tree: SafeTree, record: SeedRecord, wanted: Manifest, isFirst: boolean): Promise<Merge> =>
+  mergeOf(tree, { ...record, wanted, mayDelete: !isFirst || !(await holdsData(tree, record)) });
+
+async function previewOf(
+  tree: SafeTree,
+  record: SeedRecord | undefined,
+  wanted: Manifest,
+  isFirst: boolean,
+): Promise<ResultOf<'project-merge-preview'>> {
+  if (record ? record.digest === '' || changedPaths(record.base, wanted).length === 0 : !(await hasWrites(tree, EMPTY)))
+    return { conflicts: [] };
+  const { steps, conflicts } = await mergeInto(tree, record ?? UNFILLED, wanted, isFirst);
+  if (record) {
+    const deletions = steps.flatMap((step) =>
+      step.do === 'remove' && isLeaf(record.base.get(step.path)) ? step.path : [],
+    );
+    return { conflicts, deletions: deletions.length > 0 && (await holdsData(tree, record)) ? deletions.sort() : [] };
+  }
   // The next task takes the volume as it is.
-  const { steps, conflicts } = await mergeOf(tree, EMPTY, wanted);
-  const lacking = steps.filter((step) => step.do === 'put' && step.entry.kind !== 'folder');
-  return [...conflicts, ...lacking.map(({ path }) => ({ path, cause: 'deleted' as const }))];
+  const lacking = steps.filter((step) => step.do === 'put' && isLeaf(step.entry));
+  return { conflicts: [...conflicts, ...lacking.map(({ path }) => ({ path, cause: 'deleted' as const }))] };
 }

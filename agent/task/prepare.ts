@@ -132,6 +132,10 @@ export class Preparer {
   async chownClone(task: Task, containerId: string): Promise<void> {
     await this.#options.chownClone?.(task, containerId, this.#options.info().containerRoot);
   }
+  /** Keeps the project's folders of a running task at their wanted version. Idempotent. */
+  followProjectFiles(task: Task): void {
+    void this.#projectMountsOf(task)?.wanted.running(task);
+  }
   /** See `TaskStatus.written_volumes`. */
   async writtenVolumes(task: Task): Promise<string[]> {
     return (await this.#projectMountsOf(task)?.written(task)) ?? [];

@@ -289,6 +289,7 @@ export class TaskRunner implements PodTask {
       }
       this.#ports.begin(this.#status, container);
       this.#writes.begin(this.#task);
+      this.#deps.preparer.followProjectFiles(this.#task);
     }
   }
   async #endChecks(): Promise<void> {

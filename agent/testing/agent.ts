@@ -67,6 +67,7 @@ export function makeAssignments(
     update_secrets: [],
     remove_secret_ids: [],
     update_configs: [],
+    project_versions: null,
     remove_config_ids: [],
     networks: null,
     network_position: null,

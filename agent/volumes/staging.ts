@@ -12,7 +12,7 @@ import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import type { MovedSeed } from '../../model/project/calls.js';
 import type { StagingCalls } from '../../model/volume/calls/staging.js';
-import { importSeed } from '../project/seed-record.js';
+import { exportSeed, importSeed } from '../project/seed-record.js';
 import type { CallHandlers } from '../server/calls.js';
 import { Adoption } from './adoption.js';
 import { tidying, type VolumeEngine } from './engine.js';
@@ -49,13 +49,16 @@ export class Staging {
 
   get calls(): CallHandlers<keyof StagingCalls> {
     return {
-      'staging-adopt': async ({ labels, mark, seed, ...names }, { signal }) => {
-        const adopt = (filled: EngineVolume) => this.#adoption.adopt(filled, { name: names.volume, labels }, signal);
-        const setAside = await this.resume(names, adopt);
+      'staging-adopt': async ({ labels, mark, seed: moved, ...names }, { signal }) => {
+        const { seed, setAside } = await this.resume(names, async (filled) => ({
+          seed: moved ?? exportSeed(filled),
+          setAside: await this.#adoption.adopt(filled, { name: names.volume, labels }, signal),
+        }));
         this.#sweep(names.staging);
         if (seed) await this.#keepSeed(names.volume, seed);
         return { setAside, ...(mark !== undefined && (await this.#work.mark(names.volume, mark))) };
       },
+      'staging-create': (names) => this.fill(names, () => Promise.resolve({})),
       'staging-discard': async ({ volume }) => {
         await this.#discard(volume);
         return {};
@@ -69,7 +72,7 @@ export class Staging {
       const volume = await this.#engine.named(name);
       if (volume) await importSeed(volume, seed);
     } catch (error) {
-      this.#log.warn({ volume: name, err: messageOf(error) }, 'cannot record the project files of a moved volume');
+      this.#log.warn({ volume: name, err: messageOf(error) }, 'cannot record the project files of a volume');
     }
   }
 

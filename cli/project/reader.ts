@@ -13,8 +13,7 @@ import {
   type Stats,
 } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { basename, join, relative, resolve } from 'node:path';
-import ignore from 'ignore';
+import { basename, join, resolve } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { fileError } from '../../lib/files.js';
 import { formatBytes } from '../../lib/format.js';
@@ -25,56 +24,36 @@ import {
   digestOf,
   FILE_MODE_MASK,
   FOLDER_MODE_MASK,
+  isInside,
   isPlaceholder,
   looksBinary,
   manifestText,
+  nameOf,
   type Entry,
   type FileEntry,
 } from '../../model/project/manifest.js';
 import { below } from '../../stackfiles/project-files/paths.js';
-import type { Listing, LocalFileset, ProjectReader } from '../../stackfiles/project-files/reader.js';
+import type { Listing, LocalFileset, ProjectReader, Tracking } from '../../stackfiles/project-files/reader.js';
 import type { Io } from '../app.js';
 import { databaseInFile, databaseInFolder, HEAD_BYTES, isJournal } from './databases.js';
+import { IgnoreRules } from './ignore-rules.js';
 
-const IGNORE_FILE = '.swarmignore';
-/** They change without an edit, and each change would restart tasks. */
-const ALWAYS_IGNORED = ['.git', '.DS_Store'];
 const OF_CONTAINER = 'not readable, as if a container had written it';
-
-type IsIgnored = (absolute: string, isFolder: boolean) => boolean;
+const ENV_FILE = /^(\.env(\.(?!(example|sample|dist|template)$).+)?|.+\.env)$/i;
 
 export function projectReader(io: Pick<Io, 'readFile'>, folder: string): ProjectReader {
-  let isIgnored: IsIgnored | undefined;
+  let rules: IgnoreRules | undefined;
   return {
     exists: (path) => existsSync(resolve(folder, path)),
     list: (path, options) => {
-      isIgnored ??= ignoreRules(io, folder);
+      rules ??= new IgnoreRules(io, folder);
       const absolute = resolve(folder, path);
       const real = realPath(folder, path);
       const stats = real === undefined ? undefined : lstatSync(real);
-      if (isIgnored(absolute, stats?.isDirectory() ?? true)) return 'ignored';
+      if (rules.isLeftOut(absolute, stats?.isDirectory() ?? true)) return 'ignored';
       if (real === undefined || !stats) return 'missing';
-      const rules = isIgnored;
-      return new Scan({
-        path,
-        real,
-        stats,
-        ...options,
-        isIgnored: (inner, isFolder) => rules(join(absolute, inner), isFolder),
-      });
+      return new Scan({ path, absolute, real, stats, rules, ...options });
     },
-  };
-}
-
-/** Patterns begin at the project's folder, as those of git do. A path outside it is matched without its leading "../". */
-function ignoreRules(io: Pick<Io, 'readFile'>, folder: string): IsIgnored {
-  const file = join(folder, IGNORE_FILE);
-  const rules = ignore({ ignoreCase: false })
-    .add(ALWAYS_IGNORED)
-    .add(existsSync(file) ? io.readFile(file) : '');
-  return (absolute, isFolder) => {
-    const path = relative(folder, absolute).replace(/^(\.\.(\/|$))+/, '');
-    return ignore.isPathValid(path) && rules.ignores(isFolder ? `${path}/` : path);
   };
 }
 
@@ -93,11 +72,12 @@ function realPath(folder: string, path: string): string | undefined {
 
 interface ScanOptions {
   path: string;
+  absolute: string;
   real: string;
   stats: Stats;
   isWritable: boolean;
   without: readonly string[];
-  isIgnored: IsIgnored;
+  rules: IgnoreRules;
 }
 
 /** An entry whose content is not read yet. `from`: undefined for a file that is sent empty. */
@@ -151,6 +131,15 @@ class Scan implements Listing {
     return { digest: digestOf(manifest), manifest, pack: () => packFileset(manifest, unchanged) };
   }
 
+  trackingOf(inner: string, isFolder: boolean): Tracking {
+    const { rules, absolute } = this.#options;
+    const path = join(absolute, inner);
+    const isData = this.localData.some((data) => isInside(this.#shown(inner), data.path));
+    if (isData || rules.isLeftOut(path, isFolder)) return 'left out';
+    if (rules.isIncluded(path, isFolder)) return 'included';
+    return rules.isIgnoredByGit(path, isFolder) || (!isFolder && ENV_FILE.test(nameOf(inner))) ? 'private' : 'tracked';
+  }
+
   get #excess(): string | undefined {
     if (this.#entries.size > limits.fileset_entries_max) return `${limits.fileset_entries_max} files`;
     return this.#bytes > limits.fileset_bytes_max ? formatBytes(limits.fileset_bytes_max) : undefined;
@@ -178,7 +167,8 @@ class Scan implements Listing {
     this.#entries.set(inner, entry);
   }
   #addFolder(inner: string, real: string, { mode }: Stats): void {
-    const { isIgnored, isWritable, path } = this.#options;
+    const { rules, absolute, isWritable, path } = this.#options;
+    const isIgnored = (child: string, isFolder: boolean): boolean => rules.isLeftOut(join(absolute, child), isFolder);
     const names = (): string[] => readdirSync(real).filter((name) => !isIgnored(childOf(inner, name), false));
     const isProject = inner === '' && /^[./]+$/.test(path);
     if (!isProject && this.#isLocalData(inner, () => databaseInFolder(names()))) {

@@ -6,6 +6,10 @@ export const projectFiles = {
     '{path} has more than {limit}, which is the most that a deploy sends for one mount. List what the tasks do not need in .swarmignore. Put code into an image ("build"), and data into a volume ("swarm volume cp")',
     'RESOURCE_EXHAUSTED',
   ),
+  PROJECT_FILES_PILED_UP: row(
+    '{path} is too large together with the ignored files that it keeps from earlier deploys. To delete those that this checkout lacks, list their folder in .swarmignore with "!", as in "!/public/build"',
+    'RESOURCE_EXHAUSTED',
+  ),
   PROJECT_LINK_LEAVES: row(
     '{path} leads out of the project by a symbolic link, to {target}. Copy the files into the project, or write the path that you mean',
     'INVALID_ARGUMENT',

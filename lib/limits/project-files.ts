@@ -11,6 +11,8 @@ export const projectFiles = {
   fileset_manifest_bytes_max: 8 * 1024 * 1024,
   /** A fileset travels in pieces of this size, so that heartbeats pass between them. */
   fileset_chunk_bytes: 1024 * 1024,
+  /** Filesets from which a manager assembles another: the upload, and the deployed one. */
+  fileset_parts_max: 2,
   /** Mounted files and folders of one service. */
   project_mounts_max: 100,
   /** Managers keep a fileset that nothing refers to for this long, since a deploy uploads before it stores a revision. */
@@ -21,6 +23,10 @@ export const projectFiles = {
   fileset_free_bytes: 256 * 1024 * 1024,
   /** A deploy waits this long for a majority of the managers to have a fileset. */
   fileset_replicate_ms: 5 * 60_000,
+  /** The seed record in a backup. Conflicts keep entries of earlier versions, and it names some paths twice. */
+  seed_bytes_max: 64 * 1024 * 1024,
   /** A node looks this often whether a task has written to the project's files, until one has. */
   seed_watch_ms: 5000,
+  /** A node that cannot update the files of running tasks tries again after this time. */
+  seed_retry_ms: 10_000,
 } as const;

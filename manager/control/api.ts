@@ -204,7 +204,7 @@ function handlers(options: Options): Handlers {
     commitFilesets: async (request) => ({ missing: await filesets.commit(request) }),
     uploadFileset: (request) => filesets.upload(request),
     previewFileset: (request, { signal }) => filesets.preview(request, signal),
-    findProjectVolumes: async (request, { signal }) => ({ volumes: await filesets.findVolumes(request, signal) }),
+    findProjectVolumes: (request, { signal }) => filesets.findVolumes(request, signal),
 
     listTasks: (request) => ({ tasks: tasks.list(request) }),
     getTask: ({ ref }) => tasks.get(ref),

@@ -214,3 +214,5 @@ export const PORT_CHECKS_LEVEL = 16;
 export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */
 export const FORCED_FAILOVER_LEVEL = 15;
+/** From this level on, revisions say which files their folders want, and a node can return a folder to them. */
+export const FOLDER_VERSIONS_LEVEL = 16;

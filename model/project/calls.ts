@@ -2,16 +2,21 @@
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 
-/** What a project has put into a volume that moves: see `SeedRecord`. */
+/** What a project has put into a volume that moves or is backed up: see `SeedRecord`. */
 export interface MovedSeed {
   digest: string;
   manifest: string;
   isSettled: boolean;
+  /** Older nodes have none. */
+  taskPaths?: string[];
 }
 
 export interface ProjectCalls {
   /** Returns those of the volumes that exist. */
   'project-volumes': { request: { names: string[] }; result: { volumes: ProjectVolume[] } };
-  /** Returns what a merge of this manifest would leave out. Changes nothing. */
-  'project-merge-preview': { request: { name: string; manifest: string }; result: { conflicts: MergeConflict[] } };
+  /** Returns what a merge of this manifest would leave out or delete. Changes nothing. */
+  'project-merge-preview': {
+    request: { name: string; manifest: string; isFirst?: boolean };
+    result: { conflicts: MergeConflict[]; deletions?: string[] };
+  };
 }

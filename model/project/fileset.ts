@@ -4,9 +4,10 @@
  */
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { createGunzip, createGzip } from 'node:zlib';
 import { limits } from '../../lib/limits.js';
-import { damaged, digestOf, parseManifest, type FileEntry, type Manifest } from './manifest.js';
+import { damaged, digestOf, parseManifest, sameContent, type FileEntry, type Manifest } from './manifest.js';
 
 type Bytes = AsyncIterable<Buffer>;
 
@@ -21,6 +22,17 @@ export function packFileset(text: string, contentOf: (path: string, entry: FileE
     for (const [path, entry] of parseManifest(text)) if (entry.kind === 'file') yield await contentOf(path, entry);
   }
   return piped(parts(), createGzip());
+}
+
+/** Packs a fileset from the files of others, which list them in the same order. Throws FILESET_DAMAGED. */
+export function assembleFileset(text: string, parts: readonly Fileset[]): Bytes {
+  const sources = parts.map(({ manifest, files }) => ({ manifest, files: files[Symbol.asyncIterator]() }));
+  return packFileset(text, async (path, entry) => {
+    const { files } = sources.find(({ manifest }) => sameContent(manifest.get(path), entry)) ?? {};
+    for (let next = await files?.next(); next && !next.done; next = await files?.next())
+      if (next.value.path === path) return buffer(next.value.content);
+    throw damaged(`${path} is missing`);
+  });
 }
 
 export interface Fileset {

@@ -36,6 +36,10 @@ export const looksBinary = (head: Uint8Array): boolean => head.subarray(0, BINAR
 const PLACEHOLDERS = new Set(['.gitkeep', '.gitignore', '.keep']);
 export const isPlaceholder = (path: string): boolean => PLACEHOLDERS.has(nameOf(path));
 
+/** Whether it is a file or a link. */
+export const isLeaf = (entry: Pick<Entry, 'kind'> | undefined): boolean =>
+  entry !== undefined && entry.kind !== 'folder';
+
 export const hasFiles = (manifest: Manifest): boolean =>
   [...manifest].some(([path, { kind }]) => kind !== 'folder' && !isPlaceholder(path));
 

@@ -3,15 +3,23 @@
  * edit arrives where the volume still has what the project last put there. What a task has written stays. Pure.
  */
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
-import { changedPaths, isInside, parentOf, sameContent, type Entry, type Manifest } from './manifest.js';
+import { changedPaths, isInside, isLeaf, parentOf, sameContent, type Entry, type Manifest } from './manifest.js';
 
 /** `other`: a socket, a pipe or a device. */
 export type Found = Entry | { kind: 'other' };
 
-export interface MergeInput {
-  /** What the project has last put at each path of the volume. */
+/** What has come from the project. */
+export interface Provenance {
+  /** What the project has last had at each path of the volume. */
   base: Manifest;
+  /** The files and links of `base` whose content a task had first. They stay the task's, though the project has them too. */
+  taskPaths: ReadonlySet<string>;
+}
+
+export interface MergeInput extends Provenance {
   wanted: Manifest;
+  /** False: no rollback could bring a file back. */
+  mayDelete: boolean;
   /** What the volume has at `pathsToRead`. */
   found: ReadonlyMap<string, Found>;
   /** Those of `binaryFolders` in which tasks have written a binary file. */
@@ -25,12 +33,11 @@ export type MergeStep = { path: string } & (
   | { do: 'chmod'; mode: number }
 );
 
-export interface Merge {
+/** In the next `base`, a path with a conflict keeps its entry, so the edit arrives once the conflict is resolved. */
+export interface Merge extends Provenance {
   /** In the order in which they must be carried out. */
   steps: MergeStep[];
   conflicts: MergeConflict[];
-  /** The next base. A path with a conflict keeps its entry, so the edit arrives once the conflict is resolved. */
-  base: Manifest;
 }
 
 /** Returns the changed paths, and the folders that lead to them. */
@@ -50,8 +57,8 @@ export function binaryFolders(base: Manifest, wanted: Manifest): string[] {
   return [...new Set(binary.map(parentOf))];
 }
 
-export function planMerge({ base, wanted, found, dataFolders }: MergeInput): Merge {
-  const next = new Map(base);
+export function planMerge({ base, taskPaths, wanted, mayDelete, found, dataFolders }: MergeInput): Merge {
+  const [next, ofTasks] = [new Map(base), new Set(taskPaths)];
   const [removals, writes, conflicts]: [MergeStep[], MergeStep[], MergeConflict[]] = [[], [], []];
   /** The folders that the volume has after the steps so far. */
   const folders = new Set([...found].flatMap(([path, { kind }]) => (kind === 'folder' ? [path] : [])));
@@ -59,34 +66,39 @@ export function planMerge({ base, wanted, found, dataFolders }: MergeInput): Mer
     const [old, entry, present] = [base.get(path), wanted.get(path), found.get(path)];
     const has = (one: Entry | undefined): boolean => present?.kind !== 'other' && sameContent(present, one);
     const isDone = has(entry);
-    const cause = isDone ? undefined : causeOf(path, has(old));
+    const cause = isDone ? undefined : causeOf(path, has(old) && !taskPaths.has(path));
     if (cause) {
       if (entry?.kind !== 'folder' || present) conflicts.push({ path, cause });
-      if (!entry && cause === 'written') next.delete(path); // it is the task's from now on
+      if (!entry && cause !== 'data') next.delete(path); // it is the task's from now on
       continue;
     }
     if (entry) next.set(path, entry);
     else next.delete(path);
+    if (isDone && isLeaf(entry) && !sameContent(old, entry)) ofTasks.add(path);
     if (present && !isDone && (!entry || entry.kind === 'folder' || present.kind === 'folder'))
       removals.unshift({ do: 'remove', path });
     if (entry && !isDone) writes.push({ do: 'put', path, entry });
-    else if (entry && entry.kind !== 'link' && sameContent(old, entry))
+    else if (entry && entry.kind !== 'link' && sameContent(old, entry) && !ofTasks.has(path))
       writes.push({ do: 'chmod', path, mode: entry.mode });
     if (entry?.kind === 'folder') folders.add(path);
   }
-  return { steps: [...removals, ...writes], conflicts, base: withoutOrphans(next) };
+  const whole = withoutOrphans(next);
+  const kept = [...ofTasks].filter((path) => isLeaf(whole.get(path)));
+  return { steps: [...removals, ...writes], conflicts, base: whole, taskPaths: new Set(kept) };
 
   function causeOf(path: string, isUntouched: boolean): MergeConflict['cause'] | undefined {
     const [entry, present] = [wanted.get(path), found.get(path)];
     if (!isUntouched) return present ? 'written' : 'deleted';
     if (dataFolders.some((folder) => isInside(path, folder))) return 'data';
+    if (!mayDelete && present && (entry ? entry.kind !== present.kind : present.kind !== 'folder'))
+      return 'irreversible';
     if (entry && !folders.has(parentOf(path))) return found.has(parentOf(path)) ? 'written' : 'deleted';
     return undefined;
   }
 }
 
 /** A conflict may keep an entry whose folder the project has given up. It is the task's from then on. */
-function withoutOrphans(manifest: Manifest): Manifest {
+export function withoutOrphans(manifest: Manifest): Manifest {
   const whole = new Map<string, Entry>();
   for (const [path, entry] of [...manifest].sort(([a], [b]) => (a < b ? -1 : 1)))
     if (path === '' || whole.get(parentOf(path))?.kind === 'folder') whole.set(path, entry);

@@ -1,5 +1,6 @@
 /** The project files that a specification mounts. docs/internals/project-files.md has the design. Pure. */
 import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
+import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ContainerSpec, Mount, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
@@ -12,6 +13,23 @@ export const filesetStackOf = (labels: Readonly<Record<string, string>>): string
 export function filesetsOf(labels: Readonly<Record<string, string>>, { container_spec }: TaskSpec): FilesetRef[] {
   const stack = filesetStackOf(labels);
   return container_spec.project_mounts.flatMap(({ digest }) => (digest === '' ? [] : { stack, digest }));
+}
+
+/** Returns the project mounts that are merged into volumes. */
+export const folderMountsOf = ({ container_spec }: TaskSpec): ProjectMount[] =>
+  container_spec.project_mounts.filter(({ volume }) => volume !== '');
+
+export const folderMountOf = (spec: Pick<ServiceSpec, 'task_template'>, volume: string): ProjectMount | undefined =>
+  folderMountsOf(spec.task_template).find((mount) => mount.volume === volume);
+
+/** Returns the specification with these versions of its folders. */
+export function withFolderVersions(spec: ServiceSpec, versions: readonly FolderVersion[]): ServiceSpec {
+  const { container_spec } = spec.task_template;
+  const project_mounts = container_spec.project_mounts.map((mount) => {
+    const { digest, is_data } = versions.find(({ volume }) => volume === mount.volume) ?? mount;
+    return { ...mount, digest, is_data };
+  });
+  return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container_spec, project_mounts } } };
 }
 
 export const mayBeReproducible = ({ volume, is_data, is_bound }: ProjectMount): boolean =>

@@ -2,11 +2,13 @@
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
 import { limits } from '../../lib/limits.js';
+import { withFolderVersions } from '../../model/project/mounts.js';
+import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import type { Operation, Plan } from '../plan/operations.js';
-import { conflictWarnings, fileLine, hostLines } from '../plan/project-files.js';
+import { conflictWarnings, deletionWarnings, fileLine, hostLines } from '../plan/project-files.js';
 import type { LocalFileset } from '../project-files/reader.js';
 import type { ProjectFiles } from '../project-files/resolve.js';
 import type { Context, Report } from './context.js';
@@ -14,11 +16,12 @@ import type { Context, Report } from './context.js';
 const mountsOf = (spec: ServiceSpec | null | undefined): readonly ProjectMount[] =>
   spec?.task_template.container_spec.project_mounts ?? [];
 
-/** Adds to the plan which files change, and which of these changes a volume will not get. */
+/** Adds to the plan which files change, and which changes a volume will not get. `folders`: those of a rollback's target. */
 export async function withFileChanges(
   { cluster, call }: Context<'previewFileset'>,
   plan: Plan,
   { filesets = [], onHosts = new Map(), warnings: ofProject = [] }: Partial<ProjectFiles> = {},
+  folders: readonly FolderVersion[] = [],
 ): Promise<Plan> {
   const { stack } = plan;
   const asked = new Map<string, Promise<PreviewFilesetResponse>>();
@@ -26,20 +29,30 @@ export async function withFileChanges(
     if (digest === '' || is_data || (volume === '' && [digest, ''].includes(deployed_digest))) return undefined;
     const key = `${digest} ${deployed_digest} ${volume}`;
     const text = digest === deployed_digest ? '' : filesets.find((one) => one.digest === digest)?.manifest;
-    const request = { fileset: { stack, digest }, manifest: Buffer.from(text ?? ''), deployed_digest, volume };
+    const request = {
+      fileset: { stack, digest },
+      manifest: Buffer.from(text ?? ''),
+      deployed_digest,
+      volume,
+      with_manifest: false,
+    };
     const answer = asked.get(key) ?? cluster.previewFileset(request, call);
     asked.set(key, answer);
     return answer;
   };
+  const specs = plan.operations.flatMap((one) => (one.kind === 'service' && one.spec) || []);
   const warnings = new Map<string, string[]>();
   const described = async (operation: Operation): Promise<Operation> => {
     if (operation.kind !== 'service' || !operation.spec) return operation;
     const { spec, current } = operation;
-    const lines = mountsOf(spec).map(async (mount) => {
+    const lines = mountsOf(withFolderVersions(spec, folders)).map(async (mount) => {
       const before = mountsOf(current?.spec).find(({ path, volume }) => path === mount.path && volume === mount.volume);
       const preview = await previewOf(mount, before?.digest);
       if (preview && !warnings.has(mount.path))
-        warnings.set(mount.path, conflictWarnings(spec, mount, before, preview));
+        warnings.set(mount.path, [
+          ...conflictWarnings(specs, mount, before, preview),
+          ...deletionWarnings(stack, mount, preview),
+        ]);
       return fileLine(mount, before, preview);
     });
     const files = [...new Set(await Promise.all(lines)), ...hostLines(spec, current?.spec, onHosts)].filter(
@@ -63,7 +76,7 @@ export async function sendFilesets(
   const mounts = operations.flatMap((one) => (one.kind === 'service' ? mountsOf(one.spec) : []));
   const digests = [...new Set(mounts.flatMap(({ digest }) => digest || []))];
   if (digests.length === 0) return;
-  const { missing } = await cluster.commitFilesets({ stack, digests }, call);
+  const { missing } = await cluster.commitFilesets({ stack, digests, assembled_manifest: Buffer.alloc(0) }, call);
   const sent = missing.flatMap((digest) => filesets.find((one) => one.digest === digest) ?? []);
   // A data folder needs its fileset only before its first task.
   const isLost = ({ digest, is_data }: ProjectMount): boolean =>
@@ -73,6 +86,12 @@ export async function sendFilesets(
     const { path = '', is_data } = mounts.find(({ digest }) => digest === fileset.digest) ?? {};
     if (!is_data) report({ type: 'sending-files', path });
     await upload(context, stack, fileset);
+    const { parts, manifest } = fileset;
+    if (!parts) continue;
+    await cluster.commitFilesets(
+      { stack, digests: [parts.packed, parts.deployed], assembled_manifest: Buffer.from(manifest) },
+      call,
+    );
   }
 }
 
@@ -81,7 +100,7 @@ async function upload(
   stack: string,
   local: LocalFileset,
 ): Promise<void> {
-  const common = { fileset: { stack, digest: local.digest }, upload_id: newId(random) };
+  const common = { fileset: { stack, digest: local.parts?.packed ?? local.digest }, upload_id: newId(random) };
   let [offset, pieces, length]: [number, Buffer[], number] = [0, [], 0];
   const flush = async (is_last: boolean): Promise<void> => {
     await cluster.uploadFileset({ ...common, offset, chunk: { data: Buffer.concat(pieces), is_last } }, call);

@@ -1,5 +1,6 @@
 /** Gathers the input of a rollback's plan from the cluster, and makes the plan. Changes nothing. */
 import { swarmError } from '../../lib/errors.js';
+import { foldersOf } from '../../model/project/folder-versions.js';
 import { hasFailed, rollbackTarget } from '../../model/revision/stack-history.js';
 import { planRollback } from '../plan/rollback.js';
 import type { Context } from './context.js';
@@ -26,6 +27,6 @@ export async function makeRollbackPlan(
   // This is what a stack was before its first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
   const objects = await readObjects(context);
-  const plan = await withFileChanges(context, planRollback({ ...objects, target, revisions }));
+  const plan = await withFileChanges(context, planRollback({ ...objects, target, revisions }), {}, foldersOf(target));
   return { plan, services: objects.services, history: { revisions }, credentials };
 }

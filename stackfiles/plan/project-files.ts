@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
+import { isJob } from '../../model/service/mode.js';
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { PreviewFilesetResponse } from '../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -21,11 +22,12 @@ export function fileLine(
     return `${path}: ${digest === '' ? 'an empty folder' : 'copied to the nodes of its tasks'}`;
   if (!before || (before.is_data && !is_data))
     return `${path}: in the volume ${volume}${is_data ? '' : ", with the project's files"}`;
-  if (before.digest === digest) return undefined;
   const changes = (['changed', 'added', 'removed'] as const).flatMap((how) => {
     const paths = (preview?.[how] ?? []).map((one) => one || '.');
     return paths.length > 0 ? `${how} ${someOf(paths, NAMES_MAX)}` : [];
   });
+  // After a failed release, the folder has other files than its services name.
+  if (before.digest === digest && changes.length === 0) return undefined;
   return `${path}: ${(file === '' && changes.join('; ')) || 'changed'}`;
 }
 
@@ -46,19 +48,21 @@ const CAUSES: Record<MergeConflict['cause'], string> = {
   written: 'a task has written its own version',
   deleted: 'a task has deleted what was there',
   data: 'tasks keep binary files in the same folder',
+  irreversible: 'the first deploy of a stack deletes nothing from a folder with data',
 };
 
 /** Says why changes of the project do not reach the tasks, and how they can. */
 export function conflictWarnings(
-  spec: ServiceSpec,
+  specs: readonly ServiceSpec[],
   mount: ProjectMount,
   before: ProjectMount | undefined,
-  { conflicts, unanswered_nodes }: PreviewFilesetResponse,
+  { conflicts, removed, unanswered_nodes }: PreviewFilesetResponse,
 ): string[] {
   const local = ({ path }: MergeConflict): string => (mount.file === '' ? `${mount.path}/${path}` : mount.path);
+  const serving = specs.filter((spec) => !isJob(spec));
   const warnings = [...groupBy(conflicts, ({ cause }) => cause)].map(([cause, some]) => {
-    const [first] = some;
-    const command = first && copyCommand(spec, mount, first.path, local(first));
+    const first = cause === 'irreversible' ? undefined : some.find(({ path }) => !removed.includes(path));
+    const command = first && serving.map((spec) => copyCommand(spec, mount, first.path, local(first))).find(Boolean);
     const way = command ? ` To use the project's version, run "${command}", and restart the service` : '';
     return `the project's change of ${someOf(some.map(local), NAMES_MAX)} does not arrive, since ${CAUSES[cause]}.${way}`;
   });
@@ -67,6 +71,18 @@ export function conflictWarnings(
   return [...warnings, `${doubt}. What tasks have written there stays`];
 }
 
+/** Names what goes from a folder with data, where a file of the project may be the only copy of an upload. */
+export function deletionWarnings(
+  stack: string,
+  { path }: ProjectMount,
+  { deletions }: PreviewFilesetResponse,
+): string[] {
+  if (deletions.length === 0) return [];
+  const undo = `"swarm stack rollback ${shellQuote(stack)}" undoes that`;
+  return [`this deletes ${someOf(deletions, NAMES_MAX)} from ${path}, a folder that tasks write to. ${undo}`];
+}
+
+/** `swarm cp` would give the file to root, and cannot replace one that is a mount of its own. */
 function copyCommand(
   { name, task_template }: ServiceSpec,
   { volume }: ProjectMount,
@@ -76,9 +92,7 @@ function copyCommand(
   for (const { source, target, read_only, volume_options: options } of task_template.container_spec.mounts) {
     const way = posix.relative(`/${options?.subpath ?? ''}`, `/${path}`);
     if (source !== volume || read_only || way.startsWith('..')) continue;
-    // An engine cannot replace a file that is a mount of its own.
-    if (way === '') return `swarm exec -i ${name} tee ${shellQuote(target)} < ${shellQuote(local)}`;
-    return `swarm cp ${shellQuote(local)} ${shellQuote(`${name}:${posix.join(target, way)}`)}`;
+    return `swarm exec -i ${name} tee ${shellQuote(posix.join(target, way))} < ${shellQuote(local)} >/dev/null`;
   }
   return '';
 }

@@ -9,8 +9,9 @@ import { decodeText } from '../../lib/decode-text.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { parseManifest } from '../../model/project/manifest.js';
+import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
-import { makeCluster, makeNode, makeServiceSpec } from '../../proto/objects.js';
+import { makeCluster, makeNode, makeService, makeServiceSpec } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { hostLines } from '../plan/project-files.js';
 import { loadFiles, refusal } from '../testing/files.js';
@@ -38,14 +39,17 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
     isDeployRole: false,
     volumes: [] as ProjectVolume[],
   };
+  const manifests = new Map<string, string>();
   const cluster = {
     getCluster: () => makeCluster({ feature_level: state.level }),
-    listServices: () => ({ services: state.specs.map((spec) => ({ service: { spec } })) }),
+    listServices: () => ({ services: state.specs.map((spec) => ({ service: makeService({ spec }) })) }),
     listVolumes: () => ({ volumes: state.volumes.filter(({ has_data }) => has_data) }),
     listNodes: () => ({ nodes: ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } })) }),
     findProjectVolumes: ({ names }: { names: string[] }) => ({
       volumes: state.volumes.filter(({ name }) => names.includes(name)),
+      wanted: [],
     }),
+    previewFileset: ({ fileset }: { fileset: FilesetRef }) => ({ manifest: manifests.get(fileset.digest) ?? '' }),
     findHostPaths: ({ paths }: { paths: string[] }) => {
       if (state.isDeployRole)
         throw swarmError('ACCESS_REFUSED', { what: 'it', needed: 'admin', name: 'ci', role: 'deploy' });
@@ -72,6 +76,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
       reader,
       isRemote,
     });
+    for (const { digest, manifest } of resolved.filesets) manifests.set(digest, manifest);
     const before = state.specs;
     state.specs = resolved.convert(project).services.map(makeServiceSpec);
     return {
@@ -391,4 +396,45 @@ test('project files: a top-level x-backup finds the folder of PostgreSQL, and x-
     [['shop_project.pgdata', 'postgres']],
   );
   assert.deepEqual(stack_backup?.excluded, ['shop_project.cache']);
+});
+
+test('project files: what is ignored, or missing from an empty folder, deletes nothing until "!" names it', async (t) => {
+  const lacking = ['w/tls.key', 'w/.env', 'w/build/1.js', 'w/up/2026/photo', 'w/deep/local', 'w/gone'];
+  const files = Object.fromEntries(
+    [...lacking, 'w/a', 'w/big', 'w/deep/b', 'w/up/.gitkeep'].map((path) => [path, '1']),
+  );
+  const rules = { '../.git/': '', '../.gitignore': '\uFEFF*.key\r\n/shop/w/build/\r\n', 'w/deep/.gitignore': 'local' };
+  const { deploy, write, folder } = rig(t, { ...files, ...rules });
+  const app = { app: 'volumes: [./w:/w]' };
+  assert.match(
+    (await deploy(app)).warnings,
+    /git ignores.*: \.env, tls\.key, build\/1\.js, deep\/local\. .*"\/w\/\.env"/,
+  );
+  assert.equal((await deploy(app)).warnings, '');
+
+  for (const path of [...lacking, 'w/up/2026']) fs.rmSync(join(folder, path), { recursive: true });
+  write({ '.swarmignore': 'big' });
+  const left = async () => {
+    const { sent } = await deploy(app);
+    return [...lacking, 'w/big'].filter((path) => sent.includes(path.slice(2))).join(' ');
+  };
+  assert.equal(await left(), 'w/tls.key w/.env w/build/1.js w/up/2026/photo w/deep/local w/big');
+  const again = await deploy(app);
+  assert.deepEqual([again.restarts, /"(!.+?)"\)/.test(again.warnings)], [false, true]);
+  write({ '.swarmignore': '!/w/.env\n!/w/build\n!photo' });
+  assert.equal(await left(), 'w/tls.key w/deep/local w/big');
+});
+
+test('project files: a read-only folder keeps a key that a clone lacks, but no old build and nothing left out', async (t) => {
+  const { deploy, write, folder } = rig(t, {
+    '.gitignore': '*.key\n*.js',
+    'r/tls/a.key': '1',
+    'r/dist/1.js': '1',
+    'r/.env': '1',
+  });
+  const app = { app: 'volumes: ["./r:/r:ro"]' };
+  await deploy(app);
+  for (const path of ['r/tls/a.key', 'r/dist/1.js']) fs.rmSync(join(folder, path));
+  write({ 'r/dist/2.js': '2', '.swarmignore': '.env' });
+  assert.deepEqual((await deploy(app)).sent, ['dist', 'dist/2.js', 'tls', 'tls/a.key']);
 });

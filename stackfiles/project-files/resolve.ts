@@ -7,11 +7,13 @@ import type { ClusterAccess } from '../../model/cluster-access.js';
 import { PROJECT_FILES_LEVEL } from '../../model/features/table.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { nodeName } from '../../model/node/name.js';
+import { withFolderVersions } from '../../model/project/mounts.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import { convert } from '../convert/convert.js';
 import type { Project } from '../project.js';
 import type { StackSpecs } from '../stack-specs.js';
+import { withKeptFiles } from './checkouts.js';
 import {
   asksNodes,
   copyContent,
@@ -36,7 +38,13 @@ import type { LocalFileset, ProjectReader } from './reader.js';
 import { keyOfRoot, withProjectMounts, withVolumes } from './rewrite.js';
 
 type Access = ClusterAccess<
-  'getCluster' | 'listServices' | 'listVolumes' | 'listNodes' | 'findHostPaths' | 'findProjectVolumes'
+  | 'getCluster'
+  | 'listServices'
+  | 'listVolumes'
+  | 'listNodes'
+  | 'findHostPaths'
+  | 'findProjectVolumes'
+  | 'previewFileset'
 >;
 
 export interface HostMount {
@@ -88,11 +96,13 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
   checkLeavingHosts(project, layout, hosts, found, inputs);
   checkCovering(project, layout, deployed, found);
 
-  const ofRoots = new Map(
-    [...inputs].map(([root, one]) => [root, volumeContent(one, root.volume, found.get(root.volume))]),
-  );
+  const [ofRoots, ofCopies] = [new Map<VolumeRoot, Content>(), new Map<string, Content>()];
+  const completed = (one: ContentInput, isWritable: boolean, content: Content): Promise<Content> =>
+    withKeptFiles(access, { ...one, stack, isWritable }, content);
+  for (const [root, one] of inputs)
+    ofRoots.set(root, await completed(one, true, volumeContent(one, root.volume, found.get(root.volume))));
   const copies = new Map(copiedPaths(project, layout).map((source) => [source, inputOf(source)]));
-  const ofCopies = new Map([...copies].map(([source, one]) => [source, copyContent(one)]));
+  for (const [source, one] of copies) ofCopies.set(source, await completed(one, false, copyContent(one)));
   const rewrite = (each: Project): Project => withVolumes(each, layout, (root) => ofRoots.get(root)?.file ?? '');
   const mountOf = (source: string, { digest, file, is_data }: Content): ProjectMount => ({
     ...{ path: projectPath(project, source), digest, file, is_data },
@@ -136,11 +146,16 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
 }
 
 async function readDeployed({ cluster, call }: Access, stack: string): Promise<Deployed> {
-  const [listed, { volumes }] = await Promise.all([
+  const [listed, { volumes }, { wanted }] = await Promise.all([
     cluster.listServices({ filters: { label: { values: [`${STACK_LABEL}=${stack}`] } } }, call),
     cluster.listVolumes({}, call),
+    cluster.findProjectVolumes({ stack, names: [] }, call),
   ]);
-  const specs = (await collect(listed.services)).map(({ service }) => service.spec);
+  // Services that a deploy has left out name older files.
+  const specs = (await collect(listed.services))
+    .map(({ service }) => service)
+    .sort((a, b) => b.spec_version.index - a.spec_version.index)
+    .map(({ spec }) => withFolderVersions(spec, wanted));
   return { stack, specs, records: new Set(volumes.map(({ name }) => name)) };
 }
 

@@ -67,6 +67,7 @@ export function messagesOf(
     lastWithNetworks.needs_no_ack = kind === 'increment' && networks.onlyAdds;
   }
 
+  if (assigned.project_versions) into(OTHER_BYTES).project_versions = assigned.project_versions;
   for (const secret of assigned.update_secrets) into(payloadBytes(secret)).update_secrets.push(secret);
   for (const config of assigned.update_configs) into(payloadBytes(config)).update_configs.push(config);
   for (const task of assigned.update_tasks) into(specBytes(task.spec) + OTHER_BYTES).update_tasks.push(task);

@@ -1,9 +1,14 @@
 /**
- * The secrets and configs that a node gets: only those that its unfinished tasks use. Others are removed from the node,
- * so that an intruder there finds as few as possible.
+ * The secrets, configs and versions of project files that a node gets: only those that its unfinished tasks use. Others
+ * are removed from the node, so that an intruder there finds as few as possible.
  */
+import { foldersOf } from '../../../model/project/folder-versions.js';
+import { folderMountsOf } from '../../../model/project/mounts.js';
 import { isTerminal } from '../../../model/task/state.js';
+import type { ProjectVersions } from '../../../proto/gen/swarm/v1/ProjectVersions.js';
+import { sameMessage } from '../../../proto/objects.js';
 import type { Config, Secret, Task } from '../../../proto/types.js';
+import { projectVersionsFor } from '../../rules/objects/folder-versions.js';
 import type { StoreEvent, StoreView, Table } from '../../store/types.js';
 import { isAssigned } from './assignments.js';
 
@@ -12,6 +17,7 @@ export interface DependencyChanges {
   remove_secret_ids: string[];
   update_configs: Config[];
   remove_config_ids: string[];
+  project_versions?: ProjectVersions;
 }
 
 /** The versions that one agent has been sent, by id. Reads the store only when asked for changes. */
@@ -20,6 +26,7 @@ export class NodeDependencies {
   readonly #nodeId: string;
   readonly #secrets = new Map<string, number>();
   readonly #configs = new Map<string, number>();
+  #versions: ProjectVersions = { folders: [], copies: [] };
 
   constructor(view: StoreView, nodeId: string) {
     this.#view = view;
@@ -30,15 +37,18 @@ export class NodeDependencies {
   next(): DependencyChanges {
     const secretIds = new Set<string>();
     const configIds = new Set<string>();
-    for (const task of this.#view.tasks.byNode(this.#nodeId)) {
-      if (!needsDependencies(task)) continue;
+    const tasks = [...this.#view.tasks.byNode(this.#nodeId)].filter(needsDependencies);
+    for (const task of tasks) {
       const { secrets, configs } = task.spec.container_spec;
       for (const { secret_id: id } of secrets) secretIds.add(id);
       for (const { config_id: id } of configs) configIds.add(id);
     }
     const [update_secrets, remove_secret_ids] = changes(this.#secrets, secretIds, this.#view.secrets);
     const [update_configs, remove_config_ids] = changes(this.#configs, configIds, this.#view.configs);
-    return { update_secrets, remove_secret_ids, update_configs, remove_config_ids };
+    const sent = this.#versions;
+    this.#versions = projectVersionsFor(this.#view, tasks);
+    const versions = !sameMessage(sent, this.#versions) && { project_versions: this.#versions };
+    return { update_secrets, remove_secret_ids, update_configs, remove_config_ids, ...versions };
   }
 }
 
@@ -68,11 +78,13 @@ const needsDependencies = (task: Task): boolean => isAssigned(task) && !isTermin
 const uses = ({ spec: { container_spec: spec } }: Task): boolean => spec.secrets.length > 0 || spec.configs.length > 0;
 
 /**
- * Returns the nodes whose needs the event may have changed. That is 'all' for an update of a secret or config, since
+ * Returns the nodes whose needs the event may have changed. That is 'all' for a secret, a config or a folder, since
  * the event does not show which nodes have it.
  */
 export function nodesConcerned(event: StoreEvent): readonly string[] | 'all' {
   if (event.kind === 'secret' || event.kind === 'config') return event.action === 'update' ? 'all' : [];
+  if (event.kind === 'stack_revision') return foldersOf(event.object).length > 0 ? 'all' : [];
+  if (event.kind === 'service_revision') return folderMountsOf(event.object.spec.task_template).length > 0 ? 'all' : [];
   if (event.kind !== 'task') return [];
   const { object: task } = event;
   const old = event.action === 'update' ? event.old : undefined;

@@ -12,8 +12,8 @@ import type { Clock, Millis } from '../../../lib/clock.js';
 import { diskSpace, isDiskFull } from '../../../lib/disk.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { readFileset, verifyFileset } from '../../../model/project/fileset.js';
-import { damaged, isDigest, type Manifest } from '../../../model/project/manifest.js';
+import { assembleFileset, readFileset, verifyFileset, type Fileset } from '../../../model/project/fileset.js';
+import { digestOf, damaged, isDigest, type Manifest } from '../../../model/project/manifest.js';
 import type { FilesetChunk } from '../../../proto/gen/swarm/v1/FilesetChunk.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 
@@ -104,6 +104,20 @@ export class FilesetStore {
       offset += data.length;
     }
     await this.append(fileset, upload, offset, { data: Buffer.alloc(0), is_last: true });
+  }
+
+  /** Stores the fileset with this manifest, from the files of others. Throws FILESET_MISSING, and as `append`. */
+  async assemble(stack: string, text: string, parts: readonly string[]): Promise<FilesetRef> {
+    const made = { stack, digest: digestOf(text) };
+    const from = async (opened: readonly Fileset[]): Promise<void> => {
+      const digest = parts[opened.length];
+      if (digest === undefined) return this.save(made, assembleFileset(text, opened));
+      const { content } = await this.packed({ stack, digest });
+      return readFileset(content, digest, (part) => from([...opened, part]));
+    };
+    if (parts.length > limits.fileset_parts_max) throw damaged('they have too many parts');
+    await from([]);
+    return made;
   }
 
   /** Removes what nothing has used for some time. */

@@ -1,6 +1,8 @@
+import { foldersOf } from '../../../model/project/folder-versions.js';
 import { filesetsOf } from '../../../model/project/mounts.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
-import type { ServiceSpec, StackBackup } from '../../../proto/types.js';
+import type { ServiceSpec, StackBackup, StackRevision } from '../../../proto/types.js';
+import { projectVersionsFor } from '../../rules/objects/folder-versions.js';
 import type { StoreView } from '../../store/types.js';
 
 /** Returns the filesets that a task, a service or a rollback may need, each once. Those of services come first. */
@@ -13,15 +15,25 @@ export function neededFilesets(view: StoreView): FilesetRef[] {
   ];
   const all = [
     ...specs.flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
+    ...[...view.stackRevisions.values()].flatMap((revision) => folderFilesets(revision)),
     ...[...view.tasks.values()].flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
   ];
   return [...new Map(all.map((one) => [`${one.digest} ${one.stack}`, one])).values()];
 }
 
+const folderFilesets = (revision: StackRevision, volume?: string): FilesetRef[] =>
+  foldersOf(revision)
+    .filter((folder) => folder.volume === (volume ?? folder.volume))
+    .flatMap(({ digest, former_digest }) => [digest, former_digest].filter(Boolean))
+    .map((digest) => ({ stack: revision.stack, digest }));
+
 const restoredSpecs = (record: StackBackup | undefined): ServiceSpec[] =>
   record?.operation?.services.map(({ spec }) => spec) ?? [];
 
-/** Whether a task of the node mounts the fileset, or the container in which the node restores a backup does. */
+/**
+ * Whether a task of the node mounts the fileset or another version of its folder, or the container in which the node
+ * restores a backup does.
+ */
 export function mayRead(view: StoreView, nodeId: string, { stack, digest }: FilesetRef): boolean {
   const restoring = [...view.volumes.values()].filter(
     ({ operation }) => operation?.node_id === nodeId && (operation.kind === 'restore' || operation.kind === 'test'),
@@ -35,8 +47,15 @@ export function mayRead(view: StoreView, nodeId: string, { stack, digest }: File
     const loader = record?.operation?.volumes.find((volume) => volume.id === id)?.policy.backup?.service;
     return restoredSpecs(record).filter(({ name }) => name === loader);
   });
+  const tasks = [...view.tasks.byNode(nodeId)];
+  // The wanted version may have changed again since the node has heard of it.
+  const ofFolders = projectVersionsFor(view, tasks).folders.flatMap((folder) => [
+    { stack: folder.stack, digest: folder.version.digest },
+    ...view.stackRevisions.byStack(folder.stack).flatMap((revision) => folderFilesets(revision, folder.version.volume)),
+  ]);
   return [
-    ...[...view.tasks.byNode(nodeId)].flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
+    ...ofFolders,
+    ...tasks.flatMap(({ service_labels, spec }) => filesetsOf(service_labels, spec)),
     ...[...loaders, ...ofSets].flatMap(({ labels, task_template }) => filesetsOf(labels, task_template)),
   ].some((one) => one.stack === stack && one.digest === digest);
 }

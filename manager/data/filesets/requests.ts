@@ -5,16 +5,18 @@ import { limits } from '../../../lib/limits.js';
 import { inTime } from '../../../lib/within.js';
 import type { ProjectCalls } from '../../../model/project/calls.js';
 import { changedPaths, manifestText, parentOf, parseManifest, type Manifest } from '../../../model/project/manifest.js';
+import { isTerminal, isWanted } from '../../../model/task/state.js';
 import type { RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import type { CommitFilesetsRequest } from '../../../proto/gen/swarm/v1/CommitFilesetsRequest.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 import type { FindProjectVolumesRequest } from '../../../proto/gen/swarm/v1/FindProjectVolumesRequest.js';
+import type { FindProjectVolumesResponse } from '../../../proto/gen/swarm/v1/FindProjectVolumesResponse.js';
 import type { PreviewFilesetRequest } from '../../../proto/gen/swarm/v1/PreviewFilesetRequest.js';
 import type { PreviewFilesetResponse } from '../../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
-import type { ProjectVolume } from '../../../proto/gen/swarm/v1/ProjectVolume.js';
 import type { UploadFilesetRequest } from '../../../proto/gen/swarm/v1/UploadFilesetRequest.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { shownNode } from '../../rules/volumes/find.js';
+import { wantedVersions } from '../../rules/objects/folder-versions.js';
+import { hasStarted, shownNode } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 import { canBeAsked } from '../volumes/survey.js';
 import { keyOf } from './fileset-store.js';
@@ -28,6 +30,11 @@ export interface FilesetOptions {
   clock: Clock;
 }
 
+const NO_PREVIEW: PreviewFilesetResponse = {
+  ...{ added: [], changed: [], removed: [], manifest: Buffer.alloc(0) },
+  ...{ conflicts: [], deletions: [], unanswered_nodes: [] },
+};
+
 export class FilesetApi {
   readonly #options: FilesetOptions;
 
@@ -36,14 +43,15 @@ export class FilesetApi {
   }
 
   /** Returns the digests that this manager lacks. A majority has the others. */
-  async commit({ stack, digests }: CommitFilesetsRequest): Promise<string[]> {
+  async commit({ stack, digests, assembled_manifest: assembled }: CommitFilesetsRequest): Promise<string[]> {
     const filesets = this.#options.filesets();
     const all = digests.map((digest) => ({ stack, digest }));
     // What the store refers to has had its majority, but this manager may not belong to that.
     const known = new Set(neededFilesets(this.#options.store.view).map(keyOf));
     await Promise.allSettled(all.filter((one) => known.has(keyOf(one))).map((one) => filesets.fetch(one)));
     const present = all.filter((one) => filesets.disk.has(one));
-    await filesets.replicate(present.filter((one) => !known.has(keyOf(one))));
+    const made = assembled.length > 0 ? [await filesets.disk.assemble(stack, assembled.toString(), digests)] : [];
+    await filesets.replicate([...present.filter((one) => !known.has(keyOf(one))), ...made]);
     return digests.filter((digest) => !present.some((one) => one.digest === digest));
   }
 
@@ -57,25 +65,47 @@ export class FilesetApi {
 
   async preview(request: PreviewFilesetRequest, signal: AbortSignal): Promise<PreviewFilesetResponse> {
     const fileset = request.fileset ?? NO_FILESET;
-    const { deployed_digest: deployed, manifest, volume } = request;
-    const homes = [...this.#options.store.view.volumes.byName(volume)].filter(({ has_data }) => has_data);
-    const answer: PreviewFilesetResponse = { added: [], changed: [], removed: [], conflicts: [], unanswered_nodes: [] };
+    const { manifest, volume } = request;
+    const { view } = this.#options.store;
+    const present = wantedVersions(view, fileset.stack).find((folder) => folder.volume === volume);
+    const deployed = present?.digest ?? request.deployed_digest;
     const wanted = manifest.length > 0 ? parseManifest(manifest.toString()) : await this.#manifestOf(fileset);
-    if (!wanted) return answer;
+    if (!wanted) return NO_PREVIEW;
     const before = deployed === fileset.digest ? undefined : await this.#manifestOf({ ...fileset, digest: deployed });
-    const question = { name: volume, manifest: homes.length > 0 ? manifestText(wanted) : '' };
-    const ask = async ({ node_id: nodeId }: { node_id: string }): Promise<void> => {
-      const result = await this.#ask(nodeId, 'project-merge-preview', question, signal);
-      if (!result) answer.unanswered_nodes.push(shownNode(this.#options.store.view, nodeId));
-      const known = new Set(answer.conflicts.map(({ path }) => path));
-      answer.conflicts.push(...(result?.conflicts ?? []).filter(({ path }) => !known.has(path)));
+    const isFirst = deployed === '' || (deployed === fileset.digest && present?.is_first === true);
+    return {
+      ...NO_PREVIEW,
+      ...(before && differences(before, wanted)),
+      ...(volume !== '' &&
+        (await this.#previewMerge({ name: volume, manifest: manifestText(wanted), isFirst }, signal))),
+      ...(request.with_manifest && { manifest: Buffer.from(manifestText(wanted)) }),
     };
-    await Promise.all(homes.map(ask));
-    return { ...answer, ...(before && differences(before, wanted)) };
+  }
+  /** The nodes of running tasks are asked too, since a first write takes a while to get its record. */
+  async #previewMerge(
+    question: RequestOf<'project-merge-preview'>,
+    signal: AbortSignal,
+  ): Promise<Pick<PreviewFilesetResponse, 'conflicts' | 'deletions' | 'unanswered_nodes'>> {
+    const { view } = this.#options.store;
+    const homes = [...view.volumes.byName(question.name)].filter(({ has_data }) => has_data);
+    const running = [...view.tasks.byVolume(question.name)].filter(
+      (task) => isWanted(task) && hasStarted(task) && !isTerminal(task.status.state),
+    );
+    const asked = [...new Set([...homes, ...running].map(({ node_id }) => node_id))];
+    const answers = await Promise.all(asked.map((id) => this.#ask(id, 'project-merge-preview', question, signal)));
+    const conflicts = answers.flatMap((answer) => answer?.conflicts ?? []);
+    return {
+      conflicts: [...new Map(conflicts.map((conflict) => [conflict.path, conflict])).values()],
+      deletions: [...new Set(answers.flatMap((answer) => answer?.deletions ?? []))],
+      unanswered_nodes: asked.filter((_, at) => !answers[at]).map((id) => shownNode(view, id)),
+    };
   }
 
   /** Asks the node with the true copy. Without a record, any node may have a volume that a user has filled. */
-  async findVolumes({ names }: FindProjectVolumesRequest, signal: AbortSignal): Promise<ProjectVolume[]> {
+  async findVolumes(
+    { stack, names }: FindProjectVolumesRequest,
+    signal: AbortSignal,
+  ): Promise<FindProjectVolumesResponse> {
     const { view } = this.#options.store;
     const homesOf = (name: string): string[] =>
       [...view.volumes.byName(name)].flatMap(({ has_data, node_id }) => (has_data ? node_id : []));
@@ -87,7 +117,7 @@ export class FilesetApi {
         [...new Set(asked)].map(async (id) => [id, await this.#ask(id, 'project-volumes', { names }, signal)] as const),
       ),
     );
-    return names.flatMap((name) => {
+    const volumes = names.flatMap((name) => {
       const homes = homesOf(name);
       const found = (homes.length > 0 ? homes : [...answers.keys()]).flatMap((id) => {
         const unknown = homes.length > 0 ? [{ name, has_data: true, is_seeded: false }] : [];
@@ -98,6 +128,7 @@ export class FilesetApi {
       if (deciding.length === 0) return [];
       return { name, has_data: withData.length > 0, is_seeded: deciding.every(({ is_seeded }) => is_seeded) };
     });
+    return { volumes, wanted: wantedVersions(view, stack) };
   }
 
   /** Returns undefined if no manager that answers has it. */

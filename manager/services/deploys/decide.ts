@@ -8,6 +8,7 @@ import type { StackRevision } from '../../../proto/types.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
 import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
+import { withRevertedFolders } from './folders.js';
 import { surplusOf } from './kept.js';
 import { awaitedWatch, lateFailure } from './late-failure.js';
 import type { Finding } from './observer.js';
@@ -37,6 +38,8 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
   const late = lateFailure(occasion.view, history);
   if (late) return { changes: [late] };
   if (!isUnderWay(last)) {
+    const reverted = withRevertedFolders(occasion, last);
+    if (reverted) return { changes: [write('update', reverted)] };
     const watched = watch(occasion, history);
     return { changes: watched.changes, again: watched.again ?? again };
   }
@@ -86,7 +89,8 @@ function withDeadline({ now }: Moment, revision: StackRevision, isOnHold: boolea
 /** A failure and its rollback are one transaction, so no change of leader can part them. */
 function ending(moment: Moment, revision: StackRevision, end: End): StoreChange[] {
   const message = cut(end.message, limits.status_text_bytes_max);
-  const change = write('update', ended(moment, revision, { ...end, message }));
+  const over = ended(moment, revision, { ...end, message });
+  const change = write('update', withRevertedFolders(moment, over) ?? over);
   const goesBack = end.state === 'failed' && revision.rollback_on_failure;
   return goesBack ? [change, write('create', rollbackOf(moment, revision))] : [change];
 }

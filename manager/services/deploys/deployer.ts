@@ -1,7 +1,7 @@
 /**
  * Carries out the deploys of stacks, so that they do not depend on the command that began them.
  *
- * - Owns: the state and the fault of each stack's last revision; which revisions of stacks are kept.
+ * - Owns: the state, fault and folders of each stack's last revision; which revisions of stacks are kept.
  * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks;
  *   versions of services that fail;
  *   by the clock, the tasks and answers of a release in its first minutes.

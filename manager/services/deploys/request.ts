@@ -19,6 +19,7 @@ import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { atLeastZero, invalid, ofService } from '../../rules/validate/problem.js';
 import { checkSites } from '../../rules/validate/routes.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+import { changedFolders, withFolders } from './folders.js';
 import { foundState } from './found.js';
 import { isRemoved } from './kept.js';
 import { contentOf, ended, revisionOf, write, type Work } from './revision.js';
@@ -51,15 +52,15 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   checkSites(view, { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services }, moment.now);
   const state = foundState(moment, history, live);
   const next = (stored.at(-1)?.number ?? 0) + 1;
-  const found = state ? [revisionOf(stack, next, state)] : [];
+  const found = state ? [withFolders(moment, revisionOf(stack, next, state))] : [];
   const content = contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back');
   const own = confinementOf(view, holder);
-  const restored = history.find(({ number }) => number === restores)?.confinements ?? {};
+  const restored = history.find(({ number }) => number === restores);
   const confinements = work.changed.flatMap(({ spec: { name } }) => {
-    const confinement = own ?? restored[name];
+    const confinement = own ?? restored?.confinements[name];
     return confinement ? [[name, confinement] as const] : [];
   });
-  const plain = revisionOf(stack, next + found.length, {
+  const drafted = revisionOf(stack, next + found.length, {
     ...content,
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
@@ -73,6 +74,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
       work.changed.map(({ spec }) => [spec.name, loginOf(spec)] as const).filter(([, login]) => login),
     ),
   });
+  const plain = withFolders(moment, drafted, restored);
   const last = history.at(-1);
   if (!isNeeded(moment, plain, last)) return { changes: [], asked: plain };
   checkObjectsExist(moment, plain);
@@ -138,6 +140,7 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
 /** A request that changes no service may still change what happens to the last deploy. */
 function isNeeded(moment: Moment, asked: StackRevision, last: StackRevision | undefined): boolean {
   if (asked.steps.some((step) => isChange(moment, asked, step))) return true;
+  if (changedFolders(moment.view, asked).length > 0) return true;
   if (!last || last.state === 'succeeded') return false;
   // The cause of a failure may be gone. Only a new revision can succeed, and end the problem in `swarm status`.
   if (!isUnderWay(last)) return true;

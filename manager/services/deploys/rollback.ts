@@ -11,6 +11,7 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { ofService } from '../../rules/validate/problem.js';
 import { checkReferencesExist } from '../../rules/validate/references.js';
+import { withFolders } from './folders.js';
 import { contentOf, ended, revisionOf } from './revision.js';
 import { loginOf, serviceOf, servicesOf } from './stack.js';
 import { isChange, specOf } from './steps.js';
@@ -44,10 +45,13 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     const confinements = { ...target?.confinements, ...failed.confinements };
     const revision = { ...blank, ...content, confinements, logins: failed.former_logins };
     checkObjectsExist(moment, revision);
-    return revision;
+    return withFolders(moment, revision, target);
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    return ended(moment, { ...blank, services: wanted }, { state: 'failed', message: error.message });
+    return ended(moment, withFolders(moment, { ...blank, services: wanted }), {
+      state: 'failed',
+      message: error.message,
+    });
   }
 }
 

@@ -69,6 +69,8 @@ export interface StoredBackup {
   time: string;
   kind: BackupSource['kind'];
   bytes: number;
+  /** Of the seed record beside the data of a project's folder. */
+  seedBytes?: number;
   /** Name of the node on which it was made. */
   node: string;
   generation: number;

@@ -24,6 +24,8 @@ export interface StagingCalls {
     };
     result: { setAside: string; mark?: string };
   };
+  /** Creates a staging volume that stays empty. */
+  'staging-create': { request: { volume: string; staging: string }; result: object };
   /** Removes all staging volumes of the volume that no call uses. */
   'staging-discard': { request: { volume: string }; result: object };
 }

@@ -108,7 +108,6 @@ const logCalls = { 'logs-search': () => ({}), 'logs-purge': () => ({}) };
 
 /** These only feed the warnings of plans. */
 const previewCalls = {
-  'project-volumes': () => ({ volumes: [] }),
   'project-merge-preview': () => ({ conflicts: [] }),
   'anonymous-volumes': () => ({ volumes: [] }),
   'image-volumes': () => ({ images: [] }),
@@ -151,6 +150,15 @@ const volumeCalls = ({ clock }: Surroundings, observer: DiskObserver) =>
       const setAside = host.disk.adopt(volume, staged);
       if (staged.isBackup) observer.noteRestored(host, volume);
       return { setAside, ...(mark !== undefined && host.disk.mark(volume, mark)) };
+    },
+    'project-volumes': ({ names }, { disk }) => ({
+      volumes: names
+        .filter((name) => disk.volumes.has(name))
+        .map((name) => ({ name, has_data: disk.isWritten(name), is_seeded: true })),
+    }),
+    'staging-create': ({ staging }, { daemon }) => {
+      daemon?.staged.set(staging, { writes: 0n, modified: 0, isBackup: true });
+      return {};
     },
     'staging-discard': ({ volume }, { daemon }) => {
       for (const name of daemon?.staged.keys() ?? []) if (name.startsWith(`${volume}.`)) daemon?.staged.delete(name);

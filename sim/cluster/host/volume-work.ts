@@ -23,6 +23,7 @@ export const volumeWork = ({ disk, engine }: Machine): Tunnels['volumeWork'] => 
 
 /** A project's files are no writes, so the disk only notes that a volume has got them. */
 export const projectMounts = ({ disk, engine }: Machine): TaskProjectMounts => ({
+  wanted: { assign: () => Promise.resolve(), running: () => Promise.resolve() },
   prepare: (_task, { mounts }) => Promise.resolve({ mounts, files: [] }),
   beforeStart: async (_task, { project_mounts }) => {
     await engine.ping();

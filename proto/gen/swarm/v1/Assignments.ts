@@ -5,6 +5,7 @@ import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret }
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
 import type { NetworkChangesInput as _swarm_v1_NetworkChangesInput, NetworkChanges as _swarm_v1_NetworkChanges } from '../../swarm/v1/NetworkChanges.js';
 import type { NetworkPositionInput as _swarm_v1_NetworkPositionInput, NetworkPosition as _swarm_v1_NetworkPosition } from '../../swarm/v1/NetworkPosition.js';
+import type { ProjectVersionsInput as _swarm_v1_ProjectVersionsInput, ProjectVersions as _swarm_v1_ProjectVersions } from '../../swarm/v1/ProjectVersions.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/dispatcher.proto
@@ -39,6 +40,7 @@ export interface AssignmentsInput {
   'resumes_networks'?: (boolean);
   'packed_records'?: (Buffer | Uint8Array | string);
   'needs_no_ack'?: (boolean);
+  'project_versions'?: (_swarm_v1_ProjectVersionsInput | null);
 }
 
 export interface Assignments {
@@ -55,4 +57,5 @@ export interface Assignments {
   'resumes_networks': (boolean);
   'packed_records': (Buffer);
   'needs_no_ack': (boolean);
+  'project_versions': (_swarm_v1_ProjectVersions | null);
 }

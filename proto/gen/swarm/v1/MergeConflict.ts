@@ -7,6 +7,7 @@ export const _swarm_v1_MergeConflict_Cause = {
   written: 'written',
   deleted: 'deleted',
   data: 'data',
+  irreversible: 'irreversible',
 } as const;
 
 export type _swarm_v1_MergeConflict_CauseInput =
@@ -16,6 +17,8 @@ export type _swarm_v1_MergeConflict_CauseInput =
   | 1
   | 'data'
   | 2
+  | 'irreversible'
+  | 3
 
 export type _swarm_v1_MergeConflict_Cause = typeof _swarm_v1_MergeConflict_Cause[keyof typeof _swarm_v1_MergeConflict_Cause]
 

@@ -7,6 +7,7 @@ export interface PreviewFilesetRequestInput {
   'manifest'?: (Buffer | Uint8Array | string);
   'deployed_digest'?: (string);
   'volume'?: (string);
+  'with_manifest'?: (boolean);
 }
 
 export interface PreviewFilesetRequest {
@@ -14,4 +15,5 @@ export interface PreviewFilesetRequest {
   'manifest': (Buffer);
   'deployed_digest': (string);
   'volume': (string);
+  'with_manifest': (boolean);
 }

@@ -8,6 +8,8 @@ export interface PreviewFilesetResponseInput {
   'removed'?: (string)[];
   'conflicts'?: (_swarm_v1_MergeConflictInput)[];
   'unanswered_nodes'?: (string)[];
+  'deletions'?: (string)[];
+  'manifest'?: (Buffer | Uint8Array | string);
 }
 
 export interface PreviewFilesetResponse {
@@ -16,4 +18,6 @@ export interface PreviewFilesetResponse {
   'removed': (string)[];
   'conflicts': (_swarm_v1_MergeConflict)[];
   'unanswered_nodes': (string)[];
+  'deletions': (string)[];
+  'manifest': (Buffer);
 }

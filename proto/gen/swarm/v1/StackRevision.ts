@@ -3,6 +3,7 @@
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from '../../swarm/v1/Version.js';
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
+import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion as _swarm_v1_FolderVersion } from '../../swarm/v1/FolderVersion.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface _swarm_v1_StackRevision_AnswersInput {
@@ -150,6 +151,7 @@ export interface StackRevisionInput {
   'rollback_within'?: (number | string | Long);
   'confinements'?: ({[key: string]: _swarm_v1_ConfinementInput});
   'watched_services'?: (string)[];
+  'folders'?: (_swarm_v1_FolderVersionInput)[];
 }
 
 export interface StackRevision {
@@ -182,4 +184,5 @@ export interface StackRevision {
   'rollback_within': (number);
   'confinements': ({[key: string]: _swarm_v1_Confinement});
   'watched_services': (string)[];
+  'folders': (_swarm_v1_FolderVersion)[];
 }

@@ -1,0 +1,118 @@
+/**
+ * Knows which files the managers want for this node's project mounts, and brings a change to the volumes of running
+ * tasks. After a failed release, no task starts that could do so.
+ */
+import { parseTime, type Cancel, type Clock } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { Turns } from '../../lib/turns.js';
+import { filesetStackOf, folderMountOf, folderMountsOf } from '../../model/project/mounts.js';
+import type { Assignments } from '../../proto/gen/swarm/v1/Assignments.js';
+import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
+import type { ProjectVersions } from '../../proto/gen/swarm/v1/ProjectVersions.js';
+import type { Task } from '../../proto/types.js';
+import { VolumeEngine } from '../volumes/engine.js';
+import { FilesetCache } from './fileset-cache.js';
+import { isReachable } from './seed-record.js';
+import { SeededVolumes, type Seed } from './seeded-volumes.js';
+import { subpathOf } from './subpaths.js';
+
+interface Options {
+  cache: FilesetCache;
+  /** Returns the task's own folder. */
+  folderOf: (task: Task) => string;
+  engine: Pick<VolumeEngine, 'named'>;
+  volumes: SeededVolumes;
+  clock: Clock;
+  log: Log;
+}
+
+const NONE: ProjectVersions = { folders: [], copies: [] };
+
+export class WantedFiles {
+  readonly #options: Options;
+  /** By their ids. */
+  readonly #running = new Map<string, Task>();
+  readonly #turns = new Turns();
+  #versions = NONE;
+  #cancelRetry: Cancel | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Resolves when running tasks have the files, or a retry is planned. Never fails. */
+  async assign({ kind, project_versions: versions }: Pick<Assignments, 'kind' | 'project_versions'>): Promise<void> {
+    if (!versions && kind !== 'full') return;
+    this.#versions = versions ?? NONE;
+    await this.#update();
+  }
+  /** Idempotent. The version may have changed while the task started. */
+  async running(task: Task): Promise<void> {
+    if (this.#running.has(task.id) || folderMountsOf(task.spec).length === 0) return;
+    this.#running.set(task.id, task);
+    await this.#update();
+  }
+  ended(taskId: string): void {
+    this.#running.delete(taskId);
+  }
+  close(): void {
+    this.#running.clear();
+    this.#cancelRetry?.();
+  }
+
+  /** A task gets its own version for a copy, and for a folder of which the managers name none. */
+  seedOf(task: Task, mount: ProjectMount): Seed {
+    const { cache, folderOf } = this.#options;
+    const folder = this.#folderFor(mount);
+    const { digest, is_data: isData } = folder?.version ?? mount;
+    const copy = this.#versions.copies.find((one) => one.service_id === task.service_id && one.digest === digest);
+    const since = (folder?.version ?? copy)?.since;
+    const fileset = { stack: folder?.stack ?? filesetStackOf(task.service_labels), digest };
+    return {
+      digest,
+      isData,
+      isFirst: folder?.version?.is_first ?? false,
+      time: since ? parseTime(since) : undefined,
+      read: (use) => cache.read(fileset, folderOf(task), use),
+    };
+  }
+
+  /** Returns the paths in the volume that running tasks mount by themselves. */
+  mountedIn(volume: string): Set<string> {
+    const mounts = [...this.#running.values()].flatMap(({ spec }) => spec.container_spec.mounts);
+    return new Set(mounts.filter(({ source }) => source === volume).map(subpathOf));
+  }
+
+  /** Of two stacks that share a folder, the one that has changed it last decides. */
+  #folderFor({ volume }: ProjectMount): ProjectVersions['folders'][number] | undefined {
+    const named = this.#versions.folders.filter(({ version }) => version?.volume === volume);
+    return named.sort((a, b) => (b.version?.since ?? '').localeCompare(a.version?.since ?? ''))[0];
+  }
+
+  #update(): Promise<void> {
+    return this.#turns.take(async () => {
+      const users = [...this.#running.values()].flatMap((task) =>
+        folderMountsOf(task.spec).map((mount) => [mount.volume, { task, mount }] as const),
+      );
+      for (const { task, mount } of new Map(users).values())
+        await this.#merge(task, mount).catch((error: unknown) => this.#retry(mount, error));
+    });
+  }
+  async #merge(task: Task, mount: ProjectMount): Promise<void> {
+    const { engine, volumes } = this.#options;
+    const volume = await engine.named(mount.volume);
+    // Once its tasks have ended, a move or a backup may rely on it to stay as it is.
+    const isUsed = [...this.#running.values()].some(({ spec }) => folderMountOf({ task_template: spec }, mount.volume));
+    if (!volume || !isReachable(volume) || !isUsed || !this.#folderFor(mount)?.is_due) return;
+    await volumes.merge(volume, this.seedOf(task, mount), { mounted: this.mountedIn(mount.volume) });
+  }
+  #retry({ volume }: ProjectMount, error: unknown): void {
+    const { clock, log } = this.#options;
+    if (this.#running.size === 0) return;
+    log.warn({ volume, reason: messageOf(error) }, 'cannot update the project files of running tasks');
+    this.#cancelRetry?.();
+    this.#cancelRetry = clock.after(limits.seed_retry_ms, () => void this.#update());
+  }
+}

@@ -1,0 +1,83 @@
+/** What `.swarmignore` and git say about the paths of a project. All paths are absolute. */
+import ignore, { type Ignore } from 'ignore';
+import { existsSync, lstatSync, readFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { trySystemCall } from '../../lib/system-errors.js';
+import { below } from '../../stackfiles/project-files/paths.js';
+import type { Io } from '../app.js';
+
+/** They change without an edit, and each change would restart tasks. */
+const ALWAYS_IGNORED = ['.git', '.DS_Store'];
+
+export class IgnoreRules {
+  readonly #folder: string;
+  readonly #own: Ignore;
+  /** The rules of each folder's `.gitignore`. */
+  readonly #ofGit = new Map<string, Ignore>();
+  readonly #ignoredFolders = new Map<string, string | undefined>();
+  #top: string;
+
+  constructor(io: Pick<Io, 'readFile'>, folder: string) {
+    const file = join(folder, '.swarmignore');
+    this.#folder = folder;
+    this.#own = ignore({ ignoreCase: false })
+      .add(ALWAYS_IGNORED)
+      .add(existsSync(file) ? io.readFile(file) : '');
+    this.#top = upFrom(folder).find((each) => existsSync(join(each, '.git'))) ?? folder;
+    // A project that its repository ignores as a whole, as one of dotfiles does, is no part of it.
+    if (this.#ignoredAt(folder, true) !== undefined) this.#top = folder;
+    this.#ignoredFolders.clear();
+  }
+
+  /** Whether `.swarmignore` leaves it out. */
+  isLeftOut(path: string, isFolder: boolean): boolean {
+    return this.#test(path, isFolder).ignored;
+  }
+  /** Whether `.swarmignore` names it with "!", or the ignored folder that it is in. Then every checkout speaks for it. */
+  isIncluded(path: string, isFolder: boolean): boolean {
+    const names = upFrom(path, this.#ignoredAt(path, isFolder) ?? path);
+    return names.some((each) => this.#test(each, isFolder || each !== path).unignored);
+  }
+  isIgnoredByGit(path: string, isFolder: boolean): boolean {
+    return this.#ignoredAt(path, isFolder) !== undefined;
+  }
+
+  /** Patterns begin at the project's folder. A path outside it is matched without its leading "../". */
+  #test(absolute: string, isFolder: boolean): ReturnType<Ignore['test']> {
+    return tested(this.#own, relative(this.#folder, absolute).replace(/^(\.\.(\/|$))+/, ''), isFolder);
+  }
+
+  /** Returns the outermost path at or above `path` that git ignores. The nearest file with a matching rule decides. */
+  #ignoredAt(path: string, isFolder: boolean): string | undefined {
+    if (!below(this.#top, path)) return undefined;
+    const parent = dirname(path);
+    if (!this.#ignoredFolders.has(parent)) this.#ignoredFolders.set(parent, this.#ignoredAt(parent, true));
+    const above = this.#ignoredFolders.get(parent);
+    if (above !== undefined) return above;
+    for (const folder of upFrom(parent, this.#top)) {
+      const { ignored, unignored } = tested(this.#gitRules(folder), relative(folder, path), isFolder);
+      if (ignored || unignored) return ignored ? path : undefined;
+    }
+    return undefined;
+  }
+  /** Like git, it reads bytes as they are, and skips a file that it cannot read. */
+  #gitRules(folder: string): Ignore {
+    const textOf = (name: string): string =>
+      trySystemCall(
+        () => (lstatSync(join(folder, name)).isFile() ? readFileSync(join(folder, name), 'utf8') : ''),
+        () => '',
+      );
+    const rules =
+      this.#ofGit.get(folder) ??
+      ignore({ ignoreCase: false }).add(textOf('.git/info/exclude')).add(textOf('.gitignore'));
+    this.#ofGit.set(folder, rules);
+    return rules;
+  }
+}
+
+const tested = (rules: Ignore, path: string, isFolder: boolean): ReturnType<Ignore['test']> =>
+  ignore.isPathValid(path) ? rules.test(isFolder ? `${path}/` : path) : { ignored: false, unignored: false };
+
+/** Returns the path and the folders above it, up to `top`. */
+const upFrom = (path: string, top?: string): string[] =>
+  path === top || dirname(path) === path ? [path] : [path, ...upFrom(dirname(path), top)];

@@ -1,0 +1,94 @@
+/**
+ * A writable folder has one wanted version, whichever task starts: that of its stack's last deploy or rollback. Pure.
+ */
+import { groupBy } from '../../../lib/group-by.js';
+import { foldersOf } from '../../../model/project/folder-versions.js';
+import { filesetStackOf, folderMountOf, folderMountsOf } from '../../../model/project/mounts.js';
+import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { isJob } from '../../../model/service/mode.js';
+import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
+import type { ProjectVersions } from '../../../proto/gen/swarm/v1/ProjectVersions.js';
+import type { Service, ServiceRevision, StackRevision, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/kinds.js';
+
+export interface WantedFolder {
+  stack: string;
+  version: FolderVersion;
+  /** False during its deploy, in which old tasks keep their files until a new one starts. */
+  is_due: boolean;
+}
+
+/** Empty for a stack without revisions, whose tasks bring their own versions. */
+export function wantedFolders(view: StoreView, stack: string): WantedFolder[] {
+  const last = view.stackRevisions.byStack(stack).at(-1);
+  if (!last) return [];
+  const live = [...view.services.byStack(stack)];
+  const isMounted = ({ volume }: FolderVersion): boolean => live.some(({ spec }) => folderMountOf(spec, volume));
+  return foldersOf(last)
+    .filter(isMounted)
+    .map((stored) => {
+      const version = stored.is_reverted
+        ? { ...stored, digest: stored.former_digest }
+        : (rolledBack(view, last, stored) ?? stored);
+      return { stack, version, is_due: version !== stored || last.cause !== 'deployed' || !isUnderWay(last) };
+    });
+}
+
+export const wantedVersions = (view: StoreView, stack: string): FolderVersion[] =>
+  wantedFolders(view, stack).map(({ version }) => version);
+
+/** Returns the services that serve this version of a folder by the revision. Jobs count only if it has no others. */
+export function servicesWith(view: StoreView, revision: StackRevision, { volume, digest }: FolderVersion): Service[] {
+  const specs = revision.services.filter((spec) => folderMountOf(spec, volume)?.digest === digest);
+  const serving = specs.every(isJob) ? specs : specs.filter((spec) => !isJob(spec));
+  return serving.flatMap(({ name }) => view.services.byName(name) ?? []);
+}
+
+export const awaitsStep = ({ steps, steps_done }: StackRevision, { spec }: Service): boolean =>
+  steps.slice(steps_done).some(({ service }) => service === spec.name);
+
+/** The rollback of one service takes its folders along, or its old image would run on new files. */
+function rolledBack(view: StoreView, last: StackRevision, stored: FolderVersion): FolderVersion | undefined {
+  for (const service of servicesWith(view, last, stored)) {
+    const { digest, is_data } = folderMountOf(service.spec, stored.volume) ?? stored;
+    if (digest === stored.digest || awaitsStep(last, service)) continue;
+    return {
+      ...stored,
+      digest,
+      is_data,
+      since: revisionsWith(view, service.id, digest)[0]?.created_at ?? stored.since,
+    };
+  }
+  return undefined;
+}
+
+/** Returns the service's last versions in a row that mount this fileset, the oldest first. */
+export function revisionsWith(view: StoreView, serviceId: string, digest: string): ServiceRevision[] {
+  const mounts = ({ spec }: ServiceRevision): boolean =>
+    spec.task_template.container_spec.project_mounts.some((mount) => mount.digest === digest);
+  const history = view.serviceRevisions.byService(serviceId);
+  const until = history.slice(0, history.findLastIndex(mounts) + 1);
+  return until.slice(until.findLastIndex((revision) => !mounts(revision)) + 1);
+}
+
+/** Returns what the tasks get for their project mounts. */
+export function projectVersionsFor(
+  view: StoreView,
+  tasks: readonly Task[],
+): { folders: WantedFolder[]; copies: ProjectVersions['copies'] } {
+  const mounting = tasks.filter(({ spec }) => spec.container_spec.project_mounts.length > 0);
+  const folders = [...groupBy(mounting, ({ service_labels }) => filesetStackOf(service_labels))].flatMap(
+    ([stack, own]) => {
+      const volumes = new Set(own.flatMap(({ spec }) => folderMountsOf(spec).map(({ volume }) => volume)));
+      return wantedFolders(view, stack).filter(({ version }) => volumes.has(version.volume));
+    },
+  );
+  const copies = [...groupBy(mounting, ({ service_id }) => service_id)].flatMap(([service_id, own]) => {
+    const mounts = own.flatMap(({ spec }) => spec.container_spec.project_mounts).filter(({ volume }) => volume === '');
+    return [...new Set(mounts.map(({ digest }) => digest))].flatMap((digest) => {
+      const [first] = revisionsWith(view, service_id, digest);
+      return first ? { service_id, digest, since: first.created_at } : [];
+    });
+  });
+  return { folders, copies };
+}

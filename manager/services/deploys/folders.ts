@@ -1,0 +1,97 @@
+/** Writes into revisions which files their writable folders want. Pure. */
+import { rfc3339 } from '../../../lib/clock.js';
+import { FOLDER_VERSIONS_LEVEL } from '../../../model/features/table.js';
+import { foldersOf, versionsIn } from '../../../model/project/folder-versions.js';
+import { folderMountOf } from '../../../model/project/mounts.js';
+import { isJob } from '../../../model/service/mode.js';
+import { isUpdatePaused } from '../../../model/service/update-state.js';
+import { isAfter, isTerminal } from '../../../model/task/state.js';
+import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
+import type { StackRevision } from '../../../proto/types.js';
+import {
+  awaitsStep,
+  revisionsWith,
+  servicesWith,
+  wantedFolders,
+  wantedVersions,
+} from '../../rules/objects/folder-versions.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import { standingOf } from '../../rules/specs/good-version.js';
+import type { Moment } from '../../rules/tasks/plan.js';
+import type { StoreView } from '../../store/kinds.js';
+import { specOf } from './steps.js';
+
+/** Returns a new revision with its folders. `target`: the revision that it returns to. */
+export function withFolders({ view, now }: Moment, revision: StackRevision, target?: StackRevision): StackRevision {
+  if (clusterLevel(view) < FOLDER_VERSIONS_LEVEL) return revision;
+  const present = wantedFolders(view, revision.stack);
+  const updates = revision.steps.filter(({ removes }) => !removes);
+  const folders = versionsIn(revision.services, rfc3339(now)).map((own): FolderVersion => {
+    const { version: before, is_due: isSettled } = present.find(({ version }) => version.volume === own.volume) ?? {};
+    const steps = updates.filter((step) => folderMountOf(specOf(revision, step), own.volume));
+    const restored = target && foldersOf(target).find(({ volume }) => volume === own.volume);
+    const { digest, is_data } = restored ?? (steps.length === 0 ? before : undefined) ?? own;
+    if (!before || before.is_data) return { ...own, digest, is_data, is_first: true };
+    // Without old tasks, as after a restore, nothing needs the old files.
+    const mayRevert = revision.cause === 'deployed' && steps.some(({ service_id }) => service_id !== '');
+    const former = (!isSettled && before.former_digest) || before.digest;
+    const { since, is_first } = digest === before.digest ? before : own;
+    return { ...own, digest, is_data, since, is_first, former_digest: mayRevert && former !== digest ? former : '' };
+  });
+  return withRestarts(view, { ...revision, folders });
+}
+
+/** Returns the folders whose files the revision changes. */
+export function changedFolders(view: StoreView, { stack, folders }: StackRevision): FolderVersion[] {
+  const present = wantedVersions(view, stack);
+  return folders.filter((next) =>
+    present.some(({ volume, digest }) => volume === next.volume && digest !== next.digest),
+  );
+}
+
+/** After a failed release, a service may name the new files already, while its tasks have started on the old ones. */
+function withRestarts(view: StoreView, revision: StackRevision): StackRevision {
+  const changed = revision.cause === 'deployed' ? changedFolders(view, revision) : [];
+  const steps = revision.steps.map((step) => {
+    const spec = view.services.get(step.service_id)?.spec;
+    const names = ({ volume, digest }: FolderVersion): boolean =>
+      spec !== undefined && !isJob(spec) && folderMountOf(spec, volume)?.digest === digest;
+    return changed.some(names) ? { ...step, forces: true } : step;
+  });
+  return { ...revision, steps };
+}
+
+/**
+ * Returns a revision that has ended badly with the old files for each folder whose services have not taken the new ones.
+ * Undefined: there is no such folder. Those of other services stay, since their migrations have run.
+ */
+export function withRevertedFolders(moment: Moment, revision: StackRevision): StackRevision | undefined {
+  if (revision.state !== 'failed' && revision.state !== 'superseded') return undefined;
+  const failed = revision.folders.filter(
+    (folder) => folder.former_digest !== '' && !folder.is_reverted && hasFailedIn(moment, revision, folder),
+  );
+  if (failed.length === 0) return undefined;
+  const reverted = { is_reverted: true, since: rfc3339(moment.now) };
+  return {
+    ...revision,
+    folders: revision.folders.map((one) => (failed.includes(one) ? { ...one, ...reverted } : one)),
+  };
+}
+
+function hasFailedIn(moment: Moment, revision: StackRevision, folder: FolderVersion): boolean {
+  const { view } = moment;
+  // A migration may outlast the timeout of its deploy, and still succeed.
+  const isMigrating = [...view.tasks.byVolume(folder.volume)].some(
+    (task) =>
+      task.job_iteration !== null &&
+      isAfter(task.status.state, 'new') &&
+      !isTerminal(task.status.state) &&
+      view.services.get(task.service_id)?.spec.schedule === '',
+  );
+  return servicesWith(view, revision, folder).some((service) => {
+    if (awaitsStep(revision, service)) return true;
+    if (revisionsWith(view, service.id, folder.digest).some(({ outcome }) => outcome === 'well')) return false;
+    const waits = (service.update_status?.awaited_services.length ?? 0) > 0;
+    return waits ? !isMigrating : isUpdatePaused(service) || standingOf(moment, service) === 'failed';
+  });
+}
