@@ -12,13 +12,16 @@ import type { PoolDeps } from './pool.js';
 import { recoverDatabase } from './postgres/recover.js';
 import { Restic } from './restic.js';
 import { RESTORED, stagingMount, type Restorer } from './restorer.js';
+import { restoreSeed } from './seed-file.js';
 import { backupsIn, type Snapshot } from './snapshots.js';
 import { withDiskReserve } from './disk-reserve.js';
 
-const restoreFiles: Restorer = async ({ restic, backup, context }) => {
+const restoreFiles: Restorer = async (restoring) => {
+  const { restic, backup, context } = restoring;
   // SELinux labels are those of the other host.
   const options = ['--verify', '--sparse', '--exclude-xattr', 'security.selinux', '--target', RESTORED];
   await restic.run(['restore', '--json', '--no-lock', ...options, backup.snapshot], { onProgress: context.progress });
+  await restoreSeed(restoring);
   return {};
 };
 

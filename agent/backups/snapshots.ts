@@ -54,7 +54,8 @@ export function backupsIn(snapshots: readonly Snapshot[], { withSuspect = false 
     const suspect = withSuspect && snapshot.hostname === SUSPECT;
     if ((snapshot.hostname !== CONFIRMED && !suspect) || !isKind(kind)) return [];
     const time = rfc3339(parseTime(snapshot.time));
-    const bytes = snapshot.summary?.total_bytes_processed ?? 0;
+    const seedBytes = Number(tagOf(snapshot, 'project')) || 0;
+    const bytes = (snapshot.summary?.total_bytes_processed ?? seedBytes) - seedBytes;
     const generation = Number(tagOf(snapshot, 'generation'));
     return [
       {
@@ -65,6 +66,7 @@ export function backupsIn(snapshots: readonly Snapshot[], { withSuspect = false 
         node: tagOf(snapshot, 'node'),
         generation,
         ...(suspect && { suspect }),
+        ...(seedBytes > 0 && { seedBytes }),
         ...(tagOf(snapshot, 'chain') !== '' && { base: baseOf(snapshot) }),
         ...(tagOf(snapshot, 'set.id') !== '' && { set: setOf(snapshot) }),
       },

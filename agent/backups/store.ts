@@ -16,6 +16,7 @@ import type { Source } from '../exec/exec.js';
 import type { ResticLine } from './output.js';
 import type { PoolDeps } from './pool.js';
 import { Restic, type RunOptions } from './restic.js';
+import { putSeedFile, SEED_PATH, seedTextOf } from './seed-file.js';
 import { backupsIn, PATHS, setTagOptions, tagOptions, UNCONFIRMED, type Snapshot } from './snapshots.js';
 import { createRepository, diskWarnings, probeRepository } from './target.js';
 import { checkIsTasks, outputOf, runHook } from './task-commands.js';
@@ -55,17 +56,23 @@ async function store(deps: PoolDeps, request: Request, context: CallContext): Pr
       const restic = new Restic(container, repositoryFolder(repository));
       const snapshots = await prepare(restic, request);
       if (before) await runHook(deps, 'before', before, signal);
+      const early = await seedTextOf(deps, source);
+      await putSeedFile(restic, early);
       if (onCue) {
         await context.download(CUE);
         await awaitCue(deps, context);
         await checkVolume(deps, source);
       }
-      const summary = await backUp(restic, request, context);
+      // Tasks wait from the cue on, so the file is only written again after a merge.
+      const seed = onCue && early !== '' ? await seedTextOf(deps, source) : early;
+      if (seed !== early) await putSeedFile(restic, seed);
+      const seedBytes = Buffer.byteLength(seed);
+      const summary = await backUp(restic, { ...request, seedBytes }, context);
       await checkVolume(deps, source);
       if (onCue) await context.download(CUE);
       return {
         snapshot: must(summary.snapshot_id, 'the id of the snapshot that restic has stored'),
-        bytes: summary.total_bytes_processed ?? 0,
+        bytes: (summary.total_bytes_processed ?? seedBytes) - seedBytes,
         addedBytes: summary.data_added_packed ?? 0,
         warnings: await diskWarnings(container),
         ...(snapshots && { backups: backupsIn(snapshots) }),
@@ -100,7 +107,7 @@ async function awaitCue({ clock }: BackupDeps, { upload, signal }: CallContext):
 
 async function backUp(
   restic: Restic,
-  { source, node, generation, set }: Request,
+  { source, node, generation, set, seedBytes }: Request & { seedBytes: number },
   context: CallContext,
 ): Promise<ResticLine> {
   const { kind } = source;
@@ -110,7 +117,13 @@ async function backUp(
     '--cleanup-cache',
     '--host',
     UNCONFIRMED,
-    ...tagOptions({ kind, node, generation, ...('base' in source && source.base) }),
+    ...tagOptions({
+      kind,
+      node,
+      generation,
+      ...('base' in source && source.base),
+      ...(seedBytes > 0 && { project: seedBytes }),
+    }),
     ...setTagOptions(set),
   ];
   const onProgress = context.progress;
@@ -123,7 +136,13 @@ async function backUp(
   const accepts: RunOptions['accepts'] = (failure, { isAboutVanished }) =>
     !source.atRest && hasCode(failure, 'BACKUP_UNREADABLE') && isAboutVanished;
   // restic skips the files that are as in the last snapshot of this path, whether that is confirmed or not.
-  const walk = ['--group-by', 'paths', ...restic.container.layout.exclusion, PATHS.files];
+  const walk = [
+    '--group-by',
+    'paths',
+    ...restic.container.layout.exclusion,
+    PATHS.files,
+    ...(seedBytes > 0 ? [SEED_PATH] : []),
+  ];
   const run = () => restic.run([...args, ...walk], { onProgress, accepts });
   return (await pastLocks(restic, SHARED, run)).summary;
 }

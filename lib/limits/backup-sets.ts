@@ -21,4 +21,6 @@ export const backupSets = {
   recovery_key_length_max: 1024,
   /** Recovery keys that a target remembers. Each that is tried costs a tenth of a second. */
   recovery_keys_max: 8,
+  /** A set begins again if a deploy or the first write to a folder overtakes it. Each attempt pauses the writers. */
+  set_attempts_max: 3,
 } as const;

@@ -2,12 +2,12 @@
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { stoppedNote } from '../../../model/service/stopped.js';
+import { stoppedNote, wantsNoTasks } from '../../../model/service/stopped.js';
 import { ADD_STACK_BACKUP } from '../../../model/stack/backup.js';
 import { runsForPeers } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../../model/volume/calls/backup.js';
-import { methodOf } from '../../../model/volume/methods/table.js';
+import { methodOf, runsCommands } from '../../../model/volume/methods/table.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { isLost } from '../../rules/tasks/task.js';
@@ -42,6 +42,18 @@ export function planBackup(view: StoreView, volume: Volume): BackupPlan {
   if (!target)
     throw impossible(volume, `there is no target ${policy.target}. Create it with "swarm volume target create"`);
   return { policy, repository: ownRepository(view, target, volume.id), pass: passOf(view, volume, policy) };
+}
+
+/**
+ * Returns the volume as a set backs it up. A stopped service can run no dump or hook, and must not fail the whole set.
+ * Its files are at rest, so they are stored. A database's WAL archive has no place for such a backup.
+ */
+export function asPartOfSet(view: StoreView, volume: Volume): Volume {
+  const { backup } = volume.policy;
+  const service = backup && view.services.byName(backup.service);
+  if (!backup || !service || !wantsNoTasks(service) || !runsCommands(backup) || driverOf(backup).archiver)
+    return volume;
+  return { ...volume, policy: { ...volume.policy, backup: { ...backup, method: 'stop', before: [], after: [] } } };
 }
 
 export function canBackUp(view: StoreView, volume: Volume): boolean {

@@ -9,7 +9,7 @@ import { copyOn, split, stale, withCopy, withFilledCopy } from '../../../model/v
 import { lastingName } from '../../../model/volume/names.js';
 import { firstTaskOf } from '../../../model/volume/policy.js';
 import { sameMessage } from '../../../proto/objects.js';
-import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import type { BackupChoice, Volume, VolumeCopy } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
 import { boundServices, refOf, shownNode } from '../../rules/volumes/find.js';
@@ -66,8 +66,10 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   };
 }
 
+export type Filled = Pick<Staged, 'staging' | 'moment'> & { choice: BackupChoice | null };
+
 export const withRestoredData =
-  ({ operation, clock }: VolumeRun, staged: Staged, { setAside, mark }: Adopted): VolumeChange =>
+  ({ operation, clock }: VolumeRun, staged: Filled, { setAside, mark }: Adopted): VolumeChange =>
   (stored, view) => {
     const now = rfc3339(clock.now());
     // A lost node has what was written since the backup, and its task may still be writing. If it has returned

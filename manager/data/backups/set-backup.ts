@@ -15,7 +15,7 @@ import type { StackBackupPolicy, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { Outcome, Procedure, Run, VolumeChange } from '../volumes/run.js';
 import { flushArchive } from './archive/flush.js';
-import { canBackUp, checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
+import { asPartOfSet, canBackUp, checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
 import { cued } from './cues.js';
 import { driverOf } from './methods.js';
 import { withPool } from './pool.js';
@@ -59,10 +59,11 @@ class SetBackup {
   /** Dumps are older than the moment, and live files newer. So a row has its file even with these methods. */
   async carryOut(policy: StackBackupPolicy): Promise<Outcome> {
     const run = this.#run;
-    const isLive = (volume: Volume): boolean => volume.policy.backup?.method === 'live';
-    const early = await this.#firstPasses(run.volumes.filter((volume) => !isLive(volume)));
+    const isLive = (volume: Volume): boolean => asPartOfSet(run.view, volume).policy.backup?.method === 'live';
+    const live = run.volumes.filter(isLive);
+    const early = await this.#firstPasses(run.volumes.filter((volume) => !live.includes(volume)));
     const moment = await this.#pause(early, policy);
-    const backups = [...early, ...(await this.#firstPasses(run.volumes.filter(isLive)))];
+    const backups = [...early, ...(await this.#firstPasses(live))];
     run.report({ step: 'confirming the backups' });
     const changes = await mapConcurrently(backups, limits.set_copies_max, async (backup) => {
       const { volume } = backup.run;
@@ -80,8 +81,8 @@ class SetBackup {
     run.report({ step: 'storing the volumes while their tasks run' });
     return mapConcurrently(volumes, limits.set_copies_max, async (each) => {
       // After a pause or a change of the leader, its task or its node may need a moment.
-      await run.until(() => canBackUp(run.view, this.#stored(each)), limits.archive_patience_ms);
-      const volume = this.#stored(each);
+      await run.until(() => canBackUp(run.view, asPartOfSet(run.view, this.#stored(each))), limits.archive_patience_ms);
+      const volume = asPartOfSet(run.view, this.#stored(each));
       const backup = new VolumeBackup(run.partFor(volume), planBackup(run.view, volume), this.#callNode);
       await about(volume, backup.firstPass(this.#signal));
       return backup;

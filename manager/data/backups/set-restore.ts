@@ -3,10 +3,11 @@ import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import { stagingName } from '../../../model/volume/calls/staging.js';
 import { draftOf } from '../../store/draft.js';
 import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volumes/run.js';
 import { withPool } from './pool.js';
-import { adopt, ADOPTING, afterFailure, keepLastCommits, oldPlaces, withRestoredData } from './restore.js';
+import { adopt, ADOPTING, afterFailure, keepLastCommits, oldPlaces, withRestoredData, type Filled } from './restore.js';
 import { about } from './set-backup.js';
 import { discard, stageInPool, type StageOptions } from './stage.js';
 
@@ -25,7 +26,10 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   const all = await withPool({ ...options, clock }, operation.id, (pooled) =>
     mapConcurrently(partsOf(run), limits.set_copies_max, async (part) => {
       if (operation.attempts > 1) await discard(part, options, signal);
-      return { part, staged: await about(part.volume, stageInPool(part, pooled)) };
+      const staging: Promise<Filled> = part.operation.backup?.target
+        ? stageInPool(part, pooled)
+        : stageNothing(part, options);
+      return { part, staged: await about(part.volume, staging) };
     }),
   );
   await Promise.all(all.map(({ part }) => keepLastCommits(part, options)));
@@ -51,6 +55,13 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
     message: `restored from the backup set ${set}${kept}`,
     change: (volume, view) => must(changes.get(volume.id), 'the result of a volume')(volume, view),
   };
+}
+
+/** For a folder that had only the project's files. Its next task puts them there again. */
+async function stageNothing({ volume, operation, signal }: VolumeRun, { callNode }: StageOptions): Promise<Filled> {
+  const staging = stagingName(volume.name, operation);
+  await callNode(operation.node_id, 'staging-create', { volume: volume.name, staging }, { signal });
+  return { staging, moment: volume.created_at, choice: null };
 }
 
 /** Dumps and base backups are loaded by the services and commands of the set, which the cluster does not have yet. */

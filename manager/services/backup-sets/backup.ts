@@ -2,7 +2,7 @@
 import { textFile, writeTar } from '../../../engine/archives/write-tar.js';
 import { must } from '../../../lib/assert.js';
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
-import { hasCode } from '../../../lib/errors.js';
+import { hasCode, swarmError } from '../../../lib/errors.js';
 import { counted } from '../../../lib/format.js';
 import { bytesSize } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
@@ -11,10 +11,9 @@ import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { setsToKeep } from '../../../model/stack/backup.js';
 import { admits } from '../../../model/volume/arbiter.js';
 import { repositoryFolder } from '../../../model/volume/repository.js';
-import { makeBackupChoice } from '../../../proto/blank.js';
 import { makeBackupSet } from '../../../proto/stack-backup-objects.js';
-import type { SetManifest, Volume } from '../../../proto/types.js';
-import { canBackUp, timeoutOf } from '../../data/backups/backup-plan.js';
+import type { SetManifest, Volume, VolumeOperation } from '../../../proto/types.js';
+import { asPartOfSet, canBackUp, timeoutOf } from '../../data/backups/backup-plan.js';
 import {
   checkRepository,
   clusterIdOf,
@@ -29,17 +28,26 @@ import { clusterLevel } from '../../rules/objects/levels.js';
 import { resolveBackupTarget } from '../../rules/objects/resolve.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { updated, withOperation } from '../../rules/volumes/operation.js';
+import { servicesOf } from '../deploys/stack.js';
 import { findImages, packArtifacts } from './artifacts.js';
 import { repositoryOf, setsIn, tagsOf } from './catalog.js';
-import { checkVolumes, objectsOf, policyOf, volumesOf } from './contents.js';
+import { checkVolumes, memberOf, objectsOf, policyOf, volumesOf, whyCodeDiffers } from './contents.js';
+import { recordFirstWrites } from './folders.js';
 import { sealManifest } from './seal.js';
 import { MANIFEST_FILE } from './set-archive.js';
 import type { StackRun } from './stack-run.js';
 
 /** Returns the message for the user. */
 export async function backUp(run: StackRun): Promise<string> {
-  if (run.isIn('preparing')) await requestVolumes(run);
-  if (run.isIn('copying')) await collectResults(run);
+  for (let attempt = 1; !run.isIn('storing'); attempt++) {
+    if (run.isIn('preparing')) await requestVolumes(run);
+    const results = await run.volumeResults();
+    const doubts = await recordFirstWrites(run, servicesOf(run.view, run.stack));
+    const why = whyInconsistent(run, results);
+    if (why === undefined) await collectResults(run, results, doubts);
+    else if (attempt < limits.set_attempts_max) await run.advance(() => ({ operation: { phase: 'preparing' } }));
+    else throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack: run.stack, why });
+  }
   await store(run);
   await check(run);
   const { set, volumes } = run.operation;
@@ -65,8 +73,9 @@ async function requestVolumes(run: StackRun): Promise<void> {
   });
   const areAll = (test: (volume: Volume) => boolean) => () => volumesOf(view, stack).every(test);
   await run.until(() => !view.stackRevisions.byStack(stack).some(isUnderWay), limits.set_deploy_wait_ms);
+  await recordFirstWrites(run, servicesOf(view, stack));
   await run.until(
-    areAll((volume) => !admits(view, volume, 'urgent backup') || canBackUp(view, volume)),
+    areAll((volume) => !admits(view, volume, 'urgent backup') || canBackUp(view, asPartOfSet(view, volume))),
     limits.archive_patience_ms,
   );
   for (const deadline = run.context.now + timeoutOf(policy); run.isIn('preparing');) {
@@ -84,22 +93,37 @@ async function requestVolumes(run: StackRun): Promise<void> {
         accept,
         volumes: members.map((volume) => volume.id),
       };
-      const volumes = members.map(({ id, name, services, policy, node_id }) => ({
-        ...{ id, name, services, policy },
-        node: shownNode(view, node_id),
-        backup: makeBackupChoice(),
-        bytes: 0,
-      }));
+      const volumes = members.map((volume) => memberOf(view, volume));
+      // The result of an earlier attempt would end this one.
+      const anew = (volume: Volume): Volume => ({
+        ...volume,
+        history: volume.history.filter((past) => past.id !== id),
+      });
       return {
         operation: { phase: 'copying', set, volumes, kept_sets: kept.map((each) => each.id) },
-        changes: members.map((volume) => updated(withOperation(run.context, volume, 'urgent backup', wish))),
+        changes: members.map((volume) => updated(withOperation(run.context, anew(volume), 'urgent backup', wish))),
       };
     });
   }
 }
 
-async function collectResults(run: StackRun): Promise<void> {
-  const results = await run.volumeResults();
+/** Says why the backups of the volumes make no whole set. Undefined: they do. */
+function whyInconsistent(
+  { view, stack, operation: { volumes } }: StackRun,
+  [result]: readonly VolumeOperation[],
+): string | undefined {
+  const added = volumesOf(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
+  if (added) return `the volume ${added.name} has got its first data meanwhile`;
+  // A dump has the data of its start.
+  const hasDump = volumes.some(({ policy }) => policy.backup?.method === 'dump');
+  return result && whyCodeDiffers(view, stack, hasDump ? result.requested_at : result.moment);
+}
+
+async function collectResults(
+  run: StackRun,
+  results: readonly VolumeOperation[],
+  ofNodes: readonly string[],
+): Promise<void> {
   const volumes = run.operation.volumes.map((volume, at) => {
     const { backup, bytes } = must(results[at], 'the result of a volume');
     return { ...volume, bytes, backup: must(backup, 'the backup of a volume') };
@@ -118,7 +142,7 @@ async function collectResults(run: StackRun): Promise<void> {
     suspect,
     bytes: volumes.reduce((sum, { bytes }) => sum + bytes, 0),
   };
-  const warnings = [...doubts, ...ofVolumes];
+  const warnings = [...doubts, ...ofVolumes, ...ofNodes];
   await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 

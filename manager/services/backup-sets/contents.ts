@@ -3,13 +3,16 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { assessJob } from '../../../model/convergence/job.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
+import { withFolderVersions } from '../../../model/project/mounts.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { secretsOf } from '../../../model/route/secrets.js';
 import { isOneOffJob } from '../../../model/service/mode.js';
 import { stackPolicyOf } from '../../../model/stack/backup.js';
+import { makeBackupChoice } from '../../../proto/blank.js';
 import { makeService } from '../../../proto/objects.js';
-import type { Service, SetManifest, StackBackupPolicy, Volume } from '../../../proto/types.js';
-import { planBackup } from '../../data/backups/backup-plan.js';
+import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume } from '../../../proto/types.js';
+import { asPartOfSet, planBackup } from '../../data/backups/backup-plan.js';
+import { wantedVersions } from '../../rules/objects/folder-versions.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { StoreView, Table } from '../../store/types.js';
@@ -29,6 +32,14 @@ export function policyOf(view: StoreView, stack: string): StackBackupPolicy {
 export const volumesOf = (view: StoreView, stack: string): Volume[] =>
   [...view.volumes.values()].filter(({ stacks, has_data, shared }) => stacks.includes(stack) && has_data && !shared);
 
+/** Returns the volume's entry in a set, still without a backup. */
+export const memberOf = (view: StoreView, { id, name, services, policy, node_id }: Volume): SetVolume => ({
+  ...{ id, name, services, policy },
+  node: shownNode(view, node_id),
+  backup: makeBackupChoice(),
+  bytes: 0,
+});
+
 /** Throws BACKUP_IMPOSSIBLE, STACK_BACKUP_IMPOSSIBLE. */
 export function checkVolumes(view: StoreView, stack: string, volumes: readonly Volume[]): void {
   if (volumes.length > limits.set_volumes_max)
@@ -37,7 +48,7 @@ export function checkVolumes(view: StoreView, stack: string, volumes: readonly V
       `it has more than ${limits.set_volumes_max} volumes. Leave some out with "x-backup: false"`,
     );
   for (const volume of volumes) {
-    planBackup(view, volume);
+    planBackup(view, asPartOfSet(view, volume));
     const node = view.nodes.get(volume.node_id);
     if (node && nodeLevel(node) < BACKUP_SETS_LEVEL)
       throw impossible(
@@ -47,6 +58,14 @@ export function checkVolumes(view: StoreView, stack: string, volumes: readonly V
   }
 }
 
+/** Says why the stack's present code may not fit data from the time `since`. Undefined: it does. */
+export function whyCodeDiffers(view: StoreView, stack: string, since: string): string | undefined {
+  const changed = servicesOf(view, stack).find((service) => hasChangedSince(view, service, since));
+  if (changed) return `${changed.spec.name} was deployed meanwhile`;
+  const folder = wantedVersions(view, stack).find((version) => !version.is_data && version.since > since);
+  return folder && `the project's files in ${folder.volume} have changed meanwhile`;
+}
+
 /** Returns the services, and all that they refer to. Throws STACK_BACKUP_IMPOSSIBLE if they no longer fit the data of `moment`. */
 export function objectsOf(
   view: StoreView,
@@ -54,8 +73,9 @@ export function objectsOf(
   moment: string,
 ): Pick<SetManifest, 'services' | 'networks' | 'secrets' | 'configs'> {
   const services = servicesOf(view, stack);
-  const changed = services.find((service) => hasChangedSince(view, service, moment));
-  if (changed) throw impossible(stack, `${changed.spec.name} was deployed meanwhile`);
+  const why = whyCodeDiffers(view, stack, moment);
+  if (why !== undefined) throw impossible(stack, why);
+  const folders = wantedVersions(view, stack);
   const named = <Stored extends { id: string }>(
     table: Table<Stored>,
     idsOf: (spec: Service['spec']) => string[],
@@ -64,7 +84,7 @@ export function objectsOf(
     services: services.map((service) => {
       const { id, spec, stopped, confinement } = service;
       const run_skipped = isOneOffJob(spec) && assessJob(observedOf(view, [id]), service).phase === 'converged';
-      return makeService({ id, spec, stopped, confinement, run_skipped });
+      return makeService({ id, spec: withFolderVersions(spec, folders), stopped, confinement, run_skipped });
     }),
     networks: named(view.networks, (spec) => spec.task_template.networks.map(({ target }) => target)),
     secrets: named(view.secrets, (spec) => secretsOf(spec).map(({ secret_id }) => secret_id)),
@@ -73,6 +93,9 @@ export function objectsOf(
 }
 
 function hasChangedSince(view: StoreView, { id, spec }: Service, moment: string): boolean {
+  // Its deploy may be older, but the data lacks the result of the migration.
+  const hasRun = ({ status, updated_at }: Task): boolean => status.state === 'complete' && updated_at > moment;
+  if (isOneOffJob(spec) && [...view.tasks.byService(id)].some(hasRun)) return true;
   const history = view.serviceRevisions.byService(id);
   const then = history.findLast(({ created_at }) => created_at <= moment);
   return then ? !isSameTask(then.spec.task_template, spec.task_template) : history.length > 0;

@@ -25,6 +25,7 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { servicesOf } from '../deploys/stack.js';
 import { unpulledImagesOf } from './artifacts.js';
 import { asCopy } from './copy.js';
+import { resetSteps } from './folders.js';
 import { ObjectPlan, type RestoreStep } from './plan-objects.js';
 import { placeVolumes, takesTasks, type VolumePlacement } from './plan-volumes.js';
 
@@ -72,6 +73,7 @@ export function planRestore(context: Context, original: SetManifest, wish: Resto
     ...objects.steps,
     ...imageSteps(manifest),
     ...volumes.map((each) => volumeStep(view, each)),
+    ...resetSteps(view, stack, services, volumes),
     ...serviceSteps(live, services),
   ];
   warnings.push(

@@ -5,7 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import { isUnderWay, lastRequested } from '../../../model/revision/stack-history.js';
 import { stopTimeOf } from '../../../model/route/drain.js';
 import { toSecond } from '../../../model/volume/spans.js';
-import type { BackupSet, StackOperation, StackRevision } from '../../../proto/types.js';
+import type { BackupSet, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
 import { clusterIdOf } from '../../data/backups/repository.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { hasEnded, isLost } from '../../rules/tasks/task.js';
@@ -18,6 +18,7 @@ import { setStopped } from '../requests/stop-start.js';
 import { loadImages, unpackArtifacts } from './artifacts.js';
 import { repositoryOf, setsIn } from './catalog.js';
 import { chooseSet } from './choice.js';
+import { foldersToReset, recordFirstWrites } from './folders.js';
 import type { VolumePlacement } from './plan-volumes.js';
 import { volumesAtWork } from './record.js';
 import { planRestore, type RestorePlan } from './restore-plan.js';
@@ -114,20 +115,48 @@ async function awaitStaging(run: StackRun): Promise<void> {
   if (run.isIn('copying')) await run.volumeResults();
 }
 
-async function replace(run: StackRun): Promise<void> {
+/** Returns the results of the volumes. A user may start a service meanwhile. */
+async function keepStopped(run: StackRun): Promise<VolumeOperation[]> {
   const { view, stack, operation } = run;
-  const { set } = operation;
   const isStarted = (): boolean => servicesOf(view, stack).some(({ stopped }) => !stopped);
-  // A user may start a service meanwhile.
   do {
     await stopServices(run);
     await run.until(() => isStarted() || volumesAtWork(view, operation).length === 0);
   } while (isStarted());
-  const [result] = await run.volumeResults();
+  return run.volumeResults();
+}
+
+/** Only after the stop can no task write to one more folder. */
+async function requestResets(run: StackRun): Promise<void> {
+  const { view, stack } = run;
+  const { services, volumes, warnings } = run.operation;
+  const doubts = await recordFirstWrites(run, services);
+  await run.advance(() => {
+    const restored = volumes
+      .flatMap(({ id }) => view.volumes.get(id) ?? [])
+      .map((record) => ({ record, nodeId: record.node_id }));
+    const resets = foldersToReset(view, stack, services, restored);
+    return {
+      operation: {
+        volumes: [...volumes, ...resets.map(({ source, record }) => ({ ...source, id: record.id }))],
+        warnings: [...new Set([...warnings, ...doubts])],
+      },
+      changes: volumeRequests(run, resets),
+    };
+  });
+}
+
+async function replace(run: StackRun): Promise<void> {
+  const { view, stack } = run;
+  const { set } = run.operation;
+  await keepStopped(run);
+  await requestResets(run);
+  const done = `restored from the backup set ${set.id}`;
+  const notes = new Set((await keepStopped(run)).map(({ message }) => message.replace(done, '')));
   const ancestors = [...new Set([...set.ancestors, set.cluster_id])].filter((id) => id !== clusterIdOf(view));
   await run.advance(() => ({
     record: { ancestors },
-    operation: { phase: 'starting', message: result?.message ?? `restored from the backup set ${set.id}` },
+    operation: { phase: 'starting', message: [done, ...notes].join('') },
     changes: deployOf(run.context, stack, run.operation),
   }));
 }

@@ -7,7 +7,11 @@ import { MINUTE, rfc3339 } from '../../../lib/clock.js';
 import { stackBackupProblems } from '../../../model/stack/backup-health.js';
 import { doubtVolumes } from '../../cluster/recovery/volumes.js';
 import { VolumeApi } from '../../data/volumes/requests.js';
+import { update } from '../../rules/specs/service-writes.js';
 import { clearedFor, updated } from '../../rules/volumes/operation.js';
+import { setStopped } from '../requests/stop-start.js';
+import { specOf } from '../../testing/volume-cluster.js';
+import { RevisionRecorder } from '../revisions/recorder.js';
 import { RECOVERY_KEY, SetWorld } from './testing/set-world.js';
 
 // Virtual time would run away while another thread hashes, or while modules load. seal.test.ts has the real cost.
@@ -223,4 +227,40 @@ test('a recovery of the managers does not repeat the restore that their backup h
   await world.cluster.change({ action: 'update', kind: 'cluster', object }, ...doubtVolumes(view, clock.now()));
   assert.match(await world.result(), /^cancelled: the swarm was recovered/);
   assert.deepEqual(world.serving(), both('app:2 later'));
+});
+
+const DUMPED = {
+  volumes: [{ source: 'shop_a', backup: { target: 'vault', method: 'dump' as const, dump: ['dump'], load: ['load'] } }],
+};
+const dumps = ({ nodes }: SetWorld): number =>
+  nodes.requests('backup-store').filter(({ source }) => source.kind === 'dump').length;
+
+test('a set dumps again if a new version comes during its dump', async () => {
+  const world = await SetWorld.open();
+  await world.deploy(DUMPED);
+  new RevisionRecorder(world.cluster.options).start();
+  await world.cluster.settle(MINUTE);
+  world.nodes.before = (name) => (name === 'backup-store' ? 20_000 : undefined);
+  await world.beginBackup();
+  await world.until(() => dumps(world) === 1);
+  const { view, store, clock } = world.cluster;
+  const service = view.services.byName('shop_b')!;
+  const spec = specOf('shop_b', {
+    labels: service.spec.labels,
+    stack_backup: service.spec.stack_backup,
+    mounts: ['shop_b'],
+    image: 'app:2',
+  });
+  await store.update(() => update({ view, now: clock.now() }, service, spec, {}));
+  assert.match(await world.result(), /^succeeded/);
+  assert.equal(dumps(world), 2);
+});
+
+test('a set has the files of a stopped service in place of its dump', async () => {
+  const world = await SetWorld.open();
+  await world.deploy(DUMPED);
+  await setStopped(world.cluster.options, { refs: ['shop_a'], stopped: true });
+  await world.cluster.settle();
+  assert.match(await world.backUp(), /^succeeded/);
+  assert.deepEqual([dumps(world), world.nodes.good('c/shop_a')], [0, ['first']]);
 });

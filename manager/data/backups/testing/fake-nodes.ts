@@ -134,6 +134,7 @@ export class FakeNodes {
       this.data.set(`${node}:${staging}`, data);
       return { bytes: data.length };
     },
+    'staging-create': ({ staging }, node) => this.data.set(`${node}:${staging}`, ''),
     'staging-adopt': ({ volume, staging }, node) => {
       const old = this.data.get(`${node}:${volume}`);
       const setAside = old === undefined ? '' : `${volume}.old-${this.requests('staging-adopt').length}`;

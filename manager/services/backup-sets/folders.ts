@@ -1,0 +1,127 @@
+/**
+ * A project's folder that no task has written to has no record, and a set has only its project files. Records learn of a
+ * first write late, so a set and a restore ask the nodes.
+ */
+import { swarmError } from '../../../lib/errors.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { limits } from '../../../lib/limits.js';
+import { someOf } from '../../../lib/some-of.js';
+import { FOLDER_VERSIONS_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { folderMountsOf, isReproducible } from '../../../model/project/mounts.js';
+import { checkAdmits } from '../../../model/volume/arbiter.js';
+import { copyOn } from '../../../model/volume/copies.js';
+import { writesTo } from '../../../model/volume/names.js';
+import { firstTaskOf } from '../../../model/volume/policy.js';
+import type { Service, Volume } from '../../../proto/types.js';
+import { isUp } from '../../data/backups/nodes.js';
+import { nodeLevel } from '../../rules/objects/levels.js';
+import { resolveNode } from '../../rules/objects/resolve.js';
+import { hasStarted, shownNode } from '../../rules/volumes/find.js';
+import type { StoreView } from '../../store/kinds.js';
+import { memberOf } from './contents.js';
+import type { RestoreStep } from './plan-objects.js';
+import { placeVolumes, type VolumePlacement } from './plan-volumes.js';
+import { StackRun } from './stack-run.js';
+
+type Placed = Omit<VolumePlacement, 'source'>;
+
+/** Returns the volumes that may have only the project's files, and that the services' sets cover. */
+function lazyFoldersOf(services: readonly Service[]): string[] {
+  const names = services.flatMap(({ spec }) =>
+    folderMountsOf(spec.task_template)
+      .map(({ volume }) => volume)
+      .filter((name) => isReproducible(firstTaskOf(spec), spec, name) && writesTo(firstTaskOf(spec), name))
+      .filter((name) => !spec.stack_backup?.excluded.includes(name)),
+  );
+  return [...new Set(names)];
+}
+
+/**
+ * Resolves when each copy of these folders that tasks have written to has a record. Returns warnings about lost nodes.
+ * Throws STACK_OPERATION_FAILED, and the errors of calls to nodes.
+ */
+export async function recordFirstWrites(run: StackRun, services: readonly Service[]): Promise<string[]> {
+  const { view } = run;
+  const isRecorded = (name: string, nodeId: string): boolean =>
+    [...view.volumes.byName(name)].some(
+      (volume) => (volume.node_id === nodeId && volume.has_data && volume.survey === 'done') || copyOn(volume, nodeId),
+    );
+  const open = lazyFoldersOf(services).flatMap((name) =>
+    [...view.tasks.byVolume(name)]
+      .filter((task) => hasStarted(task) && !isRecorded(name, task.node_id))
+      .map(({ node_id }) => ({ name, node_id })),
+  );
+  const ask = async (nodeId: string, names: string[]): Promise<string[]> => {
+    const node = shownNode(view, nodeId);
+    if (!view.nodes.get(nodeId)) return [];
+    if (!isUp(view, nodeId))
+      return [`${node} is not ready, so it is unknown whether a task has written to ${someOf(names)} there`];
+    const { volumes } = await run.options.callNode(nodeId, 'project-volumes', { names }, { signal: run.signal });
+    for (const { name } of volumes.filter(({ has_data }) => has_data)) {
+      if (await run.until(() => isRecorded(name, nodeId), 2 * limits.volume_watch_ms)) continue;
+      throw swarmError('STACK_OPERATION_FAILED', {
+        why: `${node} has not reported the first write to ${name}. Try again`,
+      });
+    }
+    return [];
+  };
+  const byNode = [...groupBy(open, ({ node_id }) => node_id)];
+  return (await Promise.all(byNode.map(([id, own]) => ask(id, [...new Set(own.map(({ name }) => name))])))).flat();
+}
+
+/**
+ * Returns the folders that had only the project's files at the moment of the set, and have data now. Their restore sets
+ * that aside, and the next task fills them again. `restored`: the volumes that get a backup. Throws VOLUME_BUSY,
+ * STACK_RESTORE_IMPOSSIBLE.
+ */
+export function foldersToReset(
+  view: StoreView,
+  stack: string,
+  services: readonly Service[],
+  restored: readonly Placed[],
+): VolumePlacement[] {
+  const isOwn = (name: string): boolean =>
+    [...view.tasks.byVolume(name)].every((task) => task.service_labels[STACK_LABEL] === stack || !writesTo(task, name));
+  const written = lazyFoldersOf(services)
+    .filter(isOwn)
+    .flatMap((name) => [...view.volumes.byName(name)])
+    .filter(({ id, has_data, shared }) => has_data && !shared && !restored.some(({ record }) => record.id === id));
+  const bound = written.filter(({ services: users }) => users.length > 0);
+  // A service needs all its volumes on one node.
+  const beside = ({ services: users }: Volume): string | undefined =>
+    restored.find(({ record }) => record.services.some((name) => users.includes(name)))?.nodeId;
+  const { placed } = placeVolumes(view, stack, { volumes: bound.map((record) => memberOf(view, record)), services });
+  const ofReplicas = written.filter((record) => !bound.includes(record) && isUp(view, record.node_id));
+  const all = [
+    ...placed.map((placement) => ({ ...placement, nodeId: beside(placement.record) ?? placement.nodeId })),
+    ...ofReplicas.map((record) => ({ source: memberOf(view, record), record, nodeId: record.node_id })),
+  ];
+  for (const { record, nodeId } of all) {
+    checkAdmits(view, record, 'restore');
+    if (nodeLevel(resolveNode(view, nodeId)) >= FOLDER_VERSIONS_LEVEL) continue;
+    const why = `${shownNode(view, nodeId)} runs an older version of swarm-ts, which cannot return ${record.name} to the project's files. Use "swarm upgrade"`;
+    throw swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
+  }
+  return all;
+}
+
+/** For the plan, which may not know of a first write yet. */
+export function resetSteps(
+  view: StoreView,
+  stack: string,
+  services: readonly Service[],
+  restored: readonly Placed[],
+): RestoreStep[] {
+  const written = foldersToReset(view, stack, services, restored).map(({ record }) => record.name);
+  const mayBeWritten = (name: string): boolean =>
+    [...view.tasks.byVolume(name)].some(hasStarted) && !restored.some(({ record }) => record.name === name);
+  return lazyFoldersOf(services)
+    .filter((name) => written.includes(name) || mayBeWritten(name))
+    .map((name) => ({
+      kind: 'volume',
+      name,
+      action: 'replace',
+      detail: "the project's files. Any data that it has is kept",
+    }));
+}
