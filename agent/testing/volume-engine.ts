@@ -57,8 +57,8 @@ export class FakeEngine {
   #made = 0;
 
   /** `users`: name of the folder that an engine has when it remaps users. */
-  constructor(t: TestContext, users = '') {
-    const folder = mkdtempSync(join(tmpdir(), 'volumes-'));
+  constructor(t: TestContext, users = '', disk = tmpdir()) {
+    const folder = mkdtempSync(join(disk, 'volumes-'));
     this.root = join(folder, users);
     this.options = users === '' ? [] : ['name=userns'];
     mkdirSync(join(this.root, 'volumes'), { recursive: true });
@@ -198,6 +198,7 @@ export class FakeEngine {
     return [...running, ...listed.filter(({ Id }) => this.mounts.get(Id) === volume)];
   }
   #labelled(query: string): object[] {
+    if (labelIn(query) === '') return this.volumes().map((name) => this.#volume(name));
     return [...this.labels].filter(([, labels]) => labelIn(query) in labels).map(([name]) => this.#volume(name));
   }
   #volume(name: string): object {

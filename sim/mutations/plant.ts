@@ -24,13 +24,17 @@ const FOLDERS = [
 
 export const compiled = ({ file }: Change, dist = DIST): string => join(dist, file.replace(/\.ts$/, '.js'));
 
-/** Copies the compiled code into `dir` with all mistakes. Returns its simulator, with at most one switched on. */
-export async function plantInClusters(dir: string): Promise<(mutation?: ClusterMutation) => typeof simulateCluster> {
+/** Copies the compiled code into `dir` with all mistakes. Returns its module `main`, with at most one switched on. */
+export async function plant<Module>(
+  dir: string,
+  mutations: readonly ClusterMutation[],
+  main: string,
+): Promise<(mutation?: ClusterMutation) => Module> {
   const dist = join(dir, 'dist');
   const filter = (path: string): boolean => !/\.(map|test\.js)$/.test(path);
   for (const folder of FOLDERS) cpSync(join(DIST, folder), join(dist, folder), { recursive: true, filter });
   for (const name of ['package.json', 'node_modules', 'proto']) symlinkSync(join(DIST, '..', name), join(dir, name));
-  for (const mutation of clusterMutations) {
+  for (const mutation of mutations) {
     for (const change of changesOf(mutation)) {
       const { find, replace } = change;
       const path = compiled(change, dist);
@@ -41,10 +45,19 @@ export async function plantInClusters(dir: string): Promise<(mutation?: ClusterM
       );
     }
   }
-  const url = pathToFileURL(join(dist, 'sim/cluster/simulate.js')).href;
-  const mutant = (await import(url)) as { simulateCluster: typeof simulateCluster };
+  const url = pathToFileURL(join(dist, main)).href;
+  const mutant = (await import(url)) as Module;
   return (mutation) => {
     Object.assign(globalThis, { mistake: mutation?.title });
-    return mutant.simulateCluster;
+    return mutant;
   };
+}
+
+export async function plantInClusters(dir: string): Promise<(mutation?: ClusterMutation) => typeof simulateCluster> {
+  const mutant = await plant<{ simulateCluster: typeof simulateCluster }>(
+    dir,
+    clusterMutations,
+    'sim/cluster/simulate.js',
+  );
+  return (mutation) => mutant(mutation).simulateCluster;
 }

@@ -1,0 +1,60 @@
+import type { ClusterMutation } from './cluster-mutation.js';
+
+export const folderMutations: readonly ClusterMutation[] = [
+  {
+    title: "takes a fetched upload for the project's",
+    file: 'model/project/merge.ts',
+    find: 'ofTasks.add(path)',
+    replace: 'undefined',
+    seed: 1,
+  },
+  {
+    title: 'leaves the files of a failed release to running tasks',
+    file: 'agent/project/wanted-files.ts',
+    find: 'this.#folderFor(mount)?.is_due',
+    replace: 'false',
+    seed: 1,
+  },
+  {
+    title: 'reverts a failed release only by a rollback',
+    file: 'manager/services/deploys/folders.ts',
+    find: 'failed.length === 0',
+    replace: 'true',
+    seed: 1,
+  },
+  {
+    title: "restores no folder that had only the project's files",
+    file: 'manager/services/backup-sets/restore.ts',
+    find: 'foldersToReset(view, stack, services, restored)',
+    replace: '[]',
+    seed: 1,
+  },
+  {
+    title: 'deletes the ignored files that a clone lacks',
+    file: 'stackfiles/project-files/checkouts.ts',
+    find: 'kept.size === 0',
+    replace: 'true',
+    seed: 1,
+  },
+  {
+    title: 'merges the version of whichever task starts',
+    file: 'agent/project/wanted-files.ts',
+    find: 'folder?.version ?? mount',
+    replace: 'mount',
+    seed: 1,
+  },
+  {
+    title: 'makes a set without asking for first writes',
+    file: 'manager/services/backup-sets/folders.ts',
+    find: 'volumes.filter(({ has_data }) => has_data)',
+    replace: '[]',
+    seed: 1,
+  },
+  {
+    title: 'restores a folder without its seed record',
+    file: 'agent/volumes/staging.ts',
+    find: 'moved ?? exportSeed(filled)',
+    replace: 'moved',
+    seed: 1,
+  },
+];
