@@ -112,7 +112,7 @@ function rolloutFlags(which: keyof typeof ROLLOUTS): Flag<Draft>[] {
     ),
     text(
       `--${which}-order <string>`,
-      `${says.order} ("start-first", "stop-first") (default "stop-first"; in new swarms "start-first" with a route and no writable mount)`,
+      `${says.order} ("start-first", "stop-first") (default "stop-first") (in new swarms "start-first" with a route and no writable mount)`,
       (draft, value, flag) => {
         rollout(draft, which).order = parseWord(flag, value, ['stop_first', 'start_first']);
       },

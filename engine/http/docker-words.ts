@@ -6,14 +6,14 @@ const ofServices =
 const ofHosts = 'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy yes';
 const shared: Readonly<Record<string, string>> = {
   ca: '',
-  init: `${ofHosts} encryption ipv6 keep-logs keep-logs-size on-loss`,
+  init: `${ofHosts} defaults encryption ipv6 keep-logs keep-logs-size on-loss`,
   join: ofHosts,
   'join-token': '',
   leave: '',
   unlock: '',
   'unlock-key': '',
   update:
-    'alert-delay default-addr-pool default-addr-pool-mask-length encryption exec keep-logs keep-logs-size last-lines on-loss',
+    'alert-delay default-addr-pool default-addr-pool-mask-length defaults encryption exec keep-logs keep-logs-size last-lines on-loss',
   'node demote': 'detach force',
   'node inspect': '',
   'node ls': '',

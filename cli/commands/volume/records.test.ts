@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test, { afterEach, beforeEach } from 'node:test';
 import { rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeCluster, makeNode, makeServiceSpec, makeVolume } from '../../../proto/objects.js';
 import type { ClusterSpec } from '../../../proto/types.js';
@@ -93,6 +94,7 @@ test('an upgraded cluster that has not chosen names the services at risk in info
 });
 
 test('update --on-loss: the cluster takes wait or empty, but never restore', async () => {
+  fake.cluster.feature_level = FEATURE_LEVEL;
   await swarm('update --on-loss wait');
   assert.match((await swarm('update --on-loss restore')).err, /Only a volume with x-backup can choose restore/);
   assert.deepEqual(
