@@ -24,8 +24,13 @@ export interface QuickDeps extends CheckerDeps {
 
 export type QuickFacts = Pick<TaskStatus, 'unconfirmed' | 'head_start' | 'passed_quick_checks'>;
 
-/** The pauses between the checks at a start. They are few, since a program may limit the rate of its health path. */
-const PAUSES: readonly Millis[] = [1_000, 2_000, 3_000, 5_000, 8_000];
+/**
+ * The pauses between the checks at a start. They are few, since a program may limit the rate of its health path, and
+ * cover most of the time for which the proxy holds requests.
+ */
+const PAUSES: readonly Millis[] = [1_000, 2_000, 5_000, 12_000, 25_000];
+/** A check that hangs gives up its place in the node's gate after this time. */
+const GATE_MS: Millis = 3_000;
 
 export class QuickChecks {
   readonly #deps: QuickDeps;
@@ -129,8 +134,17 @@ export class QuickChecks {
       return (await probing) === 'passed';
     };
     if (target.check.path !== '') return run();
+    const start = async (): Promise<{ verdict: Promise<boolean> }> => {
+      const verdict = run();
+      await resolvesWithin(clock, GATE_MS, verdict);
+      return { verdict };
+    };
     try {
-      return await unlessAborted(checkGate.run(run, { urgent: this.#runsSince === undefined }), this.#stop.signal);
+      const started = checkGate.run(start, { urgent: this.#runsSince === undefined });
+      return await unlessAborted(
+        started.then(({ verdict }) => verdict),
+        this.#stop.signal,
+      );
     } catch (error) {
       if (!this.#stop.signal.aborted) throw error;
       return false;

@@ -99,7 +99,16 @@ const tour: Tour = async (stage) => {
 
   const visit = (host: string, port = 443, path = '/?[1-10]') =>
     cluster.lab.exec('h2', [
-      ...['curl', '-sk', '--noproxy', '*', '--resolve', `${host}:${port}:${cluster.address('h1')}`],
+      ...[
+        'curl',
+        '-sk',
+        '--parallel',
+        '--parallel-immediate',
+        '--noproxy',
+        '*',
+        '--resolve',
+        `${host}:${port}:${cluster.address('h1')}`,
+      ],
       `${port === 443 ? 'https' : 'http'}://${host}${path}`,
     ]);
 

@@ -7,15 +7,9 @@ import { limits } from '../../../lib/limits.js';
 import type { Task } from '../../../proto/types.js';
 import { endedByItself, hasEnded } from './task.js';
 
-/**
- * Whether the task's version has taken over its slot. A failure during the head start undoes that, unless the task may
- * have stored what visitors sent: an earlier version may not understand it.
- */
-export function hasTakenOver(task: Task): boolean {
-  if (task.running_since === '') return false;
-  const writes = task.spec.container_spec.mounts.some(({ type, read_only }) => !read_only && type !== 'tmpfs');
-  return writes || !(task.status.unconfirmed && endedByItself(task));
-}
+/** Whether the task's version has taken over its slot. Without its head start, one that fails in it would not have. */
+export const hasTakenOver = (task: Task): boolean =>
+  task.running_since !== '' && !(task.status.unconfirmed && endedByItself(task));
 
 /** 0 until the engine has confirmed the task's health. */
 export const headStartOf = ({ status }: Task): Millis => nanosToMillis(status.head_start);

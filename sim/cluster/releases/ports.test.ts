@@ -116,8 +116,8 @@ test('ports: a single task with data does not wait for its health interval, in a
   const inDeploy = opening(8_000);
   assert.equal(await rollout.deploy('app:2', setup, { is: 'crashes', after: 20_000 }), 'succeeded');
   assert.deepEqual(inDeploy, [[], ['app:2']]);
-  // The version has taken requests, so the earlier one does not get its data back.
+  // It crashes before its engine's first check, so the earlier version returns, as without quick checks.
   const afterCrash = opening(20_000);
   await rollout.pass(21_000);
-  assert.deepEqual([afterCrash, host.engine.containers.length], [[[], ['app:2']], 3]);
+  assert.deepEqual([afterCrash, host.engine.containers.length], [[[], ['app:1']], 3]);
 });
