@@ -19,7 +19,7 @@ export interface ContainerLayout {
   exclusion: string[];
 }
 
-/** `name`: random, and used once. */
+/** `name`: random, for one container, and never shown to users. */
 export function layoutOf(name: string): ContainerLayout {
   const root = `/${name}`;
   const exclusion = ['--exclude', name];

@@ -26,7 +26,11 @@ export async function confirmBackup(
   const host = suspect ? SUSPECT : CONFIRMED;
   const rewrite = () => restic.run(['rewrite', '--new-host', host, '--', snapshot]);
   const { detail } = await pastLocks(restic, { exclusive: false }, rewrite);
-  const { snapshots, expired } = await restic.planRetention(keepOptions(keep));
+  // The backup counts already, so a failure of its retention is only a warning.
+  const { snapshots, expired, unplanned } = await restic.planRetention(keepOptions(keep)).then(
+    (plan) => ({ ...plan, unplanned: '' }),
+    async (error: unknown) => ({ snapshots: await restic.snapshots(), expired: [], unplanned: messageOf(error) }),
+  );
   const [backup] = backupsIn(
     snapshots.filter(({ original }) => original === snapshot),
     { withSuspect: true },
@@ -35,10 +39,12 @@ export async function confirmBackup(
     const why = detail || `it has no snapshot ${snapshot}`;
     throw swarmError('RESTIC_FAILED', { command: 'rewrite', address: restic.address, detail: why });
   }
-  const failure = await removeOld(restic, snapshots, {
-    expired: expired.filter((one) => one.hostname === host && !isPinned(one, keptSets)),
-    newest: backup.snapshot,
-  }).catch(messageOf);
+  const failure =
+    unplanned ||
+    (await removeOld(restic, snapshots, {
+      expired: expired.filter((one) => one.hostname === host && !isPinned(one, keptSets)),
+      newest: backup.snapshot,
+    }).catch(messageOf));
   return { backup, warnings: failure === '' ? [] : [`old backups were not removed: ${failure}`] };
 }
 
