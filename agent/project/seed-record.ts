@@ -9,12 +9,12 @@ import { isShared, type EngineVolume } from '../../engine/archives/volume-folder
 import type { Millis } from '../../lib/clock.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { MovedSeed } from '../../model/project/calls.js';
-import { manifestText, parseManifest } from '../../model/project/manifest.js';
-import type { MergeStep, Provenance } from '../../model/project/merge.js';
+import { isRelativePath, manifestText, parseManifest } from '../../model/project/manifest.js';
+import type { MergeInput, MergeStep, Provenance } from '../../model/project/merge.js';
 
 const FILE = 'swarm-seed';
 
-export interface SeedRecord extends Provenance {
+export interface SeedRecord extends Provenance, Pick<MergeInput, 'replaced'> {
   /** Of the fileset that was merged last. "": the first fill is not complete, so no task has run yet. */
   digest: string;
   /** That merge had no conflicts, so `base` is the manifest of its fileset. */
@@ -68,14 +68,14 @@ export function readSeed(volume: EngineVolume): SeedRecord | undefined {
 export function exportSeed(volume: EngineVolume): MovedSeed | undefined {
   const record = readSeed(volume);
   if (!record?.digest) return undefined;
-  const { digest, base, isSettled, taskPaths } = record;
-  return { digest, manifest: manifestText(base), isSettled, taskPaths: [...taskPaths] };
+  const { digest, base, isSettled, taskPaths, pending = [] } = record;
+  return { digest, manifest: manifestText(base), isSettled, taskPaths: [...taskPaths], pending };
 }
 
 /** Gives a volume that was moved here or restored its record. */
 export const importSeed = async (
   volume: EngineVolume,
-  { digest, manifest, isSettled, taskPaths }: MovedSeed,
+  { digest, manifest, isSettled, taskPaths, pending = [] }: MovedSeed,
 ): Promise<void> =>
   writeSeed(volume, {
     digest,
@@ -83,6 +83,7 @@ export const importSeed = async (
     taskPaths: new Set(taskPaths),
     isSettled,
     isWritten: true,
+    pending: pending.filter(({ path }) => isRelativePath(path)),
   });
 
 /** Resolves when the disk has it. */

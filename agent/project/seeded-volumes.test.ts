@@ -154,6 +154,24 @@ test('seed: the files of two databases of an unknown kind are never mixed', asyn
   assert.deepEqual(files(), { 'db/HEAD': '1', 'db/1.seg': '\0a', 'db/2.seg': '\0production', 'logo.png': '\0b' });
 });
 
+test('seed: a new upload does not block the rollback of a deletion', async (t) => {
+  const { deploy, files, write } = rig(t);
+  await deploy({ index: '1', old: '\0old' });
+  await deploy({ index: '2' });
+  write('new', '\0new');
+  assert.deepEqual(await deploy({ index: '1', old: '\0old' }), []);
+  assert.deepEqual(files(), { index: '1', old: '\0old', new: '\0new' });
+});
+
+test("seed: a version without files takes a folder's first files back, but not those of a removed stack", async (t) => {
+  for (const isFirst of [false, true]) {
+    const { deploy, files, volumes, volume, seedOf } = rig(t);
+    await deploy({ plugin: '1' });
+    await volumes.merge(volume, { ...seedOf({}), isData: true, isFirst }, {});
+    assert.deepEqual(files(), isFirst ? { plugin: '1' } : {});
+  }
+});
+
 test('seed: a link that a task has made leads no write and no read out of the volume', async (t) => {
   const { deploy, top, outside } = rig(t);
   fs.mkdirSync(join(outside, 'host'));

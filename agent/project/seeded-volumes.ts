@@ -27,7 +27,7 @@ const EMPTY: Manifest = new Map([['', { kind: 'folder', mode: 0o755 }]]);
 export interface Seed {
   /** "": none. */
   digest: string;
-  /** It has only empty folders and the like, which matter for the first fill alone. */
+  /** It has only empty folders and the like. */
   isData: boolean;
   /** As in FolderVersion. */
   isFirst: boolean;
@@ -50,8 +50,11 @@ interface Next {
   isFirst: boolean;
 }
 
-const isDue = ({ digest, isData }: Seed, record: SeedRecord | undefined): boolean =>
-  digest !== '' && !isData && !(record?.digest === digest && record.isSettled);
+function isDue({ digest, isData, isFirst }: Seed, record: SeedRecord | undefined): boolean {
+  // Only the rollback of a folder's first files merges a version without any.
+  if (digest === '' || (isData && (isFirst || !hasFiles(record?.base ?? EMPTY)))) return false;
+  return !(record?.digest === digest && record.isSettled);
+}
 
 export class SeededVolumes {
   readonly #work: Pick<VolumeWork, 'engine' | 'mark'>;
@@ -100,7 +103,17 @@ export class SeededVolumes {
           const entry = fileset.manifest.get(path);
           return entry ? [{ do: 'put', path, entry }] : [];
         });
-        await writeSeed(volume, { ...record, ...provenance, digest, time, isSettled: conflicts.length === 0, pending });
+        const replaced = steps.map(({ path }) => [path, record.base.get(path) ?? null] as const);
+
+        await writeSeed(volume, {
+          ...record,
+          ...provenance,
+          ...(steps.length > 0 && { replaced }),
+          digest,
+          time,
+          isSettled: conflicts.length === 0,
+          pending,
+        });
       });
     });
   }

@@ -73,7 +73,7 @@ export class WantedFiles {
     return {
       digest,
       isData,
-      isFirst: folder?.version?.is_first ?? false,
+      isFirst: folder?.version?.is_first ?? isData,
       time: since ? parseTime(since) : undefined,
       read: (use) => cache.read(fileset, folderOf(task), use),
     };

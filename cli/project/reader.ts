@@ -24,11 +24,11 @@ import {
   digestOf,
   FILE_MODE_MASK,
   FOLDER_MODE_MASK,
+  isEnvFile,
   isInside,
   isPlaceholder,
   looksBinary,
   manifestText,
-  nameOf,
   type Entry,
   type FileEntry,
 } from '../../model/project/manifest.js';
@@ -39,7 +39,6 @@ import { databaseInFile, databaseInFolder, HEAD_BYTES, isJournal } from './datab
 import { IgnoreRules } from './ignore-rules.js';
 
 const OF_CONTAINER = 'not readable, as if a container had written it';
-const ENV_FILE = /^(\.env(\.(?!(example|sample|dist|template)$).+)?|.+\.env)$/i;
 
 export function projectReader(io: Pick<Io, 'readFile'>, folder: string): ProjectReader {
   let rules: IgnoreRules | undefined;
@@ -137,7 +136,7 @@ class Scan implements Listing {
     const isData = this.localData.some((data) => isInside(this.#shown(inner), data.path));
     if (isData || rules.isLeftOut(path, isFolder)) return 'left out';
     if (rules.isIncluded(path, isFolder)) return 'included';
-    return rules.isIgnoredByGit(path, isFolder) || (!isFolder && ENV_FILE.test(nameOf(inner))) ? 'private' : 'tracked';
+    return rules.isIgnoredByGit(path, isFolder) || (!isFolder && isEnvFile(inner)) ? 'private' : 'tracked';
   }
 
   get #excess(): string | undefined {

@@ -99,6 +99,7 @@ export class DeployWorld extends World {
       timeout: 0,
       name: '',
       rollback_within: 0,
+      lost_folders: [],
       ...more,
     };
   }

@@ -1,14 +1,16 @@
 /** What managers ask a node about the volumes that hold folders of a project. */
 import type { MergeConflict } from '../../proto/gen/swarm/v1/MergeConflict.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
+import type { MergeStep } from './merge.js';
 
 /** What a project has put into a volume that moves or is backed up: see `SeedRecord`. */
 export interface MovedSeed {
   digest: string;
   manifest: string;
   isSettled: boolean;
-  /** Older nodes have none. */
+  /** Older nodes have neither of these. */
   taskPaths?: string[];
+  pending?: MergeStep[];
 }
 
 export interface ProjectCalls {

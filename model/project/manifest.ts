@@ -36,6 +36,9 @@ export const looksBinary = (head: Uint8Array): boolean => head.subarray(0, BINAR
 const PLACEHOLDERS = new Set(['.gitkeep', '.gitignore', '.keep']);
 export const isPlaceholder = (path: string): boolean => PLACEHOLDERS.has(nameOf(path));
 
+const ENV_FILE = /^(\.env(\.(?!(example|sample|dist|template)$).+)?|.+\.env)$/i;
+export const isEnvFile = (path: string): boolean => ENV_FILE.test(nameOf(path));
+
 /** Whether it is a file or a link. */
 export const isLeaf = (entry: Pick<Entry, 'kind'> | undefined): boolean =>
   entry !== undefined && entry.kind !== 'folder';

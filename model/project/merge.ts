@@ -24,6 +24,8 @@ export interface MergeInput extends Provenance {
   found: ReadonlyMap<string, Found>;
   /** Those of `binaryFolders` in which tasks have written a binary file. */
   dataFolders: readonly string[];
+  /** What `base` had before the last merge, at the paths that this has changed. Null: nothing. */
+  replaced?: readonly (readonly [string, Entry | null])[];
 }
 
 /** `put` replaces what is there. `remove` leaves a folder that is not empty. */
@@ -57,7 +59,19 @@ export function binaryFolders(base: Manifest, wanted: Manifest): string[] {
   return [...new Set(binary.map(parentOf))];
 }
 
-export function planMerge({ base, taskPaths, wanted, mayDelete, found, dataFolders }: MergeInput): Merge {
+export function planMerge({
+  base,
+  taskPaths,
+  wanted,
+  mayDelete,
+  found,
+  dataFolders,
+  replaced = [],
+}: MergeInput): Merge {
+  // The last merge can always be taken back, or one upload would block a rollback.
+  const undone = new Set(
+    replaced.flatMap(([path, entry]) => (sameContent(wanted.get(path), entry ?? undefined) ? path : [])),
+  );
   const [next, ofTasks] = [new Map(base), new Set(taskPaths)];
   const [removals, writes, conflicts]: [MergeStep[], MergeStep[], MergeConflict[]] = [[], [], []];
   /** The folders that the volume has after the steps so far. */
@@ -89,7 +103,7 @@ export function planMerge({ base, taskPaths, wanted, mayDelete, found, dataFolde
   function causeOf(path: string, isUntouched: boolean): MergeConflict['cause'] | undefined {
     const [entry, present] = [wanted.get(path), found.get(path)];
     if (!isUntouched) return present ? 'written' : 'deleted';
-    if (dataFolders.some((folder) => isInside(path, folder))) return 'data';
+    if (!undone.has(path) && dataFolders.some((folder) => isInside(path, folder))) return 'data';
     if (!mayDelete && present && (entry ? entry.kind !== present.kind : present.kind !== 'folder'))
       return 'irreversible';
     if (entry && !folders.has(parentOf(path))) return found.has(parentOf(path)) ? 'written' : 'deleted';

@@ -25,8 +25,10 @@ export async function withFileChanges(
 ): Promise<Plan> {
   const { stack } = plan;
   const asked = new Map<string, Promise<PreviewFilesetResponse>>();
-  const previewOf = ({ digest, volume, is_data }: ProjectMount, deployed_digest = '') => {
-    if (digest === '' || is_data || (volume === '' && [digest, ''].includes(deployed_digest))) return undefined;
+  const previewOf = ({ digest, volume, is_data }: ProjectMount, before: ProjectMount | undefined) => {
+    const { digest: deployed_digest = '', is_data: wasData = true } = before ?? {};
+    if (digest === '' || (is_data && wasData) || (volume === '' && [digest, ''].includes(deployed_digest)))
+      return undefined;
     const key = `${digest} ${deployed_digest} ${volume}`;
     const text = digest === deployed_digest ? '' : filesets.find((one) => one.digest === digest)?.manifest;
     const request = {
@@ -42,17 +44,19 @@ export async function withFileChanges(
   };
   const specs = plan.operations.flatMap((one) => (one.kind === 'service' && one.spec) || []);
   const warnings = new Map<string, string[]>();
+  const lost = new Set<string>();
   const described = async (operation: Operation): Promise<Operation> => {
     if (operation.kind !== 'service' || !operation.spec) return operation;
     const { spec, current } = operation;
     const lines = mountsOf(withFolderVersions(spec, folders)).map(async (mount) => {
       const before = mountsOf(current?.spec).find(({ path, volume }) => path === mount.path && volume === mount.volume);
-      const preview = await previewOf(mount, before?.digest);
+      const preview = await previewOf(mount, before);
       if (preview && !warnings.has(mount.path))
         warnings.set(mount.path, [
           ...conflictWarnings(specs, mount, before, preview),
           ...deletionWarnings(stack, mount, preview),
         ]);
+      if (preview?.is_deployed_lost && mount.volume !== '') lost.add(mount.volume);
       return fileLine(mount, before, preview);
     });
     const files = [...new Set(await Promise.all(lines)), ...hostLines(spec, current?.spec, onHosts)].filter(
@@ -62,7 +66,12 @@ export async function withFileChanges(
   };
   const operations = await Promise.all(plan.operations.map(described));
   const added = [...ofProject, ...[...warnings.values()].flat().sort()];
-  return { ...plan, operations, ...(added.length > 0 && { warnings: [...(plan.warnings ?? []), ...added] }) };
+  return {
+    ...plan,
+    operations,
+    ...(lost.size > 0 && { lostFolders: [...lost] }),
+    ...(added.length > 0 && { warnings: [...(plan.warnings ?? []), ...added] }),
+  };
 }
 
 /** Resolves when a majority of the managers has the plan's filesets. Throws FILESET_MISSING for one that nobody has. */

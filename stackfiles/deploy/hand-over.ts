@@ -54,6 +54,7 @@ export async function handOver(
     restores: plan.restores ?? 0,
     rollback_on_failure: rollbackOnFailure || rollbackWithin > 0,
     rollback_within: rollbackWithin,
+    lost_folders: plan.lostFolders ?? [],
     name: message,
     timeout,
   };

@@ -18,6 +18,8 @@ export interface Plan {
   operations: Operation[];
   /** Set for a rollback: the number of the revision that it returns to. */
   restores?: number;
+  /** As in DeployStackRequest. */
+  lostFolders?: string[];
   /** About the plan as a whole. */
   warnings?: string[];
 }

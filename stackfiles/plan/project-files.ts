@@ -48,7 +48,7 @@ const CAUSES: Record<MergeConflict['cause'], string> = {
   written: 'a task has written its own version',
   deleted: 'a task has deleted what was there',
   data: 'tasks keep binary files in the same folder',
-  irreversible: 'the first deploy of a stack deletes nothing from a folder with data',
+  irreversible: 'no rollback could undo that deletion. Remove such files with "swarm exec"',
 };
 
 /** Says why changes of the project do not reach the tasks, and how they can. */
@@ -63,7 +63,7 @@ export function conflictWarnings(
   const warnings = [...groupBy(conflicts, ({ cause }) => cause)].map(([cause, some]) => {
     const first = cause === 'irreversible' ? undefined : some.find(({ path }) => !removed.includes(path));
     const command = first && serving.map((spec) => copyCommand(spec, mount, first.path, local(first))).find(Boolean);
-    const way = command ? ` To use the project's version, run "${command}", and restart the service` : '';
+    const way = command ? ` To use the project's version, deploy, then run "${command}", and restart the service` : '';
     return `the project's change of ${someOf(some.map(local), NAMES_MAX)} does not arrive, since ${CAUSES[cause]}.${way}`;
   });
   if (unanswered_nodes.length === 0 || before?.digest === mount.digest) return warnings;

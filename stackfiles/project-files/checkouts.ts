@@ -2,12 +2,14 @@
  * Checkouts of one commit differ in the files that git ignores. So the lack of such a file deletes nothing, and its
  * upload is named.
  */
+import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import {
   digestOf,
+  isEnvFile,
   isLeaf,
   isPlaceholder,
   manifestText,
@@ -71,20 +73,17 @@ const leavesOf = (manifest: Manifest): string[] =>
 const foldersAbove = (path: string): string[] => (path === '' ? [] : [parentOf(path), ...foldersAbove(parentOf(path))]);
 
 /**
- * A read-only mount holds no data, and its ignored files are often a build, whose old parts must go. So they stay there
- * only in folders in which this checkout has none.
+ * A read-only mount holds no data. An ignored folder there that this checkout has filled is a build, whose old parts
+ * must go.
  */
 function keptEntries(listing: Listing, own: Manifest, before: Manifest, isWritable: boolean): Manifest {
-  const files = leavesOf(own);
-  const filled = new Set(files.flatMap(foldersAbove));
-  const withPrivate = new Set(
-    files.filter((path) => listing.trackingOf(path, false) === 'private').flatMap(foldersAbove),
-  );
+  const filled = new Set(leavesOf(own).flatMap(foldersAbove));
   const stays = (path: string, entry: Entry): boolean => {
     const place = foldersAbove(path).find((folder) => own.has(folder)) ?? '';
     if (own.has(path) || isLeaf(own.get(place))) return false;
     const tracking = listing.trackingOf(path, !isLeaf(entry));
-    if (!isWritable) return tracking === 'private' && !withPrivate.has(place);
+    if (!isWritable)
+      return tracking === 'private' && !(filled.has(place) && listing.trackingOf(place, true) === 'private');
     return tracking === 'tracked' ? !filled.has(place) : tracking !== 'included';
   };
   const paths = new Set(
@@ -101,9 +100,14 @@ function checkedText(path: string, manifest: Manifest): string {
   throw swarmError('PROJECT_FILES_PILED_UP', { path });
 }
 
-/** Returns the line of `.swarmignore` that matches only this path. */
-const patternOf = (folder: string, path: string): string =>
-  `/${`${folder}/${path}`.replace(/^(\.\.?\/)+/, '').replace(/[*?[\\]/g, '\\$&')}`;
+/** Returns the line of `.swarmignore` for a file, or for the whole ignored folder that it is in. */
+function patternOf(folder: string, listing: Listing, path: string): string {
+  const top = foldersAbove(path).findLast((above) => listing.trackingOf(above, true) === 'private') ?? path;
+  return `/${posix
+    .join(folder, top)
+    .replace(/^(\.\.\/)+/, '')
+    .replace(/[*?[\\]/g, '\\$&')}`;
+}
 
 function privateWarnings(folder: string, listing: Listing, uploaded: readonly string[]): string[] {
   // Few are named, and those at the top are more likely keys than a build.
@@ -112,19 +116,19 @@ function privateWarnings(folder: string, listing: Listing, uploaded: readonly st
     .sort((a, b) => foldersAbove(a).length - foldersAbove(b).length);
   const [first] = paths;
   if (first === undefined) return [];
-  const pattern = patternOf(folder, first);
+  const pattern = patternOf(folder, listing, first);
   return [
     `the upload of ${folder} has env files or files that git ignores, and nodes store it unencrypted: ${someOf(paths, NAMES_MAX)}. ` +
-      `To keep such a file on this machine, list it in .swarmignore ("${pattern}")`,
+      `If tasks do not need them, put a line like "${pattern}" into .swarmignore`,
   ];
 }
 
 function keptWarnings(folder: string, listing: Listing, kept: readonly string[]): string[] {
-  const paths = kept.filter((path) => listing.trackingOf(path, false) !== 'left out');
+  const paths = kept.filter((path) => listing.trackingOf(path, false) !== 'left out' || isEnvFile(path));
   const [first] = paths;
   if (first === undefined) return [];
   return [
-    `${folder} keeps deployed files that this checkout lacks, since they are ignored or their folder is empty here: ${someOf(paths, NAMES_MAX)}. ` +
-      `To delete such a file, list it in .swarmignore with "!" ("!${patternOf(folder, first)}")`,
+    `${folder} keeps deployed files that this upload lacks, since they are ignored or their folder is empty here: ${someOf(paths, NAMES_MAX)}. ` +
+      `To delete them, deploy from a checkout without them, with a line like "!${patternOf(folder, listing, first)}" in .swarmignore`,
   ];
 }

@@ -420,14 +420,15 @@ test('project files: what is ignored, or missing from an empty folder, deletes n
   };
   assert.equal(await left(), 'w/tls.key w/.env w/build/1.js w/up/2026/photo w/deep/local w/big');
   const again = await deploy(app);
-  assert.deepEqual([again.restarts, /"(!.+?)"\)/.test(again.warnings)], [false, true]);
+  assert.deepEqual([again.restarts, /"!\/w\/\.env"/.test(again.warnings)], [false, true]);
   write({ '.swarmignore': '!/w/.env\n!/w/build\n!photo' });
   assert.equal(await left(), 'w/tls.key w/deep/local w/big');
 });
 
 test('project files: a read-only folder keeps a key that a clone lacks, but no old build and nothing left out', async (t) => {
   const { deploy, write, folder } = rig(t, {
-    '.gitignore': '*.key\n*.js',
+    '.gitignore': '*.key\ndist/',
+    'r/tls/defaults.env': '1',
     'r/tls/a.key': '1',
     'r/dist/1.js': '1',
     'r/.env': '1',
@@ -436,5 +437,5 @@ test('project files: a read-only folder keeps a key that a clone lacks, but no o
   await deploy(app);
   for (const path of ['r/tls/a.key', 'r/dist/1.js']) fs.rmSync(join(folder, path));
   write({ 'r/dist/2.js': '2', '.swarmignore': '.env' });
-  assert.deepEqual((await deploy(app)).sent, ['dist', 'dist/2.js', 'tls', 'tls/a.key']);
+  assert.deepEqual((await deploy(app)).sent, ['dist', 'dist/2.js', 'tls', 'tls/a.key', 'tls/defaults.env']);
 });

@@ -34,13 +34,18 @@ test('writable folders under deploys, rollbacks and restores', async (t) => {
 
   await chapter('after a failed hook, the old task reads the old files', async () => {
     const task = await containerOf(lab, ['h1'], 'site_app');
+    const areBack = () =>
+      until('the files are back', async () => (await inApp('cat src/* app.ini | xargs')) === 'v1 true v1');
     for (const flag of ['--rollback-on-failure', '']) {
       // The hook fails only if it sees the new files.
       await type(
         `echo v2 | tee src/index app.ini; echo '! grep v2 /m/app.ini' >src/migrate; ! swarm stack deploy ${flag}`,
       );
-      await until('the files are back', async () => (await inApp('cat src/* app.ini | xargs')) === 'v1 true v1');
+      await areBack();
     }
+    // This is the advice of `swarm status`. On the old files, the hook would pass.
+    await type('! swarm service update --force site_app-pre-deploy');
+    await areBack();
     assert.deepEqual(await containerOf(lab, ['h1'], 'site_app'), task);
     await type('echo true >src/migrate; swarm stack deploy');
     assert.equal(await inApp('cat src/index app.ini | xargs'), 'v2 v2');

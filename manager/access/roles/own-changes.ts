@@ -112,7 +112,10 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackup
       own.checkStack(fileset?.stack ?? '');
       if (volume !== '') own.checkVolume(volume);
     },
-    findProjectVolumes: ({ names }, own) => names.forEach((name) => own.checkVolume(name)),
+    findProjectVolumes: ({ stack, names }, own) => {
+      own.checkStack(stack);
+      for (const name of names) own.checkVolume(name);
+    },
 
     // A deploy begins with a preview, so it is refused before its first step.
     preview: ({ specs, networks, remove_services }, own, view) => {

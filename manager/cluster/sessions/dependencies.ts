@@ -90,5 +90,8 @@ export function nodesConcerned(event: StoreEvent): readonly string[] | 'all' {
   const old = event.action === 'update' ? event.old : undefined;
   const isSame = old?.node_id === task.node_id && old.spec === task.spec;
   if (isSame && needsDependencies(old) === needsDependencies(task)) return [];
+  // The end of a migration may decide which files its folders want.
+  if (old && task.status.state !== 'shutdown' && isTerminal(task.status.state) && folderMountsOf(task.spec).length > 0)
+    return 'all';
   return [task, ...(old ? [old] : [])].filter(uses).map(({ node_id }) => node_id);
 }

@@ -32,7 +32,7 @@ export interface FilesetOptions {
 
 const NO_PREVIEW: PreviewFilesetResponse = {
   ...{ added: [], changed: [], removed: [], manifest: Buffer.alloc(0) },
-  ...{ conflicts: [], deletions: [], unanswered_nodes: [] },
+  ...{ conflicts: [], deletions: [], unanswered_nodes: [], is_deployed_lost: false },
 };
 
 export class FilesetApi {
@@ -72,9 +72,11 @@ export class FilesetApi {
     const wanted = manifest.length > 0 ? parseManifest(manifest.toString()) : await this.#manifestOf(fileset);
     if (!wanted) return NO_PREVIEW;
     const before = deployed === fileset.digest ? undefined : await this.#manifestOf({ ...fileset, digest: deployed });
-    const isFirst = deployed === '' || (deployed === fileset.digest && present?.is_first === true);
+    const isLost = !before && ![fileset.digest, ''].includes(deployed);
+    const isFirst = deployed === fileset.digest ? present?.is_first === true : !before || present?.is_data === true;
     return {
       ...NO_PREVIEW,
+      is_deployed_lost: isLost,
       ...(before && differences(before, wanted)),
       ...(volume !== '' &&
         (await this.#previewMerge({ name: volume, manifest: manifestText(wanted), isFirst }, signal))),

@@ -6,15 +6,16 @@ import { foldersOf } from '../../../model/project/folder-versions.js';
 import { filesetStackOf, folderMountOf, folderMountsOf } from '../../../model/project/mounts.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { isJob } from '../../../model/service/mode.js';
+import { isTerminal, isWanted } from '../../../model/task/state.js';
 import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ProjectVersions } from '../../../proto/gen/swarm/v1/ProjectVersions.js';
-import type { Service, ServiceRevision, StackRevision, Task } from '../../../proto/types.js';
+import type { Service, ServiceRevision, ServiceSpec, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 
 export interface WantedFolder {
   stack: string;
   version: FolderVersion;
-  /** False during its deploy, in which old tasks keep their files until a new one starts. */
+  /** False until its services have taken it, so that old tasks keep their files until a new one starts. */
   is_due: boolean;
 }
 
@@ -26,12 +27,41 @@ export function wantedFolders(view: StoreView, stack: string): WantedFolder[] {
   const isMounted = ({ volume }: FolderVersion): boolean => live.some(({ spec }) => folderMountOf(spec, volume));
   return foldersOf(last)
     .filter(isMounted)
-    .map((stored) => {
-      const version = stored.is_reverted
-        ? { ...stored, digest: stored.former_digest }
-        : (rolledBack(view, last, stored) ?? stored);
-      return { stack, version, is_due: version !== stored || last.cause !== 'deployed' || !isUnderWay(last) };
-    });
+    .map((stored) => ({ stack, ...wantedOf(view, last, stored) }));
+}
+
+function wantedOf(view: StoreView, last: StackRevision, stored: FolderVersion): Omit<WantedFolder, 'stack'> {
+  // A migration that is tried again takes its release up again. On the old files, it would pass without its work.
+  const isResumed = ({ status }: Task): boolean => status.state !== 'complete' || status.timestamp > stored.since;
+  if (stored.is_reverted && !migrationsOn(view, last, stored).some(isResumed))
+    return { version: { ...stored, digest: stored.former_digest }, is_due: true };
+  const earlier = rolledBack(view, last, stored);
+  if (earlier || last.cause !== 'deployed' || last.state === 'succeeded')
+    return { version: earlier ?? stored, is_due: true };
+  const isTaken =
+    !isUnderWay(last) && servicesWith(view, last, stored).every((service) => hasRunWell(view, service, stored));
+  return { version: stored, is_due: isTaken };
+}
+
+export const hasRunWell = (view: StoreView, { id }: Service, { digest }: FolderVersion): boolean =>
+  revisionsWith(view, id, digest).some(({ outcome }) => outcome === 'well');
+
+/** Whether other services wait for its end: the job of `x-pre-deploy`, or Compose's service for that. */
+export const isMigration = (specs: readonly ServiceSpec[], name: string): boolean =>
+  specs.some(({ depends_on }) =>
+    depends_on.some(({ service, condition }) => service === name && condition === 'completed'),
+  );
+
+/** Returns the tasks of migrations that run on this version of a folder, are about to, or have succeeded. */
+export function migrationsOn(view: StoreView, { services }: StackRevision, { volume, digest }: FolderVersion): Task[] {
+  const isActive = (task: Task): boolean =>
+    task.node_id !== '' && task.desired_state !== 'ready' && isWanted(task) && !isTerminal(task.status.state);
+  return [...view.tasks.byVolume(volume)]
+    .filter((task) => !task.run && (isActive(task) || task.status.state === 'complete'))
+    .filter(
+      ({ spec, service_name }) =>
+        folderMountOf({ task_template: spec }, volume)?.digest === digest && isMigration(services, service_name),
+    );
 }
 
 export const wantedVersions = (view: StoreView, stack: string): FolderVersion[] =>
@@ -40,8 +70,8 @@ export const wantedVersions = (view: StoreView, stack: string): FolderVersion[] 
 /** Returns the services that serve this version of a folder by the revision. Jobs count only if it has no others. */
 export function servicesWith(view: StoreView, revision: StackRevision, { volume, digest }: FolderVersion): Service[] {
   const specs = revision.services.filter((spec) => folderMountOf(spec, volume)?.digest === digest);
-  const serving = specs.every(isJob) ? specs : specs.filter((spec) => !isJob(spec));
-  return serving.flatMap(({ name }) => view.services.byName(name) ?? []);
+  const serving = specs.filter((spec) => !isJob(spec) && !isMigration(revision.services, spec.name));
+  return (serving.length > 0 ? serving : specs).flatMap(({ name }) => view.services.byName(name) ?? []);
 }
 
 export const awaitsStep = ({ steps, steps_done }: StackRevision, { spec }: Service): boolean =>

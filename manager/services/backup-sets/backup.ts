@@ -131,7 +131,7 @@ async function collectResults(
   const doubts = volumes
     .filter((_, at) => results[at]?.suspect)
     .map(({ name }) => `the data in the volume ${name} has shrunk or was replaced`);
-  const { number: revision = 0, name: release = '' } = run.view.stackRevisions.byStack(run.stack).at(-1) ?? {};
+  const { number: revision = 0, name: release = '', state } = run.view.stackRevisions.byStack(run.stack).at(-1) ?? {};
   const { moment: time = rfc3339(run.context.now), warnings: ofVolumes = [] } = results[0] ?? {};
   const suspect = doubts.length > 0;
   const set = {
@@ -143,6 +143,10 @@ async function collectResults(
     bytes: volumes.reduce((sum, { bytes }) => sum + bytes, 0),
   };
   const warnings = [...doubts, ...ofVolumes, ...ofNodes];
+  if (state === 'failed')
+    warnings.push(
+      `it has the services of revision ${revision}, whose deploy has failed. Deploy or roll back, and make another set`,
+    );
   await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 

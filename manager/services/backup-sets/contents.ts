@@ -3,6 +3,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { assessJob } from '../../../model/convergence/job.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { withFolderVersions } from '../../../model/project/mounts.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { secretsOf } from '../../../model/route/secrets.js';
@@ -12,7 +13,7 @@ import { makeBackupChoice } from '../../../proto/blank.js';
 import { makeService } from '../../../proto/objects.js';
 import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { asPartOfSet, planBackup } from '../../data/backups/backup-plan.js';
-import { wantedVersions } from '../../rules/objects/folder-versions.js';
+import { isMigration, wantedVersions } from '../../rules/objects/folder-versions.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { StoreView, Table } from '../../store/types.js';
@@ -95,7 +96,8 @@ export function objectsOf(
 function hasChangedSince(view: StoreView, { id, spec }: Service, moment: string): boolean {
   // Its deploy may be older, but the data lacks the result of the migration.
   const hasRun = ({ status, updated_at }: Task): boolean => status.state === 'complete' && updated_at > moment;
-  if (isOneOffJob(spec) && [...view.tasks.byService(id)].some(hasRun)) return true;
+  const specs = servicesOf(view, spec.labels[STACK_LABEL] ?? '').map((service) => service.spec);
+  if (spec.schedule === '' && isMigration(specs, spec.name) && [...view.tasks.byService(id)].some(hasRun)) return true;
   const history = view.serviceRevisions.byService(id);
   const then = history.findLast(({ created_at }) => created_at <= moment);
   return then ? !isSameTask(then.spec.task_template, spec.task_template) : history.length > 0;

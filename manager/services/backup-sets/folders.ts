@@ -5,6 +5,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
 import { someOf } from '../../../lib/some-of.js';
 import { FOLDER_VERSIONS_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -38,8 +39,8 @@ function lazyFoldersOf(services: readonly Service[]): string[] {
 }
 
 /**
- * Resolves when each copy of these folders that tasks have written to has a record. Returns warnings about lost nodes.
- * Throws STACK_OPERATION_FAILED, and the errors of calls to nodes.
+ * Resolves when each copy of these folders that tasks have written to has a record. Returns warnings about the nodes
+ * that cannot tell, since a lost worker must fail neither a set nor a restore. Throws STACK_OPERATION_FAILED.
  */
 export async function recordFirstWrites(run: StackRun, services: readonly Service[]): Promise<string[]> {
   const { view } = run;
@@ -55,9 +56,11 @@ export async function recordFirstWrites(run: StackRun, services: readonly Servic
   const ask = async (nodeId: string, names: string[]): Promise<string[]> => {
     const node = shownNode(view, nodeId);
     if (!view.nodes.get(nodeId)) return [];
-    if (!isUp(view, nodeId))
-      return [`${node} is not ready, so it is unknown whether a task has written to ${someOf(names)} there`];
-    const { volumes } = await run.options.callNode(nodeId, 'project-volumes', { names }, { signal: run.signal });
+    const call = () => run.options.callNode(nodeId, 'project-volumes', { names }, { signal: run.signal });
+    const [answer] = isUp(view, nodeId) ? await Promise.allSettled([call().catch(call)]) : [];
+    if (answer?.status !== 'fulfilled')
+      return [`${node} has not answered, so it is unknown whether a task has written to ${someOf(names)} there`];
+    const { volumes } = answer.value;
     for (const { name } of volumes.filter(({ has_data }) => has_data)) {
       if (await run.until(() => isRecorded(name, nodeId), 2 * limits.volume_watch_ms)) continue;
       throw swarmError('STACK_OPERATION_FAILED', {
@@ -67,7 +70,11 @@ export async function recordFirstWrites(run: StackRun, services: readonly Servic
     return [];
   };
   const byNode = [...groupBy(open, ({ node_id }) => node_id)];
-  return (await Promise.all(byNode.map(([id, own]) => ask(id, [...new Set(own.map(({ name }) => name))])))).flat();
+  return (
+    await mapConcurrently(byNode, limits.backup_lists_max, ([id, own]) =>
+      ask(id, [...new Set(own.map(({ name }) => name))]),
+    )
+  ).flat();
 }
 
 /**
@@ -105,6 +112,16 @@ export function foldersToReset(
   }
   return all;
 }
+
+/** Names the written copies of replicas that a restore cannot reach. */
+export const unreachedCopies = (view: StoreView, services: readonly Service[]): string[] =>
+  lazyFoldersOf(services)
+    .flatMap((name) => [...view.volumes.byName(name)])
+    .filter((record) => record.has_data && record.services.length === 0 && !isUp(view, record.node_id))
+    .map(
+      ({ name, node_id }) =>
+        `${shownNode(view, node_id)} is not ready, so its copy of ${name} stays as it is. When it is back, remove that with "swarm volume rm", or restore again`,
+    );
 
 /** For the plan, which may not know of a first write yet. */
 export function resetSteps(

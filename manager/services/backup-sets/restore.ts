@@ -18,7 +18,7 @@ import { setStopped } from '../requests/stop-start.js';
 import { loadImages, unpackArtifacts } from './artifacts.js';
 import { repositoryOf, setsIn } from './catalog.js';
 import { chooseSet } from './choice.js';
-import { foldersToReset, recordFirstWrites } from './folders.js';
+import { foldersToReset, recordFirstWrites, unreachedCopies } from './folders.js';
 import type { VolumePlacement } from './plan-volumes.js';
 import { volumesAtWork } from './record.js';
 import { planRestore, type RestorePlan } from './restore-plan.js';
@@ -46,6 +46,7 @@ async function prepare(run: StackRun): Promise<void> {
     return manifest;
   });
   const plan = (): RestorePlan => planRestore(run.context, manifest, wish);
+  await recordFirstWrites(run, plan().services); // so that a refusal comes before the stop
   const warnings = await loadImages(
     run,
     manifest.images,
@@ -139,7 +140,7 @@ async function requestResets(run: StackRun): Promise<void> {
     return {
       operation: {
         volumes: [...volumes, ...resets.map(({ source, record }) => ({ ...source, id: record.id }))],
-        warnings: [...new Set([...warnings, ...doubts])],
+        warnings: [...new Set([...warnings, ...doubts, ...unreachedCopies(view, services)])],
       },
       changes: volumeRequests(run, resets),
     };
@@ -177,7 +178,7 @@ export async function stopServices(run: StackRun): Promise<void> {
  */
 function deployOf(moment: Moment, stack: string, { id, set, services, author }: StackOperation): StoreChange[] {
   const request = {
-    ...{ stack, id, restores: 0, rollback_on_failure: false, rollback_within: 0 },
+    ...{ stack, id, restores: 0, rollback_on_failure: false, rollback_within: 0, lost_folders: [] },
     follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
     remove_services: servicesOf(moment.view, stack).map(({ spec }) => spec.name),
     services: services.map(({ spec }) => ({ spec, version: 0, keeps_replicas: false, forces: false })),

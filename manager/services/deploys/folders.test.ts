@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import { wantedVersions } from '../../rules/objects/folder-versions.js';
+import { wantedFolders, wantedVersions } from '../../rules/objects/folder-versions.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 
 function app(image: string, version: number, more: ServiceSpecInput = {}) {
@@ -39,4 +39,13 @@ test('folders: a failed release returns to the files before the deploy that it h
   await world.pass(2_000);
   await world.deploy([app('app:bad', 3)]);
   assert.equal(wanted(), 1);
+});
+
+test('folders: a deploy that times out leaves the files of running tasks alone', async () => {
+  const { world } = await deployed();
+  await world.deploy([app('app:huge', 2, { update_config: { order: 'start_first' } })], { timeout: 20e9 });
+  assert.deepEqual(
+    [world.history.at(-1), wantedFolders(world.store.view, 'shop')[0]?.is_due],
+    ['2 deployed failed', false],
+  );
 });

@@ -1,16 +1,17 @@
 /** Writes into revisions which files their writable folders want. Pure. */
 import { rfc3339 } from '../../../lib/clock.js';
+import { someOf } from '../../../lib/some-of.js';
 import { FOLDER_VERSIONS_LEVEL } from '../../../model/features/table.js';
 import { foldersOf, versionsIn } from '../../../model/project/folder-versions.js';
 import { folderMountOf } from '../../../model/project/mounts.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
-import { isAfter, isTerminal } from '../../../model/task/state.js';
 import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
 import type { StackRevision } from '../../../proto/types.js';
 import {
   awaitsStep,
-  revisionsWith,
+  hasRunWell,
+  migrationsOn,
   servicesWith,
   wantedFolders,
   wantedVersions,
@@ -21,8 +22,19 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import type { StoreView } from '../../store/kinds.js';
 import { specOf } from './steps.js';
 
-/** Returns a new revision with its folders. `target`: the revision that it returns to. */
-export function withFolders({ view, now }: Moment, revision: StackRevision, target?: StackRevision): StackRevision {
+interface Origin {
+  /** The revision that it returns to. */
+  target?: StackRevision | undefined;
+  /** As in DeployStackRequest. */
+  lost?: readonly string[];
+}
+
+/** Returns a new revision with its folders. */
+export function withFolders(
+  { view, now }: Moment,
+  revision: StackRevision,
+  { target, lost = [] }: Origin = {},
+): StackRevision {
   if (clusterLevel(view) < FOLDER_VERSIONS_LEVEL) return revision;
   const present = wantedFolders(view, revision.stack);
   const updates = revision.steps.filter(({ removes }) => !removes);
@@ -31,7 +43,7 @@ export function withFolders({ view, now }: Moment, revision: StackRevision, targ
     const steps = updates.filter((step) => folderMountOf(specOf(revision, step), own.volume));
     const restored = target && foldersOf(target).find(({ volume }) => volume === own.volume);
     const { digest, is_data } = restored ?? (steps.length === 0 ? before : undefined) ?? own;
-    if (!before || before.is_data) return { ...own, digest, is_data, is_first: true };
+    if (!before || before.is_data || lost.includes(own.volume)) return { ...own, digest, is_data, is_first: true };
     // Without old tasks, as after a restore, nothing needs the old files.
     const mayRevert = revision.cause === 'deployed' && steps.some(({ service_id }) => service_id !== '');
     const former = (!isSettled && before.former_digest) || before.digest;
@@ -71,9 +83,12 @@ export function withRevertedFolders(moment: Moment, revision: StackRevision): St
     (folder) => folder.former_digest !== '' && !folder.is_reverted && hasFailedIn(moment, revision, folder),
   );
   if (failed.length === 0) return undefined;
+  const volumes = someOf(failed.map(({ volume }) => volume));
+  const note = revision.rollback_on_failure ? '' : `. Tasks read the old project files in ${volumes} again`;
   const reverted = { is_reverted: true, since: rfc3339(moment.now) };
   return {
     ...revision,
+    message: revision.message + note,
     folders: revision.folders.map((one) => (failed.includes(one) ? { ...one, ...reverted } : one)),
   };
 }
@@ -81,16 +96,10 @@ export function withRevertedFolders(moment: Moment, revision: StackRevision): St
 function hasFailedIn(moment: Moment, revision: StackRevision, folder: FolderVersion): boolean {
   const { view } = moment;
   // A migration may outlast the timeout of its deploy, and still succeed.
-  const isMigrating = [...view.tasks.byVolume(folder.volume)].some(
-    (task) =>
-      task.job_iteration !== null &&
-      isAfter(task.status.state, 'new') &&
-      !isTerminal(task.status.state) &&
-      view.services.get(task.service_id)?.spec.schedule === '',
-  );
+  const isMigrating = migrationsOn(view, revision, folder).some(({ status }) => status.state !== 'complete');
   return servicesWith(view, revision, folder).some((service) => {
     if (awaitsStep(revision, service)) return true;
-    if (revisionsWith(view, service.id, folder.digest).some(({ outcome }) => outcome === 'well')) return false;
+    if (hasRunWell(view, service, folder)) return false;
     const waits = (service.update_status?.awaited_services.length ?? 0) > 0;
     return waits ? !isMigrating : isUpdatePaused(service) || standingOf(moment, service) === 'failed';
   });

@@ -74,7 +74,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
       work.changed.map(({ spec }) => [spec.name, loginOf(spec)] as const).filter(([, login]) => login),
     ),
   });
-  const plain = withFolders(moment, drafted, restored);
+  const plain = withFolders(moment, drafted, { target: restored, lost: request.lost_folders });
   const last = history.at(-1);
   if (!isNeeded(moment, plain, last)) return { changes: [], asked: plain };
   checkObjectsExist(moment, plain);

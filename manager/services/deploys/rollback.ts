@@ -45,7 +45,7 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     const confinements = { ...target?.confinements, ...failed.confinements };
     const revision = { ...blank, ...content, confinements, logins: failed.former_logins };
     checkObjectsExist(moment, revision);
-    return withFolders(moment, revision, target);
+    return withFolders(moment, revision, { target });
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
     return ended(moment, withFolders(moment, { ...blank, services: wanted }), {

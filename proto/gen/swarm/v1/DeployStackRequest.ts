@@ -14,6 +14,7 @@ export interface DeployStackRequestInput {
   'timeout'?: (number | string | Long);
   'name'?: (string);
   'rollback_within'?: (number | string | Long);
+  'lost_folders'?: (string)[];
 }
 
 export interface DeployStackRequest {
@@ -27,4 +28,5 @@ export interface DeployStackRequest {
   'timeout': (number);
   'name': (string);
   'rollback_within': (number);
+  'lost_folders': (string)[];
 }

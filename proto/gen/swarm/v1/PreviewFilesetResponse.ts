@@ -10,6 +10,7 @@ export interface PreviewFilesetResponseInput {
   'unanswered_nodes'?: (string)[];
   'deletions'?: (string)[];
   'manifest'?: (Buffer | Uint8Array | string);
+  'is_deployed_lost'?: (boolean);
 }
 
 export interface PreviewFilesetResponse {
@@ -20,4 +21,5 @@ export interface PreviewFilesetResponse {
   'unanswered_nodes': (string)[];
   'deletions': (string)[];
   'manifest': (Buffer);
+  'is_deployed_lost': (boolean);
 }
