@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
+import { EngineFailure } from '../../engine/client.js';
 import { SimClock, SystemClock } from '../../lib/clock.js';
 import { Copied } from './copied.js';
 import { copyOut } from './copy-out.js';
-import type { Inside } from './paths.js';
+import { statInside, type Inside } from './paths.js';
 import { packed, packedAs } from './tar.js';
 
 /** A file in a container. */
@@ -55,6 +56,12 @@ test('cp: a destination that is neither a folder nor a file stays as it is, and 
   await assert.rejects(copyOut(inside('new'), pipe, how), /pipe is neither a folder nor a file/);
   const missing = join(folder(t), 'none');
   await assert.rejects(copyOut(inside('new'), join(missing, 'file'), how), new RegExp(`there is no folder ${missing}`));
+});
+
+test('cp: a refusal has its reason, although the answer to HEAD has no body', async () => {
+  const stream = (method: string) =>
+    Promise.reject(new EngineFailure(403, method === 'HEAD' ? '' : 'not for this role'));
+  await assert.rejects(statInside({ ...inside(''), engine: { stream } } as unknown as Inside), /not for this role/);
 });
 
 test('cp: content that cannot be read completely breaks the archive, so that it does not look complete', async (t) => {

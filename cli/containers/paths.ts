@@ -34,13 +34,15 @@ export function statOf(path: string, follow: boolean): Stats | undefined {
 
 /** Returns undefined if nothing exists at that path. */
 export async function statInside({ engine, place, path }: Inside): Promise<PathStat | undefined> {
+  const ask = (method: string): Promise<IncomingMessage> =>
+    engine.stream(method, place, 'archive', { query: { path } });
   try {
-    const answer = await engine.stream('HEAD', place, 'archive', { query: { path } });
-    answer.resume();
-    return readStat(answer);
+    return readStat((await ask('HEAD')).resume());
   } catch (error) {
-    if (error instanceof EngineFailure && error.statusCode === 404) return undefined;
-    throw error;
+    if (!(error instanceof EngineFailure)) throw error;
+    if (error.statusCode === 404) return undefined;
+    // The answer to HEAD has no body, so only GET fails with the reason.
+    return readStat((await ask('GET')).destroy());
   }
 }
 
