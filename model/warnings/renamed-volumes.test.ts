@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { STACK_LABEL } from '../labels.js';
+import { purposeOf } from '../volume/purpose.js';
 import { db, named, record, warnings } from './testing/cluster.js';
 
 const before = db([named('old')]);
@@ -61,4 +62,27 @@ test('of several former stacks, one is named, and none if an engine has the new 
   const volumes = [of('shop1'), of('shop2')];
   assert.match(await warnings(next, { volumes }), /^[^\n]*former stack shop\d[^\n]*$/);
   assert.equal(await warnings(next, { volumes, existing: ['shop_data'] }), '');
+});
+
+test('a service that is renamed with its folder is told of the data, and the advice has x-folder', async () => {
+  const next = db([named('s_project.new')], { name: 's_store', labels: { [STACK_LABEL]: 's' } });
+  const { mounts, project_mounts } = next.task_template.container_spec;
+  project_mounts.push({
+    path: './new',
+    volume: 's_project.new',
+    is_data: true,
+    is_bound: false,
+    digest: '',
+    file: '',
+    target: '',
+  });
+  const old = (more = {}) => [
+    record('s_project.old', { services: ['s_db'], purposes: [purposeOf(next, mounts[0]!)], ...more }),
+  ];
+  const advice = /starts empty.* s_project\.old on h1.*"x-folder: \.\/new" and "name: s_project\.old"/;
+  assert.match(await warnings(next, { volumes: old() }), advice);
+  const before = db([named('s_project.old')]);
+  assert.match(await warnings(next, { before, volumes: old({ services: ['s_store'] }) }), advice);
+  for (const more of [{ services: ['t_db'] }, { purposes: ['other:/data'] }, { has_data: false }])
+    assert.equal(await warnings(next, { volumes: old(more) }), '');
 });

@@ -31,11 +31,16 @@ export function renamedVolumeWarnings(spec: ServiceSpec, before: ServiceSpec | n
   return before ? localMounts(spec).flatMap((mount) => replacedWarnings(spec, before, mount, facts)) : [];
 }
 
-/** For a new service. */
-export const renamedStackWarnings = (spec: ServiceSpec, facts: VolumeFacts): Renaming[] =>
-  localMounts(spec).flatMap((mount) =>
-    otherStackWarnings(spec, mount, facts).map((text) => ({ source: mount.source, text })),
-  );
+/** For a new service. `proposed`: all services of the change. */
+export const newServiceRenamings = (
+  spec: ServiceSpec,
+  proposed: readonly ServiceSpec[],
+  facts: VolumeFacts,
+): Renaming[] =>
+  localMounts(spec).flatMap((mount) => {
+    const [text] = [...otherStackWarnings(spec, mount, facts), ...otherServiceWarnings(spec, mount, proposed, facts)];
+    return text === undefined ? [] : { source: mount.source, text };
+  });
 
 function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, facts: VolumeFacts): string[] {
   const { source, target } = mount;
@@ -57,7 +62,7 @@ function replacedWarnings(spec: ServiceSpec, before: ServiceSpec, mount: Mount, 
   const keep =
     spec.labels[STACK_LABEL] === undefined
       ? `mount ${old.source} again with "swarm service update ${remount(mount, old)} ${shellQuote(spec.name)}"`
-      : naming(old.source);
+      : naming(spec, mount, old.source);
   return [
     `${spec.name}: its new volume ${source} at ${target} starts empty, unless you have filled it. ` +
       `The data stays in ${placesOf(left)}. To keep using it, ${keep}. ${copying(left)}`,
@@ -83,7 +88,33 @@ function otherStackWarnings(spec: ServiceSpec, mount: Mount, facts: VolumeFacts)
   if (!left) return [];
   return [
     `${spec.name}: its new volume ${source} starts empty, unless you have filled it. The data of the former ` +
-      `stack ${stackOf(left)} is in ${placesOf([left])}. If this stack continues that one, ${naming(left.name)}`,
+      `stack ${stackOf(left)} is in ${placesOf([left])}. If this stack continues that one, ${naming(spec, mount, left.name)}`,
+  ];
+}
+
+/** If a service and its volume are both renamed, only the image and the mount's target tell that they belong together. */
+function otherServiceWarnings(
+  spec: ServiceSpec,
+  mount: Mount,
+  proposed: readonly ServiceSpec[],
+  facts: VolumeFacts,
+): string[] {
+  const { source, target } = mount;
+  const stack = spec.labels[STACK_LABEL];
+  if (stack === undefined || source.includes('{{')) return [];
+  const hasLeft = (service: string): boolean =>
+    service.startsWith(`${stack}_`) && !proposed.some(({ name }) => name === service);
+  const former = facts.volumes
+    .filter(({ purposes }) => purposes.includes(purposeOf(spec, mount)))
+    // The copy of a replica names no service.
+    .filter(({ name, services }) => (services.length > 0 ? services.some(hasLeft) : name.startsWith(`${stack}_`)))
+    .filter(({ name }) => !proposed.some(({ task_template }) => localVolumes(task_template).includes(name)))
+    .sort((a, b) => b.updated_at.localeCompare(a.updated_at));
+  const [left] = leftIn(former, source, facts);
+  if (!left) return [];
+  return [
+    `${spec.name}: its new volume ${source} at ${target} starts empty, unless you have filled it. A service that this ` +
+      `deploy lacks has such data in ${placesOf([left])}. If this service continues that one, ${naming(spec, mount, left.name)}`,
   ];
 }
 
@@ -115,7 +146,13 @@ const nameIn = (spec: ServiceSpec, source: string, slot: number): string | undef
 const placesOf = (left: readonly Left[]): string =>
   someOf([...new Set(left.map(({ name, node }) => `${name} on ${node}`))]);
 
-const naming = (source: string): string => `give the volume "name: ${source}" in the stack file`;
+/** A folder of the project has no entry under `volumes` that could take the name. */
+function naming({ task_template: task }: ServiceSpec, { source }: Mount, name: string): string {
+  const folder = task.container_spec.project_mounts.find(({ volume }) => volume === source);
+  return folder
+    ? `declare a top-level volume with "x-folder: ${folder.path}" and "name: ${name}"`
+    : `give the volume "name: ${name}" in the stack file`;
+}
 
 /** `--mount-add` replaces a mount with the same target. */
 function remount(now: Mount, { source, target }: Mount): string {

@@ -10,7 +10,7 @@ import { isSharedBy } from '../volume/binding.js';
 import { runsCommands } from '../volume/methods/table.js';
 import { movedVolumeWarnings, strandedWarnings } from './moved-volumes.js';
 import type { Proposal, RuleAccess } from './proposal.js';
-import { renamedStackWarnings, renamedVolumeWarnings, type Renaming } from './renamed-volumes.js';
+import { newServiceRenamings, renamedVolumeWarnings, type Renaming } from './renamed-volumes.js';
 import { needsOf, nodesFor, volumeFacts, type VolumeFacts } from './volume-facts.js';
 
 export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Promise<string[]> {
@@ -27,7 +27,7 @@ export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Pr
     ...startFirstWarnings(spec, facts),
     ...execOffWarnings(spec, facts),
   ]);
-  const renamings = services.flatMap(({ spec, before }) => (before ? [] : renamedStackWarnings(spec, facts)));
+  const renamings = services.flatMap(({ spec, before }) => (before ? [] : newServiceRenamings(spec, specs, facts)));
   return [...moved, ...(await unlessPresent(renamings, access)), ...new Set(ofEach), ...unchosenWarnings(specs, facts)];
 }
 
