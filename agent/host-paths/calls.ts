@@ -6,13 +6,14 @@ import type { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
 import { UNKNOWN, type HostPathCalls } from '../../model/host-paths/calls.js';
 import type { CallHandlers } from '../server/calls.js';
-import { Looker } from './look.js';
+import { ANY_SOCKET, Looker, type Sight } from './look.js';
 import { containerOf, isOnSharedMount, mountsIn, type MountEntry } from './mount-table.js';
 
 type Engine = Pick<EngineClient, 'find'>;
 
 export function hostPathCalls(engine: Engine, clock: Clock): CallHandlers<keyof HostPathCalls> {
   const looker = new Looker(clock);
+  const searcher = new Looker(clock, ANY_SOCKET);
   let seesHost = false;
   return {
     'host-paths': async ({ paths }) => {
@@ -26,6 +27,13 @@ export function hostPathCalls(engine: Engine, clock: Clock): CallHandlers<keyof 
           return sight ? { content: sight.content, shared: isOnSharedMount(sight.real, mounts) } : UNKNOWN;
         }),
       };
+    },
+    'host-sockets': async ({ folders }) => {
+      seesHost ||= await hasFilesOf(engine);
+      const sights = await searcher.look(seesHost ? folders : []);
+      const having = (content: Sight['content']): string[] =>
+        folders.filter((path) => sights.get(path)?.content === content);
+      return { withSockets: having('special'), without: having('files') };
     },
   };
 }

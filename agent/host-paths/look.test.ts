@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { Looker } from './look.js';
+import { ANY_SOCKET, Looker } from './look.js';
 import { containerOf, isOnSharedMount, mountsIn } from './mount-table.js';
 
 function scratch(t: TestContext): (...names: string[]) => string {
@@ -38,6 +40,22 @@ test('host paths: what is at a path', async (t) => {
     '/dev/null': { content: 'special', real: '/dev/null' },
   };
   assert.deepEqual(Object.fromEntries(await new Looker(new SimClock()).look(Object.keys(expected))), expected);
+});
+
+test('host paths: a socket or a named pipe is found at any depth', async (t) => {
+  const at = scratch(t);
+  const folders = ['db', 'mail', 'site'].map((name) => at(name));
+  for (const folder of folders) mkdirSync(join(folder, 'run'), { recursive: true });
+  const server = createServer().listen(at('db/run/.s.1'));
+  t.after(() => server.close());
+  await once(server, 'listening');
+  execFileSync('mkfifo', [at('mail/run/pickup')]);
+  writeFileSync(at('site/run/index'), '');
+  const sights = await new Looker(new SimClock(), ANY_SOCKET).look(folders);
+  assert.deepEqual(
+    folders.map((folder) => sights.get(folder)?.content),
+    ['special', 'special', 'files'],
+  );
 });
 
 test('host paths: a folder that hangs is given up', async (t) => {

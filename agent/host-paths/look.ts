@@ -3,7 +3,7 @@
  * that Node.js has for files. So each path gets a process.
  */
 import { spawn } from 'node:child_process';
-import type { Clock } from '../../lib/clock.js';
+import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { resolvesWithin } from '../../lib/within.js';
@@ -15,17 +15,37 @@ export interface Sight {
   real: string;
 }
 
-/** Writes "INDEX CONTENT REAL_PATH" and a zero byte for each argument. Git's placeholders are no content. */
-const SCRIPT = String.raw`
+/** How to judge a folder: a script that sets `content` for the folder `at`, and its time limit. */
+interface FolderProbe {
+  script: string;
+  ms: Millis;
+}
+
+/** Git's placeholders are no content. */
+const ANY_FILE: FolderProbe = {
+  script: `content=files
+    first=$(find "$at/" ! -type d ! -name .gitkeep ! -name .keep ! -name .gitignore -print -quit) &&
+      [ -z "$first" ] && content=empty`,
+  ms: limits.host_path_look_ms,
+};
+
+/** A folder is `special` if it has a socket or a named pipe at any depth. */
+export const ANY_SOCKET: FolderProbe = {
+  script: `content=unknown
+    first=$(find "$at/" '(' -type s -o -type p ')' -print -quit) && content=files
+    [ -z "$first" ] || content=special`,
+  ms: limits.host_socket_search_ms,
+};
+
+/** Writes "INDEX CONTENT REAL_PATH" and a zero byte for each argument. */
+const scriptOf = (probe: FolderProbe): string => String.raw`
 look() {
   at=$2
   while [ ! -e "$at/" ] && [ ! -e "$at" ]; do at=${'$'}{at%/*}; done
   if [ "$at" != "$2" ]; then
     if [ -x "$at/" ] || [ ! -d "$at/" ]; then content=missing; else content=unknown; fi
   elif [ -d "$at" ]; then
-    content=files
-    first=$(find "$at/" ! -type d ! -name .gitkeep ! -name .keep ! -name .gitignore -print -quit) &&
-      [ -z "$first" ] && content=empty
+    ${probe.script}
   elif [ ! -f "$at" ]; then content=special
   elif [ -s "$at" ]; then content=file
   else content=empty
@@ -43,21 +63,26 @@ const RECORD = /(\d+) (\w+) ([^\0]*)\0/g;
 
 export class Looker {
   readonly #clock: Clock;
+  readonly #probe: FolderProbe;
   /** Paths whose process even a kill has not ended yet. Another one would hang too. */
   readonly #stuck = new Set<string>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, probe = ANY_FILE) {
+    this.#probe = probe;
     this.#clock = clock;
   }
 
   /** Leaves out the paths for which there is no result in time. `paths`: absolute. */
   async look(paths: readonly string[]): Promise<Map<string, Sight>> {
     const asked = paths.filter((path) => !this.#stuck.has(path));
-    const child = spawn('sh', ['-c', SCRIPT, 'sh', ...asked], { stdio: ['ignore', 'pipe', 'ignore'], detached: true });
+    const child = spawn('sh', ['-c', scriptOf(this.#probe), 'sh', ...asked], {
+      stdio: ['ignore', 'pipe', 'ignore'],
+      detached: true,
+    });
     let output = '';
     child.stdout.setEncoding('utf8').on('data', (piece: string) => (output += piece));
     const closed = new Promise((resolve, reject) => child.on('close', resolve).on('error', reject));
-    const isDone = await resolvesWithin(this.#clock, limits.host_path_look_ms, closed);
+    const isDone = await resolvesWithin(this.#clock, this.#probe.ms, closed);
     const sights = new Map<string, Sight>();
     for (const [, index, content, real = ''] of output.matchAll(RECORD))
       sights.set(asked[Number(index)] ?? '', { content: content as Sight['content'], real });

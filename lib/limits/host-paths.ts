@@ -6,6 +6,8 @@ export const hostPaths = {
   host_path_look_ms: 2000,
   /** A manager waits this long for a node's answer. Plans and new tasks wait with it. */
   host_path_answer_ms: 3000,
+  /** A node searches folders for sockets for this long, before a copy of a stack gets them. It reads all their names. */
+  host_socket_search_ms: 20_000,
   /** Nodes that a manager asks at a time. Each needs a connection of its own. */
   host_path_nodes_at_once_max: 100,
   /** No event reports that a user has made a folder. Nodes are asked this often after a task has begun to wait for one. */

@@ -52,6 +52,7 @@ export class NodeCalls {
       ...previewCalls,
       'image-clean': () => ({}),
       'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
+      'host-sockets': () => ({ withSockets: [], without: [] }),
       ...routeCalls,
     };
   }
