@@ -18,14 +18,20 @@ export const repositoryOf = (view: StoreView, { target, cluster_id, stack }: Bac
   volumeId: setsRepositoryOf(stack),
 });
 
-export const tagsOf = ({ id, stack, time, revision, release, bytes, ancestors }: BackupSet): SetTags => ({
+export const tagsOf = ({ id, stack, time, revision, release, bytes, ancestors, fork_times }: BackupSet): SetTags => ({
   ...{ id, stack, time, release },
   revision: String(revision),
   bytes: String(bytes),
   ancestors: ancestors.join('+'),
+  forks: Object.entries(fork_times)
+    .map((fork) => fork.join('@'))
+    .join('+'),
 });
 
 const countIn = (tag = ''): number => (/^\d{1,15}$/.test(tag) ? Number(tag) : 0);
+
+const forkTimesIn = (tag: string): BackupSet['fork_times'] =>
+  Object.fromEntries([...tag.matchAll(/([^+@]+)@([^+]+)/g)].map(([, cluster = '', time = '']) => [cluster, time]));
 
 /** Throws REPOSITORY_MISSING, and the errors of the target. */
 export async function setsIn({ callNode, nodeId, signal }: Caller, repository: Repository): Promise<BackupSet[]> {
@@ -37,7 +43,7 @@ export async function setsIn({ callNode, nodeId, signal }: Caller, repository: R
   };
   return backups.flatMap(({ kind, set: tags, snapshot, suspect = false }) => {
     if (kind !== 'set' || !tags) return [];
-    const { id, time = '', revision, release = '', bytes, ancestors = '' } = tags;
+    const { id, time = '', revision, release = '', bytes, ancestors = '', forks = '' } = tags;
     if (Number.isNaN(parseTime(time))) return [];
     const counts = { revision: countIn(revision), bytes: countIn(bytes) };
     return {
@@ -49,6 +55,7 @@ export async function setsIn({ callNode, nodeId, signal }: Caller, repository: R
       release,
       suspect,
       ancestors: ancestors.split('+').filter(Boolean),
+      fork_times: forkTimesIn(forks),
     };
   });
 }

@@ -5,6 +5,7 @@ import { bytesSize } from '../../../lib/human.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { BackupSet } from '../../../proto/types.js';
+import { continues, forksOf, lastOfEachCluster, originText } from './lineage.js';
 
 type Wish = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
 
@@ -24,33 +25,56 @@ export function chooseSet(
     .filter(({ time }) => at === '' || parseTime(toSecond(time)) <= parseTime(at));
   if (wish.set !== '' && matching.length > 1)
     throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: wish.set, count: matching.length });
-  const [set, ...others] = contenders(
-    wish.set === '' ? matching.filter(({ suspect }) => !suspect) : matching,
-    ownCluster,
-  );
+  const good = wish.set === '' ? matching.filter(({ suspect }) => !suspect) : matching;
+  const isNamed = wish.set + wish.cluster_id !== '';
+  const [set, ...others] = isNamed ? lastOfEachCluster(good) : contenders(good, sets, ownCluster);
   if (!set) throw none(wish, sets.length > 0);
   if (others.length > 0) {
-    const choice = ({ cluster_id: id, time, bytes }: BackupSet): string =>
-      `--cluster ${id} (${id === ownCluster ? 'this one, ' : ''}${bytesSize(bytes)} from ${toSecond(time)})`;
-    throw swarmError('SET_AMBIGUOUS', { stack, choices: [set, ...others].map(choice).join(' or ') });
+    const choices = [set, ...others].map((each) => choiceText(each, ownCluster)).join(' or ');
+    throw swarmError('SET_AMBIGUOUS', { stack, choices });
   }
   const last = matching.findLast(({ cluster_id }) => cluster_id === set.cluster_id) ?? set;
   const doubt = `the backup set ${last.id} from ${toSecond(last.time)} is suspect, since data had shrunk or was replaced`;
-  return {
-    set,
-    warnings: last.suspect ? [last === set ? doubt : `${doubt}. To take it instead, use --set ${last.id}`] : [],
-  };
+  const doubts = last.suspect ? [last === set ? doubt : `${doubt}. To take it instead, use --set ${last.id}`] : [];
+  return { set, warnings: [...doubts, ...originWarnings(set, sets, ownCluster)] };
 }
 
 /**
- * Returns the last set of each cluster that a user may mean. The newest is no safe default: it may be of a stack that
- * somebody has just deployed empty. Only a cluster that has continued from another one's set takes its place.
+ * Returns the last set of each cluster that a user may mean. The newest is no safe default: it may be of a drill, or of
+ * a stack that somebody has just deployed empty. Only a cluster that has continued from another one's very last set
+ * takes its place. `all` also has the suspect sets and those after the wanted time, which prove a fork as well.
  */
-function contenders(sets: readonly BackupSet[], ownCluster: string): BackupSet[] {
-  const latest = [...new Map(sets.map((set) => [set.cluster_id, set])).values()];
-  const isContinued = ({ cluster_id, time }: BackupSet): boolean =>
-    cluster_id !== ownCluster && latest.some((other) => other.ancestors.includes(cluster_id) && other.time > time);
-  return latest.filter((set) => !isContinued(set));
+function contenders(good: readonly BackupSet[], all: readonly BackupSet[], ownCluster: string): BackupSet[] {
+  const latest = lastOfEachCluster(good);
+  const replaced = lastOfEachCluster(all)
+    .filter((last) => last.cluster_id !== ownCluster && latest.some((other) => continues(other, last)))
+    .map(({ cluster_id }) => cluster_id);
+  const heads = latest.filter(({ cluster_id }) => !replaced.includes(cluster_id));
+  const forks = heads.flatMap((set) => forksOf(set, all)).filter(({ cluster_id }) => !replaced.includes(cluster_id));
+  return lastOfEachCluster([...forks, ...heads]);
+}
+
+function choiceText(set: BackupSet, ownCluster: string): string {
+  const facts = [
+    ...(set.cluster_id === ownCluster ? ['this one'] : []),
+    `${bytesSize(set.bytes)} from ${toSecond(set.time)}`,
+    ...set.ancestors.slice(-1).map((parent) => originText(set, parent)),
+  ];
+  return `--cluster ${set.cluster_id} (${facts.join(', ')})`;
+}
+
+/** A user may pick a drill's set from a list. And if production made no set after the drill, that looks like a move. */
+function originWarnings(set: BackupSet, sets: readonly BackupSet[], ownCluster: string): string[] {
+  const origin = (ancestor: string): string => `this set is of a stack that was ${originText(set, ancestor)}`;
+  const forks = forksOf(set, sets).map(
+    ({ cluster_id, id, time }) =>
+      `${origin(cluster_id)}, and may lack the data of that cluster's set ${id} from ${toSecond(time)}`,
+  );
+  if (forks.length > 0 || set.cluster_id === ownCluster) return forks;
+  return set.ancestors
+    .slice(-1)
+    .filter((parent) => sets.some(({ cluster_id }) => cluster_id === parent))
+    .map((parent) => `${origin(parent)}. If that was only a drill, use --cluster ${parent}`);
 }
 
 function none({ stack, target, cluster_id, set, at }: Wish, hasOthers: boolean): Error {

@@ -14,6 +14,7 @@ export interface BackupSetInput {
   'bytes'?: (number | string | Long);
   'suspect'?: (boolean);
   'ancestors'?: (string)[];
+  'fork_times'?: ({[key: string]: string});
 }
 
 export interface BackupSet {
@@ -28,4 +29,5 @@ export interface BackupSet {
   'bytes': (number);
   'suspect': (boolean);
   'ancestors': (string)[];
+  'fork_times': ({[key: string]: string});
 }

@@ -13,6 +13,7 @@ export interface StackBackupInput {
   'operation'?: (_swarm_v1_StackOperationInput | null);
   'history'?: (_swarm_v1_StackOperationInput)[];
   'ancestors'?: (string)[];
+  'fork_times'?: ({[key: string]: string});
 }
 
 export interface StackBackup {
@@ -24,4 +25,5 @@ export interface StackBackup {
   'operation': (_swarm_v1_StackOperation | null);
   'history': (_swarm_v1_StackOperation)[];
   'ancestors': (string)[];
+  'fork_times': ({[key: string]: string});
 }

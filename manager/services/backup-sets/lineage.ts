@@ -1,0 +1,34 @@
+/** How the sets of several clusters descend from each other. Pure. */
+import { parseTime } from '../../../lib/clock.js';
+import { toSecond } from '../../../model/volume/spans.js';
+import type { BackupSet } from '../../../proto/types.js';
+
+type Lineage = Pick<BackupSet, 'ancestors' | 'fork_times'>;
+
+/** Returns what the later sets of a restored stack say of their origin. A copy continues nothing. */
+export function lineageAfter(set: BackupSet, stack: string, ownCluster: string): Lineage {
+  if (stack !== set.stack) return { ancestors: [], fork_times: {} };
+  const forks = Object.entries({ ...set.fork_times, [set.cluster_id]: set.time });
+  return {
+    ancestors: [...new Set([...set.ancestors, set.cluster_id])].filter((id) => id !== ownCluster),
+    fork_times: Object.fromEntries(forks.filter(([id]) => id !== ownCluster)),
+  };
+}
+
+/** Whether `set` is known to descend from `other`, or from a later set of that cluster. One clock gave both times. */
+export const continues = (set: BackupSet, other: BackupSet): boolean =>
+  parseTime(other.time) <= parseTime(set.fork_times[other.cluster_id] ?? '');
+
+/** `sets`: oldest first. */
+export const lastOfEachCluster = (sets: readonly BackupSet[]): BackupSet[] => [
+  ...new Map(sets.map((set) => [set.cluster_id, set])).values(),
+];
+
+/** Returns the last set of each ancestor that may have gone on after the restore, as production does after a drill. */
+export const forksOf = (set: BackupSet, sets: readonly BackupSet[]): BackupSet[] =>
+  lastOfEachCluster(sets).filter((last) => set.ancestors.includes(last.cluster_id) && !continues(set, last));
+
+export function originText({ fork_times }: BackupSet, ancestor: string): string {
+  const time = fork_times[ancestor];
+  return `restored from ${ancestor}${time === undefined ? '' : ` as of ${toSecond(time)}`}`;
+}
