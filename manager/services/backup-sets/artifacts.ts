@@ -11,6 +11,7 @@ import { withTag } from '../../../model/image/reference.js';
 import { filesetsOf } from '../../../model/project/mounts.js';
 import type { FilesetRef } from '../../../proto/gen/swarm/v1/FilesetRef.js';
 import type { Service, SetManifest } from '../../../proto/types.js';
+import type { StoreView } from '../../store/kinds.js';
 import { isTrusted, unpulledImage } from '../images/decide.js';
 import { stackOf } from '../images/supply.js';
 import type { StackRun } from './stack-run.js';
@@ -96,6 +97,12 @@ export async function unpackArtifacts(
   await filesets.replicate(all);
 }
 
+/** Unlike the name of a build, that of a pushed image may stand for a newer one by now, which services run. */
+export const imagesThatStay = (view: StoreView, images: Images): string[] =>
+  unpulledImagesOf([...view.services.values()]).filter(
+    (name) => builtStackOf(name) === undefined && images.some((image) => image.name === name),
+  );
+
 /** Gives the images to the managers and to these nodes. The distributor serves the others. Returns warnings. */
 export async function loadImages(
   { options: { cache }, view, signal }: StackRun,
@@ -105,12 +112,11 @@ export async function loadImages(
   const nodes = [...view.nodes.values()].filter(
     (node) => node.status.state === 'ready' && (isTrusted(node) || nodeIds.includes(node.id)),
   );
-  const inUse = unpulledImagesOf([...view.services.values()]);
+  const kept = imagesThatStay(view, images);
   const warnings: string[] = [];
   for (const name of new Set(images.map((image) => image.name))) {
     const configs = images.filter((image) => image.name === name).map(({ config }) => config);
-    // Unlike the name of a build, that of a pushed image may stand for a newer one by now, which services run.
-    if (builtStackOf(name) === undefined && inUse.includes(name)) {
+    if (kept.includes(name)) {
       if (cache.complete(name).some(({ config }) => !configs.includes(config)))
         warnings.push(`the image ${name} has changed since the backup, and stays as it is now`);
       continue;

@@ -1,5 +1,4 @@
 /** Turns a set into that of a copy, which shares nothing with the original but its images. Pure. */
-import { isUsersPath } from '../../../model/host-paths/binds.js';
 import { COPY_LABEL, PRE_DEPLOY_LABEL, ROUTE_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { portsOf, storedNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
@@ -19,6 +18,7 @@ import type {
   TaskSpec,
   VolumePolicy,
 } from '../../../proto/types.js';
+import { whyWithheld, type BindKinds } from './copy-binds.js';
 
 type Labels = Record<string, string>;
 
@@ -36,8 +36,9 @@ export function asCopy(
   manifest: SetManifest,
   name: string,
   allowsEgress: boolean,
+  binds: BindKinds,
 ): { manifest: SetManifest; warnings: string[] } {
-  const copier = new Copier(manifest, name, allowsEgress);
+  const copier = new Copier(manifest, name, allowsEgress, binds);
   return { manifest: copier.copy(), warnings: copier.warnings };
 }
 
@@ -46,11 +47,13 @@ class Copier {
   readonly #original: SetManifest;
   readonly #name: string;
   readonly #allowsEgress: boolean;
+  readonly #binds: BindKinds;
 
-  constructor(original: SetManifest, name: string, allowsEgress: boolean) {
+  constructor(original: SetManifest, name: string, allowsEgress: boolean, binds: BindKinds) {
     this.#original = original;
     this.#name = name;
     this.#allowsEgress = allowsEgress;
+    this.#binds = binds;
   }
 
   copy(): SetManifest {
@@ -178,8 +181,9 @@ class Copier {
       ];
     }
     if (type !== 'bind') return [mount];
-    if (!isUsersPath(source) && !/^\/(etc|usr)\//.test(source)) {
-      warn(`does not get ${source} of its host`);
+    const why = whyWithheld(source, name, this.#original.services, this.#binds);
+    if (why !== undefined) {
+      warn(`does not get ${source} of its host: ${why}`);
       return [];
     }
     if (!read_only) warn(`gets ${source} of its host read-only`);

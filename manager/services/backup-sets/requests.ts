@@ -11,7 +11,7 @@ import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBack
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
-import type { StackBackup } from '../../../proto/types.js';
+import type { BackupSet, StackBackup } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { isGone, nodeForTarget } from '../../data/backups/nodes.js';
 import { withPool } from '../../data/backups/pool.js';
@@ -22,7 +22,9 @@ import { checkBindSources } from './bind-sources.js';
 import { listSets, targetsFor } from './catalog.js';
 import { chooseSet } from './choice.js';
 import { checkVolumes, policyOf, volumesOf } from './contents.js';
+import { laterWalWarnings } from './later-wal.js';
 import { beginning, newOperationId, recordOf, volumesAtWork, withoutWork, written } from './record.js';
+import { searchBinds } from './socket-search.js';
 
 interface Options {
   store: Store;
@@ -72,15 +74,8 @@ export class BackupSetApi {
     const { allow_egress, drop_constraints, test } = request;
     const stack = destinationOf(request);
     checkStackAdmits(recordOf(view, stack), 'restore');
-    const [{ planRestore }, { readSet }] = await Promise.all([import('./restore-plan.js'), import('./set-archive.js')]);
-    const { set, warnings, manifest } = await this.#reading(stack, signal, async (caller) => {
-      const chosen = await this.#choose(request, caller);
-      return { ...chosen, manifest: await readSet(view, caller, chosen.set, (manifest) => manifest) };
-    });
-    const context = { view, now: clock.now(), newId: () => newId(random) };
-    const { steps, replaces, ...plan } = planRestore(context, manifest, { ...request, stack });
-    await checkBindSources(this.#options, { stack, services: plan.services }, signal);
-    const answer = { set, stack, steps, replaces, warnings: [...warnings, ...plan.warnings], operation_id: '' };
+    const answer = await this.#reading(stack, signal, (caller) => this.#plan(request, stack, caller));
+    const { set, replaces } = answer;
     if (request.dry_run || (replaces && !request.replace && !test)) return answer;
 
     const wish = {
@@ -106,6 +101,24 @@ export class BackupSetApi {
       return [written(view, { ...record, operation: { ...operation, cancelled: true } })];
     });
     return this.#shown(stack);
+  }
+
+  async #plan(
+    request: RestoreStackRequest,
+    stack: string,
+    caller: Caller,
+  ): Promise<RestoreStackResponse & { set: BackupSet }> {
+    const { store, clock, random } = this.#options;
+    const { view } = store;
+    const [{ planRestore }, { readSet }] = await Promise.all([import('./restore-plan.js'), import('./set-archive.js')]);
+    const { set, warnings } = await this.#choose(request, caller);
+    const manifest = await readSet(view, caller, set, (manifest) => manifest);
+    const binds = await searchBinds(this.#options, manifest, stack, caller.signal);
+    const context = { view, now: clock.now(), newId: () => newId(random) };
+    const { steps, replaces, ...plan } = planRestore(context, manifest, { ...request, stack }, binds);
+    await checkBindSources(this.#options, { stack, services: plan.services }, caller.signal);
+    const ofWal = stack === set.stack ? await laterWalWarnings(view, caller, plan.volumes) : [];
+    return { set, stack, steps, replaces, warnings: [...warnings, ...plan.warnings, ...ofWal], operation_id: '' };
   }
 
   async #choose(request: RestoreStackRequest, caller: Caller): Promise<ReturnType<typeof chooseSet>> {

@@ -9,6 +9,7 @@ import { codec } from '../../../proto/messages.js';
 import { makeBackupTarget, makeCluster, makeNode, makeSecret, makeService } from '../../../proto/objects.js';
 import type { SetManifest } from '../../../proto/types.js';
 import { emptyTables } from '../../store/kinds.js';
+import type { BindKind } from './copy-binds.js';
 import { planRestore, type RestoreWish } from './restore-plan.js';
 
 const labels = { [STACK_LABEL]: 'shop' };
@@ -48,7 +49,7 @@ function clusterOf(...hosts: string[]) {
       makeNode({ id, status: { state: 'ready' }, description: { hostname: id, feature_level: FEATURE_LEVEL } }),
     );
   let ids = 0;
-  const plan = (content: SetManifestInput, wish: Partial<RestoreWish> = {}) =>
+  const plan = (content: SetManifestInput, wish: Partial<RestoreWish> = {}, binds: Record<string, BindKind> = {}) =>
     planRestore(
       { view, now: 0, newId: () => `id${++ids}` },
       codec<object, SetManifest>('SetManifest').canonical({ set: { stack: 'shop' }, ...content }),
@@ -56,6 +57,7 @@ function clusterOf(...hosts: string[]) {
         ...{ stack: 'shop', allow_egress: false, drop_constraints: false },
         ...wish,
       },
+      new Map(Object.entries(binds)),
     );
   return { view, plan };
 }
@@ -147,6 +149,7 @@ test("a copy reaches none of the original's data, visitors or schedules", () => 
   const plan = clusterOf('h1').plan(
     { services: [web, mail], volumes: [volume('shop_web-1', ['shop_web'])] },
     { stack: 'try' },
+    { '/srv/data': 'folder' },
   );
   const [{ spec }, job] = [plan.services[0]!, plan.services[1]!];
   assert.deepEqual(
@@ -169,6 +172,36 @@ test("a copy reaches none of the original's data, visitors or schedules", () => 
   assert.match(plan.warnings.join(), /\/srv\/data belongs to a host, and is not in the set/);
   assert.deepEqual([job.spec.schedule, job.run_skipped], ['', true]);
   assert.deepEqual(plan.steps[0], { kind: 'network', name: 'try_isolated', action: 'create', detail: 'internal' });
+});
+
+test('a copy gets no path of a host that has a socket, or where another service may create one', () => {
+  const binds = {
+    '/srv/mysql': 'socket',
+    '/srv/db/run': 'folder',
+    '/srv/site': 'folder',
+    '/srv/db/conf': 'file',
+  } as const;
+  const web = service('shop_web', mounting(...Object.keys(binds), '/srv/unknown', '/etc/db.sock', '/etc/localtime'));
+  const plan = clusterOf('h1').plan(
+    { services: [web, service('shop_db', mounting('/srv/db'))] },
+    { stack: 'try' },
+    binds,
+  );
+  assert.deepEqual(
+    plan.services[0]!.spec.task_template.container_spec.mounts.map(({ source }) => source),
+    ['/srv/site', '/srv/db/conf', '/etc/localtime'],
+  );
+  assert.match(plan.warnings.join(), /try_web does not get \/srv\/db\/run of its host: shop_db mounts it writable/);
+});
+
+test('the plan does not promise a pushed image whose tag is in use', () => {
+  const { view, plan } = clusterOf('h1');
+  const web = service('shop_web', { image: 'mine:latest', never_pull: true });
+  const set = { services: [web], images: [{ name: 'mine:latest' }] };
+  assert.deepEqual([plan(set).steps[0]?.action, plan(set).warnings], ['load', []]);
+  view.services.put(web);
+  assert.equal(plan(set).steps[0]?.action, 'keep');
+  assert.match(plan(set).warnings.join(), /mine:latest is in use.* the newer image runs on the restored data/);
 });
 
 test('a copy never replaces another stack, and a restore never takes the name of its service', () => {

@@ -23,7 +23,8 @@ import { shownNode } from '../../rules/volumes/find.js';
 import { draftOf } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { servicesOf } from '../deploys/stack.js';
-import { unpulledImagesOf } from './artifacts.js';
+import { imagesThatStay, unpulledImagesOf } from './artifacts.js';
+import type { BindKinds } from './copy-binds.js';
 import { asCopy } from './copy.js';
 import { resetSteps } from './folders.js';
 import { ObjectPlan, type RestoreStep } from './plan-objects.js';
@@ -46,12 +47,17 @@ export interface RestorePlan {
 const impossible = (stack: string, why: string): Error => swarmError('STACK_RESTORE_IMPOSSIBLE', { stack, why });
 
 /** Throws STACK_RESTORE_IMPOSSIBLE, VOLUME_BUSY, and all that would refuse the deploy at the end. */
-export function planRestore(context: Context, original: SetManifest, wish: RestoreWish): RestorePlan {
+export function planRestore(
+  context: Context,
+  original: SetManifest,
+  wish: RestoreWish,
+  binds: BindKinds = new Map(),
+): RestorePlan {
   const { view } = context;
   const { stack } = wish;
   const isCopy = stack !== original.set.stack;
   const { manifest, warnings } = isCopy
-    ? asCopy(original, stack, wish.allow_egress)
+    ? asCopy(original, stack, wish.allow_egress, binds)
     : { manifest: original, warnings: [] };
   const live = servicesOf(view, stack);
   if (isCopy) checkOnlyCopies(view, stack, manifest);
@@ -69,9 +75,10 @@ export function planRestore(context: Context, original: SetManifest, wish: Resto
   checkServices({ ...context, view: objects.view }, stack, services);
   const { placed: volumes, unplaced } = placeVolumes(view, stack, { ...manifest, services });
   for (const placement of volumes) checkVolume(view, stack, placement);
+  const keptImages = imagesThatStay(view, manifest.images);
   const steps = [
     ...objects.steps,
-    ...imageSteps(manifest),
+    ...imageSteps(manifest, keptImages),
     ...volumes.map((each) => volumeStep(view, each)),
     ...resetSteps(view, stack, services, volumes),
     ...serviceSteps(live, services),
@@ -85,6 +92,10 @@ export function planRestore(context: Context, original: SetManifest, wish: Resto
       outsidersOf(view, stack, name).map(
         (user) => `${user} uses the volume ${name} too, and restarts with the restored data`,
       ),
+    ),
+    ...keptImages.map(
+      (name) =>
+        `the image ${name} is in use, and stays as it is. If its tag has moved since the backup, the newer image runs on the restored data`,
     ),
     ...gapsOf(manifest),
   );
@@ -194,8 +205,13 @@ function checkVolume(view: StoreView, stack: string, { source, record }: VolumeP
   checkAdmits(view, record, 'restore');
 }
 
-const imageSteps = ({ images }: SetManifest): RestoreStep[] =>
-  [...new Set(images.map(({ name }) => name))].map((name) => ({ kind: 'image', name, action: 'load', detail: '' }));
+const imageSteps = ({ images }: SetManifest, kept: readonly string[]): RestoreStep[] =>
+  [...new Set(images.map(({ name }) => name))].map((name) => ({
+    kind: 'image',
+    name,
+    action: kept.includes(name) ? 'keep' : 'load',
+    detail: '',
+  }));
 
 function volumeStep(view: StoreView, { source, record, nodeId }: VolumePlacement): RestoreStep {
   const place = `${bytesSize(source.bytes)} on ${shownNode(view, nodeId)}`;

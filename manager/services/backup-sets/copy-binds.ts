@@ -1,0 +1,36 @@
+/** Which paths of the hosts a copy may mount. A read-only mount does not keep a task from writing to a socket. Pure. */
+import { isUsersPath, isWithin } from '../../../model/host-paths/binds.js';
+import { isJob } from '../../../model/service/mode.js';
+import type { Mount, Service, ServiceSpec } from '../../../proto/types.js';
+
+/** What the nodes have at a path, the most dangerous first. A `folder` has no socket now. */
+export const BIND_KINDS = ['socket', 'unknown', 'folder', 'file', 'missing'] as const;
+export type BindKind = (typeof BIND_KINDS)[number];
+
+/** By the source of a mount. One without an entry is `unknown`. */
+export type BindKinds = ReadonlyMap<string, BindKind>;
+
+export const bindMountsOf = ({ task_template }: ServiceSpec): Mount[] =>
+  task_template.container_spec.mounts.filter(({ type }) => type === 'bind');
+
+/** Returns why the copy of the service `user` does not get the path. `services`: all of the original. */
+export function whyWithheld(
+  source: string,
+  user: string,
+  services: readonly Service[],
+  kinds: BindKinds,
+): string | undefined {
+  if (!isUsersPath(source))
+    return /^\/(etc|usr)\/(?!.*\.sock(et)?$)/.test(source) ? undefined : 'it is a socket or belongs to the system';
+  const kind = kinds.get(source) ?? 'unknown';
+  if (kind === 'socket') return 'a socket or a named pipe there may lead to the original';
+  if (kind === 'unknown') return 'not all nodes could search it for sockets';
+  if (kind === 'file') return undefined;
+  // A server that is stopped or restarts has no socket for the search to find.
+  const writesThere = ({ source: path, read_only }: Mount): boolean =>
+    !read_only && isUsersPath(path) && kinds.get(path) !== 'file' && (isWithin(path, source) || isWithin(source, path));
+  const server = services.find(
+    ({ spec }) => spec.name !== user && !isJob(spec) && bindMountsOf(spec).some(writesThere),
+  );
+  return server && `${server.spec.name} mounts it writable, and may create a socket there`;
+}
