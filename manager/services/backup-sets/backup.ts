@@ -65,6 +65,7 @@ async function requestVolumes(run: StackRun): Promise<void> {
     target: policy.target,
     cluster_id: clusterIdOf(view),
     ancestors: record.ancestors,
+    fork_times: record.fork_times,
   });
   // The target is asked, since a store from a backup of the managers does not know the latest sets.
   const kept = await setsIn(run.caller, repositoryOf(view, set)).catch((error: unknown) => {

@@ -19,10 +19,12 @@ import { loadImages, unpackArtifacts } from './artifacts.js';
 import { repositoryOf, setsIn } from './catalog.js';
 import { chooseSet } from './choice.js';
 import { foldersToReset, recordFirstWrites, unreachedCopies } from './folders.js';
+import { lineageAfter } from './lineage.js';
 import type { VolumePlacement } from './plan-volumes.js';
 import { volumesAtWork } from './record.js';
 import { planRestore, type RestorePlan } from './restore-plan.js';
 import { readSet } from './set-archive.js';
+import { searchBinds } from './socket-search.js';
 import type { StackRun } from './stack-run.js';
 
 /** Returns the message for the user. */
@@ -45,7 +47,8 @@ async function prepare(run: StackRun): Promise<void> {
     await unpackArtifacts(run, { ...manifest, services: planRestore(run.context, manifest, wish).services }, rest);
     return manifest;
   });
-  const plan = (): RestorePlan => planRestore(run.context, manifest, wish);
+  const binds = await searchBinds(run.options, manifest, stack, run.signal);
+  const plan = (): RestorePlan => planRestore(run.context, manifest, wish, binds);
   await recordFirstWrites(run, plan().services); // so that a refusal comes before the stop
   const warnings = await loadImages(
     run,
@@ -154,9 +157,8 @@ async function replace(run: StackRun): Promise<void> {
   await requestResets(run);
   const done = `restored from the backup set ${set.id}`;
   const notes = new Set((await keepStopped(run)).map(({ message }) => message.replace(done, '')));
-  const ancestors = [...new Set([...set.ancestors, set.cluster_id])].filter((id) => id !== clusterIdOf(view));
   await run.advance(() => ({
-    record: { ancestors },
+    record: lineageAfter(set, stack, clusterIdOf(view)),
     operation: { phase: 'starting', message: [done, ...notes].join('') },
     changes: deployOf(run.context, stack, run.operation),
   }));
