@@ -27,4 +27,5 @@ export function stackOperationEnding(stack: string, { kind, state, message, paus
 
 export const suspectSetAdvice = (stack: string): string =>
   `If that is right, accept it with "swarm stack backup --accept ${shellQuote(stack)}". ` +
-  `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set`;
+  `Otherwise "swarm stack restore ${shellQuote(stack)}" brings back the last good set. ` +
+  'To leave out a queue or a cache, give its volume "x-backup: false"';

@@ -2,7 +2,7 @@
 import { bytesSize } from '../../lib/human.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { BackupStatus } from '../../proto/types.js';
+import type { BackupPolicy, BackupStatus } from '../../proto/types.js';
 import type { StoredBackup } from './calls/backup.js';
 
 type Size = Pick<StoredBackup, 'kind' | 'bytes'>;
@@ -23,9 +23,19 @@ export function isSuspect(backup: Size, good: readonly Size[], emptyAccepted: bo
   return last !== undefined && backup.bytes < last.bytes * limits.backup_suspect_share;
 }
 
-/** A set has all volumes of its stack, and many stay empty for good. */
-export const isSuspectInSet = (backup: Size, good: readonly Size[]): boolean =>
-  (backup.kind === 'dump' || good.some(({ kind }) => kind === backup.kind)) && isSuspect(backup, good, true);
+/**
+ * A set has all volumes of its stack. Many stay empty for good, and spool folders become empty again. One with a
+ * schedule of its own is compared at any size, since this backup becomes the measure of its next one.
+ */
+export function isSuspectInSet(
+  backup: Size,
+  good: readonly Size[],
+  { schedule }: Pick<BackupPolicy, 'schedule'>,
+): boolean {
+  const last = good.findLast(({ kind }) => kind === backup.kind);
+  const hasMeasure = last !== undefined && (schedule !== '' || last.bytes >= limits.set_suspect_bytes_min);
+  return (backup.kind === 'dump' || hasMeasure) && isSuspect(backup, good, true);
+}
 
 /** Returns why the last backup is suspect. */
 export function suspectSizes({ suspect, last_good_at, last_bytes }: BackupStatus): string {

@@ -74,7 +74,7 @@ export class VolumeBackup {
     this.warnings.push(...warnings);
     const size = { kind: pass.source.kind, bytes };
     const hasShrunk = keptSets
-      ? isSuspectInSet(size, this.#good)
+      ? isSuspectInSet(size, this.#good, policy)
       : isSuspect(size, this.#good, volume.backup_status.empty_accepted);
     const suspect = hasShrunk && !operation.accept;
     const node = view.nodes.get(volume.node_id);

@@ -133,9 +133,9 @@ test('a restore takes the place of a backup that runs, and of a node that is los
   );
 });
 
-test('volumes may be empty from the start, but a set of emptied ones is suspect until it is accepted', async () => {
+test('small volumes may become empty, but a set of emptied large ones is suspect until it is accepted', async () => {
   const world = await SetWorld.open();
-  for (const text of ['', '', 'first']) {
+  for (const text of ['', '', 'spool', '', 'x'.repeat(2 ** 20)]) {
     world.write(text);
     assert.doesNotMatch(await world.backUp(), /suspect/);
   }
@@ -148,6 +148,29 @@ test('volumes may be empty from the start, but a set of emptied ones is suspect 
   assert.match(warnings[0]!, /is suspect.*--set/);
   await world.backUp(true);
   assert.deepEqual(problems(world), []);
+});
+
+test('the sets after a restore from another cluster say where they have forked', async () => {
+  const world = await SetWorld.open();
+  const moveTo = async (id: string) => {
+    const object = world.cluster.view.cluster()!;
+    await world.cluster.change(
+      { action: 'remove', kind: 'cluster', object },
+      { action: 'create', kind: 'cluster', object: { ...object, id } },
+    );
+  };
+  await world.backUp();
+  const first = world.record().status.last_snapshot;
+  await world.backUp();
+  await moveTo('spare');
+  const continueFrom = async (set: string) => {
+    await world.beginRestore({ cluster_id: 'c', set });
+    await world.result();
+    await world.backUp();
+    return (await world.beginRestore({ dry_run: true })).set?.cluster_id;
+  };
+  await assert.rejects(continueFrom(first), { code: 'SET_AMBIGUOUS' });
+  assert.equal(await continueFrom(''), 'spare');
 });
 
 test('a schedule makes sets and rehearses them. A failed test is a problem until one passes', async () => {
