@@ -51,7 +51,8 @@ test('total loss: a new host serves the site from the target alone, and each row
     site.deleteProject();
     await lab.startSwarmd('h3');
     await lab.swarm('h3', ['init', '--advertise-addr', lab.address('h3'), '--dispatcher-heartbeat', '30s']);
-    await vault.type(lab, 'h3', printedIn('restores.md', '### Restore in a new cluster'));
+    const said = await vault.type(lab, 'h3', `exec 2>&1\n${printedIn('restores.md', '### Restore in a new cluster')}`);
+    assert.match(said, /later commits, follow with "swarm volume restore --target vault --cluster \w+ shop_db"/);
     await site.assertWhole('h3', 'one', before);
     assert.deepEqual(await site.visit('h3', 'cgi-bin/page?migrations'), ['1']);
     assert.doesNotMatch(

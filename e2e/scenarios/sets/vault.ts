@@ -1,4 +1,5 @@
 /** A target for backup sets in a folder that outlives all hosts, with the files that its user keeps elsewhere. */
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { initWithCheapKey } from '../../backups/cheap-key.js';
@@ -19,10 +20,10 @@ export class Vault {
   }
 
   /** `repositories`: those that the scenario will use. They get cheap keys. */
-  async addTo(cluster: Cluster, repositories: readonly string[]): Promise<void> {
+  async addTo(cluster: Pick<Cluster, 'swarm'>, repositories: readonly string[]): Promise<void> {
     const id = await clusterIdOf(cluster);
     for (const name of ['_index', ...repositories.map((each) => join(id, each))])
-      await initWithCheapKey(join(this.address, name), this.password);
+      if (!existsSync(join(this.address, name))) await initWithCheapKey(join(this.address, name), this.password);
     const keys = ['--password-file', this.password, '--recovery-key-file', this.#recoveryKey];
     await cluster.swarm('volume', 'target', 'create', ...keys, 'vault', this.address);
   }
@@ -40,5 +41,5 @@ export class Vault {
   }
 }
 
-export const clusterIdOf = async (cluster: Cluster): Promise<string> =>
+export const clusterIdOf = async (cluster: Pick<Cluster, 'swarm'>): Promise<string> =>
   (await cluster.swarm('info', '--format', '{{.ClusterID}}')).trim();
