@@ -91,6 +91,7 @@ const OPTIONS: { [Method in ClusterMethod]?: OptionsFor<Method> } = {
   commitFilesets: () => TO_ALL_MANAGERS,
   uploadFileset: () => TO_ALL_MANAGERS,
   previewFileset: () => FAR,
+  measureHostFolder: ({ path }) => ({ timeoutMs: limits.conversion_measure_ms, notice: `Measuring ${path}.` }),
   promote: () => ({ shownBy: 'swarm service ls' }),
   moveVolume: () => ({ shownBy: 'swarm volume ls' }),
   verifyNetworks: () => ({ timeoutMs: 90_000 }), // every node reads back the state of its kernel

@@ -65,7 +65,12 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
   const engines = imageEngines(images.cache, (load) => agents.visits.noteLoad(load));
   return [
     recentUse,
-    ...decidingLoops({ ...asLeader, answers: recentUse.requests, askProxies: askProxies(store.view, callNode) }),
+    ...decidingLoops({
+      ...asLeader,
+      callNode,
+      answers: recentUse.requests,
+      askProxies: askProxies(store.view, callNode),
+    }),
     new AutoUpdater({ ...asLeader, registry, peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }) }),
     new Autoscaler({ ...asLeader, cpuUse: (tasks, signal) => cpuUse.of(tasks, signal) }),
     new ImageDistributor({ ...asLeader, engines }),

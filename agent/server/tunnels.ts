@@ -10,6 +10,7 @@ import type { TaskHost } from '../backups/deps.js';
 import { BuiltImages } from '../disk/built-images.js';
 import type { Engine } from '../engine/engine.js';
 import { AnonymousSurvey } from '../volumes/anonymous-survey.js';
+import { HostFolders } from '../volumes/host-folders.js';
 import { KeptVolumes } from '../volumes/kept-volumes.js';
 import { hostPathCalls } from '../host-paths/calls.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
@@ -103,6 +104,7 @@ export class NodeTunnels {
       ...this.#staging.calls,
       ...this.#sender.calls,
       ...receiverCalls(this.#staging, work.engine, options.clock),
+      ...new HostFolders(this.#staging, work.engine, clock).calls,
       ...imageCalls(this.#engine.client, options.pullImage),
       ...layerCalls(this.#engine.client, builtImages),
       ...hostPathCalls(this.#engine.client, clock),

@@ -35,16 +35,25 @@ export function receiverCalls(
       }),
     'transfer-receive': ({ last, ...names }, { upload, signal }) =>
       staging
-        .resume(names, async ({ Mountpoint: top }) => {
-          // The connection must outlast a failure, since it carries the reason.
-          const pieces = upload.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
-          const archive = Readable.from(await afterRemovals(top, pieces), { objectMode: false });
-          await unpackInto(top, archive, clock);
-          const [digest] = await Promise.all([inspect(top, last, signal), flush(clock, top)]);
-          return { digest };
-        })
+        .resume(names, async ({ Mountpoint: top }) => ({
+          digest: await applyPass(top, upload, { last, signal, clock }),
+        }))
         .catch(explained),
   };
+}
+
+/** Writes one pass into the folder, and returns the digest of the result. */
+export async function applyPass(
+  top: string,
+  upload: Readable,
+  { last, signal, clock }: { last: boolean; signal: AbortSignal; clock: Clock },
+): Promise<string> {
+  // The connection must outlast a failure, since it carries the reason.
+  const pieces = upload.iterator({ destroyOnReturn: false }) as AsyncIterableIterator<Buffer>;
+  const archive = Readable.from(await afterRemovals(top, pieces), { objectMode: false });
+  await unpackInto(top, archive, clock);
+  const [digest] = await Promise.all([inspect(top, last, signal), flush(clock, top)]);
+  return digest;
 }
 
 /** Removes the paths at the beginning of an upload, and returns the rest. */

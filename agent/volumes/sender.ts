@@ -51,7 +51,7 @@ export class Sender {
         sending.scanned = undefined;
         sending.cancelExpiry();
         await tidying(
-          () => send(sending.folder, difference, { root, mayChange: !last, download }),
+          () => send(packPass(sending.folder, difference, { root, mayChange: !last }), download),
           () => Promise.resolve(this.#keep(transfer, sending)),
         );
         if (last) await this.#checkAtRest(transfer.volume);
@@ -121,15 +121,20 @@ export class Sender {
   }
 }
 
-async function send(
+async function send(pieces: AsyncIterable<Buffer>, download: CallContext['download']): Promise<void> {
+  for await (const piece of pieces) await download(piece);
+}
+
+/** Yields one pass, in the form of `transfer-send`. */
+export async function* packPass(
   folder: Folder,
   { removed, sent }: Difference,
-  { download, ...how }: Pick<CallContext, 'download'> & Parameters<typeof packList>[2],
-): Promise<void> {
-  for await (const piece of removed.pieces()) await download(piece);
-  await download(Buffer.alloc(1));
+  how: Parameters<typeof packList>[2],
+): AsyncGenerator<Buffer> {
+  yield* removed.pieces();
+  yield Buffer.alloc(1);
   for await (const piece of packList(folder, Readable.from(sent.pieces()), how)) {
     noteSpent(piece);
-    await download(piece);
+    yield piece;
   }
 }

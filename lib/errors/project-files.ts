@@ -16,9 +16,20 @@ export const projectFiles = {
   ),
   PROJECT_FILE_CHANGED: row('{path} has changed during the deploy. Deploy again', 'ABORTED'),
   PROJECT_FOLDER_ON_HOST: row(
-    '"x-folder" makes {path} the volume {volume}, but its data is in {source} on {node}. Stop the services that write there, and run this on that host: {command}. Then deploy again',
+    '"x-folder" makes {path} the volume {volume}, but its data is in {source} on {node}. To copy it, run "swarm stack deploy --convert-folders"',
     'FAILED_PRECONDITION',
   ),
+  FOLDER_NOT_CONVERTIBLE: row('cannot convert {path} to a volume: {why}', 'FAILED_PRECONDITION'),
+  FOLDER_NO_SPACE: row(
+    'a copy of {paths} needs {needed} with its reserve, and the disk with the volumes has only {free} free',
+    'RESOURCE_EXHAUSTED',
+  ),
+  FOLDER_IN_USE: row('{writers} writes to {path}. Stop it, and deploy again', 'FAILED_PRECONDITION'),
+  FOLDER_PAUSE_BROKEN: row(
+    'a service has not stopped for the copy of its folders, or was started meanwhile',
+    'ABORTED',
+  ),
+  FOLDER_CONVERTED: row('service {name} cannot return to its folder: {why}', 'FAILED_PRECONDITION'),
   PROJECT_FOLDER_IN_VOLUME: row(
     '"x-folder" makes {path} the new volume {volume}, which would hide what tasks have written there: that is in {holder}, with the rest of {parent}. Name {parent} in "x-folder" instead, or first fill the new volume with "swarm volume cp"',
     'FAILED_PRECONDITION',

@@ -20,4 +20,10 @@ export const hostPaths = {
   host_path_recheck_ms: 300_000,
   /** Folders that no task mounts any more, in the record of one node. Others are found again by their content. */
   host_paths_unused_max: 1000,
+  /** The conversion of a folder to a volume leaves this much of the disk to the tasks and the raft log. */
+  conversion_free_bytes_min: 256 * 2 ** 20,
+  /** A plan waits this long for the size of a folder, which may have millions of files. */
+  conversion_measure_ms: 600_000,
+  /** A conversion waits this long for a node to connect, or to clean up. Its services run meanwhile. */
+  conversion_node_wait_ms: 30_000,
 } as const;

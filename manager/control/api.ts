@@ -34,6 +34,7 @@ import { BackupApi } from '../data/backups/requests.js';
 import { BackupTargetApi } from '../data/backups/target-requests.js';
 import { FilesetApi, type FilesetOptions } from '../data/filesets/requests.js';
 import { findHostPaths } from '../data/host-paths/find.js';
+import { measureHostFolder } from '../data/host-paths/measure.js';
 import { withFreshPaths } from '../data/host-paths/preview.js';
 import { moveVolume, previewMove } from '../data/volumes/move-requests.js';
 import { NodeFindings } from '../data/volumes/node-findings.js';
@@ -249,6 +250,7 @@ function handlers(options: Options): Handlers {
     testPaths: (request, call) => nodeQuestions(options, call.caller).testPaths(request),
     findListeners: (request, call) => nodeQuestions(options, call.caller).findListeners(request),
     findHostPaths: (request, { signal }) => findHostPaths(options, request, signal),
+    measureHostFolder: (request, { signal }) => measureHostFolder(options, request, signal),
 
     countDisruptions: (request, { signal }) => countDisruptions(options, request, signal),
     listRoutes: (_, { signal }) => inSlices(listRoutes(store.view, clock.now()), clock, signal),

@@ -14,6 +14,7 @@ import type { HostSample } from '../../proto/gen/swarm/v1/HostSample.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service, ServiceSpec, StackRevision, Task } from '../../proto/types.js';
+import type { CallNode } from '../access/tunnels/node-calls.js';
 import { Deployer } from '../services/deploys/deployer.js';
 import type { AskProxies } from '../services/deploys/proxies.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
@@ -53,6 +54,7 @@ export class DeployWorld extends World {
   answersOf: RouteAnswers['ofService'] = () => [];
   knownUntil = (): Millis => this.clock.now() - (this.clock.now() % SAMPLE_EVERY);
   askProxies: AskProxies = () => Promise.resolve(undefined);
+  callNode: CallNode = () => assert.fail('no node takes calls');
   readonly measured: Measured = { ofNode: (id) => this.use.get(id), requestsOf: (id) => this.requestsOf(id) };
   override fails = (task: Task): boolean => imageOf(task).endsWith(':bad');
   override fitsNode: World['fitsNode'] = (task) => !imageOf(task).endsWith(':huge');
@@ -82,7 +84,8 @@ export class DeployWorld extends World {
     const options = { store, clock, random, log: silentLog, onFatal: (error: unknown) => assert.ifError(error) };
     const answers = { ofService: (id: string) => this.answersOf(id), knownUntil: () => this.knownUntil() };
     const askProxies: AskProxies = (...call) => this.askProxies(...call);
-    this.#loops = [new Deployer({ ...options, answers, askProxies }), new RevisionRecorder(options)];
+    const callNode: CallNode = (...call) => this.callNode(...call);
+    this.#loops = [new Deployer({ ...options, answers, askProxies, callNode }), new RevisionRecorder(options)];
     for (const loop of this.#loops) loop.start();
   }
 
@@ -100,6 +103,7 @@ export class DeployWorld extends World {
       name: '',
       rollback_within: 0,
       lost_folders: [],
+      convert_folders: [],
       ...more,
     };
   }

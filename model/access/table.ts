@@ -72,6 +72,7 @@ export const CLUSTER_CALLS = {
   testPaths: 'admin',
   findListeners: 'deploy',
   findHostPaths: 'admin',
+  measureHostFolder: 'admin',
 
   listRoutes: 'view',
   countDisruptions: 'view',

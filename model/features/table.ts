@@ -146,6 +146,11 @@ export const FEATURES: readonly Feature[] = [
     indicators: ['VolumePolicy.standby', 'Volume.standby', 'VolumeOperation.promotion', 'VolumeCopy.cause=failed_over'],
   },
   { name: 'swarm volume use --standby', level: 15, indicators: ['VolumeOperation.forced', 'VolumeCopy.cause=ahead'] },
+  {
+    name: '--convert-folders',
+    level: 16,
+    indicators: ['StackRevision.conversion', 'DeployStackRequest.convert_folders'],
+  },
   { name: 'the option hold of a route', level: 16, indicators: ['Route.hold_off'] },
   { name: 'the setting --defaults', level: 16, indicators: ['ClusterSpec.defaults'] },
 ];
@@ -210,6 +215,8 @@ export const BACKUP_SETS_LEVEL = 13;
 export const QUICK_CHECKS_LEVEL = 16;
 /** From this level on, tasks wait for their routed ports. An older manager would hide such a task from its peers. */
 export const PORT_CHECKS_LEVEL = 16;
+/** From this level on, a deploy can convert folders of hosts to volumes. */
+export const CONVERSION_LEVEL = 16;
 /** From this level on, a node can promote the standby of a database. */
 export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */

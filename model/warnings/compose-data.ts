@@ -80,8 +80,11 @@ function leftWarnings({ node, containers }: ComposeProject, { stack, services, m
     if (read_only) return [];
     if (type === 'bind') {
       if (!isEmpty || !mayHaveData(source)) return [];
-      const copy = `"tar -C ${shellQuote(source)} -c . | swarm volume cp - ${node}:${own.source}"`;
-      return [`${begin} ${source} on ${node}. To take it along, stop Compose and run ${copy} there before you deploy`];
+      const isOfProject = spec.task_template.container_spec.project_mounts.some(({ volume }) => volume === own.source);
+      const way = isOfProject
+        ? `"swarm stack deploy --convert-folders" in the project's folder there`
+        : `"tar -C ${shellQuote(source)} -c . | swarm volume cp - ${node}:${own.source}" there before you deploy`;
+      return [`${begin} ${source} on ${node}. To take it along, stop Compose and run ${way}`];
     }
     const isAnonymous = !own || (own.type === 'volume' && own.source === '');
     if (!isAnonymousName(source) || isCache(spec, target) || !(isEmpty || isAnonymous)) return [];

@@ -20,7 +20,7 @@ interface Claim {
 
 /** There are no warnings if the manager is older, or the caller is no administrator. */
 export async function composeWarnings(
-  { services, forecast }: Proposal,
+  { services, forecast, filled = [] }: Proposal,
   { cluster, call }: ClusterAccess<'findComposeProjects'>,
 ): Promise<string[]> {
   const stack = services[0]?.spec.labels[STACK_LABEL];
@@ -34,7 +34,7 @@ export async function composeWarnings(
   try {
     const is_quick = added.length === 0 && !hasNewService;
     const { projects, existing_volumes } = await cluster.findComposeProjects({ volumes, is_quick }, call);
-    const missing = volumes.filter((name) => !existing_volumes.includes(name));
+    const missing = volumes.filter((name) => !existing_volumes.includes(name) && !filled.includes(name));
     const facts: ComposeFacts = { stack, services, projects, added: volumes, missing };
     // Another project may share a folder on purpose, and is named only once.
     const running = projects.flatMap((one) => runningWarnings(one, one.name === stack ? claims : added, facts));

@@ -10,6 +10,8 @@ export interface Proposal {
   services: readonly { spec: ServiceSpec; before: ServiceSpec | null }[];
   /** Names of the services that are removed. */
   removed?: readonly string[];
+  /** Names of the new volumes that get their data before any task starts. */
+  filled?: readonly string[];
   /** New networks. */
   networks?: readonly NetworkSpec[];
   /** The forecast for these changes, if the caller has it already, as a plan does. Some rules are only for plans. */

@@ -65,6 +65,7 @@ import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService 
 import type { GrantInput as _swarm_v1_GrantInput, Grant as _swarm_v1_Grant } from './swarm/v1/Grant.js';
 import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants } from './swarm/v1/Grants.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
+import type { HostFolderInput as _swarm_v1_HostFolderInput, HostFolder as _swarm_v1_HostFolder } from './swarm/v1/HostFolder.js';
 import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from './swarm/v1/HostSubnet.js';
 import type { IpamConfigInput as _swarm_v1_IpamConfigInput, IpamConfig as _swarm_v1_IpamConfig } from './swarm/v1/IpamConfig.js';
@@ -82,6 +83,7 @@ import type { LogRetentionInput as _swarm_v1_LogRetentionInput, LogRetention as 
 import type { LostTargetInput as _swarm_v1_LostTargetInput, LostTarget as _swarm_v1_LostTarget } from './swarm/v1/LostTarget.js';
 import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from './swarm/v1/Maintenance.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
+import type { MeasureHostFolderRequestInput as _swarm_v1_MeasureHostFolderRequestInput, MeasureHostFolderRequest as _swarm_v1_MeasureHostFolderRequest } from './swarm/v1/MeasureHostFolderRequest.js';
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from './swarm/v1/MeasureVolumesResponse.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
 import type { MovePreviewInput as _swarm_v1_MovePreviewInput, MovePreview as _swarm_v1_MovePreview } from './swarm/v1/MovePreview.js';
@@ -258,6 +260,7 @@ export interface ProtoGrpcType {
       Grant: MessageTypeDefinition<_swarm_v1_GrantInput, _swarm_v1_Grant>
       Grants: MessageTypeDefinition<_swarm_v1_GrantsInput, _swarm_v1_Grants>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
+      HostFolder: MessageTypeDefinition<_swarm_v1_HostFolderInput, _swarm_v1_HostFolder>
       HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       HostSubnet: MessageTypeDefinition<_swarm_v1_HostSubnetInput, _swarm_v1_HostSubnet>
       IpamConfig: MessageTypeDefinition<_swarm_v1_IpamConfigInput, _swarm_v1_IpamConfig>
@@ -275,6 +278,7 @@ export interface ProtoGrpcType {
       LostTarget: MessageTypeDefinition<_swarm_v1_LostTargetInput, _swarm_v1_LostTarget>
       Maintenance: MessageTypeDefinition<_swarm_v1_MaintenanceInput, _swarm_v1_Maintenance>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
+      MeasureHostFolderRequest: MessageTypeDefinition<_swarm_v1_MeasureHostFolderRequestInput, _swarm_v1_MeasureHostFolderRequest>
       MeasureVolumesResponse: MessageTypeDefinition<_swarm_v1_MeasureVolumesResponseInput, _swarm_v1_MeasureVolumesResponse>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>
       MovePreview: MessageTypeDefinition<_swarm_v1_MovePreviewInput, _swarm_v1_MovePreview>

@@ -61,6 +61,7 @@ import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _sw
 import type { ContainerSpecInput as _swarm_v1_ContainerSpecInput, ContainerSpec as _swarm_v1_ContainerSpec } from './swarm/v1/ContainerSpec.js';
 import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerStatus as _swarm_v1_ContainerStatus } from './swarm/v1/ContainerStatus.js';
 import type { ControlClient as _swarm_v1_ControlClient, ControlDefinition as _swarm_v1_ControlDefinition } from './swarm/v1/Control.js';
+import type { ConvertedFolderInput as _swarm_v1_ConvertedFolderInput, ConvertedFolder as _swarm_v1_ConvertedFolder } from './swarm/v1/ConvertedFolder.js';
 import type { CountDisruptionsRequestInput as _swarm_v1_CountDisruptionsRequestInput, CountDisruptionsRequest as _swarm_v1_CountDisruptionsRequest } from './swarm/v1/CountDisruptionsRequest.js';
 import type { CountDisruptionsResponseInput as _swarm_v1_CountDisruptionsResponseInput, CountDisruptionsResponse as _swarm_v1_CountDisruptionsResponse } from './swarm/v1/CountDisruptionsResponse.js';
 import type { CreateBackupTargetRequestInput as _swarm_v1_CreateBackupTargetRequestInput, CreateBackupTargetRequest as _swarm_v1_CreateBackupTargetRequest } from './swarm/v1/CreateBackupTargetRequest.js';
@@ -125,6 +126,7 @@ import type { FindListenersRequestInput as _swarm_v1_FindListenersRequestInput, 
 import type { FindListenersResponseInput as _swarm_v1_FindListenersResponseInput, FindListenersResponse as _swarm_v1_FindListenersResponse } from './swarm/v1/FindListenersResponse.js';
 import type { FindProjectVolumesRequestInput as _swarm_v1_FindProjectVolumesRequestInput, FindProjectVolumesRequest as _swarm_v1_FindProjectVolumesRequest } from './swarm/v1/FindProjectVolumesRequest.js';
 import type { FindProjectVolumesResponseInput as _swarm_v1_FindProjectVolumesResponseInput, FindProjectVolumesResponse as _swarm_v1_FindProjectVolumesResponse } from './swarm/v1/FindProjectVolumesResponse.js';
+import type { FolderConversionInput as _swarm_v1_FolderConversionInput, FolderConversion as _swarm_v1_FolderConversion } from './swarm/v1/FolderConversion.js';
 import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion as _swarm_v1_FolderVersion } from './swarm/v1/FolderVersion.js';
 import type { FollowRunRequestInput as _swarm_v1_FollowRunRequestInput, FollowRunRequest as _swarm_v1_FollowRunRequest } from './swarm/v1/FollowRunRequest.js';
 import type { FoundHostPathInput as _swarm_v1_FoundHostPathInput, FoundHostPath as _swarm_v1_FoundHostPath } from './swarm/v1/FoundHostPath.js';
@@ -147,6 +149,7 @@ import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants }
 import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from './swarm/v1/Health.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
 import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from './swarm/v1/Heartbeat.js';
+import type { HostFolderInput as _swarm_v1_HostFolderInput, HostFolder as _swarm_v1_HostFolder } from './swarm/v1/HostFolder.js';
 import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { HostSampleInput as _swarm_v1_HostSampleInput, HostSample as _swarm_v1_HostSample } from './swarm/v1/HostSample.js';
 import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from './swarm/v1/HostSubnet.js';
@@ -211,6 +214,7 @@ import type { ManagerMessageInput as _swarm_v1_ManagerMessageInput, ManagerMessa
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
 import type { MatchSecretRequestInput as _swarm_v1_MatchSecretRequestInput, MatchSecretRequest as _swarm_v1_MatchSecretRequest } from './swarm/v1/MatchSecretRequest.js';
 import type { MatchSecretResponseInput as _swarm_v1_MatchSecretResponseInput, MatchSecretResponse as _swarm_v1_MatchSecretResponse } from './swarm/v1/MatchSecretResponse.js';
+import type { MeasureHostFolderRequestInput as _swarm_v1_MeasureHostFolderRequestInput, MeasureHostFolderRequest as _swarm_v1_MeasureHostFolderRequest } from './swarm/v1/MeasureHostFolderRequest.js';
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from './swarm/v1/MeasureVolumesResponse.js';
 import type { MergeConflictInput as _swarm_v1_MergeConflictInput, MergeConflict as _swarm_v1_MergeConflict } from './swarm/v1/MergeConflict.js';
 import type { MissingLogsInput as _swarm_v1_MissingLogsInput, MissingLogs as _swarm_v1_MissingLogs } from './swarm/v1/MissingLogs.js';
@@ -514,6 +518,7 @@ export interface ProtoGrpcType {
       ContainerSpec: MessageTypeDefinition<_swarm_v1_ContainerSpecInput, _swarm_v1_ContainerSpec>
       ContainerStatus: MessageTypeDefinition<_swarm_v1_ContainerStatusInput, _swarm_v1_ContainerStatus>
       Control: SubtypeConstructor<typeof grpc.Client, _swarm_v1_ControlClient> & { service: _swarm_v1_ControlDefinition }
+      ConvertedFolder: MessageTypeDefinition<_swarm_v1_ConvertedFolderInput, _swarm_v1_ConvertedFolder>
       CountDisruptionsRequest: MessageTypeDefinition<_swarm_v1_CountDisruptionsRequestInput, _swarm_v1_CountDisruptionsRequest>
       CountDisruptionsResponse: MessageTypeDefinition<_swarm_v1_CountDisruptionsResponseInput, _swarm_v1_CountDisruptionsResponse>
       CreateBackupTargetRequest: MessageTypeDefinition<_swarm_v1_CreateBackupTargetRequestInput, _swarm_v1_CreateBackupTargetRequest>
@@ -578,6 +583,7 @@ export interface ProtoGrpcType {
       FindListenersResponse: MessageTypeDefinition<_swarm_v1_FindListenersResponseInput, _swarm_v1_FindListenersResponse>
       FindProjectVolumesRequest: MessageTypeDefinition<_swarm_v1_FindProjectVolumesRequestInput, _swarm_v1_FindProjectVolumesRequest>
       FindProjectVolumesResponse: MessageTypeDefinition<_swarm_v1_FindProjectVolumesResponseInput, _swarm_v1_FindProjectVolumesResponse>
+      FolderConversion: MessageTypeDefinition<_swarm_v1_FolderConversionInput, _swarm_v1_FolderConversion>
       FolderVersion: MessageTypeDefinition<_swarm_v1_FolderVersionInput, _swarm_v1_FolderVersion>
       FollowRunRequest: MessageTypeDefinition<_swarm_v1_FollowRunRequestInput, _swarm_v1_FollowRunRequest>
       FoundHostPath: MessageTypeDefinition<_swarm_v1_FoundHostPathInput, _swarm_v1_FoundHostPath>
@@ -600,6 +606,7 @@ export interface ProtoGrpcType {
       Health: MessageTypeDefinition<_swarm_v1_HealthInput, _swarm_v1_Health>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
       Heartbeat: MessageTypeDefinition<_swarm_v1_HeartbeatInput, _swarm_v1_Heartbeat>
+      HostFolder: MessageTypeDefinition<_swarm_v1_HostFolderInput, _swarm_v1_HostFolder>
       HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       HostSample: MessageTypeDefinition<_swarm_v1_HostSampleInput, _swarm_v1_HostSample>
       HostSubnet: MessageTypeDefinition<_swarm_v1_HostSubnetInput, _swarm_v1_HostSubnet>
@@ -664,6 +671,7 @@ export interface ProtoGrpcType {
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
       MatchSecretRequest: MessageTypeDefinition<_swarm_v1_MatchSecretRequestInput, _swarm_v1_MatchSecretRequest>
       MatchSecretResponse: MessageTypeDefinition<_swarm_v1_MatchSecretResponseInput, _swarm_v1_MatchSecretResponse>
+      MeasureHostFolderRequest: MessageTypeDefinition<_swarm_v1_MeasureHostFolderRequestInput, _swarm_v1_MeasureHostFolderRequest>
       MeasureVolumesResponse: MessageTypeDefinition<_swarm_v1_MeasureVolumesResponseInput, _swarm_v1_MeasureVolumesResponse>
       MergeConflict: MessageTypeDefinition<_swarm_v1_MergeConflictInput, _swarm_v1_MergeConflict>
       MissingLogs: MessageTypeDefinition<_swarm_v1_MissingLogsInput, _swarm_v1_MissingLogs>

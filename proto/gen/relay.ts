@@ -81,6 +81,7 @@ import type { GlobalJobInput as _swarm_v1_GlobalJobInput, GlobalJob as _swarm_v1
 import type { GlobalServiceInput as _swarm_v1_GlobalServiceInput, GlobalService as _swarm_v1_GlobalService } from './swarm/v1/GlobalService.js';
 import type { HealthConfigInput as _swarm_v1_HealthConfigInput, HealthConfig as _swarm_v1_HealthConfig } from './swarm/v1/HealthConfig.js';
 import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from './swarm/v1/Heartbeat.js';
+import type { HostFolderInput as _swarm_v1_HostFolderInput, HostFolder as _swarm_v1_HostFolder } from './swarm/v1/HostFolder.js';
 import type { HostPathInput as _swarm_v1_HostPathInput, HostPath as _swarm_v1_HostPath } from './swarm/v1/HostPath.js';
 import type { HostSampleInput as _swarm_v1_HostSampleInput, HostSample as _swarm_v1_HostSample } from './swarm/v1/HostSample.js';
 import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from './swarm/v1/HostSubnet.js';
@@ -111,6 +112,7 @@ import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _sw
 import type { ManagerListInput as _swarm_v1_ManagerListInput, ManagerList as _swarm_v1_ManagerList } from './swarm/v1/ManagerList.js';
 import type { ManagerMessageInput as _swarm_v1_ManagerMessageInput, ManagerMessage as _swarm_v1_ManagerMessage } from './swarm/v1/ManagerMessage.js';
 import type { ManagerStatusInput as _swarm_v1_ManagerStatusInput, ManagerStatus as _swarm_v1_ManagerStatus } from './swarm/v1/ManagerStatus.js';
+import type { MeasureHostFolderRequestInput as _swarm_v1_MeasureHostFolderRequestInput, MeasureHostFolderRequest as _swarm_v1_MeasureHostFolderRequest } from './swarm/v1/MeasureHostFolderRequest.js';
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from './swarm/v1/MeasureVolumesResponse.js';
 import type { MergeConflictInput as _swarm_v1_MergeConflictInput, MergeConflict as _swarm_v1_MergeConflict } from './swarm/v1/MergeConflict.js';
 import type { MountInput as _swarm_v1_MountInput, Mount as _swarm_v1_Mount } from './swarm/v1/Mount.js';
@@ -349,6 +351,7 @@ export interface ProtoGrpcType {
       GlobalService: MessageTypeDefinition<_swarm_v1_GlobalServiceInput, _swarm_v1_GlobalService>
       HealthConfig: MessageTypeDefinition<_swarm_v1_HealthConfigInput, _swarm_v1_HealthConfig>
       Heartbeat: MessageTypeDefinition<_swarm_v1_HeartbeatInput, _swarm_v1_Heartbeat>
+      HostFolder: MessageTypeDefinition<_swarm_v1_HostFolderInput, _swarm_v1_HostFolder>
       HostPath: MessageTypeDefinition<_swarm_v1_HostPathInput, _swarm_v1_HostPath>
       HostSample: MessageTypeDefinition<_swarm_v1_HostSampleInput, _swarm_v1_HostSample>
       HostSubnet: MessageTypeDefinition<_swarm_v1_HostSubnetInput, _swarm_v1_HostSubnet>
@@ -379,6 +382,7 @@ export interface ProtoGrpcType {
       ManagerList: MessageTypeDefinition<_swarm_v1_ManagerListInput, _swarm_v1_ManagerList>
       ManagerMessage: MessageTypeDefinition<_swarm_v1_ManagerMessageInput, _swarm_v1_ManagerMessage>
       ManagerStatus: MessageTypeDefinition<_swarm_v1_ManagerStatusInput, _swarm_v1_ManagerStatus>
+      MeasureHostFolderRequest: MessageTypeDefinition<_swarm_v1_MeasureHostFolderRequestInput, _swarm_v1_MeasureHostFolderRequest>
       MeasureVolumesResponse: MessageTypeDefinition<_swarm_v1_MeasureVolumesResponseInput, _swarm_v1_MeasureVolumesResponse>
       MergeConflict: MessageTypeDefinition<_swarm_v1_MergeConflictInput, _swarm_v1_MergeConflict>
       Mount: MessageTypeDefinition<_swarm_v1_MountInput, _swarm_v1_Mount>

@@ -101,6 +101,7 @@ const table: Record<string, Record<string, Row>> = {
     TestPaths: acts(USERS),
     FindListeners: reads(USERS),
     FindHostPaths: reads(USERS),
+    MeasureHostFolder: reads(USERS),
     ListRoutes: reads(USERS),
     CountDisruptions: reads(USERS),
     SetMaintenance: acts(USERS),

@@ -3,6 +3,7 @@ import type { Cancel, Clock } from '../../lib/clock.js';
 import type { Random } from '../../lib/random.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import type { RuleMethod } from '../../model/warnings/proposal.js';
+import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
 import type { ObjectKind, Step } from '../plan/operations.js';
 
 /** The methods of `ClusterApi` that a deploy calls. */
@@ -51,6 +52,8 @@ export type Progress =
   | { type: 'no-revision'; why: string }
   /** The upload of a file or folder of the project begins. */
   | { type: 'sending-files'; path: string }
+  /** The conversion of folders to volumes is in a new phase. */
+  | { type: 'converting'; conversion: FolderConversion }
   /** An operation of the plan begins. */
   | { type: 'step'; step: Step }
   /** The next service takes over a port, which a rollback of these services would need. */

@@ -1,6 +1,7 @@
 /** Carries out a plan, until all its services are stored. The caller then waits for their tasks. */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { checkRollbackWithinAvailable } from '../../model/revision/rollback-within.js';
+import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { stepOf, type ServiceOperation } from '../plan/operations.js';
 import type { Context, Report } from './context.js';
@@ -69,6 +70,7 @@ function checkNeedsNoRevision(
 ): void {
   if (rollbackWithin) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-within', why });
   if (rollbackOnFailure) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--rollback-on-failure', why });
+  if (plan.converted) throw swarmError('DEPLOY_NEEDS_REVISION', { what: '--convert-folders', why });
   // The command could not keep an old migration from running.
   if (plan.restores !== undefined) throw swarmError('DEPLOY_NEEDS_REVISION', { what: 'stack rollback', why });
 }
@@ -113,9 +115,12 @@ async function byLeader(
 function stepReporter(operations: readonly ServiceOperation[], report: Report): (progress: FollowProgress) => void {
   let told = 0;
   let toldWait = -1;
+  let toldPhase: FolderConversion['phase'] | undefined;
   return (progress) => {
     if (progress.type !== 'standing' || !progress.revision) return;
-    const { steps, steps_done: done, state } = progress.revision;
+    const { steps, steps_done: done, state, conversion } = progress.revision;
+    if (conversion && conversion.phase !== toldPhase) report({ type: 'converting', conversion });
+    toldPhase = conversion?.phase;
     for (const { service, removes } of steps.slice(told, done)) {
       const operation = operations.find(({ name, action }) => name === service && removes === (action === 'remove'));
       if (operation) report({ type: 'step', step: stepOf(operation) });

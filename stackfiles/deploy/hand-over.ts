@@ -55,6 +55,7 @@ export async function handOver(
     rollback_on_failure: rollbackOnFailure || rollbackWithin > 0,
     rollback_within: rollbackWithin,
     lost_folders: plan.lostFolders ?? [],
+    convert_folders: [...(plan.converted ?? [])],
     name: message,
     timeout,
   };

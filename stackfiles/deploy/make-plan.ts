@@ -79,8 +79,14 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     failedJobs,
     prune,
   };
+  const { converted = [] } = request.files ?? {};
+  const planned = {
+    ...plan(input),
+    ...(warnings.length > 0 && { warnings }),
+    ...(converted.length > 0 && { converted }),
+  };
   return {
-    plan: await withFileChanges(context, { ...plan(input), ...(warnings.length > 0 && { warnings }) }, request.files),
+    plan: await withFileChanges(context, planned, request.files),
     services,
     history,
     credentials,

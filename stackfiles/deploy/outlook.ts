@@ -30,7 +30,8 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const routes = specs.flatMap((spec) => spec.routes);
   if (routes.length > 0) checkRoutesAvailable(await access.cluster.getCluster({}, access.call), routes);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
-  const warnings = await warningsAbout({ services, removed, networks, forecast }, access);
+  const filled = (plan.converted ?? []).map(({ volume }) => volume);
+  const warnings = await warningsAbout({ services, removed, filled, networks, forecast }, access);
   const hasVolumes = services.some(({ spec }) => localVolumes(spec.task_template).length > 0);
   const facts = hasVolumes ? await volumeFacts(access) : undefined;
   const backups = backupOutlook(plan, stored, facts?.volumes ?? []);

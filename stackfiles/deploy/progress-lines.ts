@@ -27,6 +27,13 @@ export function linesOf(progress: Progress): Line[] {
     }
     case 'sending-files':
       return note(`Sending ${progress.path}`);
+    case 'converting': {
+      const { phase, paused } = progress.conversion;
+      if (phase === 'copying') return note('Copying the folders into volumes');
+      return phase === 'pausing' && paused.length > 0
+        ? note(`Pausing ${paused.join(', ')} to copy the last changes`)
+        : [];
+    }
     case 'waiting-for-port':
       return note(
         `Waiting until the update of ${progress.services.join(', ')} has ended: a rollback would need its port or route`,

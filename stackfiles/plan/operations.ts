@@ -1,4 +1,5 @@
 /** A plan is data. The same operations are printed and carried out. */
+import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type {
   Config,
   ConfigSpec,
@@ -20,6 +21,8 @@ export interface Plan {
   restores?: number;
   /** As in DeployStackRequest. */
   lostFolders?: string[];
+  /** What the nodes copy into volumes before the first service changes. */
+  converted?: readonly ConvertedFolder[];
   /** About the plan as a whole. */
   warnings?: string[];
 }

@@ -68,7 +68,21 @@ export function hostCandidates(project: Project, deployed: Deployed): Map<string
   );
 }
 
-export function planLayout(project: Project, deployed: Deployed, hosts: HostFacts): Layout {
+export const isNewRoot = ({ volume }: VolumeRoot, deployed: Deployed): boolean =>
+  !deployed.records.has(volume) && !deployedMounts(deployed).some((mount) => mount.volume === volume);
+
+export function nodesOpenTo(project: Project, service: string, nodes: readonly Node[]): Node[] {
+  const constraints = project.services[service]?.deploy?.placement?.constraints ?? [];
+  return nodes.filter((node) => matches(constraints.map(parseConstraint), node));
+}
+
+/** `converted`: paths that leave their hosts. */
+export function planLayout(
+  project: Project,
+  deployed: Deployed,
+  hosts: HostFacts,
+  converted: ReadonlySet<string> = new Set(),
+): Layout {
   const candidates = hostCandidates(project, deployed);
   const known = knownRoots(project, deployed);
   const declared = [...declaredFolders(project)].map(([source, key]): VolumeRoot => {
@@ -89,7 +103,7 @@ export function planLayout(project: Project, deployed: Deployed, hosts: HostFact
     );
     if (root?.key !== undefined) {
       if (hostPath !== undefined && isWritable) leavingHosts.push({ root, source, hostPath });
-    } else if (hostPath !== undefined) onHosts.set(source, hostPath);
+    } else if (hostPath !== undefined && !converted.has(source)) onHosts.set(source, hostPath);
     else if (root) continue;
     else if (parent && candidates.get(source)?.length)
       onHosts.set(source, posix.join(parent.path, below(parent.source, source) ?? ''));
@@ -148,10 +162,7 @@ function hostPathOf(
     if (!isInDoubt || candidates.length === 0) return undefined;
     return present[0] ?? (isHere(mounted.source) ? mounted.source : undefined);
   }
-  const openTo = ({ service }: MountedPath['uses'][number]): Node[] => {
-    const constraints = project.services[service]?.deploy?.placement?.constraints ?? [];
-    return nodes.filter((node) => matches(constraints.map(parseConstraint), node));
-  };
+  const openTo = ({ service }: MountedPath['uses'][number]): Node[] => nodesOpenTo(project, service, nodes);
   const has =
     (path: string) =>
     ({ id }: Node): boolean =>

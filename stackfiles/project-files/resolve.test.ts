@@ -32,12 +32,15 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
   };
   write({ './': '', ...files });
   const state = {
-    level: 12,
+    level: 16,
     specs: [] as ServiceSpec[],
     onH1: [] as string[],
     isH1Down: false,
     isDeployRole: false,
     volumes: [] as ProjectVolume[],
+    /** Those that the store does not know. */
+    unrecorded: [] as ProjectVolume[],
+    revisions: [] as object[],
   };
   const manifests = new Map<string, string>();
   const cluster = {
@@ -46,8 +49,15 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
     listVolumes: () => ({ volumes: state.volumes.filter(({ has_data }) => has_data) }),
     listNodes: () => ({ nodes: ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } })) }),
     findProjectVolumes: ({ names }: { names: string[] }) => ({
-      volumes: state.volumes.filter(({ name }) => names.includes(name)),
       wanted: [],
+      volumes: [...state.volumes, ...state.unrecorded].filter(({ name }) => names.includes(name)),
+    }),
+    listStackRevisions: () => ({ revisions: state.revisions }),
+    measureHostFolder: ({ path }: { path: string }) => ({
+      node_id: 'h1',
+      is_file: fs.statSync(path).isFile(),
+      bytes: 1,
+      free_bytes: 1e9,
     }),
     previewFileset: ({ fileset }: { fileset: FilesetRef }) => ({ manifest: manifests.get(fileset.digest) ?? '' }),
     findHostPaths: ({ paths }: { paths: string[] }) => {
@@ -61,7 +71,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
     },
   };
   /** `services`: their keys besides the image, in flow style. */
-  async function deploy(services: Record<string, string>, top = '', isRemote = true) {
+  async function deploy(services: Record<string, string>, top = '', isRemote = true, flags = {}) {
     const text = `services:\n${Object.entries(services)
       .map(([key, keys]) => `  ${key}: {image: b, ${keys}}\n`)
       .join('')}${top}`;
@@ -75,6 +85,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
       project,
       reader,
       isRemote,
+      ...flags,
     });
     for (const { digest, manifest } of resolved.filesets) manifests.set(digest, manifest);
     const before = state.specs;
@@ -296,10 +307,7 @@ test('project files: x-folder gives a folder the keys of volumes, and waits for 
   const top = 'volumes: {data: {x-folder: ./data, x-backup: {to: s3, method: stop}}}';
   state.onH1 = [join(folder, 'data')];
   await deploy(stack);
-  await assert.rejects(
-    deploy(stack, top),
-    /run this on that host: tar -cf - -C \S+\/data \. \| swarm volume cp - h1:shop_project\.data/,
-  );
+  await assert.rejects(deploy(stack, top), /\/data on h1\. To copy it, run "swarm stack deploy --convert-folders"/);
   state.volumes = [withData('shop_project.data')];
   const { mounts, sent } = await deploy(stack, top);
   assert.deepEqual([mounts, sent], [['db /data volume shop_project.data data'], []]);
@@ -315,11 +323,49 @@ test('project files: an x-folder above the mounts, or of a file, waits for the d
   const stack = { db: 'volumes: [./state/db:/db, ./acme.json:/acme.json]' };
   state.onH1 = [join(folder, 'state/db'), join(folder, 'acme.json')];
   await deploy(stack);
-  await assert.rejects(
-    deploy(stack, 'volumes: {a: {x-folder: ./state}}'),
-    /-C \S+\/shop\/state \. \| .* h1:shop_project\.state\./,
-  );
-  await assert.rejects(deploy(stack, 'volumes: {a: {x-folder: ./acme.json}}'), /-C \S+\/shop acme\.json \| /);
+  await assert.rejects(deploy(stack, 'volumes: {a: {x-folder: ./state}}'), /\/shop\/state on h1/);
+  await assert.rejects(deploy(stack, 'volumes: {a: {x-folder: ./acme.json}}'), /\/shop\/acme\.json on h1/);
+});
+
+const CONVERT = { convertFolders: true };
+
+test('project files: a conversion sends settings and what is --editable, and later deploys keep its layout', async (t) => {
+  const files = { 'conf/site': '1', 'src/a.php': '1', 'up/b.php': '1', 'acme.json': '1', '../disk/row': '1' };
+  const { deploy, state, folder } = rig(t, files);
+  fs.symlinkSync('../disk', join(folder, 'db'));
+  const paths = ['conf', 'src', 'up', 'acme.json', 'db'];
+  state.onH1 = paths.map((path) => join(folder, path));
+  const stack = { app: `volumes: [${paths.map((path) => `./${path}:/${path}`).join(', ')}]` };
+  await assert.rejects(deploy(stack, '', false, { ...CONVERT, editable: ['scr'] }), /--editable/);
+  const { sent, warnings } = await deploy(stack, '', false, { ...CONVERT, editable: ['src/'] });
+  assert.deepEqual(sent, ['site', 'a.php']);
+  assert.match(warnings, /send nothing to the data in \.\/acme\.json, \.\/db, \.\/up\./);
+  state.volumes = paths.map((path) => withData(`shop_project.${path}`));
+  assert.equal((await deploy(stack)).restarts, false);
+  assert.deepEqual((await deploy(stack, '', true, { editable: ['up'] })).sent.sort(), ['a.php', 'b.php', 'site']);
+});
+
+test('project files: a conversion says which paths stay on their host, and keeps nested ones together', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'media/new/a': '1', 'up/a': '1', '.swarmignore': 'media' });
+  state.onH1 = ['media', 'media/new', 'up'].map((path) => join(folder, path));
+  const stack = { a: 'volumes: [./media:/m:ro, ./media/new:/n]', b: 'volumes: [./up:/u], deploy: {replicas: 2}' };
+  await deploy(stack, '', false);
+  const { restarts, warnings } = await deploy(stack, '', false, CONVERT);
+  assert.equal(restarts, false);
+  assert.match(warnings, /^\.\/up stays on its host.*x-shared.*\n\.\/media stays on its host.*\.swarmignore lists it$/);
+  const shared = await deploy(stack, 'volumes: {up: {x-folder: ./up, x-shared: true}}', false, CONVERT);
+  assert.match(shared.warnings, /^h1 copies \.\/up /);
+});
+
+test('project files: a conversion replaces only what a failed one has left, and no deploy starts on that', async (t) => {
+  const { deploy, state, folder } = rig(t, { 'data/a': '1' });
+  const stack = { db: 'volumes: [./data:/data]' };
+  state.onH1 = [join(folder, 'data')];
+  state.unrecorded = [withData('shop_project.data')];
+  await assert.rejects(deploy(stack, '', false, CONVERT), /has data already/);
+  state.revisions = [{ conversion: { folders: [{ volume: 'shop_project.data' }] } }];
+  await assert.rejects(deploy(stack, 'volumes: {a: {x-folder: ./data}}'), { code: 'PROJECT_FOLDER_ON_HOST' });
+  assert.match((await deploy(stack, '', false, CONVERT)).warnings, /^h1 copies \.\/data /);
 });
 
 test('project files: an x-folder within a volume does not hide its data', async (t) => {

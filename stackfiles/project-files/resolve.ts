@@ -4,10 +4,11 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
-import { PROJECT_FILES_LEVEL } from '../../model/features/table.js';
+import { CONVERSION_LEVEL, PROJECT_FILES_LEVEL } from '../../model/features/table.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { nodeName } from '../../model/node/name.js';
 import { withFolderVersions } from '../../model/project/mounts.js';
+import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVolume } from '../../proto/gen/swarm/v1/ProjectVolume.js';
 import { convert } from '../convert/convert.js';
@@ -18,22 +19,23 @@ import {
   asksNodes,
   copyContent,
   emptyCopyWarnings,
-  fillCommand,
   volumeContent,
   type Content,
   type ContentInput,
 } from './content.js';
+import { conversionWarnings, convertedContent, planConversion, type Conversion } from './conversion.js';
 import { checkCovering, coveringRoots, uncoveredWarnings } from './declared.js';
 import {
   deployedMounts,
   hostCandidates,
+  isNewRoot,
   planLayout,
   type Deployed,
   type HostFacts,
   type Layout,
   type VolumeRoot,
 } from './layout.js';
-import { below, declaredFolders, innermost, mountedPaths, projectPath } from './paths.js';
+import { absolutePath, below, declaredFolders, innermost, mountedPaths, projectPath } from './paths.js';
 import type { LocalFileset, ProjectReader } from './reader.js';
 import { keyOfRoot, withProjectMounts, withVolumes } from './rewrite.js';
 
@@ -45,6 +47,8 @@ type Access = ClusterAccess<
   | 'findHostPaths'
   | 'findProjectVolumes'
   | 'previewFileset'
+  | 'measureHostFolder'
+  | 'listStackRevisions'
 >;
 
 export interface HostMount {
@@ -60,6 +64,8 @@ export interface ProjectFiles {
   filesets: readonly LocalFileset[];
   /** The paths of the project that stay on the hosts, by their paths there. */
   onHosts: ReadonlyMap<string, HostMount>;
+  /** What the nodes copy into volumes before the first service changes. */
+  converted: readonly ConvertedFolder[];
   warnings: readonly string[];
 }
 
@@ -69,38 +75,61 @@ interface Input {
   reader: ProjectReader;
   /** This machine is no node. */
   isRemote: boolean;
+  /** Paths that would stay on their hosts become volumes and copies. */
+  convertFolders?: boolean | undefined;
+  /** Paths in the project whose volumes get its files, although they hold data. */
+  editable?: readonly string[] | undefined;
 }
 
-/** Throws PROJECT_FOLDER_ON_HOST, and the errors of the reader. */
+/** Throws PROJECT_FOLDER_ON_HOST, and the errors of the reader and of a conversion. */
 export async function resolveProjectFiles(access: Access, input: Input): Promise<ProjectFiles> {
   const { stack, project } = input;
   const asWritten = {
     convert: (each: Project) => convert(each, stack),
     filesets: [],
     onHosts: new Map(),
+    converted: [],
     warnings: [],
   };
   if (mountedPaths(project).length === 0) return asWritten;
-  if ((await access.cluster.getCluster({}, access.call)).feature_level < PROJECT_FILES_LEVEL)
-    return { ...asWritten, warnings: tooOldWarnings(input) };
+  const { feature_level: level } = await access.cluster.getCluster({}, access.call);
+  if (input.convertFolders && level < CONVERSION_LEVEL)
+    throw swarmError('FOLDER_NOT_CONVERTIBLE', {
+      path: 'a folder',
+      why: 'first upgrade all managers ("swarm upgrade")',
+    });
+  if (level < PROJECT_FILES_LEVEL) return { ...asWritten, warnings: tooOldWarnings(input) };
 
   const deployed = await readDeployed(access, stack);
   const isHere = (source: string): boolean => !input.isRemote && input.reader.exists(projectPath(project, source));
   const hosts = { ...(await readHosts(access, [...hostCandidates(project, deployed).values()].flat())), isHere };
-  const layout = planLayout(project, deployed, hosts);
-  const inputOf = contentInputs(input, layout, deployed);
+  const present = planLayout(project, deployed, hosts);
+  const measure = (path: string) => access.cluster.measureHostFolder({ path }, access.call);
+  const conversion: Conversion = input.convertFolders
+    ? await planConversion(present, { ...input, deployed, hosts, measure })
+    : { layout: present, origins: new Map(), warnings: [] };
+  const { layout, origins } = conversion;
+  const inputOf = contentInputs(input, conversion, deployed);
   const inputs = new Map(usedRoots(project, layout).map((root) => [root, inputOf(root.source, root)]));
-  const asked = [...inputs].flatMap(([root, one]) => (asksNodes(one) ? root : []));
+  const asked = [...inputs].flatMap(([root, one]) => (asksNodes(one) || origins.has(root.volume) ? root : []));
   const toFill = [...layout.leavingHosts, ...coveringRoots(layout, deployed)].map(({ root }) => root);
   const found = await findVolumes(access, stack, [...asked, ...toFill]);
-  checkLeavingHosts(project, layout, hosts, found, inputs);
+  if (origins.size > 0 || layout.leavingHosts.some(({ root }) => isNewRoot(root, deployed)))
+    for (const volume of await abandonedCopies(access, deployed)) found.delete(volume);
+  checkLeavingHosts(project, conversion, hosts, found);
   checkCovering(project, layout, deployed, found);
 
+  const editable = editableRoots(input, [...inputs.keys()]);
+  const contentOf = (root: VolumeRoot, one: ContentInput): Content => {
+    const origin = origins.get(root.volume);
+    if (!origin && !(editable.has(root) && one.deployed?.is_data))
+      return volumeContent(one, root.volume, found.get(root.volume));
+    return convertedContent(one, root.volume, origin?.is_file ?? Boolean(one.deployed?.file), editable.has(root));
+  };
   const [ofRoots, ofCopies] = [new Map<VolumeRoot, Content>(), new Map<string, Content>()];
   const completed = (one: ContentInput, isWritable: boolean, content: Content): Promise<Content> =>
     withKeptFiles(access, { ...one, stack, isWritable }, content);
-  for (const [root, one] of inputs)
-    ofRoots.set(root, await completed(one, true, volumeContent(one, root.volume, found.get(root.volume))));
+  for (const [root, one] of inputs) ofRoots.set(root, await completed(one, true, contentOf(root, one)));
   const copies = new Map(copiedPaths(project, layout).map((source) => [source, inputOf(source)]));
   for (const [source, one] of copies) ofCopies.set(source, await completed(one, false, copyContent(one)));
   const rewrite = (each: Project): Project => withVolumes(each, layout, (root) => ofRoots.get(root)?.file ?? '');
@@ -113,7 +142,10 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
     services.filter(({ volumes = [] }) => volumes.some(({ source }) => source === keyOfRoot(root))).length > 1;
   // The store may not know of data that an earlier cluster has left on a node.
   const isBound = (root: VolumeRoot): boolean =>
-    isShared(root) || inputs.get(root)?.deployed?.is_bound === true || found.get(root.volume)?.has_data === true;
+    isShared(root) ||
+    origins.has(root.volume) ||
+    inputs.get(root)?.deployed?.is_bound === true ||
+    found.get(root.volume)?.has_data === true;
   const mounts = {
     copies: new Map([...ofCopies].map(([source, content]) => [source, mountOf(source, content)])),
     volumes: new Map(
@@ -136,7 +168,11 @@ export async function resolveProjectFiles(access: Access, input: Input): Promise
         { path: projectPath(project, source), nodes: holdersOf(hosts, hostPath) },
       ]),
     ),
+    converted: [...origins].map(([volume, { node_id, path }]) => ({ node_id, path, volume })),
     warnings: [
+      ...conversionWarnings(conversion, mounts.volumes, hosts.nodes),
+      ...conversion.warnings,
+      ...otherCheckoutWarnings(input, present, [...mounts.volumes.values(), ...mounts.copies.values()]),
       ...hostWarnings(input, layout, hosts),
       ...uncoveredWarnings(project, layout),
       ...emptyCopyWarnings([...copies.values()]),
@@ -192,44 +228,81 @@ const usedRoots = (project: Project, layout: Layout): VolumeRoot[] =>
     sentPaths(project, layout).some((source) => innermost(layout.roots, source) === root || below(source, root.source)),
   );
 
-function contentInputs({ project, reader }: Input, { roots }: Layout, deployed: Deployed) {
+function contentInputs({ project, reader }: Input, { layout: { roots }, origins }: Conversion, deployed: Deployed) {
   return (source: string, root?: VolumeRoot): ContentInput => {
     const path = projectPath(project, source);
     const without = roots.flatMap((inner) => below(source, inner.source) || []);
     const same = deployedMounts(deployed).filter((mount) => mount.path === path);
-    return {
-      path,
-      listing: reader.list(path, { isWritable: root !== undefined, without }),
-      deployed: same.find(({ volume }) => volume === (root?.volume ?? '')),
-    };
+    const mount = same.find(({ volume }) => volume === (root?.volume ?? ''));
+    try {
+      return { path, listing: reader.list(path, { isWritable: root !== undefined, without }), deployed: mount };
+    } catch (error) {
+      // Data is not sent. So its original may be a link to another disk, or in a folder that only root can enter.
+      const isData =
+        root && (origins.has(root.volume) || (deployed.records.has(root.volume) && (mount?.is_data ?? true)));
+      if (!isData || !(hasCode(error, 'PROJECT_LINK_LEAVES') || hasCode(error, 'FILE_UNREADABLE'))) throw error;
+      return { path, listing: 'ignored', deployed: mount };
+    }
   };
 }
 
 const holdersOf = ({ nodes, holders }: HostFacts, path: string): string[] =>
   nodes.filter(({ id }) => holders.get(path)?.includes(id)).map(nodeName);
 
-/** The files of this machine must not take the place of that data. */
+function editableRoots({ project, editable = [] }: Input, roots: readonly VolumeRoot[]): Set<VolumeRoot> {
+  const rootAt = (path: string): VolumeRoot => {
+    const root = roots.find(({ source }) => source === absolutePath(project, path));
+    if (root) return root;
+    const paths = roots.map(({ source }) => projectPath(project, source)).join(', ') || 'there is none';
+    throw swarmError('INVALID_FIELD', {
+      field: '--editable',
+      value: path,
+      expected: `a path of the project that is a volume (${paths})`,
+    });
+  };
+  return new Set(editable.map(rootAt));
+}
+
+/** Returns the volumes that a failed conversion may have filled. Tasks have gone on with the originals since. */
+async function abandonedCopies({ cluster, call }: Access, deployed: Deployed): Promise<string[]> {
+  const { revisions } = await cluster.listStackRevisions({ stack: deployed.stack, with_services: false }, call);
+  return revisions
+    .flatMap(({ conversion }) => conversion?.folders ?? [])
+    .flatMap(({ volume }) => (deployed.records.has(volume) ? [] : volume));
+}
+
+/** The files of this machine must not take the place of a host's data, nor that the place of a volume's. */
 function checkLeavingHosts(
   project: Project,
-  layout: Layout,
+  { layout, origins }: Conversion,
   hosts: HostFacts,
   found: ReadonlyMap<string, ProjectVolume>,
-  inputs: ReadonlyMap<VolumeRoot, ContentInput>,
 ): void {
-  for (const { root, source: mounted, hostPath } of layout.leavingHosts) {
-    if (found.has(root.volume)) continue;
-    const [node = 'NODE'] = holdersOf(hosts, hostPath);
-    const source = posix.resolve(hostPath, posix.relative(mounted, root.source));
-    const listing = inputs.get(root)?.listing;
-    const command = fillCommand(source, typeof listing === 'object' ? listing.file : '', `${node}:${root.volume}`);
-    throw swarmError('PROJECT_FOLDER_ON_HOST', {
-      path: projectPath(project, root.source),
-      volume: root.volume,
-      source,
-      node,
-      command,
-    });
+  for (const [volume, { path }] of origins) {
+    const why = `${volume} has data already, which may be newer. To use that, name the folder in "x-folder", and deploy without --convert-folders. Otherwise remove that volume`;
+    if (found.get(volume)?.has_data) throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
   }
+  for (const { root, source: mounted, hostPath } of layout.leavingHosts) {
+    const { volume } = root;
+    if (found.has(volume) || origins.has(volume)) continue;
+    const [node = 'a node'] = holdersOf(hosts, hostPath);
+    const source = posix.resolve(hostPath, posix.relative(mounted, root.source));
+    throw swarmError('PROJECT_FOLDER_ON_HOST', { path: projectPath(project, root.source), volume, source, node });
+  }
+}
+
+/** For the paths that leave their hosts, where the user may have edited them. */
+function otherCheckoutWarnings(
+  { project, isRemote }: Input,
+  before: Layout,
+  mounts: readonly ProjectMount[],
+): string[] {
+  return mounts.flatMap(({ path, volume, is_data }) => {
+    const source = absolutePath(project, path);
+    const hostPath = before.onHosts.get(source);
+    if (is_data || hostPath === undefined || (hostPath === source && !isRemote)) return [];
+    return `where this machine's ${path} differs from ${hostPath}, tasks get the version of ${volume === '' ? 'this machine' : 'the host'}`;
+  });
 }
 
 /** A user who deploys from another checkout would expect its edits to arrive. */
@@ -237,7 +310,7 @@ function hostWarnings({ project, isRemote }: Input, { onHosts }: Layout, hosts: 
   return [...onHosts].flatMap(([source, hostPath]) => {
     if (hostPath === source && !isRemote) return [];
     const where = `${hostPath} on ${someOf(holdersOf(hosts, hostPath)) || 'the hosts'}`;
-    return `${projectPath(project, source)} is not sent: tasks mount ${where}. To make it a part of the deploy, name it in "x-folder" of a volume`;
+    return `${projectPath(project, source)} is not sent: tasks mount ${where}. To make it a part of the deploy, run "swarm stack deploy --convert-folders"`;
   });
 }
 

@@ -46,6 +46,9 @@ also undo it: when a service fails, when its routes answer clearly worse than be
 With --build, no registry is needed. Each image is named by its files and settings, so a build
 with the same result restarts no task.
 
+With --convert-folders, paths such as ./data leave their host, so that backups cover them. Their
+services pause for the end of the copy, and the originals stay. No rollback undoes it.
+
 Examples:
   swarm stack deploy --build shop
   swarm stack deploy -c shop.yml shop

@@ -1,5 +1,6 @@
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
+import { collect } from '../../flags/define.js';
 import { addFileOptions, type FileOptions } from './load.js';
 
 const RESOLVE = ['always', 'changed', 'never'] as const;
@@ -8,6 +9,8 @@ const FORMATS = ['text', 'json'] as const;
 /** The options that decide what a plan contains. */
 export interface PlanOptions extends FileOptions, PlanFormat {
   build?: boolean;
+  convertFolders?: boolean;
+  editable?: string[];
   prune?: boolean;
   resolveImage?: (typeof RESOLVE)[number];
   withRegistryAuth?: boolean;
@@ -34,6 +37,8 @@ export function addPlanOptions(command: Command, says: Says): Command {
     ).argParser(oneOf('--resolve-image', RESOLVE)),
   );
   command.addOption(new Option('--build', says.build));
+  command.option('--convert-folders', "Turn the project's folders on a host into volumes, with their data");
+  command.option('--editable <path>', 'From now on, send edits of this folder although its volume holds data', collect);
   command.addOption(new Option('--prune', says.prune));
   return command.addOption(new Option('--with-registry-auth', says.registryAuth));
 }

@@ -23,7 +23,9 @@ export async function readRequest(
   const isRemote = !app.endpoint.isLocal;
   const { stack, project, builds, workingDir } = await loadToDeploy(io, operand, { ...options, isRemote });
   const context = contextOf(app);
-  const files = await resolveProjectFiles(context, { stack, project, isRemote, reader: projectReader(io, workingDir) });
+  const { convertFolders, editable } = options;
+  const reader = projectReader(io, workingDir);
+  const files = await resolveProjectFiles(context, { stack, project, isRemote, reader, convertFolders, editable });
   const credentials = credentialsOf(io, options);
   const requestWith = (images: readonly NamedBuild[]): DeployRequest & { workingDir: string } => ({
     stack,

@@ -176,6 +176,11 @@ test('role deploy: it neither changes the objects of others, nor learns whether 
   const before = bytesOf(store);
   for (const [method, request] of refused)
     await assert.rejects(ask(CI, method, request), { code: 'STACK_REFUSED' }, method);
+  const convert_folders = [{ path: '/srv/bank', volume: 'shop_data' }];
+  await assert.rejects(ask(CI, 'deployStack', { stack: 'shop', id: 'r2', convert_folders }), {
+    code: 'ACCESS_REFUSED',
+  });
+  await assert.rejects(ask(CI, 'measureHostFolder', { path: '/srv/bank' }), { code: 'ACCESS_REFUSED' });
   const labels = labelsOf('shop');
   for (const [message, method, spec] of [
     [/its name does not begin with "shop_"/, 'createSecret', { name: 'bank_next', labels, data }],

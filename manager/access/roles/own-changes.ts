@@ -102,8 +102,9 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackup
     prepareRun: ({ ref }, own, view) => own.checkOwn('service', resolveOrigin(view, ref).service.spec),
     followRun: ofOwnRun,
     endRun: ofOwnRun,
-    deployStack: ({ stack, services }, own, view) => {
+    deployStack: ({ stack, services, convert_folders }, own, view) => {
       own.checkStack(stack);
+      if (convert_folders.length > 0) own.refuse('--convert-folders');
       for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));
     },
     commitFilesets: ({ stack }, own) => own.checkStack(stack),

@@ -7,16 +7,19 @@ import type { Node } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
 import { askNodes, type AskOptions } from './ask.js';
 
+/** Returns the clean form of a request's path. Throws REQUEST_UNFIT. */
+export function checkedHostPath(path: string): string {
+  if (posix.isAbsolute(path) && !path.includes('\0')) return cleanPath(path);
+  throw swarmError('REQUEST_UNFIT', { field: 'path', value: path, expected: 'it must be an absolute path' });
+}
+
 /** Serves the call FindHostPaths. Throws REQUEST_UNFIT. */
 export async function findHostPaths(
   options: AskOptions & { store: Pick<Store, 'view'> },
   request: FindHostPathsRequest,
   signal: AbortSignal,
 ): Promise<FindHostPathsResponse> {
-  const unfit = request.paths.find((path) => !posix.isAbsolute(path) || path.includes('\0'));
-  if (unfit !== undefined)
-    throw swarmError('REQUEST_UNFIT', { field: 'path', value: unfit, expected: 'it must be an absolute path' });
-  const paths = [...new Set(request.paths.map(cleanPath))];
+  const paths = [...new Set(request.paths.map(checkedHostPath))];
   const nodes = [...options.store.view.nodes.values()];
   const questions = nodes.map((node) => ({ node, paths }));
   const findings = await askNodes(options, questions, signal);

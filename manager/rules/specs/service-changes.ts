@@ -16,6 +16,7 @@ import { sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, UpdateStatus } from '../../../proto/types.js';
 import type { Moment } from '../tasks/plan.js';
 import { statusWithLeftImage } from '../tasks/record.js';
+import { whyVersionStale } from '../tasks/stale-version.js';
 import { problem } from '../validate/problem.js';
 import { goodVersion, standingOf } from './good-version.js';
 import { withLastLogin } from './service-history.js';
@@ -41,6 +42,8 @@ export function returnTo(
   earlier: ServiceSpec,
   isAutomatic = false,
 ): Change & Pick<Service, 'auto_update_status'> {
+  const why = whyVersionStale(moment.view, stored.spec, earlier);
+  if (why !== undefined) throw swarmError('FOLDER_CONVERTED', { name: stored.spec.name, why });
   if (!isAutomatic) checkNoStaleFolder(stored.spec, earlier);
   const spec = withLastLogin(moment.view, stored, earlier);
   // A second rollback must not put aborted canaries into all slots.
@@ -96,7 +99,10 @@ export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): C
     };
     return { spec, previous_spec, update_status: stored.update_status };
   }
-  if (!sameMessage(spec, stored.spec)) return { spec, previous_spec: goodVersion(moment, stored, spec), update_status };
+  if (!sameMessage(spec, stored.spec)) {
+    const good = goodVersion(moment, stored, spec);
+    return { spec, previous_spec: whyVersionStale(moment.view, spec, good) ? null : good, update_status };
+  }
   if (!isPaused && stored.update_status?.state !== 'rollback_completed') return undefined;
   return { spec, previous_spec: stored.previous_spec, update_status };
 }

@@ -15,6 +15,7 @@ import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
 import { hasTakenOver } from './head-start.js';
+import { whyVersionStale } from './stale-version.js';
 import { isDirty, isRefused, serves } from './task.js';
 
 /** What a task is made from. */
@@ -22,7 +23,8 @@ type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'co
 
 /**
  * Returns the service in the version that the slot with these tasks should run. If a secret, config or network of an
- * earlier version was removed, it is the present one. `service` must be the stored one, and no result of this function.
+ * earlier version was removed, or one of its folders was converted to a volume, it is the present one.
+ * `service` must be the stored one, and no result of this function.
  */
 export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (tasks.at(-1)?.canary) return service;
@@ -80,7 +82,7 @@ function stableSource(service: Service, view: StoreView): Source | undefined {
 
 function asMadeFrom(source: Source, service: Service, view: StoreView): Service | undefined {
   const { spec, spec_version, ports, confinement } = source;
-  if (!hasReferences(spec, view)) return undefined;
+  if (!hasReferences(spec, view) || whyVersionStale(view, service.spec, { task_template: spec })) return undefined;
   const versions = earlier.get(service) ?? new Map<number, Service>();
   earlier.set(service, versions);
   const known = versions.get(spec_version.index);

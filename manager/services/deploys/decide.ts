@@ -3,10 +3,12 @@ import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clo
 import { cut } from '../../../lib/cut.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { someOf } from '../../../lib/some-of.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
+import { awaitsCopy, leftStopped, resuming } from './conversion.js';
 import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
 import { withRevertedFolders } from './folders.js';
 import { surplusOf } from './kept.js';
@@ -26,12 +28,16 @@ export interface Decision {
   again?: Millis | undefined;
   /** The ids of services whose latest answers may end the deploy. */
   asks?: string[] | undefined;
+  /** The revision whose folders must be copied now. */
+  converts?: StackRevision;
 }
 
 /** `finding`: about the last revision, if that is under way. */
 export function decide(occasion: Occasion & Evidence, stack: string, finding: Finding): Decision {
   const history = occasion.view.stackRevisions.byStack(stack);
   const last = history.at(-1);
+  const resumed = history.map((revision) => resuming(occasion.view, revision)).find(({ length }) => length > 0);
+  if (resumed) return { changes: resumed };
   const { surplus, again } = surplusOf(occasion, history);
   if (surplus.length > 0) return { changes: surplus.map((revision) => write('remove', revision)) };
   if (!last) return { changes: [] };
@@ -51,6 +57,7 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
   if (last.cause === 'deployed' && last.message !== message)
     return { changes: [write('update', { ...last, message })] };
   if (awaited) return { changes: [], again: occasion.now + LOOK_EVERY };
+  if (awaitsCopy(last)) return { changes: noted && noted !== last ? [write('update', noted)] : [], converts: last };
   const revision = withDeadline(occasion, noted ?? last, finding.isOnHold ?? false);
   try {
     const steps =
@@ -88,7 +95,9 @@ function withDeadline({ now }: Moment, revision: StackRevision, isOnHold: boolea
 
 /** A failure and its rollback are one transaction, so no change of leader can part them. */
 function ending(moment: Moment, revision: StackRevision, end: End): StoreChange[] {
-  const message = cut(end.message, limits.status_text_bytes_max);
+  const stopped = leftStopped(moment.view, revision);
+  const note = stopped.length > 0 ? `. Stopped until the next deploy: ${someOf(stopped)}` : '';
+  const message = cut(end.message, limits.status_text_bytes_max) + note;
   const over = ended(moment, revision, { ...end, message });
   const change = write('update', withRevertedFolders(moment, over) ?? over);
   const goesBack = end.state === 'failed' && revision.rollback_on_failure;

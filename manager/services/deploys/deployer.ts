@@ -5,8 +5,9 @@
  * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks;
  *   versions of services that fail;
  *   by the clock, the tasks and answers of a release in its first minutes.
- * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals.
- * - Never: rolls back a rollback; undoes what a user has changed meanwhile; touches a volume, secret, config or network.
+ * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals;
+ *   the pause and the new volumes of a conversion.
+ * - Never: rolls back a rollback; undoes what a user has changed meanwhile; changes a volume, secret, config or network.
  */
 import { messageOf } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
@@ -15,9 +16,11 @@ import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { isOnlyWatched } from '../../../model/service/update-state.js';
 import type { RouteAnswers } from '../../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../../model/usage/use.js';
-import type { Service } from '../../../proto/types.js';
+import type { Service, StackRevision } from '../../../proto/types.js';
+import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
+import { Converter } from './converter.js';
 import { decide, type Decision } from './decide.js';
 import { hasOtherCause, lacksService, type Excuses } from './faults.js';
 import { Observer, type Finding } from './observer.js';
@@ -35,6 +38,8 @@ export interface DeployerOptions extends LoopOptions {
   answers?: RouteAnswers | undefined;
   /** Without it, a deploy waits for the next samples. */
   askProxies?: AskProxies | undefined;
+  /** Without it, a deploy that converts folders does not begin. */
+  callNode?: CallNode | undefined;
 }
 
 export class Deployer extends KeyedLoop<DeployerOptions> {
@@ -65,6 +70,19 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     });
     if (decision.again !== undefined) this.enqueueAfter(stack, decision.again - clock.now());
     if (decision.asks && observer) this.#ask(stack, observer, decision.asks);
+    if (decision.converts) this.#convert(decision.converts);
+  }
+
+  #convert(revision: StackRevision): void {
+    const { callNode } = this.options;
+    const key = `folders of ${revision.stack}`;
+    if (!callNode || this.jobs.has(key)) return;
+    const converter = new Converter({ ...this.options, callNode, jobs: this.jobs }, revision);
+    this.jobs.start(
+      key,
+      () => converter.run(),
+      () => this.enqueue(revision.stack),
+    );
   }
 
   #ask(stack: string, observer: Observer, serviceIds: string[]): void {

@@ -1,6 +1,7 @@
 /** Decides which revisions of a stack are kept. Pure. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { convertedBy } from '../../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { isUnderWay, lastGood } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
@@ -30,8 +31,11 @@ export function surplusOf({ view, now }: Moment, history: History): { surplus: H
   if (isRemoved(view, history)) return { surplus: history };
   // A revision that is still watched may lose its place as the last good one.
   const good = lastGood(now < watchedUntil(last) ? history.slice(0, -1) : history);
+  // A conversion since then forbids the return to it.
+  const guardsGood = (revision: StackRevision): boolean =>
+    good !== undefined && revision.number > good.number && convertedBy(revision).length > 0;
   const isNeeded = (revision: StackRevision): boolean =>
-    revision === good || (isUnderWay(last) && revision.number === last.restores);
+    revision === good || guardsGood(revision) || (isUnderWay(last) && revision.number === last.restores);
   const surplus = history.slice(0, -limits.revisions_kept).filter((revision) => !isNeeded(revision));
   if (isUnderWay(last) || hasObjects(view, last.stack)) return { surplus };
   const until = parseTime(last.ended_at) + TOLD_MS;

@@ -15,10 +15,12 @@ import { clusterLevel } from '../../rules/objects/levels.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { readSpec } from '../../rules/specs/service-writes.js';
 import type { Moment } from '../../rules/tasks/plan.js';
+import { whyVersionStale } from '../../rules/tasks/stale-version.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { atLeastZero, invalid, ofService } from '../../rules/validate/problem.js';
 import { checkSites } from '../../rules/validate/routes.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+import { checkConversion } from './conversion.js';
 import { changedFolders, withFolders } from './folders.js';
 import { foundState } from './found.js';
 import { isRemoved } from './kept.js';
@@ -43,7 +45,7 @@ interface Asker {
 /** Throws DEPLOY_OVERTAKEN, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
 export function accept(moment: Moment, request: DeployStackRequest, { author, holder }: Asker): Acceptance {
   const { view } = moment;
-  const { stack, id, restores, rollback_on_failure, rollback_within, timeout } = request;
+  const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
   const stored = view.stackRevisions.byStack(stack);
   const history = isRemoved(view, stored) ? [] : stored;
   checkRequest(request, history);
@@ -70,6 +72,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
     rollback_on_failure,
     timeout,
     rollback_within,
+    conversion: folders.length > 0 ? { folders, phase: 'copying', paused: [] } : null,
     logins: Object.fromEntries(
       work.changed.map(({ spec }) => [spec.name, loginOf(spec)] as const).filter(([, login]) => login),
     ),
@@ -78,6 +81,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   const last = history.at(-1);
   if (!isNeeded(moment, plain, last)) return { changes: [], asked: plain };
   checkObjectsExist(moment, plain);
+  checkConversion(view, plain);
   const target = rollback_on_failure ? rollbackTarget([...history, ...found, plain]) : undefined;
   // A deploy that this one supersedes may have removed a service already.
   const inherited = target && target === rollbackTarget(history) ? last?.former_logins : {};
@@ -131,6 +135,9 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
       );
     }
     const current = byName.get(read.name) ?? null;
+    // A plan from the time of a conversion still has the originals.
+    const why = current && version === 0 ? whyVersionStale(view, current.spec, read) : undefined;
+    if (why !== undefined) throw swarmError('FOLDER_CONVERTED', { name: read.name, why });
     const spec = current && version > 0 ? assertServiceVersion(current, version).current(read) : read;
     return { current, spec, keeps_replicas, forces };
   });

@@ -1,5 +1,6 @@
 /** Makes the revision that undoes a failed deploy. Pure. */
-import { SwarmError } from '../../../lib/errors.js';
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { convertedSince, staleOriginals } from '../../../model/host-paths/conversion.js';
 import { rollbackTarget } from '../../../model/revision/stack-history.js';
 import { withLoginOf } from '../../../model/revision/version.js';
 import { modeOf } from '../../../model/service/mode.js';
@@ -19,7 +20,8 @@ import { isChange, specOf } from './steps.js';
 /** `failed`: the last revision of its stack, still with its logins. A rollback that is impossible has ended at once. */
 export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision {
   const { stack } = failed;
-  const target = rollbackTarget(moment.view.stackRevisions.byStack(stack));
+  const history = moment.view.stackRevisions.byStack(stack);
+  const target = rollbackTarget(history);
   const wanted = target?.services ?? [];
   const live = servicesOf(moment.view, stack);
   // No update changes the mode, so such a service is created again.
@@ -38,6 +40,10 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     name: target?.name ?? '',
   });
   try {
+    for (const spec of wanted) {
+      const [why] = staleOriginals(spec, convertedSince(history, blank.restores));
+      if (why !== undefined) throw swarmError('FOLDER_CONVERTED', { name: spec.name, why });
+    }
     if (failed.state === 'succeeded')
       for (const { current, spec } of changed) if (current) checkNoStaleFolder(current.spec, spec);
     const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');

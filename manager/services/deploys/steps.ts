@@ -21,6 +21,7 @@ import { ofService } from '../../rules/validate/problem.js';
 import { draftOf } from '../../store/draft.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
+import { conversionCommit } from './conversion.js';
 import { write, type Step } from './revision.js';
 import { observedOf, serviceOf, withLogin } from './stack.js';
 
@@ -52,7 +53,7 @@ export function nextSteps(
       if (action === 'remove') draft.services.remove(object.id);
       else draft.services.put(object);
     }
-    groups.push(changes);
+    groups.push(groups.length === 0 ? [...conversionCommit(occasion.view, revision), ...changes] : changes);
   }
   const taken = fitting(revision, groups);
   const steps_done = revision.steps_done + taken.length;

@@ -13,6 +13,7 @@ import type { ArchiveCalls } from './archive.js';
 import type { BackupCalls } from './backup.js';
 import type { ComposeCalls } from './compose.js';
 import type { DiskCalls } from './disk.js';
+import type { HostFolderCalls } from './host-folders.js';
 import type { StagingCalls } from './staging.js';
 import type { StandbyCalls } from './standby.js';
 import type { SurveyCalls } from './survey.js';
@@ -30,6 +31,7 @@ export type NodeCalls = DiskCalls &
   BackupCalls &
   ArchiveCalls &
   HostPathCalls &
+  HostFolderCalls &
   LogCalls &
   RouteCalls;
 

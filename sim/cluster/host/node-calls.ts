@@ -25,6 +25,10 @@ const DELAYS = [2, 2, 5, 20, 50, 500];
 /** They would fill the trace. */
 const FREQUENT = ['volume-survey', 'archive-command'];
 
+function noHostFolder({ path }: { path: string }): never {
+  throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why: 'a simulated host has no folders' });
+}
+
 export class NodeCalls {
   readonly servers: Servers;
   readonly vault: Vault;
@@ -53,6 +57,9 @@ export class NodeCalls {
       'image-clean': () => ({}),
       'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
       'host-sockets': () => ({ withSockets: [], without: [] }),
+      'folder-measure': noHostFolder,
+      'folder-copy': noHostFolder,
+      'folder-close': () => ({}),
       ...routeCalls,
     };
   }

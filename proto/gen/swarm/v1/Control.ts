@@ -56,6 +56,7 @@ import type { GetUsageRequestInput as _swarm_v1_GetUsageRequestInput, GetUsageRe
 import type { GetUsageResponseInput as _swarm_v1_GetUsageResponseInput, GetUsageResponse as _swarm_v1_GetUsageResponse } from '../../swarm/v1/GetUsageResponse.js';
 import type { GrantsInput as _swarm_v1_GrantsInput, Grants as _swarm_v1_Grants } from '../../swarm/v1/Grants.js';
 import type { HealthInput as _swarm_v1_HealthInput, Health as _swarm_v1_Health } from '../../swarm/v1/Health.js';
+import type { HostFolderInput as _swarm_v1_HostFolderInput, HostFolder as _swarm_v1_HostFolder } from '../../swarm/v1/HostFolder.js';
 import type { IssueApiCertificateRequestInput as _swarm_v1_IssueApiCertificateRequestInput, IssueApiCertificateRequest as _swarm_v1_IssueApiCertificateRequest } from '../../swarm/v1/IssueApiCertificateRequest.js';
 import type { IssueApiCertificateResponseInput as _swarm_v1_IssueApiCertificateResponseInput, IssueApiCertificateResponse as _swarm_v1_IssueApiCertificateResponse } from '../../swarm/v1/IssueApiCertificateResponse.js';
 import type { ListAlertChannelsRequestInput as _swarm_v1_ListAlertChannelsRequestInput, ListAlertChannelsRequest as _swarm_v1_ListAlertChannelsRequest } from '../../swarm/v1/ListAlertChannelsRequest.js';
@@ -91,6 +92,7 @@ import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, List
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from '../../swarm/v1/ListVolumesResponse.js';
 import type { MatchSecretRequestInput as _swarm_v1_MatchSecretRequestInput, MatchSecretRequest as _swarm_v1_MatchSecretRequest } from '../../swarm/v1/MatchSecretRequest.js';
 import type { MatchSecretResponseInput as _swarm_v1_MatchSecretResponseInput, MatchSecretResponse as _swarm_v1_MatchSecretResponse } from '../../swarm/v1/MatchSecretResponse.js';
+import type { MeasureHostFolderRequestInput as _swarm_v1_MeasureHostFolderRequestInput, MeasureHostFolderRequest as _swarm_v1_MeasureHostFolderRequest } from '../../swarm/v1/MeasureHostFolderRequest.js';
 import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInput, MeasureVolumesResponse as _swarm_v1_MeasureVolumesResponse } from '../../swarm/v1/MeasureVolumesResponse.js';
 import type { MovePreviewInput as _swarm_v1_MovePreviewInput, MovePreview as _swarm_v1_MovePreview } from '../../swarm/v1/MovePreview.js';
 import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVolumeRequest as _swarm_v1_MoveVolumeRequest } from '../../swarm/v1/MoveVolumeRequest.js';
@@ -730,6 +732,15 @@ export interface ControlClient extends grpc.Client {
   matchSecret(argument: _swarm_v1_MatchSecretRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MatchSecretResponse>): grpc.ClientUnaryCall;
   matchSecret(argument: _swarm_v1_MatchSecretRequestInput, callback: grpc.requestCallback<_swarm_v1_MatchSecretResponse>): grpc.ClientUnaryCall;
   
+  MeasureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  MeasureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  MeasureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  MeasureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  measureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  measureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  measureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  measureHostFolder(argument: _swarm_v1_MeasureHostFolderRequestInput, callback: grpc.requestCallback<_swarm_v1_HostFolder>): grpc.ClientUnaryCall;
+  
   MeasureVolumes(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MeasureVolumesResponse>): grpc.ClientUnaryCall;
   MeasureVolumes(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_MeasureVolumesResponse>): grpc.ClientUnaryCall;
   MeasureVolumes(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MeasureVolumesResponse>): grpc.ClientUnaryCall;
@@ -1285,6 +1296,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   MatchSecret: grpc.handleUnaryCall<_swarm_v1_MatchSecretRequest, _swarm_v1_MatchSecretResponseInput>;
   
+  MeasureHostFolder: grpc.handleUnaryCall<_swarm_v1_MeasureHostFolderRequest, _swarm_v1_HostFolderInput>;
+  
   MeasureVolumes: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_MeasureVolumesResponseInput>;
   
   MoveVolume: grpc.handleUnaryCall<_swarm_v1_MoveVolumeRequest, _swarm_v1_VolumeInput>;
@@ -1454,6 +1467,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
   ListVolumes: MethodDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesRequest, _swarm_v1_ListVolumesResponse>
   MatchSecret: MethodDefinition<_swarm_v1_MatchSecretRequestInput, _swarm_v1_MatchSecretResponseInput, _swarm_v1_MatchSecretRequest, _swarm_v1_MatchSecretResponse>
+  MeasureHostFolder: MethodDefinition<_swarm_v1_MeasureHostFolderRequestInput, _swarm_v1_HostFolderInput, _swarm_v1_MeasureHostFolderRequest, _swarm_v1_HostFolder>
   MeasureVolumes: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_MeasureVolumesResponseInput, _swarm_v1_GetRequest, _swarm_v1_MeasureVolumesResponse>
   MoveVolume: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_VolumeInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_Volume>
   NoteVolumeCopy: MethodDefinition<_swarm_v1_VolumeOnNodeInput, _swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_VolumeOnNode, _swarm_v1_NoteVolumeCopyResponse>

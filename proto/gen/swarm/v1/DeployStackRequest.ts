@@ -1,6 +1,7 @@
 // Original file: proto/release.proto
 
 import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from '../../swarm/v1/DeployedService.js';
+import type { ConvertedFolderInput as _swarm_v1_ConvertedFolderInput, ConvertedFolder as _swarm_v1_ConvertedFolder } from '../../swarm/v1/ConvertedFolder.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface DeployStackRequestInput {
@@ -15,6 +16,7 @@ export interface DeployStackRequestInput {
   'name'?: (string);
   'rollback_within'?: (number | string | Long);
   'lost_folders'?: (string)[];
+  'convert_folders'?: (_swarm_v1_ConvertedFolderInput)[];
 }
 
 export interface DeployStackRequest {
@@ -29,4 +31,5 @@ export interface DeployStackRequest {
   'name': (string);
   'rollback_within': (number);
   'lost_folders': (string)[];
+  'convert_folders': (_swarm_v1_ConvertedFolder)[];
 }

@@ -4,6 +4,7 @@ import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Versi
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion as _swarm_v1_FolderVersion } from '../../swarm/v1/FolderVersion.js';
+import type { FolderConversionInput as _swarm_v1_FolderConversionInput, FolderConversion as _swarm_v1_FolderConversion } from '../../swarm/v1/FolderConversion.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface _swarm_v1_StackRevision_AnswersInput {
@@ -152,6 +153,7 @@ export interface StackRevisionInput {
   'confinements'?: ({[key: string]: _swarm_v1_ConfinementInput});
   'watched_services'?: (string)[];
   'folders'?: (_swarm_v1_FolderVersionInput)[];
+  'conversion'?: (_swarm_v1_FolderConversionInput | null);
 }
 
 export interface StackRevision {
@@ -185,4 +187,5 @@ export interface StackRevision {
   'confinements': ({[key: string]: _swarm_v1_Confinement});
   'watched_services': (string)[];
   'folders': (_swarm_v1_FolderVersion)[];
+  'conversion': (_swarm_v1_FolderConversion | null);
 }

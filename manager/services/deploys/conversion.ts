@@ -1,0 +1,106 @@
+/** What the store says about a deploy that converts folders of hosts to volumes. `converter.ts` copies them. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import { someOf } from '../../../lib/some-of.js';
+import { assessStop } from '../../../model/convergence/stop.js';
+import { convertedBy, mountsOriginal, staleOriginals, volumeMountsOf } from '../../../model/host-paths/conversion.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import type { ConvertedFolder } from '../../../proto/gen/swarm/v1/ConvertedFolder.js';
+import type { FolderConversion } from '../../../proto/gen/swarm/v1/FolderConversion.js';
+import { makeVolume } from '../../../proto/objects.js';
+import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
+import { checkedHostPath } from '../../data/host-paths/find.js';
+import type { StoreView } from '../../store/kinds.js';
+import type { StoreChange } from '../../store/types.js';
+import { write } from './revision.js';
+import { observedOf, serviceOf, servicesOf } from './stack.js';
+
+const foldersOf = ({ conversion }: StackRevision): ConvertedFolder[] => conversion?.folders ?? [];
+
+const usersOf = (view: StoreView, revision: StackRevision): Service[] =>
+  servicesOf(view, revision.stack).filter(({ spec }) => foldersOf(revision).some((one) => mountsOriginal(spec, one)));
+
+export const awaitsCopy = ({ state, conversion }: StackRevision): boolean =>
+  state === 'applying' && conversion !== null && conversion.phase !== 'copied';
+
+/** Throws FOLDER_NOT_CONVERTIBLE if data would be replaced, or a service would go on with an original. */
+export function checkConversion(view: StoreView, revision: StackRevision): void {
+  for (const folder of foldersOf(revision)) {
+    const { path, volume } = folder;
+    const refusal = (why: string): Error => swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
+    checkedHostPath(path);
+    if (revision.rollback_on_failure)
+      throw refusal('no rollback can undo that, so leave out --rollback-on-failure and --rollback-within');
+    const live = [...view.services.values()].map(({ spec }) => spec);
+    const mountsVolume = (spec: ServiceSpec): boolean => volumeMountsOf(spec, folder).length > 0;
+    if (!revision.services.some(mountsVolume)) throw refusal(`no service mounts ${volume}`);
+    if ([...view.volumes.byName(volume)].length > 0 || live.some(mountsVolume)) throw refusal(`${volume} is in use`);
+    const others = live.filter(({ labels }) => labels[STACK_LABEL] !== revision.stack);
+    const left = [...revision.services, ...others].filter((spec) => mountsOriginal(spec, folder));
+    if (left.length > 0)
+      throw refusal(
+        `${someOf(left.map(({ name }) => name))} would keep using the original. Remove such a service, or deploy it too, with a relative path`,
+      );
+  }
+}
+
+/** Whether no task can use the originals. */
+export const isAtRest = (view: StoreView, revision: StackRevision): boolean =>
+  usersOf(view, revision).every(
+    (one) => one.stopped && assessStop(observedOf(view, [one.id]), one).phase === 'converged',
+  );
+
+export const isPauseBroken = (view: StoreView, revision: StackRevision): boolean =>
+  usersOf(view, revision).some(({ stopped }) => !stopped);
+
+export const withConversion = (revision: StackRevision, change: Partial<FolderConversion>): StoreChange =>
+  write('update', { ...revision, conversion: revision.conversion && { ...revision.conversion, ...change } });
+
+/** Stops the services that use the originals. The same transaction notes them, so that any leader starts them again. */
+export function pausing(view: StoreView, revision: StackRevision): StoreChange[] {
+  const running = usersOf(view, revision).filter(({ stopped }) => !stopped);
+  // A new service is created stopped if all others are.
+  const added = running.length > 0 ? revision.steps.filter(({ service_id }) => service_id === '') : [];
+  const paused = [
+    ...(revision.conversion?.paused ?? []),
+    ...running.map(({ spec }) => spec.name),
+    ...added.map(({ service }) => service),
+  ];
+  return [withConversion(revision, { phase: 'pausing', paused }), ...running.map((one) => withStopped(one, true))];
+}
+
+/** Ends the pause, however the deploy has gone. A service that has missed the commit waits for the next deploy. */
+export function resuming(view: StoreView, revision: StackRevision): StoreChange[] {
+  const { state, stack, conversion } = revision;
+  if (!conversion || (state === 'applying' && conversion.phase !== 'copying')) return [];
+  const paused = leftStopped(view, revision);
+  if (paused.length === conversion.paused.length) return [];
+  const due = servicesOf(view, stack).filter(
+    ({ stopped, spec: { name } }) => stopped && conversion.paused.includes(name) && !paused.includes(name),
+  );
+  return [withConversion(revision, { paused }), ...due.map((one) => withStopped(one, false))];
+}
+
+/** Returns the names of the paused services that would start on a stale original. */
+export const leftStopped = (view: StoreView, revision: StackRevision): string[] =>
+  (revision.conversion?.paused ?? []).filter((name) => {
+    const spec = serviceOf(view, revision.stack, name)?.spec;
+    return spec !== undefined && staleOriginals(spec, convertedBy(revision)).length > 0;
+  });
+
+const withStopped = (service: Service, stopped: boolean): StoreChange => ({
+  action: 'update',
+  kind: 'service',
+  object: { ...service, stopped },
+});
+
+/** Returns the records of the new volumes, for the transaction of the first step. They keep tasks and plans with the data. */
+export function conversionCommit(view: StoreView, revision: StackRevision): StoreChange[] {
+  if (!revision.conversion || revision.steps_done > 0) return [];
+  checkConversion(view, revision);
+  if (isPauseBroken(view, revision)) throw swarmError('FOLDER_PAUSE_BROKEN', {});
+  return foldersOf(revision).map(({ volume: name, node_id }) => ({
+    action: 'create',
+    kind: 'volume',
+    object: makeVolume({ id: name, name, node_id, generation: 1, has_data: true, survey: 'due' }),
+  }));
+}

@@ -1,0 +1,42 @@
+/** Rules for the folders of hosts that a deploy converts to volumes. docs/internals/releases.md has the design. Pure. */
+import { swarmError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
+import { limits } from '../../lib/limits.js';
+import { someOf } from '../../lib/some-of.js';
+import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
+import type { Mount, ServiceSpec, StackRevision } from '../../proto/types.js';
+import { isWithin } from './binds.js';
+import { cleanPath } from './entries.js';
+
+/** Whether the service mounts the original, or a part of it. */
+export const mountsOriginal = (
+  { task_template }: Pick<ServiceSpec, 'task_template'>,
+  { path }: ConvertedFolder,
+): boolean =>
+  task_template.container_spec.mounts.some(({ type, source }) => type === 'bind' && isWithin(cleanPath(source), path));
+
+export const volumeMountsOf = ({ task_template }: ServiceSpec, { volume }: ConvertedFolder): Mount[] =>
+  task_template.container_spec.mounts.filter(({ type, source }) => type === 'volume' && source === volume);
+
+/** The first step of a revision commits its conversion. Until then, the originals have the data. */
+export const convertedBy = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
+  conversion && steps_done > 0 ? conversion.folders : [];
+
+export const convertedSince = (history: readonly StackRevision[], number: number): ConvertedFolder[] =>
+  history.filter((revision) => revision.number > number).flatMap(convertedBy);
+
+/** Returns why a service must not return to this specification. */
+export const staleOriginals = (
+  spec: Pick<ServiceSpec, 'task_template'>,
+  converted: readonly ConvertedFolder[],
+): string[] =>
+  converted
+    .filter((folder) => mountsOriginal(spec, folder))
+    .map(({ volume, path }) => `its data is in the volume ${volume} now, and ${path} lacks what was written since`);
+
+/** Throws FOLDER_NO_SPACE. The services still run during the copy, and most often write to the same disk. */
+export function checkRoomForCopy(paths: readonly string[], bytes: number, free: number): void {
+  const needed = bytes + limits.conversion_free_bytes_min;
+  if (needed > free)
+    throw swarmError('FOLDER_NO_SPACE', { paths: someOf(paths), needed: formatBytes(needed), free: formatBytes(free) });
+}

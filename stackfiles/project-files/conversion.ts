@@ -1,0 +1,177 @@
+/** Plans `--convert-folders`: which paths leave their hosts, and which volumes get their data. Changes nothing. */
+import { posix } from 'node:path';
+import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
+import { groupBy } from '../../lib/group-by.js';
+import { someOf } from '../../lib/some-of.js';
+import { checkRoomForCopy } from '../../model/host-paths/conversion.js';
+import { nodeName } from '../../model/node/name.js';
+import type { HostFolder } from '../../proto/gen/swarm/v1/HostFolder.js';
+import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
+import type { Node } from '../../proto/types.js';
+import type { Project } from '../project.js';
+import { volumeContent, type Content, type ContentInput } from './content.js';
+import {
+  isNewRoot,
+  nodesOpenTo,
+  planLayout,
+  type Deployed,
+  type HostFacts,
+  type Layout,
+  type VolumeRoot,
+} from './layout.js';
+import { below, innermost, mountedPaths, projectPath } from './paths.js';
+import type { ProjectReader } from './reader.js';
+import { holdsOnlySettings } from './settings.js';
+
+/** The data of a new volume. */
+export interface Origin extends HostFolder {
+  /** On its host. */
+  path: string;
+}
+
+export interface Conversion {
+  layout: Layout;
+  /** By the name of the volume. */
+  origins: ReadonlyMap<string, Origin>;
+  warnings: string[];
+}
+
+interface Facts {
+  project: Project;
+  reader: ProjectReader;
+  deployed: Deployed;
+  hosts: HostFacts;
+  measure: (path: string) => Promise<HostFolder>;
+}
+
+/** Throws FOLDER_NO_SPACE, and FOLDER_NOT_CONVERTIBLE for an `x-folder`. Another path with an obstacle stays on its host. */
+export async function planConversion(present: Layout, facts: Facts): Promise<Conversion> {
+  const { project, deployed, hosts, measure } = facts;
+  const sources = [...present.onHosts.keys()];
+  const wanted = planLayout(project, deployed, hosts, new Set(sources));
+  const origins = new Map<string, Origin>();
+  const obstacles = new Map<string, string>();
+  for (const root of wanted.roots.filter((one) => isNewRoot(one, deployed))) {
+    const path = originOf(root, present);
+    if (path === undefined) continue;
+    const folder = await measure(path);
+    const why = folder.obstacle || whySpread(root, facts);
+    if (why && root.key !== undefined) throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
+    if (why) obstacles.set(root.source, why);
+    else if (folder.node_id !== '') origins.set(root.volume, { ...folder, path });
+  }
+  for (const source of sources.filter((one) => !innermost(wanted.roots, one))) {
+    const why = whyUnsendable(source, wanted, facts);
+    if (why) obstacles.set(source, why);
+  }
+
+  // Tasks that mount a folder must see what others write within it, so nested paths stay together.
+  const topOf = (source: string): string => sources.find((top) => below(top, source) !== undefined) ?? source;
+  const staying = new Set([...obstacles.keys()].map(topOf));
+  const layout = planLayout(project, deployed, hosts, new Set(sources.filter((one) => !staying.has(topOf(one)))));
+  for (const { source, volume } of wanted.roots) if (staying.has(topOf(source))) origins.delete(volume);
+  for (const some of groupBy(origins.values(), ({ node_id }) => node_id).values()) {
+    const bytes = some.reduce((sum, one) => sum + one.bytes, 0);
+    checkRoomForCopy(
+      some.map(({ path }) => path),
+      bytes,
+      some[0]?.free_bytes ?? 0,
+    );
+  }
+  const warnings = [...obstacles].map(([source, why]) => {
+    const [path, top] = [projectPath(project, source), projectPath(project, topOf(source))];
+    return `${top} stays on its host, without backups${path === top ? '' : `, because of ${path}`}: ${why}`;
+  });
+  return { layout, origins, warnings };
+}
+
+/** Returns where a host has the data of the root, if tasks would use that without a conversion. */
+function originOf({ source: own, volume }: VolumeRoot, { onHosts, leavingHosts }: Layout): string | undefined {
+  const near =
+    leavingHosts.find(({ root }) => root.volume === volume) ??
+    innermost(
+      [...onHosts].map(([source, hostPath]) => ({ source, hostPath })),
+      own,
+    ) ??
+    [...onHosts].flatMap(([source, hostPath]) => (below(own, source) ? { source, hostPath } : []))[0];
+  return near && posix.resolve(near.hostPath, posix.relative(near.source, own));
+}
+
+/** A bind mount keeps several tasks on the node that has the path, but a volume only does with `x-shared`. */
+function whySpread({ source, key }: VolumeRoot, { project, hosts }: Facts): string | undefined {
+  if (key !== undefined && project.volumes[key]?.['x-shared']) return undefined;
+  const uses = mountedPaths(project)
+    .filter((one) => (below(source, one.source) ?? below(one.source, source)) !== undefined)
+    .flatMap((one) => one.uses);
+  const spread = uses.find(({ service }) => {
+    const { mode = '', replicas = 1, 'x-autoscale': autoscale } = project.services[service]?.deploy ?? {};
+    const isSeveral = mode.startsWith('global') || replicas > 1 || autoscale !== undefined;
+    return isSeveral && nodesOpenTo(project, service, hosts.nodes).length > 1;
+  });
+  return (
+    spread &&
+    `the tasks of ${spread.service} on other nodes would start without its data. Name it in "x-folder" of a volume with "x-shared: true"`
+  );
+}
+
+/** For a path that tasks only read, and that deploys would send from now on. */
+function whyUnsendable(source: string, { roots }: Layout, { project, reader }: Facts): string | undefined {
+  const without = roots.flatMap((inner) => below(source, inner.source) || []);
+  try {
+    const listing = reader.list(projectPath(project, source), { isWritable: false, without });
+    if (listing === 'missing') return 'it is read-only, and this machine does not have it';
+    if (listing === 'ignored') return 'it is read-only, and .swarmignore lists it';
+    if (listing.special.length > 0) return `${someOf(listing.special)} is a socket, a pipe or a device`;
+    listing.read();
+    return undefined;
+  } catch (error) {
+    if (error instanceof SwarmError) return error.message;
+    throw error;
+  }
+}
+
+/** Returns what the project sends to a volume that has its data already: its files if they are edited, or else none. */
+export function convertedContent(input: ContentInput, volume: string, isFile: boolean, isEditable: boolean): Content {
+  const { path, listing } = input;
+  const file = isFile ? posix.basename(path) : '';
+  const found = { name: volume, has_data: true, is_seeded: true };
+  if (isEditable && (typeof listing !== 'object' || listing.file !== file))
+    throw swarmError('USAGE', {
+      why: `--editable ${path}: it is missing or unreadable here, or listed in .swarmignore`,
+    });
+  if (isEditable || isSettings(input, file)) return volumeContent({ ...input, deployed: undefined }, volume, found);
+  return { ...volumeContent({ ...input, listing: 'ignored' }, volume, found), file };
+}
+
+function isSettings({ path, listing }: ContentInput, file: string): boolean {
+  try {
+    return typeof listing === 'object' && listing.file === file && holdsOnlySettings(path, listing);
+  } catch (error) {
+    if (hasCode(error, 'PROJECT_FILES_TOO_LARGE') || hasCode(error, 'FILE_UNREADABLE')) return false;
+    throw error;
+  }
+}
+
+/** Says what a conversion does, and which folders get no more edits. `mounts`: by the name of the volume. */
+export function conversionWarnings(
+  { origins }: Conversion,
+  mounts: ReadonlyMap<string, ProjectMount>,
+  nodes: readonly Node[],
+): string[] {
+  const converted = [...origins].flatMap(([volume, origin]) => {
+    const mount = mounts.get(volume);
+    return mount ? { ...origin, ...mount } : [];
+  });
+  const copies = [...groupBy(converted, ({ node_id }) => node_id)].map(([id, some]) => {
+    const [node = id] = nodes.filter((one) => one.id === id).map(nodeName);
+    const paths = some.map(({ path, bytes }) => `${path} (${formatBytes(bytes)})`).join(', ');
+    return `${node} copies ${paths} into volumes, with a short pause of their services. The originals stay, and no rollback returns to them`;
+  });
+  const data = converted.flatMap(({ is_data, path }) => (is_data ? path : []));
+  if (data.length === 0) return copies;
+  return [
+    ...copies,
+    `deploys will send nothing to the data in ${data.join(', ')}. If you edit code or settings there, add "--editable PATH"`,
+  ];
+}

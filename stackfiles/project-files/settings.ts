@@ -1,0 +1,24 @@
+/**
+ * Tells settings from data in a folder of a host, where nothing records who has written a file. In doubt it is data: a
+ * deploy from another checkout would replace or delete files that count as the project's. Pure.
+ */
+import { isPlaceholder, parseManifest } from '../../model/project/manifest.js';
+import type { Listing } from './reader.js';
+
+const SETTINGS_FILE = /(\.(conf|cnf|cfg|ini|toml|env|properties)|\/Caddyfile)$/i;
+const SETTINGS_WORD = /(^|[^a-z])(conf|configs?|configuration|settings|etc)([^a-z]|$)/i;
+/** Programs also keep their data in these formats, but hardly in a file that is mounted by itself. */
+const SINGLE_FILE = /\.(ya?ml|xml|php|py|js|sh)$/i;
+/** Programs write these beside their settings. */
+const GENERATED = /(\.(pem|key|crt|log|pid)|\/acme\.json)$/i;
+
+/** Throws the errors of the listing. */
+export function holdsOnlySettings(path: string, listing: Listing): boolean {
+  if (!listing.hasFiles || listing.localData.length > 0) return false;
+  return [...parseManifest(listing.read().manifest)].every(([inner, entry]) => {
+    if (entry.kind !== 'file' || isPlaceholder(inner)) return true;
+    const name = listing.file === '' ? `${path}/${inner}` : path;
+    if (entry.isBinary || GENERATED.test(name)) return false;
+    return SETTINGS_FILE.test(name) || SETTINGS_WORD.test(path) || (listing.file !== '' && SINGLE_FILE.test(name));
+  });
+}
