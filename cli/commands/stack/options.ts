@@ -38,7 +38,11 @@ export function addPlanOptions(command: Command, says: Says): Command {
   );
   command.addOption(new Option('--build', says.build));
   command.option('--convert-folders', "Turn the project's folders on a host into volumes, with their data");
-  command.option('--editable <path>', 'From now on, send edits of this folder although its volume holds data', collect);
+  command.option(
+    '--editable <path>',
+    'Convert this folder as code or settings, which get edits, and not as data',
+    collect,
+  );
   command.addOption(new Option('--prune', says.prune));
   return command.addOption(new Option('--with-registry-auth', says.registryAuth));
 }
