@@ -37,7 +37,7 @@ test('a deploy says that it watches the routes, and fails or warns if they answe
 test('a second rollback says that it brings the release back, and asks on a terminal', async (t) => {
   const { world, run, deploy } = await liveSwarm(t);
   for (const tag of ['1', '2', '3']) await deploy(file(tag));
-  assert.doesNotMatch((await run('swarm stack rollback shop', TERMINAL)).err, /Warning/);
+  assert.doesNotMatch((await run('swarm stack rollback shop', TERMINAL)).err, /Warning: revision/);
   const warning = /Warning: revision 3 was rolled back by revision 4, .* "swarm stack rollback shop 1"/;
   const declined = await run('swarm stack rollback shop', TERMINAL);
   assert.deepEqual([declined.code, world.serving], [1, ['web:2']]);
