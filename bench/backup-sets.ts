@@ -18,7 +18,7 @@ import { until } from '../e2e/lab/run.js';
  */
 
 const PAUSE_S = 3;
-const RESTORE_RATIO = 1.3;
+const RESTORE_RATIO = 1.5;
 const ROWS = 500_000;
 
 const { values } = parseArgs({
