@@ -3,20 +3,19 @@ import { Readable } from 'node:stream';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { MovedSeed } from '../../model/project/calls.js';
-import { hasFiles, parseManifest } from '../../model/project/manifest.js';
 import type { BackupSource } from '../../model/volume/calls/backup.js';
 import { exportSeed, importSeed, isReachable } from '../project/seed-record.js';
 import type { BackupDeps } from './deps.js';
-import { Restic } from './restic.js';
+import type { Restic } from './restic.js';
 import { notLoaded, type Restoring } from './restorer.js';
 
 export const SEED_PATH = '/project.json';
 
-/** Returns "" for a volume that has no files of a project. */
+/** Returns "" for a volume that is no folder of a project. An empty one would be filled anew without its record. */
 export async function seedTextOf({ work }: BackupDeps, source: BackupSource): Promise<string> {
   const volume = source.kind === 'files' ? await work.engine.named(source.volume) : undefined;
   const seed = volume && exportSeed(volume);
-  return seed && hasFiles(parseManifest(seed.manifest)) ? JSON.stringify(seed) : '';
+  return seed ? JSON.stringify(seed) : '';
 }
 
 export async function putSeedFile({ container }: Restic, text: string): Promise<void> {

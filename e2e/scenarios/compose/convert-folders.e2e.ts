@@ -124,5 +124,6 @@ test('the folders of a server become volumes, and get backups', async (t) => {
     await lab.must(server, ['sh', '-ec', `swarm init; ${addTarget}; echo y | swarm stack restore shop`]);
     assert.equal(await sql('SELECT id FROM orders'), '1\n2\n3\n');
     assert.equal(await inApp(`${SETTINGS}; ${UPLOADS}`), `three three three\n${uploads}`);
+    assert.equal(await inApp(SPOOL_OWNER), '33:44\n');
   });
 });
