@@ -21,6 +21,7 @@ const { O_RDONLY, O_WRONLY, O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK
 const AS_FOLDER = O_RDONLY | O_DIRECTORY | O_NOFOLLOW;
 /** A task may have put a pipe in the place of a file, which would block. */
 const TO_READ = O_RDONLY | O_NOFOLLOW | O_NONBLOCK;
+const EXECUTABLE = 0o111;
 const DRAFT = '.swarm-draft';
 
 export interface Owner {
@@ -136,19 +137,21 @@ export class SafeTree {
     if (draft !== place) await fs.rename(draft, place);
     if (flush) await folder.sync();
   }
-  /** Changes a file itself, so that its mounts and hard links see the change. Replaces any other entry. */
+  /** Changes a file itself, so that its mounts and hard links see the change. Replaces a program, which may be running. */
   async overwrite(path: string, entry: FileEntry, { content, time }: { content: Buffer; time: Millis }): Promise<void> {
-    const file = await fs.open(await this.#placeOf(path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK).catch(() => undefined);
+    const present = await this.stat(path);
+    const isRewritable = present?.isFile() && ((present.mode | entry.mode) & EXECUTABLE) === 0;
+    if (!isRewritable) return this.put(path, entry, { content: [content], time, flush: true });
+    const file = await fs.open(await this.#placeOf(path), O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
     try {
-      if (!file || !(await file.stat()).isFile())
-        return await this.put(path, entry, { content: [content], time, flush: true });
-      await file.writeFile(content);
+      // A task may have put a device there meanwhile, for which this fails before any write.
       await file.truncate(content.length);
+      await file.writeFile(content);
       await file.chmod(entry.mode);
       await file.utimes(time / 1000, time / 1000);
       await file.sync();
     } finally {
-      await file?.close();
+      await file.close();
     }
   }
   async touch(path: string, time: Millis): Promise<void> {

@@ -5,8 +5,6 @@ import type { Manifest } from '../../model/project/manifest.js';
 import type { MergeStep } from '../../model/project/merge.js';
 import type { Owner, SafeTree } from './safe-tree.js';
 
-const EXECUTABLE = 0o111;
-
 /** Writes all of a fileset into a folder that no container uses yet. */
 export async function unpack(
   tree: SafeTree,
@@ -34,9 +32,8 @@ export async function applySteps(
   if (wanted.size === 0) return;
   for await (const { path, entry, content } of files) {
     if (!wanted.has(path)) continue;
-    // A container keeps the file that it has mounted, and would write to a deleted one. A running program must not change.
-    const isInPlace = mounted?.has(path) && (entry.mode & EXECUTABLE) === 0;
-    if (isInPlace) await tree.overwrite(path, entry, { content: await buffer(content), time });
+    // A container keeps the file that it has mounted, and would write to a deleted one.
+    if (mounted?.has(path)) await tree.overwrite(path, entry, { content: await buffer(content), time });
     else await tree.put(path, entry, { content, time, flush: true });
   }
 }

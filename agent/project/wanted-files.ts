@@ -12,10 +12,10 @@ import type { Assignments } from '../../proto/gen/swarm/v1/Assignments.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVersions } from '../../proto/gen/swarm/v1/ProjectVersions.js';
 import type { Task } from '../../proto/types.js';
-import { VolumeEngine } from '../volumes/engine.js';
-import { FilesetCache } from './fileset-cache.js';
+import type { VolumeEngine } from '../volumes/engine.js';
+import type { FilesetCache } from './fileset-cache.js';
 import { isReachable } from './seed-record.js';
-import { SeededVolumes, type Seed } from './seeded-volumes.js';
+import type { Seed, SeededVolumes } from './seeded-volumes.js';
 import { subpathOf } from './subpaths.js';
 
 interface Options {

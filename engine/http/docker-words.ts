@@ -31,7 +31,8 @@ const shared: Readonly<Record<string, string>> = {
   'service scale': '',
   'service update': `${ofServices} depends-on-add depends-on-rm timeout`,
   'stack config': 'env-file profile',
-  'stack deploy': 'build dry-run env-file format message profile rollback-on-failure rollback-within timeout verbose',
+  'stack deploy':
+    'build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within timeout verbose',
   'stack ls': '',
   'stack ps': '',
   'stack rm': '',

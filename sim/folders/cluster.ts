@@ -23,7 +23,7 @@ import { VolumeTracker } from '../../manager/data/volumes/tracker.js';
 import { Allocator } from '../../manager/routes/allocator/allocator.js';
 import { BackupSetLoop } from '../../manager/services/backup-sets/set-loop.js';
 import { Deployer } from '../../manager/services/deploys/deployer.js';
-import { ImageCache } from '../../manager/services/images/cache.js';
+import type { ImageCache } from '../../manager/services/images/cache.js';
 import { Orchestrator } from '../../manager/services/orchestrator/orchestrator.js';
 import { TaskReaper } from '../../manager/services/orchestrator/task-reaper.js';
 import { RevisionRecorder } from '../../manager/services/revisions/recorder.js';

@@ -19,7 +19,7 @@ import { makeRollbackPlan } from '../../stackfiles/deploy/make-rollback.js';
 import { prepareObjects } from '../../stackfiles/deploy/objects.js';
 import { resolveProjectFiles } from '../../stackfiles/project-files/resolve.js';
 import { loadFiles } from '../../stackfiles/testing/files.js';
-import { FolderCluster } from './cluster.js';
+import type { FolderCluster } from './cluster.js';
 
 const stack = 'shop';
 const VOLUME = 'shop_project.site';

@@ -18,7 +18,7 @@ import { silentLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
 import { isAssigned } from '../../manager/cluster/sessions/assignments.js';
 import { NodeDependencies } from '../../manager/cluster/sessions/dependencies.js';
-import { FilesetStore } from '../../manager/data/filesets/fileset-store.js';
+import type { FilesetStore } from '../../manager/data/filesets/fileset-store.js';
 import { mayRead } from '../../manager/data/filesets/needed.js';
 import type { Store } from '../../manager/store/types.js';
 import { isTerminal, isWanted } from '../../model/task/state.js';

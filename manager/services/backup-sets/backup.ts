@@ -109,10 +109,9 @@ async function requestVolumes(run: StackRun): Promise<void> {
 }
 
 /** Says why the backups of the volumes make no whole set. Undefined: they do. */
-function whyInconsistent(
-  { view, stack, operation: { volumes } }: StackRun,
-  [result]: readonly VolumeOperation[],
-): string | undefined {
+function whyInconsistent(run: StackRun, [result]: readonly VolumeOperation[]): string | undefined {
+  const { view, stack } = run;
+  const { volumes } = run.operation;
   const added = volumesOf(view, stack).find((volume) => !volumes.some(({ id }) => id === volume.id));
   if (added) return `the volume ${added.name} has got its first data meanwhile`;
   // A dump has the data of its start.

@@ -23,7 +23,7 @@ import type { StoreView } from '../../store/kinds.js';
 import { memberOf } from './contents.js';
 import type { RestoreStep } from './plan-objects.js';
 import { placeVolumes, type VolumePlacement } from './plan-volumes.js';
-import { StackRun } from './stack-run.js';
+import type { StackRun } from './stack-run.js';
 
 type Placed = Omit<VolumePlacement, 'source'>;
 

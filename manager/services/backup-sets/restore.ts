@@ -180,7 +180,15 @@ export async function stopServices(run: StackRun): Promise<void> {
  */
 function deployOf(moment: Moment, stack: string, { id, set, services, author }: StackOperation): StoreChange[] {
   const request = {
-    ...{ stack, id, restores: 0, rollback_on_failure: false, rollback_within: 0, lost_folders: [], convert_folders: [] },
+    ...{
+      stack,
+      id,
+      restores: 0,
+      rollback_on_failure: false,
+      rollback_within: 0,
+      lost_folders: [],
+      convert_folders: [],
+    },
     follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
     remove_services: servicesOf(moment.view, stack).map(({ spec }) => spec.name),
     services: services.map(({ spec }) => ({ spec, version: 0, keeps_replicas: false, forces: false })),
