@@ -144,9 +144,9 @@ if (fstatSync(process.stdout.fd).isFile()) {
 }
 
 // When nothing is left to do, this saves the time in which Node.js would free its heap.
-process.once('beforeExit', () => process.exit());
+// Without an exit code, it has run out of work while the command still waits.
+process.once('beforeExit', () => process.exit(process.exitCode ?? exitCodes.failed));
 waitForFarHosts();
-process.exitCode = exitCodes.failed; // in case Node.js runs out of work while the command still waits
 void run(process.argv.slice(2), io).then((code) => {
   // The exit code that shells use for a program that a signal has ended.
   process.exitCode = stoppedBy && code === exitCodes.interrupted ? 128 + constants.signals[stoppedBy] : code;
