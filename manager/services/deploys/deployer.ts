@@ -3,7 +3,7 @@
  *
  * - Owns: the state, fault and folders of each stack's last revision; which revisions of stacks are kept.
  * - Watches: revisions of stacks; services, tasks and nodes while a revision is under way; removals in stacks;
- *   versions of services that fail;
+ *   versions of services that fail or run well;
  *   by the clock, the tasks and answers of a release in its first minutes.
  * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals;
  *   the pause and the new volumes of a conversion.
@@ -134,7 +134,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, LOOK_MS)),
     task: ({ object }) => this.#enqueueStack(object.service_labels, false),
     service: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove', endsUpdate(object)),
-    service_revision: ({ object }) => this.#enqueueStack(object.spec.labels, object.outcome === 'failed'),
+    service_revision: ({ object }) => this.#enqueueStack(object.spec.labels, object.outcome !== 'untried'),
     network: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
     secret: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),
     config: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),

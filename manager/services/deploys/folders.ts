@@ -7,7 +7,7 @@ import { folderMountOf } from '../../../model/project/mounts.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
 import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
-import type { StackRevision } from '../../../proto/types.js';
+import type { Service, StackRevision } from '../../../proto/types.js';
 import {
   awaitsStep,
   hasRunWell,
@@ -79,19 +79,40 @@ function withRestarts(view: StoreView, revision: StackRevision): StackRevision {
  */
 export function withRevertedFolders(moment: Moment, revision: StackRevision): StackRevision | undefined {
   if (revision.state !== 'failed' && revision.state !== 'superseded') return undefined;
+  const resumed = revision.folders.filter((folder) => folder.is_reverted && hasResumed(moment.view, revision, folder));
+  if (resumed.length > 0)
+    return {
+      ...revision,
+      folders: revision.folders.map((one) => (resumed.includes(one) ? { ...one, is_reverted: false } : one)),
+    };
   const failed = revision.folders.filter(
     (folder) => folder.former_digest !== '' && !folder.is_reverted && hasFailedIn(moment, revision, folder),
   );
   if (failed.length === 0) return undefined;
   const volumes = someOf(failed.map(({ volume }) => volume));
   const note = revision.rollback_on_failure ? '' : `. Tasks read the old project files in ${volumes} again`;
-  const reverted = { is_reverted: true, since: rfc3339(moment.now) };
+  // A node's clock may be ahead, and a migration that has ended by now must not count as another try.
+  const ends = failed
+    .flatMap((folder) => migrationsOn(moment.view, revision, folder))
+    .map(({ status }) => status.timestamp);
+  const reverted = {
+    is_reverted: true,
+    since: ends.reduce((last, end) => (end > last ? end : last), rfc3339(moment.now)),
+  };
   return {
     ...revision,
-    message: revision.message + note,
+    message: revision.message.replace(note, '') + note,
     folders: revision.folders.map((one) => (failed.includes(one) ? { ...one, ...reverted } : one)),
   };
 }
+
+const waits = ({ update_status }: Service): boolean => (update_status?.awaited_services.length ?? 0) > 0;
+
+/** Whether another try of the migration has let the services through. They may then fail by themselves. */
+const hasResumed = (view: StoreView, revision: StackRevision, folder: FolderVersion): boolean =>
+  migrationsOn(view, revision, folder).some(
+    ({ status }) => status.state === 'complete' && status.timestamp > folder.since,
+  ) && !servicesWith(view, revision, folder).some(waits);
 
 function hasFailedIn(moment: Moment, revision: StackRevision, folder: FolderVersion): boolean {
   const { view } = moment;
@@ -100,7 +121,6 @@ function hasFailedIn(moment: Moment, revision: StackRevision, folder: FolderVers
   return servicesWith(view, revision, folder).some((service) => {
     if (awaitsStep(revision, service)) return true;
     if (hasRunWell(view, service, folder)) return false;
-    const waits = (service.update_status?.awaited_services.length ?? 0) > 0;
-    return waits ? !isMigrating : isUpdatePaused(service) || standingOf(moment, service) === 'failed';
+    return waits(service) ? !isMigrating : isUpdatePaused(service) || standingOf(moment, service) === 'failed';
   });
 }
