@@ -7,7 +7,7 @@ export const backupSets = {
   /** Specifications, secrets and configs of a set. A manager has them in memory. */
   set_manifest_bytes_max: 64 * 2 ** 20,
   /** Smaller volumes may shrink without making a set suspect. Queues and session folders do so all the time. */
-  set_suspect_bytes_min: 2 ** 20,
+  set_suspect_bytes_min: 64 * 1024,
   /** A backup waits this long for a deploy to end. Canaries may wait for days. */
   set_deploy_wait_ms: 10 * 60_000,
   /** A first deploy waits this long to learn whether the target has sets of another cluster. */

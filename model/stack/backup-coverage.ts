@@ -87,7 +87,7 @@ export function noBackupNotes(all: readonly StackData[], most?: number): string[
     ? 'Only local volumes can be backed up'
     : `To back up local volumes and project folders, ${ADD_STACK_BACKUP}`;
   const folders = bare.some(({ obstacle }) => obstacle === 'host folder')
-    ? '. To turn the folders of a project into volumes, run "swarm stack deploy --convert-folders"'
+    ? '. To turn the folders of a project into volumes, run "swarm stack deploy --convert-folders", first with --dry-run'
     : '';
   return [`data without a backup: ${stacks.slice(0, STACKS_SHOWN).join('; ')}${more}. ${advice}${folders}`];
 }

@@ -56,7 +56,7 @@ export async function planConversion(present: Layout, facts: Facts): Promise<Con
     const path = originOf(root, present);
     if (path === undefined) continue;
     const folder = await measure(path);
-    const why = folder.obstacle || whySpread(root, facts);
+    const why = folder.obstacle || (whySpread(root, facts) ?? whyOnlySockets(root, facts));
     if (why && root.key !== undefined) throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why });
     if (why) obstacles.set(root.source, why);
     else if (folder.node_id !== '') origins.set(root.volume, { ...folder, path });
@@ -83,7 +83,9 @@ export async function planConversion(present: Layout, facts: Facts): Promise<Con
     const [path, top] = [projectPath(project, source), projectPath(project, topOf(source))];
     return `${top} stays on its host, without backups${path === top ? '' : `, because of ${path}`}: ${why}`;
   });
-  return { layout, origins, warnings };
+  const sent = sources.filter((one) => !layout.onHosts.has(one) && !innermost(layout.roots, one));
+  const frozen = `only deploys will change ${someOf(sent.map((one) => projectPath(project, one)))} from now on. If another program writes there, as for certificates, mount that by its absolute path`;
+  return { layout, origins, warnings: sent.length > 0 ? [...warnings, frozen] : warnings };
 }
 
 /** Returns where a host has the data of the root, if tasks would use that without a conversion. */
@@ -115,6 +117,17 @@ function whySpread({ source, key }: VolumeRoot, { project, hosts }: Facts): stri
   );
 }
 
+function whyOnlySockets({ source }: VolumeRoot, { project, reader }: Facts): string | undefined {
+  try {
+    const listing = reader.list(projectPath(project, source), { isWritable: true, without: [] });
+    if (typeof listing !== 'object' || listing.hasFiles || listing.localData.length > 0) return undefined;
+    return listing.special.length > 0 ? `programs of the host may use ${someOf(listing.special)}` : undefined;
+  } catch (error) {
+    if (error instanceof SwarmError) return undefined; // the node copies what this user cannot read
+    throw error;
+  }
+}
+
 /** For a path that tasks only read, and that deploys would send from now on. */
 function whyUnsendable(source: string, { roots }: Layout, { project, reader }: Facts): string | undefined {
   const without = roots.flatMap((inner) => below(source, inner.source) || []);
@@ -123,6 +136,7 @@ function whyUnsendable(source: string, { roots }: Layout, { project, reader }: F
     if (listing === 'missing') return 'it is read-only, and this machine does not have it';
     if (listing === 'ignored') return 'it is read-only, and .swarmignore lists it';
     if (listing.special.length > 0) return `${someOf(listing.special)} is a socket, a pipe or a device`;
+    if (!listing.hasFiles) return 'it is read-only, and empty on this machine';
     listing.read();
     return undefined;
   } catch (error) {
@@ -168,6 +182,11 @@ export function conversionWarnings(
     const paths = some.map(({ path, bytes }) => `${path} (${formatBytes(bytes)})`).join(', ');
     return `${node} copies ${paths} into volumes, with a short pause of their services. The originals stay, and no rollback returns to them`;
   });
+  const edited = converted.flatMap(({ is_data, path }) => (is_data ? [] : path));
+  if (edited.length > 0)
+    copies.push(
+      `the files in ${edited.join(', ')} count as the project's. Commit what tasks have written there, or another checkout replaces it`,
+    );
   const data = converted.flatMap(({ is_data, path }) => (is_data ? path : []));
   if (data.length === 0) return copies;
   return [

@@ -310,7 +310,7 @@ function hostWarnings({ project, isRemote }: Input, { onHosts }: Layout, hosts: 
   return [...onHosts].flatMap(([source, hostPath]) => {
     if (hostPath === source && !isRemote) return [];
     const where = `${hostPath} on ${someOf(holdersOf(hosts, hostPath)) || 'the hosts'}`;
-    return `${projectPath(project, source)} is not sent: tasks mount ${where}. To make it a part of the deploy, run "swarm stack deploy --convert-folders"`;
+    return `${projectPath(project, source)} is not sent: tasks mount ${where}. To make it a part of the deploy, run "swarm stack deploy --convert-folders", first with --dry-run`;
   });
 }
 

@@ -11,6 +11,8 @@ const SETTINGS_WORD = /(^|[^a-z])(conf|configs?|configuration|settings|etc)([^a-
 const SINGLE_FILE = /\.(ya?ml|xml|php|py|js|sh)$/i;
 /** Programs write these beside their settings. */
 const GENERATED = /(\.(pem|key|crt|log|pid)|\/acme\.json)$/i;
+/** Programs keep their state in these formats, also in a folder that is named like settings. */
+const STATE = /\.(json|csv|db|dat)$/i;
 
 /** Throws the errors of the listing. */
 export function holdsOnlySettings(path: string, listing: Listing): boolean {
@@ -18,7 +20,7 @@ export function holdsOnlySettings(path: string, listing: Listing): boolean {
   return [...parseManifest(listing.read().manifest)].every(([inner, entry]) => {
     if (entry.kind !== 'file' || isPlaceholder(inner)) return true;
     const name = listing.file === '' ? `${path}/${inner}` : path;
-    if (entry.isBinary || GENERATED.test(name)) return false;
+    if (entry.isBinary || GENERATED.test(name) || (listing.file === '' && STATE.test(name))) return false;
     return SETTINGS_FILE.test(name) || SETTINGS_WORD.test(path) || (listing.file !== '' && SINGLE_FILE.test(name));
   });
 }

@@ -33,7 +33,8 @@ export async function readRequest(
     wanted: files.convert(withBuiltImages(project, images)),
     files,
     prune: options.prune === true,
-    resolveImage: options.resolveImage ?? 'always',
+    // No rollback undoes a conversion, so it must not bring a new image by the way.
+    resolveImage: options.resolveImage ?? (convertFolders ? 'changed' : 'always'),
     credentials,
   });
   if (builds.length === 0) return requestWith([]);
