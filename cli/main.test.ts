@@ -30,6 +30,12 @@ test('swarm: for a command at the wrong place, the error names the right one', (
   }
 });
 
+test('swarm: the exit code of "help" tells whether a command exists, which commands by SSH rely on', () => {
+  const program = fileURLToPath(new URL('main.js', import.meta.url));
+  const codeOf = (word: string) => spawnSync(program, ['help', word]).status;
+  assert.deepEqual([codeOf('start-daemon'), codeOf('nonsense')], [0, 1]);
+});
+
 test('swarm: a file without an end is refused, not read', () => {
   const program = fileURLToPath(new URL('main.js', import.meta.url));
   const { status, stderr } = spawnSync(program, ['stack', 'config', '-c', '/dev/zero'], { encoding: 'utf8' });
