@@ -163,6 +163,25 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     );
   });
 
+  await t.test('the same bound holds for 5,000 streams of HTTP/2', async (own) => {
+    await serve();
+    const statuses: Promise<unknown>[] = [];
+    let answered = 0;
+    while (statuses.length < 5_000) {
+      const session = visitor.http2('secure.held.test');
+      own.after(() => session.close());
+      statuses.push(...Array.from({ length: 50 }, () => session.send({}).finally(() => answered++)));
+      await visitor.seen('http://other.test/');
+    }
+    await until('the others are refused', () => answered >= 5_000 - limits.route_held_max);
+    await serve('a');
+    const counts = groupBy(await Promise.all(statuses), String);
+    assert.deepEqual(
+      [counts.get('200')?.length, counts.get('503')?.length],
+      [limits.route_held_max, 5_000 - limits.route_held_max],
+    );
+  });
+
   await t.test('when no task is expected any more, held and new requests get 503', async () => {
     await serve();
     await it.sample('held');
