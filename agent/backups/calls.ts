@@ -7,7 +7,7 @@ import type { CallContext, CallHandlers } from '../server/calls.js';
 import { archiveCalls, type InRepository } from './archive.js';
 import { ResticContainer } from './container.js';
 import type { BackupDeps } from './deps.js';
-import { Pools } from './pool.js';
+import { ContainerPools } from './pool.js';
 import { Restic } from './restic.js';
 import { restoreBackup } from './restore.js';
 import { backupsIn, PATHS } from './snapshots.js';
@@ -23,7 +23,7 @@ const pooled =
   async (request, context) => ({ ...(await handle(request, context)), ...(request.pool && { pooled: true }) });
 
 export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls | keyof ArchiveCalls> {
-  const pools = new Pools(deps.clock, (options) => ResticContainer.open(deps, options));
+  const pools = new ContainerPools(deps.clock, (options) => ResticContainer.open(deps, options));
   const inRepository: InRepository = ({ repository, pool }, signal, use) =>
     pools.use({ pool, target: repository.target, signal }, (container) =>
       use(new Restic(container, repositoryFolder(repository))),

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { makeBackupTarget } from '../../proto/objects.js';
-import { Pools, type PoolRequest } from './pool.js';
+import { ContainerPools, type PoolRequest } from './pool.js';
 
 const targetWith = (password: string) => makeBackupTarget({ spec: { credentials: { password } } }).spec;
 const mounting = (Source: string, ReadOnly = true): Partial<PoolRequest> => ({
@@ -22,7 +22,7 @@ class Container {
 
 function node() {
   const clock = new SimClock();
-  const pools = new Pools(clock, () => Promise.resolve(new Container()));
+  const pools = new ContainerPools(clock, () => Promise.resolve(new Container()));
   /** Returns the container that the call has got. */
   const call = (more: Partial<PoolRequest> = {}, work?: (container: Container) => Promise<unknown>) =>
     pools.use(

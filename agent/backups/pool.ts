@@ -11,8 +11,8 @@ import type { Pooled } from '../../model/volume/calls/backup.js';
 import type { ContainerOptions, ResticContainer } from './container.js';
 import type { BackupDeps } from './deps.js';
 
-export type PoolDeps = BackupDeps & { pools: Pools };
-export type Poolable = Pick<ResticContainer, 'signal' | 'listings' | 'isRunning' | 'remove'>;
+export type PoolDeps = BackupDeps & { pools: ContainerPools };
+export type PooledContainer = Pick<ResticContainer, 'signal' | 'listings' | 'isRunning' | 'remove'>;
 export type PoolRequest = ContainerOptions & Pooled;
 
 interface Member<Container> {
@@ -23,7 +23,7 @@ interface Member<Container> {
   wake?: Cancel | undefined;
 }
 
-export class Pools<Container extends Poolable = ResticContainer> {
+export class ContainerPools<Container extends PooledContainer = ResticContainer> {
   readonly #clock: Clock;
   readonly #open: (options: ContainerOptions) => Promise<Container>;
   readonly #members = new Set<Member<Container>>();

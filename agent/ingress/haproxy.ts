@@ -9,7 +9,7 @@ import { cut } from '../../lib/cut.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { resolvesWithin } from '../../lib/within.js';
-import type { Counted } from '../../model/route/calls.js';
+import type { RequestTotals } from '../../model/route/calls.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
@@ -104,7 +104,7 @@ export class Haproxy implements LoadedProxy {
     if (this.#records.proxy) await resolvesWithin(this.#host.clock, PATIENCE, this.#steering.count());
     return this.#steering.takeSamples();
   }
-  async latest(serviceIds: readonly string[]): Promise<Counted[]> {
+  async latest(serviceIds: readonly string[]): Promise<RequestTotals[]> {
     if (this.#records.proxy) await this.#steering.count();
     return serviceIds.map((id) => this.#steering.latest(id));
   }

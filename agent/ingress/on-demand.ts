@@ -1,6 +1,6 @@
 /** A proxy whose code is loaded when the node is told to run one, or finds one that it must remove. */
 import { messageOf } from '../../lib/errors.js';
-import type { Counted } from '../../model/route/calls.js';
+import type { RequestTotals } from '../../model/route/calls.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { ProxyStatus } from '../../proto/gen/swarm/v1/ProxyStatus.js';
@@ -42,7 +42,7 @@ export class ProxyOnDemand implements Proxy {
   async sample(): Promise<RequestSample[]> {
     return (await this.#loaded?.sample()) ?? [];
   }
-  async latest(serviceIds: readonly string[]): Promise<Counted[]> {
+  async latest(serviceIds: readonly string[]): Promise<RequestTotals[]> {
     return (await this.#loaded?.latest(serviceIds)) ?? [];
   }
   owns(listener: PortListener): boolean {

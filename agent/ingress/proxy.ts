@@ -1,5 +1,5 @@
 /** What the agent needs from the node's proxy. */
-import type { Counted } from '../../model/route/calls.js';
+import type { RequestTotals } from '../../model/route/calls.js';
 import type { LogLine } from '../../proto/gen/swarm/v1/LogLine.js';
 import type { LogOrigin } from '../../proto/gen/swarm/v1/LogOrigin.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -20,7 +20,7 @@ export interface Proxy {
   /** Returns what was answered since the last call. */
   sample(): Promise<RequestSample[]>;
   /** Returns what these services have answered since the sample before the last, in their order. Changes no sample. */
-  latest(serviceIds: readonly string[]): Promise<Counted[]>;
+  latest(serviceIds: readonly string[]): Promise<RequestTotals[]>;
   /** Whether this listener of the host is the proxy. */
   owns(listener: PortListener): boolean;
   /** Stops all work. The proxy keeps serving. */

@@ -1,6 +1,6 @@
 /** Sums up the figures of all workers for each service, and for its canaries. */
 import type { Millis } from '../../lib/clock.js';
-import type { Counted, Disrupted } from '../../model/route/calls.js';
+import type { RequestTotals, Disrupted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Row } from './answers.js';
 import type { ProxyRecords } from './records.js';
@@ -70,7 +70,7 @@ export class RequestCounts {
   }
 
   /** Returns a service's figures of this period and the one before. It does not end the period. */
-  latest(serviceId: string): Counted {
+  latest(serviceId: string): RequestTotals {
     const sums = nothing();
     for (const period of [this.#before, this.#sums]) addTo(sums, period.get(serviceId)?.all ?? {});
     return { ...possible(sums), disrupted: this.#disrupted.get(serviceId) ?? UNDISTURBED };
@@ -102,7 +102,7 @@ export class RequestCounts {
 }
 
 /** A server counts an answer when it begins, and a backend when it ends, which may be in the next period. */
-const possible = ({ requests, errors }: Counted): Counted => ({
+const possible = ({ requests, errors }: RequestTotals): RequestTotals => ({
   requests: Math.max(0, requests, errors),
   errors: Math.max(0, errors),
 });

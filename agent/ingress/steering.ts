@@ -7,7 +7,7 @@ import { hasCode, messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import { Turns } from '../../lib/turns.js';
-import type { Counted } from '../../model/route/calls.js';
+import type { RequestTotals } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { generateKeys, privateKeyToPem, SIGNATURE_ALGORITHM, X509CertificateGenerator } from '../../proto/x509.js';
 import type { Commands } from '../network/commands.js';
@@ -99,7 +99,7 @@ export class Steering implements Processes {
   count(): Promise<void> {
     return this.#counting.ask();
   }
-  latest(serviceId: string): Counted {
+  latest(serviceId: string): RequestTotals {
     return this.#counts.latest(serviceId);
   }
   takeSamples(): RequestSample[] {

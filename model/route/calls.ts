@@ -1,7 +1,7 @@
 /** The calls to a node's proxy. model/volume/calls/calls.ts describes their transport. */
 import type { Tally } from '../usage/requests.js';
 
-export interface Counted extends Pick<Tally, 'requests' | 'errors'> {
+export interface RequestTotals extends Pick<Tally, 'requests' | 'errors'> {
   /** Since swarmd started. Nodes before 0.17.0 leave it out. */
   disrupted?: Disrupted;
 }
@@ -10,5 +10,5 @@ export type Disrupted = Record<'held' | 'lost', number>;
 
 export interface RouteCalls {
   /** The requests of the last 10 to 20 seconds, up to this moment, in the order of the ids. None without a proxy. */
-  'route-answers': { request: { serviceIds: string[] }; result: { counts: Counted[] } };
+  'route-answers': { request: { serviceIds: string[] }; result: { counts: RequestTotals[] } };
 }

@@ -66,10 +66,10 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   };
 }
 
-export type Filled = Pick<Staged, 'staging' | 'moment'> & { choice: BackupChoice | null };
+export type StagedData = Pick<Staged, 'staging' | 'moment'> & { choice: BackupChoice | null };
 
 export const withRestoredData =
-  ({ operation, clock }: VolumeRun, staged: Filled, { setAside, mark }: Adopted): VolumeChange =>
+  ({ operation, clock }: VolumeRun, staged: StagedData, { setAside, mark }: Adopted): VolumeChange =>
   (stored, view) => {
     const now = rfc3339(clock.now());
     // A lost node has what was written since the backup, and its task may still be writing. If it has returned

@@ -7,7 +7,15 @@ import { stagingName } from '../../../model/volume/calls/staging.js';
 import { draftOf } from '../../store/draft.js';
 import type { Outcome, Procedure, Run, VolumeChange, VolumeRun } from '../volumes/run.js';
 import { withPool } from './pool.js';
-import { adopt, ADOPTING, afterFailure, keepLastCommits, oldPlaces, withRestoredData, type Filled } from './restore.js';
+import {
+  adopt,
+  ADOPTING,
+  afterFailure,
+  keepLastCommits,
+  oldPlaces,
+  withRestoredData,
+  type StagedData,
+} from './restore.js';
 import { about } from './set-backup.js';
 import { discard, stageInPool, type StageOptions } from './stage.js';
 
@@ -26,7 +34,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   const all = await withPool({ ...options, clock }, operation.id, (pooled) =>
     mapConcurrently(partsOf(run), limits.set_copies_max, async (part) => {
       if (operation.attempts > 1) await discard(part, options, signal);
-      const staging: Promise<Filled> = part.operation.backup?.target
+      const staging: Promise<StagedData> = part.operation.backup?.target
         ? stageInPool(part, pooled)
         : stageNothing(part, options);
       return { part, staged: await about(part.volume, staging) };
@@ -58,7 +66,7 @@ async function restore(run: Run, options: StageOptions): Promise<Outcome> {
 }
 
 /** For a folder that had only the project's files. Its next task puts them there again. */
-async function stageNothing({ volume, operation, signal }: VolumeRun, { callNode }: StageOptions): Promise<Filled> {
+async function stageNothing({ volume, operation, signal }: VolumeRun, { callNode }: StageOptions): Promise<StagedData> {
   const staging = stagingName(volume.name, operation);
   await callNode(operation.node_id, 'staging-create', { volume: volume.name, staging }, { signal });
   return { staging, moment: volume.created_at, choice: null };

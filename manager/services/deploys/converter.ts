@@ -38,7 +38,7 @@ const NO_PROJECT_FILES: MovedSeed = {
 
 type Options = Pick<LoopOptions, 'store' | 'clock' | 'random' | 'log'> & { callNode: CallNode; jobs: SideJobs };
 
-export class Converter {
+export class FolderConverter {
   readonly #options: Options;
   readonly #revision: StackRevision;
   readonly #folders: readonly (ConvertedFolder & { staging: string })[];

@@ -20,7 +20,7 @@ import type { Service, StackRevision } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { Converter } from './converter.js';
+import { FolderConverter } from './converter.js';
 import { decide, type Decision } from './decide.js';
 import { hasOtherCause, lacksService, type Excuses } from './faults.js';
 import { Observer, type Finding } from './observer.js';
@@ -77,7 +77,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     const { callNode } = this.options;
     const key = `folders of ${revision.stack}`;
     if (!callNode || this.jobs.has(key)) return;
-    const converter = new Converter({ ...this.options, callNode, jobs: this.jobs }, revision);
+    const converter = new FolderConverter({ ...this.options, callNode, jobs: this.jobs }, revision);
     this.jobs.start(
       key,
       () => converter.run(),

@@ -75,7 +75,8 @@ function withRestarts(view: StoreView, revision: StackRevision): StackRevision {
 
 /**
  * Returns a revision that has ended badly with the old files for each folder whose services have not taken the new ones.
- * Undefined: there is no such folder. Those of other services stay, since their migrations have run.
+ * Undefined: no folder changes. Those of other services stay, since their migrations have run. A folder whose
+ * migration has passed at another try gets the new files again.
  */
 export function withRevertedFolders(moment: Moment, revision: StackRevision): StackRevision | undefined {
   if (revision.state !== 'failed' && revision.state !== 'superseded') return undefined;
