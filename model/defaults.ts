@@ -6,9 +6,9 @@ import { swarmError } from '../lib/errors.js';
 import type { Cluster } from '../proto/types.js';
 
 /** The values of the setting, oldest first. Each includes those before it. */
-export const DEFAULTS_VERSIONS = ['0.16', '0.17'] as const;
+export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18'] as const;
 type Version = (typeof DEFAULTS_VERSIONS)[number];
-export const LATEST_DEFAULTS: Version = '0.17';
+export const LATEST_DEFAULTS: Version = '0.18';
 
 /** Each default, with the version that brings it. */
 const SINCE = {
@@ -31,6 +31,6 @@ export function parseDefaults(field: string, value: string): Version {
     .replace(/^v?(\d+\.\d+)(\.\d+)?$/, '$1');
   const version = word === 'latest' ? LATEST_DEFAULTS : DEFAULTS_VERSIONS.find((each) => each === word);
   if (!version)
-    throw swarmError('INVALID_FIELD', { field, value, expected: `latest, ${DEFAULTS_VERSIONS.join(' or ')}` });
+    throw swarmError('INVALID_FIELD', { field, value, expected: `one of latest, ${DEFAULTS_VERSIONS.join(', ')}` });
   return version;
 }

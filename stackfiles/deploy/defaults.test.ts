@@ -47,5 +47,5 @@ test('defaults: an upgraded swarm has none until it takes them', async () => {
   for (const typed of ['Latest', 'v0.17.0'])
     assert.equal(await ordersOf(ROUTE, parseDefaults('--defaults', typed)), BOTH);
   assert.equal(await ordersOf(ROUTE, '1.4'), BOTH, 'a swarm that is newer than the command');
-  assert.throws(() => parseDefaults('--defaults', ''), /latest, 0\.16 or 0\.17/);
+  assert.throws(() => parseDefaults('--defaults', ''), /latest, 0\.16, 0\.17/);
 });
