@@ -1,7 +1,7 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 export const _swarm_v1_DrainedTask_Fate = {
   moves: 'moves',

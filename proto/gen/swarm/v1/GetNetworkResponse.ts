@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { NetworkInput as _swarm_v1_NetworkInput, Network as _swarm_v1_Network } from '../../swarm/v1/Network.js';
 import type { NetworkMemberInput as _swarm_v1_NetworkMemberInput, NetworkMember as _swarm_v1_NetworkMember } from '../../swarm/v1/NetworkMember.js';

@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { NodeInput as _swarm_v1_NodeInput, Node as _swarm_v1_Node } from '../../swarm/v1/Node.js';
 

@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { FilterValuesInput as _swarm_v1_FilterValuesInput, FilterValues as _swarm_v1_FilterValues } from '../../swarm/v1/FilterValues.js';
 

@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { ServiceStatusInput as _swarm_v1_ServiceStatusInput, ServiceStatus as _swarm_v1_ServiceStatus } from '../../swarm/v1/ServiceStatus.js';
 

@@ -1,8 +1,8 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { Long } from '@grpc/proto-loader';
 
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 export const _swarm_v1_PlanRebootRequest_Action = {
   preview: 'preview',

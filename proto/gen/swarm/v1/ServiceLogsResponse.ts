@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { LogLineInput as _swarm_v1_LogLineInput, LogLine as _swarm_v1_LogLine } from '../../swarm/v1/LogLine.js';
 

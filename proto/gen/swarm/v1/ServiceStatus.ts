@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
 import type { Long } from '@grpc/proto-loader';

@@ -1,4 +1,4 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { ClusterSpecInput as _swarm_v1_ClusterSpecInput, ClusterSpec as _swarm_v1_ClusterSpec } from '../../swarm/v1/ClusterSpec.js';
 import type { NewRootInput as _swarm_v1_NewRootInput, NewRoot as _swarm_v1_NewRoot } from '../../swarm/v1/NewRoot.js';

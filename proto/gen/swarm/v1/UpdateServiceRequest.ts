@@ -1,9 +1,9 @@
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _swarm_v1_ServiceSpec } from '../../swarm/v1/ServiceSpec.js';
 import type { Long } from '@grpc/proto-loader';
 
-// Original file: proto/control.proto
+// Original file: proto/requests.proto
 
 export const _swarm_v1_UpdateServiceRequest_RegistryAuthFrom = {
   spec: 'spec',
