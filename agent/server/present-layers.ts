@@ -2,7 +2,7 @@
 import type { EngineClient } from '../../engine/client.js';
 import type { InspectedImage } from '../../engine/images/answers.js';
 import { removeName, type ImageRemover, type NamedImage } from '../../engine/images/remove.js';
-import { isBuiltFor } from '../../model/image/built.js';
+import { grantedStackOf } from '../../model/image/built.js';
 import { isPartial } from '../../model/image/partial.js';
 import type { ResultOf } from '../../model/volume/calls/calls.js';
 import type { BuiltImages } from '../disk/built-images.js';
@@ -28,7 +28,7 @@ export function layerCalls(
       let best: ResultOf<'image-layers'> = { present: 0, image: '' };
       const partial: string[] = [];
       for (const { Id: image, RepoTags: names } of images) {
-        if (stacks && !names?.some((name) => stacks.some((stack) => isBuiltFor(stack, name)))) continue;
+        if (stacks && !names?.some((name) => grantedStackOf(stacks, name))) continue;
         const partialNames = names?.filter(isPartial) ?? [];
         if (best.present === layers.length && partialNames.length === 0) continue;
         const own = await layersOf(image, signal);

@@ -7,6 +7,7 @@ import { ROLES } from '../../lib/roles.js';
 import type { Cluster, Grant } from '../../proto/types.js';
 import { SHARED_KINDS } from './confinement.js';
 import { roleOf } from './roles.js';
+import { isStackPattern } from './stack-patterns.js';
 
 interface View {
   cluster(): Cluster | undefined;
@@ -39,7 +40,13 @@ export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stac
     throw swarmError('USAGE', { why: `--stack and --share are only for the role deploy, and not for ${role}` });
   if (Math.max(stacks.length, shared.length) > limits.grant_names_max)
     throw swarmError('LIMIT_REACHED', { what: 'the number of --stack or --share', limit: limits.grant_names_max });
-  for (const stack of stacks) if (!NAME.test(stack)) throw invalid('--stack', stack, 'the name of one stack');
+  for (const stack of stacks)
+    if (!NAME.test(stack) && !isStackPattern(stack))
+      throw invalid(
+        '--stack',
+        stack,
+        'the name of one stack, or a pattern such as "pr-*": letters, digits and "-" before the "*"',
+      );
   for (const each of shared)
     if (!SHARED.test(each))
       throw invalid('--share', each, `KIND:NAME, such as network:proxy. The kinds are ${SHARED_KINDS.join(', ')}`);

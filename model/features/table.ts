@@ -199,6 +199,8 @@ export const ANONYMOUS_VOLUMES_LEVEL = 12;
 export const PATHS_LEVEL = 12;
 /** No field indicates it. An older node would reject such a task, and an older manager would not keep it from that node. */
 export const FOREIGN_TEMPLATES = { name: 'the templates of other programs ("{{ name }}")', level: 12 };
+/** No field indicates it. An older manager would refuse the holder all stacks of the pattern. */
+export const STACK_PATTERNS = { name: 'a pattern in --stack', level: 17 };
 /** From this level on, a deploy sends the files of its project along. */
 export const PROJECT_FILES_LEVEL = 12;
 /** From this level on, a swarm can encrypt all its networks. */

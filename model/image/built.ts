@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../lib/errors.js';
+import { coversStack } from '../access/stack-patterns.js';
 
 /** Marks these images, so that engines can find them. */
 export const BUILT_LABEL = 'swarm-ts.built';
@@ -29,6 +30,10 @@ export const builtStackOf = (image: string): string | undefined => BUILT.exec(im
 
 /** Whether it is the whole name of an image of this stack, with a tag and without a digest. */
 export const isBuiltFor = (stack: string, image: string): boolean => builtStackOf(image) === partOf(stack);
+
+/** Returns the stack of a built image, if a grant has it. A pattern matches only names that images allow unchanged. */
+export const grantedStackOf = (granted: readonly string[], image: string): string | undefined =>
+  [...granted, builtStackOf(image) ?? ''].find((stack) => coversStack(granted, stack) && isBuiltFor(stack, image));
 
 /** Hex digits of a digest in a tag. Among a million versions of a service, two share them with a chance below 1e-12. */
 const TAG_LENGTH = 20;

@@ -1,4 +1,5 @@
 /** What the page offers to each role. The managers decide again, by model/access/table.ts. */
+import { coversStack } from '../../model/access/stack-patterns.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { Action } from './actions.js';
 
@@ -11,6 +12,6 @@ export function mayAct(
   stackOf: (service: string) => string,
 ): boolean {
   if (role !== 'deploy') return role === 'admin';
-  if ('stack' in action) return OWN_STACK_ACTIONS.includes(action.kind) && stacks.includes(action.stack);
-  return 'service' in action && stacks.includes(stackOf(action.service));
+  if ('stack' in action) return OWN_STACK_ACTIONS.includes(action.kind) && coversStack(stacks, action.stack);
+  return 'service' in action && coversStack(stacks, stackOf(action.service));
 }

@@ -20,7 +20,11 @@ export const ROLE_HELP = '"view" reads. "deploy" also changes the stacks of --st
 /** Adds all flags but --role, whose default differs between commands. */
 export const withStackFlags = (command: Command): Command =>
   command
-    .option('--stack <name>', 'A stack that the role deploy may change. May be given several times', collect)
+    .option(
+      '--stack <name>',
+      'A stack that the role deploy may change, or a pattern such as "pr-*". May be given several times',
+      collect,
+    )
     .option(
       '--share <kind:name>',
       'Something of others that these stacks may use, such as network:proxy. May be given several times',

@@ -8,11 +8,14 @@ import type { Random } from '../../../lib/random.js';
 import { formatDuration } from '../../../lib/units.js';
 import { checkHolder, checkRights, epochIn, hashOf, validGrants } from '../../../model/access/grants.js';
 import { newToken } from '../../../model/access/sign-ins.js';
+import { isStackPattern } from '../../../model/access/stack-patterns.js';
 import { knownFeatures } from '../../../model/features/features.js';
+import { STACK_PATTERNS } from '../../../model/features/table.js';
+import { checkLevel } from '../../../model/route/available.js';
 import { makeGrant } from '../../../proto/access-objects.js';
 import type { AddGrantRequest } from '../../../proto/gen/swarm/v1/AddGrantRequest.js';
 import type { Grant } from '../../../proto/types.js';
-import { checkAvailable } from '../../rules/objects/levels.js';
+import { checkAvailable, clusterLevel } from '../../rules/objects/levels.js';
 import { shownGrant } from '../../rules/objects/redact.js';
 import { resolveGrants } from '../../rules/objects/resolve.js';
 import type { Store } from '../../store/types.js';
@@ -91,6 +94,7 @@ export class GrantApi {
   async #add(fields: Partial<Grant>): Promise<Grant> {
     const { store, random } = this.#options;
     const object = makeGrant({ ...fields, id: newId(random) });
+    if (object.stacks.some(isStackPattern)) checkLevel({ feature_level: clusterLevel(store.view) }, STACK_PATTERNS);
     await store.update(({ grants }) => {
       if (grants.size < limits.grants_max) return [{ action: 'create', kind: 'grant', object }];
       const what = 'the number of certificates, sign-ins and links';

@@ -8,7 +8,8 @@ import {
   type Finding,
   type Use,
 } from '../../../model/access/confinement.js';
-import { builtStackOf, isBuiltFor } from '../../../model/image/built.js';
+import { coversStack, isStackPattern } from '../../../model/access/stack-patterns.js';
+import { builtStackOf, grantedStackOf } from '../../../model/image/built.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { lastGood } from '../../../model/revision/service-history.js';
 import { hostsOverlap, isWildcard, routeKey, wildcardOf } from '../../../model/route/hosts.js';
@@ -54,7 +55,7 @@ export class OwnStacks {
   }
 
   has(stack: string | undefined): boolean {
-    return stack !== undefined && this.#holder.stacks.includes(stack);
+    return stack !== undefined && coversStack(this.#holder.stacks, stack);
   }
 
   /** An object without a stack's label belongs to the stack that its name begins with. */
@@ -192,9 +193,11 @@ export class OwnStacks {
   }
 
   checkImageName(image: string): void {
-    const stack = this.#holder.stacks.find((each) => isBuiltFor(each, image));
+    const stack = grantedStackOf(this.#holder.stacks, image);
     if (stack === undefined) {
       const other = builtStackOf(image);
+      if (other?.includes('.') && this.#holder.stacks.some(isStackPattern))
+        throw this.#foreign(`the image ${image}. With a pattern, --build needs a name in lower case, such as pr-12`);
       const what = `the image ${image}. It may send images only with "stack deploy --build"`;
       throw this.#foreign(other === undefined ? what : `the stack ${other}`);
     }
@@ -283,7 +286,9 @@ export class OwnStacks {
   #stackByName(name: string): string | undefined {
     for (let end = name.lastIndexOf('_'); end > 0; end = name.lastIndexOf('_', end - 1))
       if (this.#knownStacks.has(name.slice(0, end))) return name.slice(0, end);
-    return undefined;
+    // A stack that only a pattern names is unknown before its first deploy, and after its removal.
+    const first = /^[^_]+(?=_)/.exec(name)?.[0];
+    return this.has(first) ? first : undefined;
   }
 
   get #knownStacks(): ReadonlySet<string> {

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { checkRights } from '../../../model/access/grants.js';
+import { builtRepository } from '../../../model/image/built.js';
+import { callAs, labelsOf, serviceOf, twoStacks } from '../../testing/roles.js';
+import { OwnStacks } from './own-stacks.js';
+
+const holder = { id: 'g', name: 'previews', role: 'deploy' as const, stacks: ['pr-*'], shared: [] };
+const call = { ...callAs('deploy'), caller: { kind: 'user' as const, holder } };
+
+test('a pattern is the beginning of a name, and has no "_"', () => {
+  checkRights(holder);
+  for (const bad of ['*', '*-pr', 'pr-*-x', 'pr-**', 'shop_*'])
+    assert.throws(() => checkRights({ ...holder, stacks: [bad] }), { code: 'INVALID_FIELD' }, bad);
+});
+
+test('a pattern gives new stacks with their volumes, and nothing of other stacks', async () => {
+  const { ask } = await twoStacks();
+  const deploy = (stack: string, source = `${stack}_data`) => {
+    const container_spec = { mounts: [{ type: 'volume' as const, source, target: '/data' }] };
+    const spec = serviceOf(stack, 'web', { task_template: { container_spec } });
+    return ask(call, 'deployStack', { stack, id: stack, services: [{ spec }] });
+  };
+  await ask(call, 'createNetwork', { spec: { name: 'pr-12_default', labels: labelsOf('pr-12') } });
+  await deploy('pr-12');
+  await deploy('pr-fix_cart');
+  for (const stack of ['shop', 'prod', 'xpr-1', 'PR-1', 'pr-*', 'pr-1/x'])
+    await assert.rejects(deploy(stack), { code: 'STACK_REFUSED' }, stack);
+  await assert.rejects(deploy('pr-13', 'bank_data'), { code: 'UNCONFINED' });
+});
+
+test('a pattern gives the built images of its stacks', async () => {
+  const own = new OwnStacks((await twoStacks()).store.view, holder);
+  const send = (stack: string) => own.checkImageName(`${builtRepository(stack, 'web')}:1`);
+  send('pr-12');
+  for (const stack of ['shop', 'PR-12', 'pr-*']) assert.throws(() => send(stack), { code: 'STACK_REFUSED' }, stack);
+});
