@@ -13,6 +13,7 @@ export const LATEST_DEFAULTS: Version = '0.18';
 /** Each default, with the version that brings it. */
 const SINCE = {
   routed_start_first: '0.17',
+  one_server_per_volume: '0.18',
 } satisfies Record<string, Version>;
 
 export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];

@@ -11,6 +11,7 @@ import { composeWarnings } from './compose.js';
 import { dependencyWarnings } from './dependencies.js';
 import { dockerSocketWarnings } from './docker-socket.js';
 import { encryptionWarnings } from './encryption.js';
+import { foreignVolumeWarnings } from './foreign-volumes.js';
 import { hostPortWarning } from './host-ports.js';
 import { inheritedMaintenanceWarnings } from './maintenance.js';
 import { monitorWarning } from './monitor.js';
@@ -60,6 +61,7 @@ const RULES = {
   ingress: ingressRoomWarnings,
   unshared: unsharedVolumeWarnings,
   shared: sharedVolumeWarnings,
+  foreign: foreignVolumeWarnings,
   drivers: eachUpdate(droppedOptionWarnings),
   volumes: volumeWarnings,
   anonymous: anonymousVolumeWarnings,

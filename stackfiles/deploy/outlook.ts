@@ -3,6 +3,7 @@ import { checkRoutesAvailable } from '../../model/route/available.js';
 import { forecastOf, type Forecast } from '../../model/service/forecast.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { taskName } from '../../model/task/name.js';
+import { checkNoSecondServer } from '../../model/warnings/foreign-volumes.js';
 import type { RuleAccess } from '../../model/warnings/proposal.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
 import { volumeFacts } from '../../model/warnings/volume-facts.js';
@@ -30,6 +31,7 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const routes = specs.flatMap((spec) => spec.routes);
   if (routes.length > 0) checkRoutesAvailable(await access.cluster.getCluster({}, access.call), routes);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
+  await checkNoSecondServer({ services }, stored, access);
   const filled = (plan.converted ?? []).map(({ volume }) => volume);
   const warnings = await warningsAbout({ services, removed, filled, networks, forecast }, access);
   const hasVolumes = services.some(({ spec }) => localVolumes(spec.task_template).length > 0);
