@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { convert } from './convert/convert.js';
-import { loadFiles, refusal, web, type Files } from './testing/files.js';
+import { loadFiles, refusal, serviceSpec, web, type Files } from './testing/files.js';
 
 const service = (files: Files, more: Parameters<typeof loadFiles>[1] = {}) =>
   loadFiles(files, more).project.services['web'];
@@ -306,4 +306,21 @@ test('habits: a file that is nested too deeply is refused without a crash', () =
     refusal(() => loadFiles({ 'a.yml': '['.repeat(50_000) })),
     deep,
   );
+});
+
+test('habits: an empty entrypoint turns off that of the image, and a key without a value does not', () => {
+  const commandOf = (value: string): string[] =>
+    serviceSpec(loadFiles({ 'a.yml': web(`entrypoint: ${value}`) })).task_template.container_spec.command;
+  assert.deepEqual(['[]', '""', '[""]', 'null'].map(commandOf), [[''], [''], [''], []]);
+});
+
+test('habits: an IPv6 subnet counts only with enable_ipv6, and a name server in a subnet gets a warning', () => {
+  const loadWith = (ipv6: boolean, dns: string) => {
+    const top = `networks: {default: {enable_ipv6: ${ipv6}, ipam: {config: [{subnet: 10.9.0.0/24}, {subnet: "fd00::/64"}]}}}`;
+    return loadFiles({ 'a.yml': web(`dns: ${dns}`, top) });
+  };
+  const [off, on] = [loadWith(false, '10.9.0.254'), loadWith(true, '10.8.0.1')];
+  const counts = [off, on].map(({ project }) => convert(project, 'st').networks[0]?.spec.ipam?.configs?.length);
+  assert.deepEqual([counts, on.warnings], [[1, 2], []]);
+  assert.match(off.warnings.join(), /^a\.yml:2:\d+: "dns" of web has an address of the network default/);
 });

@@ -100,6 +100,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     isUploaded: input.isUploaded === true,
     isRemote: input.isRemote === true,
     projectPaths: new Set(),
+    homePaths: new Set(),
     itemPlaces: new WeakMap(),
     variables: new Map(),
     profiles: new Map(),
@@ -146,6 +147,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     source: {
       folder,
       projectPaths: context.projectPaths,
+      homePaths: context.homePaths,
       files: reader.files,
       // Computed on demand, because only problems need places.
       get places() {

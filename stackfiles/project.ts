@@ -37,6 +37,8 @@ export interface ProjectSource {
   folder: string;
   /** The sources of the bind mounts that name a path of the project. A deploy may send what is there. */
   projectPaths: ReadonlySet<string>;
+  /** The sources of the bind mounts that begin with `~` in the short form. Compose creates them. */
+  homePaths: ReadonlySet<string>;
   /** Every file that was read, including included and extended ones. */
   files: readonly StackFile[];
   /** The last position where each path, such as "secrets.key.file", was written. */

@@ -44,6 +44,7 @@ const security = (...options: string[]) => host({ SecurityOpt: options });
 /** A field of ContainerSpec, and the part of the engine's request that it becomes. */
 const fields: [ContainerSpecInput, object][] = [
   [{ image: 'reg:5000/app:1@sha256:ab' }, { Image: 'reg:5000/app:1@sha256:ab' }],
+  [{ command: [''] }, { Entrypoint: [] }],
   [{ command: ['/run', 'x'] }, { Entrypoint: ['/run', 'x'] }],
   [{ args: ['-v'] }, { Cmd: ['-v'] }],
   [{ hostname: 'h1' }, { Hostname: 'h1' }],

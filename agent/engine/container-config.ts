@@ -6,7 +6,7 @@
 import type Docker from 'dockerode';
 import { graceOf } from '../../model/service/defaults.js';
 import { containerName } from '../../model/task/name.js';
-import type { HealthConfig, PortConfig, Task } from '../../proto/types.js';
+import type { ContainerSpec, HealthConfig, PortConfig, Task } from '../../proto/types.js';
 import { given } from './config/given.js';
 import { isolation } from './config/isolation.js';
 import { mounts, withDockerApi, type FileMount } from './config/mounts.js';
@@ -53,7 +53,7 @@ export function containerConfig(task: Task, host: HostPart): ContainerConfig {
       [TASK_LABEL]: task.id,
       [NAME_LABEL]: name,
     },
-    ...(spec.command.length > 0 && { Entrypoint: spec.command }),
+    ...(spec.command.length > 0 && { Entrypoint: entrypointOf(spec) }),
     ...(spec.args.length > 0 && { Cmd: spec.args }),
     Env: [...spec.env, ...resourceEnv(task.assigned_generic_resources)],
     User: spec.user,
@@ -88,6 +88,10 @@ export function containerConfig(task: Task, host: HostPart): ContainerConfig {
     ...networkingConfig(networking, apiVersion),
   };
 }
+
+/** `[""]` turns off the entry point, and the image's command too. `[]` keeps that command, as in Compose. */
+const entrypointOf = ({ command, args }: ContainerSpec): string[] =>
+  args.length === 0 && command.length === 1 && command[0] === '' ? [] : command;
 
 const portKey = (port: PortConfig): string => `${port.target_port}/${port.protocol}`;
 

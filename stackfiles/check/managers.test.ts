@@ -18,13 +18,13 @@ test('invalid service names are refused with a suggestion, but "stack config" pr
 });
 
 test('a network that the stack creates needs a valid name too', () => {
-  const top = 'networks: {a.b: , c.d: {external: true}, e: {name: e.f}, g.h: }';
-  const rule = 'the name of a network has only letters, digits, "-" and "_", and a letter or digit at the end';
-  assert.deepEqual(refused(web('networks: [a.b, c.d, e]', top)).split('\n'), [
-    `a.yml:3:12: networks.a.b: ${rule}: give it one, as in "name: st_a-b"`,
-    `a.yml:3:46: networks.e.name: ${rule}: give it one, as in "name: e-f"`,
+  const top = 'networks: {ab.: , c.d: {external: true}, e: {name: e..f}, g.h: , i.: }';
+  const rule = 'the name of a network has letters and digits, with "-", "_" or one "." between them';
+  assert.deepEqual(refused(web('networks: [ab., c.d, e, g.h]', top)).split('\n'), [
+    `a.yml:3:12: networks.ab.: ${rule}: give it one, as in "name: st_ab"`,
+    `a.yml:3:46: networks.e.name: ${rule}: give it one, as in "name: e--f"`,
   ]);
-  onlyPrinted(web('networks: [a.b, e]', top));
+  onlyPrinted(web('networks: [ab., e]', top));
 });
 
 test('a name is refused if it is too long together with the name of its stack', () => {

@@ -60,8 +60,11 @@ function checkServiceName(key: string, stack: string, problem: (message: string)
 }
 
 function checkNetworkName(name: string, problem: (message: string) => void): void {
-  if (isName(name)) checkLength(name, 'network', problem);
-  else problem(`: the name of a network has ${parts}: give it one, as in "name: ${asName(name)}"`);
+  if (name.split('.').every((part) => isName(part) && !/^[_-]/.test(part))) checkLength(name, 'network', problem);
+  else
+    problem(
+      `: the name of a network has letters and digits, with "-", "_" or one "." between them: give it one, as in "name: ${asName(name).replace(/^[_-]+/, '')}"`,
+    );
 }
 
 function checkLength(name: string, kind: string, problem: (message: string) => void): void {

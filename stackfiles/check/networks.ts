@@ -1,9 +1,11 @@
-import { parseBlock } from '../../lib/ip.js';
+import { contains, parseAddress, parseBlock } from '../../lib/ip.js';
+import { someOf } from '../../lib/some-of.js';
 import { suggestion } from '../../lib/suggestion.js';
 import { DEFAULT_NETWORK, meshlessNetwork, networkKeysOf } from '../convert/networks.js';
 import { isEngineNetwork } from '../engine-networks.js';
 import type { Position, ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
+import type { NetworkConfig } from '../schema/networks.js';
 
 interface Context {
   /** Whether the value at this path has been refused already. */
@@ -75,7 +77,21 @@ export function checkNetworks(project: Project, { isRefused, at, problem, warn }
     const isTried = ipam?.config?.some((_, index) => isRefused(`${inConfig}[${index}].subnet`));
     const fault = subnetFault((ipam?.config ?? []).map(({ subnet }) => subnet));
     if (fault !== undefined && !isTried) problem('VALUE', at(inConfig), `${inConfig}: ${fault}`);
+    const askers = Object.keys(services).filter((name) => services[name]?.dns?.some((ip) => isForTasks(ip, ipam)));
+    if (askers.length > 0)
+      warn(
+        at(`services.${askers[0]}.dns`),
+        `"dns" of ${someOf(askers)} has an address of the network ${key}, where no task has a fixed address. Lookups of outside names may fail: remove "dns", or name a server outside the stack`,
+      );
   }
+}
+
+function isForTasks(ip: string, ipam: NetworkConfig['ipam']): boolean {
+  const address = parseAddress(ip);
+  return (ipam?.config ?? []).some(({ subnet = '', gateway }) => {
+    const block = parseBlock(subnet);
+    return address && block && ip !== gateway && contains(block, address);
+  });
 }
 
 /** Finds mistakes that managers would report only after they have created the networks before this one. */

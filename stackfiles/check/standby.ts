@@ -1,4 +1,5 @@
 import { whyNoStandby } from '../../model/volume/standby-requirements.js';
+import { convertEntrypoint } from '../convert/container.js';
 import { hasOverlay, isSingle } from '../convert/postgres-volumes.js';
 import { runnersOf, volumeKeysOf, whyUntracked } from '../convert/volume-policies.js';
 import type { Project } from '../project.js';
@@ -19,7 +20,7 @@ export function standbyFault(project: Project, key: string): string | undefined 
       service.network_mode?.startsWith('service:') === true ||
       Object.values(services).some(({ network_mode }) => network_mode === `service:${name}`),
     hasOverlay: hasOverlay(service, project),
-    entrypoint: service.entrypoint ?? [],
+    entrypoint: convertEntrypoint(service),
     args: service.command ?? [],
     labels: service.deploy?.labels ?? {},
     isReadOnly: !written.includes(key),

@@ -23,7 +23,7 @@ export function convertContainer(service: ServiceConfig, project: Project, stack
   return {
     image: withTag(service.image ?? ''),
     labels: { ...service.labels, [STACK_LABEL]: stack },
-    command: service.entrypoint ?? [],
+    command: convertEntrypoint(service),
     args: service.command ?? [],
     hostname: service.hostname ?? '',
     domainname: service.domainname ?? '',
@@ -51,6 +51,10 @@ export function convertContainer(service: ServiceConfig, project: Project, stack
     ...convertReach(service),
   };
 }
+
+/** A specification cannot tell an empty list from none, so `[""]` turns the entry point off, as for the engine. */
+export const convertEntrypoint = ({ entrypoint }: ServiceConfig): string[] =>
+  entrypoint?.length === 0 ? [''] : (entrypoint ?? []);
 
 /** Converts options of `docker run` that Docker's services do not have. */
 function convertReach(service: ServiceConfig): ContainerSpecInput {

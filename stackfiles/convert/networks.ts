@@ -49,6 +49,8 @@ export function networkName(network: NetworkConfig | undefined, key: string, sta
 
 function networkSpec(network: NetworkConfig, name: string, stack: string): NetworkSpecInput {
   const { driver = 'overlay', driver_opts = {}, ipam } = network;
+  // As in Compose, so that one variable can turn IPv6 off.
+  const configs = (ipam?.config ?? []).filter(({ subnet }) => network.enable_ipv6 || !subnet?.includes(':'));
   return {
     name,
     labels: { ...network.labels, [STACK_LABEL]: stack },
@@ -56,9 +58,7 @@ function networkSpec(network: NetworkConfig, name: string, stack: string): Netwo
     ipv6_enabled: network.enable_ipv6 ?? false,
     internal: network.internal ?? false,
     attachable: network.attachable ?? false,
-    ipam: ipam
-      ? { driver: ipam.driver === undefined ? null : { name: ipam.driver }, configs: ipam.config ?? [] }
-      : null,
+    ipam: ipam ? { driver: ipam.driver === undefined ? null : { name: ipam.driver }, configs } : null,
   };
 }
 

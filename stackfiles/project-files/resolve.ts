@@ -25,6 +25,7 @@ import {
 } from './content.js';
 import { conversionWarnings, convertedContent, planConversion, type Conversion } from './conversion.js';
 import { checkCovering, coveringRoots, uncoveredWarnings } from './declared.js';
+import { withCreatedHomeFolders } from './home-folders.js';
 import {
   deployedMounts,
   hostCandidates,
@@ -83,6 +84,15 @@ interface Input {
 
 /** Throws PROJECT_FOLDER_ON_HOST, and the errors of the reader and of a conversion. */
 export async function resolveProjectFiles(access: Access, input: Input): Promise<ProjectFiles> {
+  const files = await resolveOwnPaths(access, input);
+  const paths = [...input.project.source.homePaths].filter((path) => !path.includes('{{'));
+  if (paths.length === 0) return files;
+  if ((await access.cluster.getCluster({}, access.call)).feature_level < PROJECT_FILES_LEVEL) return files;
+  const [deployed, hosts] = await Promise.all([readDeployed(access, input.stack), readHosts(access, paths)]);
+  return { ...files, convert: (project) => files.convert(withCreatedHomeFolders(project, deployed, hosts)) };
+}
+
+async function resolveOwnPaths(access: Access, input: Input): Promise<ProjectFiles> {
   const { stack, project } = input;
   const asWritten = {
     convert: (each: Project) => convert(each, stack),

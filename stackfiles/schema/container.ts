@@ -39,6 +39,11 @@ export const command: Reader<string[]> = accepting(either(text.form, listOf(text
   return 'error' in split ? invalid(node, context, split.error) : split.words;
 });
 
+/** An empty list or text turns off the entry point of the image. A key without a value keeps it. */
+export const entrypoint: Reader<string[]> = withEmpty(
+  withZero(accepting(command.form, (node, context) => (isEmptyScalar(node) ? undefined : command(node, context)))),
+);
+
 /** A line for the shell, or the words of a command. */
 export const shellCommand: Reader<string | string[]> = accepting(
   either(scalar('text'), listOf(textOrNumber.form)),

@@ -140,6 +140,7 @@ function resolveBind(value: MountConfig, node: StackNode, context: ReadContext):
   const path = mountedPath(source, node, context, isOfProject);
   if (path === undefined) return undefined;
   if (isOfProject) context.projectPaths.add(path);
+  if (source.startsWith('~') && node.kind !== 'map') context.homePaths.add(path);
   return { ...value, source: path };
 }
 

@@ -24,6 +24,8 @@ export interface ReadContext {
   isRemote: boolean;
   /** The sources of the bind mounts that name a path of the project. */
   projectPaths: Set<string>;
+  /** As in `ProjectSource`. */
+  homePaths: Set<string>;
   /** Positions of list items that are checked after everything is read. */
   itemPlaces: WeakMap<object, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */

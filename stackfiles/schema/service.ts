@@ -7,6 +7,7 @@ import { build } from './build.js';
 import {
   command,
   deviceRule,
+  entrypoint,
   extraHosts,
   healthTest,
   nameservers,
@@ -170,7 +171,7 @@ const serviceFields = {
   dns: field(nameservers, 'The addresses of DNS servers for names outside the cluster.'),
   dns_search: field(textOrTexts, 'Domains in which short names are looked up.'),
   domainname: field(text, 'The domain name of the container.'),
-  entrypoint: field(command, 'Replaces the entry point of the image.'),
+  entrypoint: field(entrypoint, 'Replaces the entry point of the image. `[]` turns it off.'),
   environment: field(
     mapOrPairs(null),
     'Environment variables. One without a value takes it from the command that deploys.',

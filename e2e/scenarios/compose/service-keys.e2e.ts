@@ -1,5 +1,6 @@
 // Tier: promises
 import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
 import test from 'node:test';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -61,6 +62,41 @@ test('compose: one-time services, health checks and braces mean what they mean t
   await chapter('a task that serves reaches all replicas by the name of its service', async () => {
     const script = 'for i in $(seq 40); do wget -qO- http://api/; done | sort -u | wc -l';
     assert.equal((await cluster.swarm('exec', 'app_api.1', 'sh', '-c', script)).trim(), '2');
+  });
+
+  await chapter('an empty entrypoint, a dotted network with IPv6 off, and a missing ~/ folder work', async () => {
+    const { lab } = cluster;
+    const script = 'hostname >/www/index.html; httpd -f -h /www';
+    await lab.must('h1', [
+      'docker',
+      'create',
+      '--name',
+      'model',
+      '--entrypoint',
+      'false',
+      'busybox',
+      'sh',
+      '-c',
+      script,
+    ]);
+    await lab.must('h1', ['docker', 'commit', 'model', 'failing-entrypoint']);
+    const common = 'image: failing-entrypoint, pull_policy: never, init: true, entrypoint: [], networks: [meet.jitsi]';
+    const file = write(
+      'meet.yml',
+      'services:',
+      `  web: {${common}, hostname: meet, volumes: ['~/.meet/web:/www']}`,
+      `  worker: {${common}, command: [sleep, 1d]}`,
+      'networks:',
+      '  meet.jitsi: {enable_ipv6: false, ipam: {config: [{subnet: 10.99.0.0/24}, {subnet: "fd00:99::/64"}]}}',
+    );
+    const deployMeet = () =>
+      lab.must('h1', ['env', `HOME=${dirname(file)}`, 'swarm', 'stack', 'deploy', '-c', file, 'meet']);
+    await deployMeet();
+    assert.equal(
+      (await cluster.swarm('exec', 'meet_worker', 'wget', '-qO-', 'http://web.meet_meet.jitsi/')).trim(),
+      'meet',
+    );
+    assert.match(await deployMeet(), /^Unchanged service meet_web/m);
   });
 
   await chapter('a release that does not listen cannot pass its check by the old tasks', async () => {

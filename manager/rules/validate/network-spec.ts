@@ -64,7 +64,8 @@ function checkName(name: string): void {
   if (name === '') throw problem('meta: name must be provided');
   if (name.length > limits.name_length_max)
     throw problem(`name must be ${limits.name_length_max} characters or fewer: ${name.slice(0, 99)}`);
-  if (!isServiceName(name)) throw problem(`name must be valid as a DNS name component: ${name}`);
+  // Docker Swarm refuses dots, but projects of Compose have them.
+  if (!name.split('.').every(isServiceName)) throw problem(`name must be valid as a DNS name component: ${name}`);
   if (ENGINES_OWN.includes(name)) throw problem(`${name} is a pre-defined network and cannot be created`);
   if (name === '0' || name.startsWith('0-')) throw invalid('network name', name, BEFORE_INGRESS);
 }

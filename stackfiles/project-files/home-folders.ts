@@ -1,0 +1,27 @@
+/**
+ * Compose creates a missing `~/data`. A deploy does so only if no node has the folder: otherwise a task could get an
+ * empty folder on one node while the data is on another. Pure.
+ */
+import type { Project } from '../project.js';
+import type { Deployed, HostFacts } from './layout.js';
+
+export function withCreatedHomeFolders(
+  project: Project,
+  { stack, specs }: Deployed,
+  { holders, isInDoubt }: Pick<HostFacts, 'holders' | 'isInDoubt'>,
+): Project {
+  const isMissing = (path: string): boolean => !isInDoubt && holders.get(path)?.length === 0;
+  const services = Object.entries(project.services).map(([key, service]) => {
+    const deployed = specs.find(({ name }) => name === `${stack}_${key}`)?.task_template.container_spec.mounts ?? [];
+    // A service keeps the option once the folder exists, or the next deploy would restart its tasks.
+    const wasCreated = (path: string): boolean =>
+      deployed.some(({ source, bind_options }) => source === path && bind_options?.create_mountpoint);
+    const volumes = service.volumes?.map((mount) => {
+      const { source = '', bind } = mount;
+      const creates = project.source.homePaths.has(source) && (wasCreated(source) || isMissing(source));
+      return creates ? { ...mount, bind: { create_host_path: true, ...bind } } : mount;
+    });
+    return [key, { ...service, ...(volumes && { volumes }) }] as const;
+  });
+  return { ...project, services: Object.fromEntries(services) };
+}
