@@ -60,10 +60,10 @@ function checkServiceName(key: string, stack: string, problem: (message: string)
 }
 
 function checkNetworkName(name: string, problem: (message: string) => void): void {
-  if (name.split('.').every((part) => isName(part) && !/^[_-]/.test(part))) checkLength(name, 'network', problem);
+  if (name.split('.').every(isName) && !/\.[_-]/.test(name)) checkLength(name, 'network', problem);
   else
     problem(
-      `: the name of a network has letters and digits, with "-", "_" or one "." between them: give it one, as in "name: ${asName(name).replace(/^[_-]+/, '')}"`,
+      `: the name of a network has letters and digits, with "-", "_" or one "." between them: give it one, as in "name: ${asName(name)}"`,
     );
 }
 
