@@ -31,8 +31,18 @@ const NAMES: Readonly<Record<string, string>> = {
   dns_config: 'DNSConfig',
   se_linux_context: 'SELinuxContext',
 };
-/** Maps whose keys users choose. */
-const MAPS = new Set(['labels', 'options', 'sysctls', 'storage_opt', 'annotations', 'driver_opts']);
+/** Maps whose keys are data, and no names of fields. */
+const MAPS = new Set([
+  'labels',
+  'service_labels',
+  'left',
+  'failed_nodes',
+  'options',
+  'sysctls',
+  'storage_opt',
+  'annotations',
+  'driver_opts',
+]);
 /** Enumerations whose values contain dashes in the API. */
 const DASHED = new Set(['condition', 'order']);
 const ENUMS = new Set(['mode', 'rebalance', ...DASHED]);

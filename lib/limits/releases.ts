@@ -16,6 +16,8 @@ export const releases = {
   rollback_within_ms_max: 3_600_000,
   /** The name of a release. A longer one is cut. */
   release_name_bytes_max: 100,
+  /** The names of all files that a deploy has read. With more, its revision records none. */
+  deploy_sources_bytes_max: 8_192,
   /** How long the removal of a stack's services waits for tasks to stop, beyond their grace period. */
   stop_wait_ms: 60_000,
   /** The name of who made a revision. A longer one is cut. */

@@ -284,6 +284,9 @@ function handlers(options: Options): Handlers {
     removeBackupTarget: ({ ref }) => targets.remove(ref),
     backupVolume: ({ ref, accept }) => backups.backUp(ref, accept),
     restoreVolume: (request, { signal }) => backups.restore(request, signal),
+    previewVolumeBackup: ({ ref }) => backups.previewBackup(ref),
+    previewVolumeRestore: (request, { signal }) => backups.previewRestore(request, signal),
+    previewStackBackup: ({ stack }) => sets.previewBackup(stack),
     listBackups: (request, { signal }) => backups.list(request, signal),
 
     backupStack: (request, call) => sets.backUp(request, call),

@@ -103,6 +103,7 @@ export class DeployWorld extends World {
       name: '',
       rollback_within: 0,
       lost_folders: [],
+      sources: null,
       convert_folders: [],
       ...more,
     };

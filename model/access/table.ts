@@ -108,6 +108,9 @@ export const CLUSTER_CALLS = {
   removeBackupTarget: 'admin',
   backupVolume: 'admin',
   restoreVolume: 'admin',
+  previewVolumeBackup: 'admin',
+  previewVolumeRestore: 'admin',
+  previewStackBackup: 'admin',
   listBackups: 'view',
 
   backupStack: 'admin',

@@ -153,6 +153,7 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'the option hold of a route', level: 16, indicators: ['Route.hold_off'] },
   { name: 'the setting --defaults', level: 16, indicators: ['ClusterSpec.defaults'] },
+  { name: 'the sources of a deploy', level: 17, indicators: ['StackRevision.sources'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -219,6 +220,8 @@ export const QUICK_CHECKS_LEVEL = 16;
 export const PORT_CHECKS_LEVEL = 16;
 /** From this level on, a deploy can convert folders of hosts to volumes. */
 export const CONVERSION_LEVEL = 16;
+/** From this level on, a revision says which files its deploy has read. */
+export const SOURCES_LEVEL = 17;
 /** From this level on, a node can promote the standby of a database. */
 export const STANDBY_LEVEL = 14;
 /** From this level on, the leader can promote a lagging standby. */

@@ -5,6 +5,7 @@ import type { ArchiveStatusInput as _swarm_v1_ArchiveStatusInput, ArchiveStatus 
 import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from './swarm/v1/BackupChoice.js';
 import type { BackupCredentialsInput as _swarm_v1_BackupCredentialsInput, BackupCredentials as _swarm_v1_BackupCredentials } from './swarm/v1/BackupCredentials.js';
 import type { BackupPolicyInput as _swarm_v1_BackupPolicyInput, BackupPolicy as _swarm_v1_BackupPolicy } from './swarm/v1/BackupPolicy.js';
+import type { BackupPreviewInput as _swarm_v1_BackupPreviewInput, BackupPreview as _swarm_v1_BackupPreview } from './swarm/v1/BackupPreview.js';
 import type { BackupRepositoryInput as _swarm_v1_BackupRepositoryInput, BackupRepository as _swarm_v1_BackupRepository } from './swarm/v1/BackupRepository.js';
 import type { BackupRetentionInput as _swarm_v1_BackupRetentionInput, BackupRetention as _swarm_v1_BackupRetention } from './swarm/v1/BackupRetention.js';
 import type { BackupSnapshotInput as _swarm_v1_BackupSnapshotInput, BackupSnapshot as _swarm_v1_BackupSnapshot } from './swarm/v1/BackupSnapshot.js';
@@ -25,10 +26,12 @@ import type { MeasureVolumesResponseInput as _swarm_v1_MeasureVolumesResponseInp
 import type { MovePreviewInput as _swarm_v1_MovePreviewInput, MovePreview as _swarm_v1_MovePreview } from './swarm/v1/MovePreview.js';
 import type { MoveVolumeRequestInput as _swarm_v1_MoveVolumeRequestInput, MoveVolumeRequest as _swarm_v1_MoveVolumeRequest } from './swarm/v1/MoveVolumeRequest.js';
 import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInput, NoteVolumeCopyResponse as _swarm_v1_NoteVolumeCopyResponse } from './swarm/v1/NoteVolumeCopyResponse.js';
+import type { PreviewedVolumeInput as _swarm_v1_PreviewedVolumeInput, PreviewedVolume as _swarm_v1_PreviewedVolume } from './swarm/v1/PreviewedVolume.js';
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from './swarm/v1/RemoveBackupTargetResponse.js';
 import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from './swarm/v1/RemoveVolumeCopyRequest.js';
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from './swarm/v1/RemoveVolumeCopyResponse.js';
 import type { RestorableSpanInput as _swarm_v1_RestorableSpanInput, RestorableSpan as _swarm_v1_RestorableSpan } from './swarm/v1/RestorableSpan.js';
+import type { RestorePreviewInput as _swarm_v1_RestorePreviewInput, RestorePreview as _swarm_v1_RestorePreview } from './swarm/v1/RestorePreview.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from './swarm/v1/RestoreVolumeRequest.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from './swarm/v1/StackBackupPolicy.js';
 import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as _swarm_v1_StandbyClone } from './swarm/v1/StandbyClone.js';
@@ -56,6 +59,7 @@ export interface ProtoGrpcType {
       BackupChoice: MessageTypeDefinition<_swarm_v1_BackupChoiceInput, _swarm_v1_BackupChoice>
       BackupCredentials: MessageTypeDefinition<_swarm_v1_BackupCredentialsInput, _swarm_v1_BackupCredentials>
       BackupPolicy: MessageTypeDefinition<_swarm_v1_BackupPolicyInput, _swarm_v1_BackupPolicy>
+      BackupPreview: MessageTypeDefinition<_swarm_v1_BackupPreviewInput, _swarm_v1_BackupPreview>
       BackupRepository: MessageTypeDefinition<_swarm_v1_BackupRepositoryInput, _swarm_v1_BackupRepository>
       BackupRetention: MessageTypeDefinition<_swarm_v1_BackupRetentionInput, _swarm_v1_BackupRetention>
       BackupSnapshot: MessageTypeDefinition<_swarm_v1_BackupSnapshotInput, _swarm_v1_BackupSnapshot>
@@ -76,10 +80,12 @@ export interface ProtoGrpcType {
       MovePreview: MessageTypeDefinition<_swarm_v1_MovePreviewInput, _swarm_v1_MovePreview>
       MoveVolumeRequest: MessageTypeDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MoveVolumeRequest>
       NoteVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_NoteVolumeCopyResponse>
+      PreviewedVolume: MessageTypeDefinition<_swarm_v1_PreviewedVolumeInput, _swarm_v1_PreviewedVolume>
       RemoveBackupTargetResponse: MessageTypeDefinition<_swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_RemoveBackupTargetResponse>
       RemoveVolumeCopyRequest: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyRequest>
       RemoveVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyResponse>
       RestorableSpan: MessageTypeDefinition<_swarm_v1_RestorableSpanInput, _swarm_v1_RestorableSpan>
+      RestorePreview: MessageTypeDefinition<_swarm_v1_RestorePreviewInput, _swarm_v1_RestorePreview>
       RestoreVolumeRequest: MessageTypeDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_RestoreVolumeRequest>
       StackBackupPolicy: MessageTypeDefinition<_swarm_v1_StackBackupPolicyInput, _swarm_v1_StackBackupPolicy>
       StandbyClone: MessageTypeDefinition<_swarm_v1_StandbyCloneInput, _swarm_v1_StandbyClone>

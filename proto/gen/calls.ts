@@ -85,6 +85,9 @@ export interface ControlCalls {
   RemoveBackupTarget: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/RemoveBackupTargetResponse.js").RemoveBackupTargetResponse; answerName: "RemoveBackupTargetResponse"; isStream: false };
   BackupVolume: { request: import("./swarm/v1/BackupVolumeRequest.js").BackupVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
   RestoreVolume: { request: import("./swarm/v1/RestoreVolumeRequest.js").RestoreVolumeRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
+  PreviewVolumeBackup: { request: import("./swarm/v1/BackupVolumeRequest.js").BackupVolumeRequest; answer: import("./swarm/v1/BackupPreview.js").BackupPreview; answerName: "BackupPreview"; isStream: false };
+  PreviewVolumeRestore: { request: import("./swarm/v1/RestoreVolumeRequest.js").RestoreVolumeRequest; answer: import("./swarm/v1/RestorePreview.js").RestorePreview; answerName: "RestorePreview"; isStream: false };
+  PreviewStackBackup: { request: import("./swarm/v1/BackupStackRequest.js").BackupStackRequest; answer: import("./swarm/v1/BackupPreview.js").BackupPreview; answerName: "BackupPreview"; isStream: false };
   ListBackups: { request: import("./swarm/v1/ListBackupsRequest.js").ListBackupsRequest; answer: import("./swarm/v1/ListBackupsResponse.js").ListBackupsResponse; answerName: "ListBackupsResponse"; isStream: false };
   BackupStack: { request: import("./swarm/v1/BackupStackRequest.js").BackupStackRequest; answer: import("./swarm/v1/StackBackup.js").StackBackup; answerName: "StackBackup"; isStream: false };
   RestoreStack: { request: import("./swarm/v1/RestoreStackRequest.js").RestoreStackRequest; answer: import("./swarm/v1/RestoreStackResponse.js").RestoreStackResponse; answerName: "RestoreStackResponse"; isStream: false };

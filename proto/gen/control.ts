@@ -30,6 +30,7 @@ import type { AutoscaleStatusInput as _swarm_v1_AutoscaleStatusInput, AutoscaleS
 import type { BackupChoiceInput as _swarm_v1_BackupChoiceInput, BackupChoice as _swarm_v1_BackupChoice } from './swarm/v1/BackupChoice.js';
 import type { BackupCredentialsInput as _swarm_v1_BackupCredentialsInput, BackupCredentials as _swarm_v1_BackupCredentials } from './swarm/v1/BackupCredentials.js';
 import type { BackupPolicyInput as _swarm_v1_BackupPolicyInput, BackupPolicy as _swarm_v1_BackupPolicy } from './swarm/v1/BackupPolicy.js';
+import type { BackupPreviewInput as _swarm_v1_BackupPreviewInput, BackupPreview as _swarm_v1_BackupPreview } from './swarm/v1/BackupPreview.js';
 import type { BackupRepositoryInput as _swarm_v1_BackupRepositoryInput, BackupRepository as _swarm_v1_BackupRepository } from './swarm/v1/BackupRepository.js';
 import type { BackupRetentionInput as _swarm_v1_BackupRetentionInput, BackupRetention as _swarm_v1_BackupRetention } from './swarm/v1/BackupRetention.js';
 import type { BackupSetInput as _swarm_v1_BackupSetInput, BackupSet as _swarm_v1_BackupSet } from './swarm/v1/BackupSet.js';
@@ -69,6 +70,7 @@ import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, Cr
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from './swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from './swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from './swarm/v1/CreateServiceRequest.js';
+import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from './swarm/v1/DeploySources.js';
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from './swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from './swarm/v1/DeployStackResponse.js';
 import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from './swarm/v1/DeployedService.js';
@@ -273,6 +275,7 @@ import type { PreviewFilesetRequestInput as _swarm_v1_PreviewFilesetRequestInput
 import type { PreviewFilesetResponseInput as _swarm_v1_PreviewFilesetResponseInput, PreviewFilesetResponse as _swarm_v1_PreviewFilesetResponse } from './swarm/v1/PreviewFilesetResponse.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from './swarm/v1/PreviewRequest.js';
 import type { PreviewResponseInput as _swarm_v1_PreviewResponseInput, PreviewResponse as _swarm_v1_PreviewResponse } from './swarm/v1/PreviewResponse.js';
+import type { PreviewedVolumeInput as _swarm_v1_PreviewedVolumeInput, PreviewedVolume as _swarm_v1_PreviewedVolume } from './swarm/v1/PreviewedVolume.js';
 import type { PrivilegesInput as _swarm_v1_PrivilegesInput, Privileges as _swarm_v1_Privileges } from './swarm/v1/Privileges.js';
 import type { ProblemInput as _swarm_v1_ProblemInput, Problem as _swarm_v1_Problem } from './swarm/v1/Problem.js';
 import type { ProjectMountInput as _swarm_v1_ProjectMountInput, ProjectMount as _swarm_v1_ProjectMount } from './swarm/v1/ProjectMount.js';
@@ -324,6 +327,7 @@ import type { ResourceRequirementsInput as _swarm_v1_ResourceRequirementsInput, 
 import type { ResourcesInput as _swarm_v1_ResourcesInput, Resources as _swarm_v1_Resources } from './swarm/v1/Resources.js';
 import type { RestartPolicyInput as _swarm_v1_RestartPolicyInput, RestartPolicy as _swarm_v1_RestartPolicy } from './swarm/v1/RestartPolicy.js';
 import type { RestorableSpanInput as _swarm_v1_RestorableSpanInput, RestorableSpan as _swarm_v1_RestorableSpan } from './swarm/v1/RestorableSpan.js';
+import type { RestorePreviewInput as _swarm_v1_RestorePreviewInput, RestorePreview as _swarm_v1_RestorePreview } from './swarm/v1/RestorePreview.js';
 import type { RestoreStackRequestInput as _swarm_v1_RestoreStackRequestInput, RestoreStackRequest as _swarm_v1_RestoreStackRequest } from './swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponseInput as _swarm_v1_RestoreStackResponseInput, RestoreStackResponse as _swarm_v1_RestoreStackResponse } from './swarm/v1/RestoreStackResponse.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from './swarm/v1/RestoreVolumeRequest.js';
@@ -487,6 +491,7 @@ export interface ProtoGrpcType {
       BackupChoice: MessageTypeDefinition<_swarm_v1_BackupChoiceInput, _swarm_v1_BackupChoice>
       BackupCredentials: MessageTypeDefinition<_swarm_v1_BackupCredentialsInput, _swarm_v1_BackupCredentials>
       BackupPolicy: MessageTypeDefinition<_swarm_v1_BackupPolicyInput, _swarm_v1_BackupPolicy>
+      BackupPreview: MessageTypeDefinition<_swarm_v1_BackupPreviewInput, _swarm_v1_BackupPreview>
       BackupRepository: MessageTypeDefinition<_swarm_v1_BackupRepositoryInput, _swarm_v1_BackupRepository>
       BackupRetention: MessageTypeDefinition<_swarm_v1_BackupRetentionInput, _swarm_v1_BackupRetention>
       BackupSet: MessageTypeDefinition<_swarm_v1_BackupSetInput, _swarm_v1_BackupSet>
@@ -526,6 +531,7 @@ export interface ProtoGrpcType {
       CreateNetworkRequest: MessageTypeDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_CreateNetworkRequest>
       CreateSecretRequest: MessageTypeDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_CreateSecretRequest>
       CreateServiceRequest: MessageTypeDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_CreateServiceRequest>
+      DeploySources: MessageTypeDefinition<_swarm_v1_DeploySourcesInput, _swarm_v1_DeploySources>
       DeployStackRequest: MessageTypeDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackRequest>
       DeployStackResponse: MessageTypeDefinition<_swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackResponse>
       DeployedService: MessageTypeDefinition<_swarm_v1_DeployedServiceInput, _swarm_v1_DeployedService>
@@ -730,6 +736,7 @@ export interface ProtoGrpcType {
       PreviewFilesetResponse: MessageTypeDefinition<_swarm_v1_PreviewFilesetResponseInput, _swarm_v1_PreviewFilesetResponse>
       PreviewRequest: MessageTypeDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewRequest>
       PreviewResponse: MessageTypeDefinition<_swarm_v1_PreviewResponseInput, _swarm_v1_PreviewResponse>
+      PreviewedVolume: MessageTypeDefinition<_swarm_v1_PreviewedVolumeInput, _swarm_v1_PreviewedVolume>
       Privileges: MessageTypeDefinition<_swarm_v1_PrivilegesInput, _swarm_v1_Privileges>
       Problem: MessageTypeDefinition<_swarm_v1_ProblemInput, _swarm_v1_Problem>
       ProjectMount: MessageTypeDefinition<_swarm_v1_ProjectMountInput, _swarm_v1_ProjectMount>
@@ -782,6 +789,7 @@ export interface ProtoGrpcType {
       Resources: MessageTypeDefinition<_swarm_v1_ResourcesInput, _swarm_v1_Resources>
       RestartPolicy: MessageTypeDefinition<_swarm_v1_RestartPolicyInput, _swarm_v1_RestartPolicy>
       RestorableSpan: MessageTypeDefinition<_swarm_v1_RestorableSpanInput, _swarm_v1_RestorableSpan>
+      RestorePreview: MessageTypeDefinition<_swarm_v1_RestorePreviewInput, _swarm_v1_RestorePreview>
       RestoreStackRequest: MessageTypeDefinition<_swarm_v1_RestoreStackRequestInput, _swarm_v1_RestoreStackRequest>
       RestoreStackResponse: MessageTypeDefinition<_swarm_v1_RestoreStackResponseInput, _swarm_v1_RestoreStackResponse>
       RestoreVolumeRequest: MessageTypeDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_RestoreVolumeRequest>

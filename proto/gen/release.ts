@@ -34,6 +34,7 @@ import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerS
 import type { ConvertedFolderInput as _swarm_v1_ConvertedFolderInput, ConvertedFolder as _swarm_v1_ConvertedFolder } from './swarm/v1/ConvertedFolder.js';
 import type { CountDisruptionsRequestInput as _swarm_v1_CountDisruptionsRequestInput, CountDisruptionsRequest as _swarm_v1_CountDisruptionsRequest } from './swarm/v1/CountDisruptionsRequest.js';
 import type { CountDisruptionsResponseInput as _swarm_v1_CountDisruptionsResponseInput, CountDisruptionsResponse as _swarm_v1_CountDisruptionsResponse } from './swarm/v1/CountDisruptionsResponse.js';
+import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from './swarm/v1/DeploySources.js';
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from './swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from './swarm/v1/DeployStackResponse.js';
 import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from './swarm/v1/DeployedService.js';
@@ -257,6 +258,7 @@ export interface ProtoGrpcType {
       ConvertedFolder: MessageTypeDefinition<_swarm_v1_ConvertedFolderInput, _swarm_v1_ConvertedFolder>
       CountDisruptionsRequest: MessageTypeDefinition<_swarm_v1_CountDisruptionsRequestInput, _swarm_v1_CountDisruptionsRequest>
       CountDisruptionsResponse: MessageTypeDefinition<_swarm_v1_CountDisruptionsResponseInput, _swarm_v1_CountDisruptionsResponse>
+      DeploySources: MessageTypeDefinition<_swarm_v1_DeploySourcesInput, _swarm_v1_DeploySources>
       DeployStackRequest: MessageTypeDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackRequest>
       DeployStackResponse: MessageTypeDefinition<_swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackResponse>
       DeployedService: MessageTypeDefinition<_swarm_v1_DeployedServiceInput, _swarm_v1_DeployedService>

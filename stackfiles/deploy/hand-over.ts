@@ -32,7 +32,7 @@ const TRIES_MAX = 12;
  */
 export async function handOver(
   context: Context<'deployStack'>,
-  { plan, history: { revisions } }: Planned,
+  { plan, sources, history: { revisions } }: Planned,
   operations: readonly ServiceOperation[],
   { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0 }: DeployOptions,
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
@@ -56,6 +56,7 @@ export async function handOver(
     rollback_within: rollbackWithin,
     lost_folders: plan.lostFolders ?? [],
     convert_folders: [...(plan.converted ?? [])],
+    sources: sources ?? null,
     name: message,
     timeout,
   };

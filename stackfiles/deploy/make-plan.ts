@@ -4,6 +4,7 @@ import { collect } from '../../lib/listing.js';
 import { assessJob } from '../../model/convergence/job.js';
 import { emptyObserved } from '../../model/convergence/observed.js';
 import { isImageOf } from '../../model/image/reference.js';
+import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Config, Service, Task } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
@@ -36,6 +37,10 @@ export interface DeployRequest {
   credentials: Credentials;
   /** Those of the project that `wanted` mounts. */
   files?: Omit<ProjectFiles, 'convert'>;
+  /** For the revision. */
+  sources?: DeploySources;
+  /** The caller's own, which the plan shows first. */
+  warnings?: readonly string[];
 }
 
 export interface Planned {
@@ -48,6 +53,8 @@ export interface Planned {
   credentials: Credentials;
   /** What this machine can send of the plan's project files. */
   filesets?: readonly LocalFileset[];
+  /** Undefined: the plan was not made from files. */
+  sources?: DeploySources | undefined;
 }
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
@@ -57,7 +64,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
   const configs = await withData(context, listedConfigs, request);
   const hasPayloads = secrets.length + configs.length > 0;
-  const [sameSecrets, tasks, ofRevisions, images, failedJobs, warnings] = await Promise.all([
+  const [sameSecrets, tasks, ofRevisions, images, failedJobs, ofBackups] = await Promise.all([
     matchSecrets(context, secretsToMatch(wanted, stack, secrets)),
     hasPayloads ? liveTasks(context, stack, services) : [],
     hasPayloads && history.unavailable === undefined ? payloadsOfRevisions(context) : undefined,
@@ -80,6 +87,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     prune,
   };
   const { converted = [] } = request.files ?? {};
+  const warnings = [...(request.warnings ?? []), ...ofBackups];
   const planned = {
     ...plan(input),
     ...(warnings.length > 0 && { warnings }),
@@ -91,6 +99,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     history,
     credentials,
     filesets: request.files?.filesets ?? [],
+    sources: request.sources,
   };
 }
 

@@ -8,6 +8,7 @@ import { runsForPeers } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../../model/volume/calls/backup.js';
 import { methodOf, runsCommands } from '../../../model/volume/methods/table.js';
+import type { PreviewedVolume } from '../../../proto/gen/swarm/v1/PreviewedVolume.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { isLost } from '../../rules/tasks/task.js';
@@ -136,3 +137,9 @@ function runnerOf(view: StoreView, volume: Volume, { service }: BackupPolicy): T
 }
 
 const impossible = ({ name }: Volume, why: string): Error => swarmError('BACKUP_IMPOSSIBLE', { name, why });
+
+export const previewedVolume = (view: StoreView, { name, node_id, policy }: Volume): PreviewedVolume => ({
+  name,
+  node: shownNode(view, node_id),
+  method: policy.backup?.method ?? '',
+});

@@ -12,9 +12,11 @@ import { MANAGERS, type RepositoryName } from '../../../model/volume/repository.
 import { spansOf, withStoredUntil } from '../../../model/volume/spans.js';
 import { reservedFor } from '../../../model/volume/target-passwords.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
+import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { BackupRepository } from '../../../proto/gen/swarm/v1/BackupRepository.js';
 import type { ListBackupsRequest } from '../../../proto/gen/swarm/v1/ListBackupsRequest.js';
 import type { ListBackupsResponse } from '../../../proto/gen/swarm/v1/ListBackupsResponse.js';
+import type { RestorePreview } from '../../../proto/gen/swarm/v1/RestorePreview.js';
 import type { RestoreVolumeRequest } from '../../../proto/gen/swarm/v1/RestoreVolumeRequest.js';
 import { makeVolume } from '../../../proto/objects.js';
 import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../../proto/types.js';
@@ -24,7 +26,7 @@ import { formerRecordOf, resolveVolume, shownNode } from '../../rules/volumes/fi
 import { updated, withOperation } from '../../rules/volumes/operation.js';
 import { withIdleServices } from '../../rules/volumes/records.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { planBackup } from './backup-plan.js';
+import { planBackup, previewedVolume } from './backup-plan.js';
 import { beforeRevision } from './before-revision.js';
 import { findRepository, originOf, repositoryOf, targetFor, targetOfManagers } from './choice.js';
 import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from './nodes.js';
@@ -58,6 +60,36 @@ export class BackupApi {
       planBackup(view, volume);
       return withOperation({ view, now: clock.now() }, volume, 'backup', { id: newId(random), kind: 'backup', accept });
     });
+  }
+
+  previewBackup(ref: string): BackupPreview {
+    const { view } = this.#options.store;
+    const volume = resolveVolume(view, ref);
+    checkAdmits(view, volume, 'backup');
+    return { target: planBackup(view, volume).policy.target, volumes: [previewedVolume(view, volume)] };
+  }
+
+  async previewRestore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<RestorePreview> {
+    const {
+      store: { view },
+      clock,
+      callNode,
+    } = this.#options;
+    const volume = recordOf(view, request.ref);
+    const { id: node_id } = placeOf(view, volume, request);
+    const choice = await this.#choice(volume, wishOf(view, volume, request), node_id, signal);
+    const wish = { kind: request.test ? 'test' : 'restore', automatic: false, node_id, backup: choice } as const;
+    const { backup, log } = await withPool({ view, callNode, clock, signal }, `search ${request.ref}`, (pooled) =>
+      searchBackup(pooled, volume, wish),
+    );
+    return {
+      target: choice.target,
+      snapshot: backup.snapshot,
+      time: backup.time,
+      until: log ? choice.at || log.until : '',
+      node: shownNode(view, node_id),
+      replaces: needsConsent(view, volume, { ...request, replace: false }),
+    };
   }
 
   async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {

@@ -6,6 +6,7 @@ import type { Random } from '../../../lib/random.js';
 import type { Call } from '../../../model/cluster-api.js';
 import { rehearsalOf } from '../../../model/stack/backup.js';
 import { checkStackAdmits } from '../../../model/volume/arbiter.js';
+import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { BackupStackRequest } from '../../../proto/gen/swarm/v1/BackupStackRequest.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
@@ -13,10 +14,12 @@ import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreSta
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import type { BackupSet, StackBackup } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { previewedVolume } from '../../data/backups/backup-plan.js';
 import { isGone, nodeForTarget } from '../../data/backups/nodes.js';
 import { withPool } from '../../data/backups/pool.js';
 import { clusterIdOf, type Caller } from '../../data/backups/repository.js';
 import { invalid, isServiceName } from '../../rules/validate/problem.js';
+import type { StoreView } from '../../store/kinds.js';
 import type { Store } from '../../store/types.js';
 import { checkBindSources } from './bind-sources.js';
 import { listSets, targetsFor } from './catalog.js';
@@ -56,16 +59,20 @@ export class BackupSetApi {
     const { store, clock, random } = this.#options;
     const wish = { id: newOperationId(random), kind: 'backup', accept, author } as const;
     await store.update((view) => {
-      policyOf(view, stack);
-      // Other obstacles may pass while the leader waits.
-      checkVolumes(
-        view,
-        stack,
-        volumesOf(view, stack).filter(({ node_id }) => isGone(view, node_id)),
-      );
+      checkBackup(view, stack);
       return beginning({ view, now: clock.now() }, recordOf(view, stack), 'backup', wish);
     });
     return this.#shown(stack);
+  }
+
+  previewBackup(stack: string): BackupPreview {
+    const { view } = this.#options.store;
+    checkBackup(view, stack);
+    checkStackAdmits(recordOf(view, stack), 'backup');
+    return {
+      target: policyOf(view, stack).target,
+      volumes: volumesOf(view, stack).map((one) => previewedVolume(view, one)),
+    };
   }
 
   async restore(request: RestoreStackRequest, { author = '', signal }: Asker): Promise<RestoreStackResponse> {
@@ -155,6 +162,13 @@ export class BackupSetApi {
     const caller = { ...this.#options, signal, nodeId: nodeForTarget(this.#options.store.view).id };
     return withPool(caller, `sets ${stack}`, read);
   }
+}
+
+function checkBackup(view: StoreView, stack: string): void {
+  policyOf(view, stack);
+  // Other obstacles may pass while the leader waits.
+  const lost = volumesOf(view, stack).filter(({ node_id }) => isGone(view, node_id));
+  checkVolumes(view, stack, lost);
 }
 
 /** Returns the name of the stack that is written. Throws USAGE, MISSING_FIELD, INVALID_FIELD. */

@@ -187,6 +187,7 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
       rollback_on_failure: false,
       rollback_within: 0,
       lost_folders: [],
+      sources: null,
       convert_folders: [],
     },
     follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',

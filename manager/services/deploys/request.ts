@@ -2,9 +2,10 @@
 import { cut } from '../../../lib/cut.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { FAULTS_LEVEL } from '../../../model/features/table.js';
+import { FAULTS_LEVEL, SOURCES_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
+import { boundedSources, sourcesOf } from '../../../model/revision/sources.js';
 import { isSameStack, isUnderWay, lastRequested, rollbackTarget } from '../../../model/revision/stack-history.js';
 import { checkStackSize } from '../../../model/revision/stack-size.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
@@ -67,6 +68,8 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
     confinements: { ...content.confinements, ...Object.fromEntries(confinements) },
     author,
     name: clusterLevel(view) < FAULTS_LEVEL ? '' : nameOf(request, history),
+    sources:
+      clusterLevel(view) < SOURCES_LEVEL ? null : boundedSources(request.sources ?? sourcesOf(history, restored)),
     request_id: id,
     restores,
     rollback_on_failure,

@@ -10,6 +10,7 @@ import type { AddDnsZoneRequestInput as _swarm_v1_AddDnsZoneRequestInput, AddDns
 import type { AddGrantRequestInput as _swarm_v1_AddGrantRequestInput, AddGrantRequest as _swarm_v1_AddGrantRequest } from '../../swarm/v1/AddGrantRequest.js';
 import type { AddGrantResponseInput as _swarm_v1_AddGrantResponseInput, AddGrantResponse as _swarm_v1_AddGrantResponse } from '../../swarm/v1/AddGrantResponse.js';
 import type { AlertChannelInput as _swarm_v1_AlertChannelInput, AlertChannel as _swarm_v1_AlertChannel } from '../../swarm/v1/AlertChannel.js';
+import type { BackupPreviewInput as _swarm_v1_BackupPreviewInput, BackupPreview as _swarm_v1_BackupPreview } from '../../swarm/v1/BackupPreview.js';
 import type { BackupStackRequestInput as _swarm_v1_BackupStackRequestInput, BackupStackRequest as _swarm_v1_BackupStackRequest } from '../../swarm/v1/BackupStackRequest.js';
 import type { BackupTargetInput as _swarm_v1_BackupTargetInput, BackupTarget as _swarm_v1_BackupTarget } from '../../swarm/v1/BackupTarget.js';
 import type { BackupTargetResponseInput as _swarm_v1_BackupTargetResponseInput, BackupTargetResponse as _swarm_v1_BackupTargetResponse } from '../../swarm/v1/BackupTargetResponse.js';
@@ -130,6 +131,7 @@ import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestI
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from '../../swarm/v1/RemoveVolumeCopyResponse.js';
 import type { ResolveImageRequestInput as _swarm_v1_ResolveImageRequestInput, ResolveImageRequest as _swarm_v1_ResolveImageRequest } from '../../swarm/v1/ResolveImageRequest.js';
 import type { ResolveImageResponseInput as _swarm_v1_ResolveImageResponseInput, ResolveImageResponse as _swarm_v1_ResolveImageResponse } from '../../swarm/v1/ResolveImageResponse.js';
+import type { RestorePreviewInput as _swarm_v1_RestorePreviewInput, RestorePreview as _swarm_v1_RestorePreview } from '../../swarm/v1/RestorePreview.js';
 import type { RestoreStackRequestInput as _swarm_v1_RestoreStackRequestInput, RestoreStackRequest as _swarm_v1_RestoreStackRequest } from '../../swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponseInput as _swarm_v1_RestoreStackResponseInput, RestoreStackResponse as _swarm_v1_RestoreStackResponse } from '../../swarm/v1/RestoreStackResponse.js';
 import type { RestoreVolumeRequestInput as _swarm_v1_RestoreVolumeRequestInput, RestoreVolumeRequest as _swarm_v1_RestoreVolumeRequest } from '../../swarm/v1/RestoreVolumeRequest.js';
@@ -822,6 +824,33 @@ export interface ControlClient extends grpc.Client {
   previewMove(argument: _swarm_v1_MoveVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
   previewMove(argument: _swarm_v1_MoveVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_MovePreview>): grpc.ClientUnaryCall;
   
+  PreviewStackBackup(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  PreviewStackBackup(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  PreviewStackBackup(argument: _swarm_v1_BackupStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  PreviewStackBackup(argument: _swarm_v1_BackupStackRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewStackBackup(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewStackBackup(argument: _swarm_v1_BackupStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewStackBackup(argument: _swarm_v1_BackupStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewStackBackup(argument: _swarm_v1_BackupStackRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  
+  PreviewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  PreviewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  PreviewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  PreviewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  previewVolumeBackup(argument: _swarm_v1_BackupVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_BackupPreview>): grpc.ClientUnaryCall;
+  
+  PreviewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  PreviewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  PreviewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  PreviewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  previewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  previewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  previewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  previewVolumeRestore(argument: _swarm_v1_RestoreVolumeRequestInput, callback: grpc.requestCallback<_swarm_v1_RestorePreview>): grpc.ClientUnaryCall;
+  
   Promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   Promote(argument: _swarm_v1_PromoteRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
   Promote(argument: _swarm_v1_PromoteRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PromoteResponse>): grpc.ClientUnaryCall;
@@ -1316,6 +1345,12 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   PreviewMove: grpc.handleUnaryCall<_swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreviewInput>;
   
+  PreviewStackBackup: grpc.handleUnaryCall<_swarm_v1_BackupStackRequest, _swarm_v1_BackupPreviewInput>;
+  
+  PreviewVolumeBackup: grpc.handleUnaryCall<_swarm_v1_BackupVolumeRequest, _swarm_v1_BackupPreviewInput>;
+  
+  PreviewVolumeRestore: grpc.handleUnaryCall<_swarm_v1_RestoreVolumeRequest, _swarm_v1_RestorePreviewInput>;
+  
   Promote: grpc.handleUnaryCall<_swarm_v1_PromoteRequest, _swarm_v1_PromoteResponseInput>;
   
   PromoteStandby: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_VolumeInput>;
@@ -1477,6 +1512,9 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   PreviewDrain: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_GetRequest, _swarm_v1_DrainPreview>
   PreviewFileset: MethodDefinition<_swarm_v1_PreviewFilesetRequestInput, _swarm_v1_PreviewFilesetResponseInput, _swarm_v1_PreviewFilesetRequest, _swarm_v1_PreviewFilesetResponse>
   PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>
+  PreviewStackBackup: MethodDefinition<_swarm_v1_BackupStackRequestInput, _swarm_v1_BackupPreviewInput, _swarm_v1_BackupStackRequest, _swarm_v1_BackupPreview>
+  PreviewVolumeBackup: MethodDefinition<_swarm_v1_BackupVolumeRequestInput, _swarm_v1_BackupPreviewInput, _swarm_v1_BackupVolumeRequest, _swarm_v1_BackupPreview>
+  PreviewVolumeRestore: MethodDefinition<_swarm_v1_RestoreVolumeRequestInput, _swarm_v1_RestorePreviewInput, _swarm_v1_RestoreVolumeRequest, _swarm_v1_RestorePreview>
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
   PromoteStandby: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   PurgeLogs: MethodDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponse>

@@ -2,6 +2,7 @@
 
 import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from '../../swarm/v1/DeployedService.js';
 import type { ConvertedFolderInput as _swarm_v1_ConvertedFolderInput, ConvertedFolder as _swarm_v1_ConvertedFolder } from '../../swarm/v1/ConvertedFolder.js';
+import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface DeployStackRequestInput {
@@ -17,6 +18,7 @@ export interface DeployStackRequestInput {
   'rollback_within'?: (number | string | Long);
   'lost_folders'?: (string)[];
   'convert_folders'?: (_swarm_v1_ConvertedFolderInput)[];
+  'sources'?: (_swarm_v1_DeploySourcesInput | null);
 }
 
 export interface DeployStackRequest {
@@ -32,4 +34,5 @@ export interface DeployStackRequest {
   'rollback_within': (number);
   'lost_folders': (string)[];
   'convert_folders': (_swarm_v1_ConvertedFolder)[];
+  'sources': (_swarm_v1_DeploySources | null);
 }

@@ -5,6 +5,7 @@ import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _sw
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion as _swarm_v1_FolderVersion } from '../../swarm/v1/FolderVersion.js';
 import type { FolderConversionInput as _swarm_v1_FolderConversionInput, FolderConversion as _swarm_v1_FolderConversion } from '../../swarm/v1/FolderConversion.js';
+import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface _swarm_v1_StackRevision_AnswersInput {
@@ -154,6 +155,7 @@ export interface StackRevisionInput {
   'watched_services'?: (string)[];
   'folders'?: (_swarm_v1_FolderVersionInput)[];
   'conversion'?: (_swarm_v1_FolderConversionInput | null);
+  'sources'?: (_swarm_v1_DeploySourcesInput | null);
 }
 
 export interface StackRevision {
@@ -188,4 +190,5 @@ export interface StackRevision {
   'watched_services': (string)[];
   'folders': (_swarm_v1_FolderVersion)[];
   'conversion': (_swarm_v1_FolderConversion | null);
+  'sources': (_swarm_v1_DeploySources | null);
 }

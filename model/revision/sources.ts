@@ -1,0 +1,31 @@
+/** Which files and variables a stack was deployed from. Others often mean that the wrong stack is the target. Pure. */
+import { limits } from '../../lib/limits.js';
+import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
+import type { StackRevision } from '../../proto/types.js';
+
+/** Returns those of `revision`. A rollback has those of its target, and another revision without files those before it. */
+export function sourcesOf(history: readonly StackRevision[], revision = history.at(-1)): DeploySources | null {
+  if (!revision || revision.sources) return revision?.sources ?? null;
+  const earlier = history.filter(({ number }) => number < revision.number);
+  const origin =
+    revision.cause === 'rolled_back' ? earlier.find(({ number }) => number === revision.restores) : earlier.at(-1);
+  return origin ? sourcesOf(earlier, origin) : null;
+}
+
+export const boundedSources = (sources: DeploySources | null): DeploySources | null =>
+  Buffer.byteLength(JSON.stringify(sources)) <= limits.deploy_sources_bytes_max ? sources : null;
+
+export const variablesText = ({ variables }: DeploySources): string =>
+  variables.length > 0 ? `variables from ${variables.join(', ')}` : 'no variables';
+export const filesText = ({ files }: DeploySources): string => files.join(', ');
+
+export function changedSourceWarnings(stack: string, history: readonly StackRevision[], next: DeploySources): string[] {
+  const last = sourcesOf(history);
+  if (!last) return [];
+  const changed = [filesText, variablesText].filter((text) => text(last) !== text(next));
+  if (changed.length === 0) return [];
+  const [before, now] = [last, next].map((sources) => changed.map((text) => text(sources)).join(' and '));
+  return [
+    `stack ${stack} was deployed with ${before}, but this deploy has ${now}. Check that you mean this stack and these files`,
+  ];
+}

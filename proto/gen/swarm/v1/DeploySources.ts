@@ -1,0 +1,12 @@
+// Original file: proto/revision.proto
+
+
+export interface DeploySourcesInput {
+  'files'?: (string)[];
+  'variables'?: (string)[];
+}
+
+export interface DeploySources {
+  'files': (string)[];
+  'variables': (string)[];
+}
