@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { must } from '../lib/assert.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
+import { SwarmError } from '../lib/errors.js';
 import type { Random } from '../lib/random.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type * as Clients from './cluster-client.js';
@@ -11,6 +12,8 @@ import { Endpoint } from './endpoint/endpoint.js';
 import { targetOf, unusedCredentials, type Target, type TargetFlags } from './endpoint/target.js';
 import type { HelperResult } from '../host/run-program.js';
 import { exitCodes, type ExitCode } from './exit-codes.js';
+import { asLines } from './render/visible.js';
+import { CommandResult } from './result.js';
 import type { Size, Terminal } from './terminal.js';
 
 export interface Io {
@@ -20,6 +23,8 @@ export interface Io {
   err(data: string | Uint8Array): void;
   /** Size of the terminal in characters. Only set if stderr is a terminal. */
   terminalSize?: () => Size;
+  /** Whether both streams are a terminal. Scripts read a pipe or a file, whose text must not change. */
+  isOnTerminal?: boolean;
   /** Whether `out` is a terminal, and its user has not turned colours off. */
   hasColours?: boolean;
   env: Readonly<Record<string, string | undefined>>;
@@ -72,8 +77,9 @@ export interface Io {
 export type Handler<Options> = (operands: string[], options: Options, command: Command) => Promise<ExitCode | void>;
 
 export class App {
-  readonly io: Io;
+  readonly result = new CommandResult();
   exitCode: ExitCode = exitCodes.done;
+  #io: Io;
   #flags: TargetFlags = {};
   #isUnattended = false;
   #target: Target | undefined;
@@ -83,7 +89,10 @@ export class App {
   #local: LocalNodeClient | undefined;
 
   constructor(io: Io) {
-    this.io = io;
+    this.#io = io;
+  }
+  get io(): Io {
+    return this.#io;
   }
   /** Throws if the flags, the environment or the context are wrong. Commands that need no daemon work anyway. */
   get target(): Target {
@@ -106,6 +115,23 @@ export class App {
   /** The node of the daemon, wherever that runs. */
   get local(): LocalNodeClient {
     return (this.#local ??= this.#connections.connectNode(this.endpoint, this.io));
+  }
+
+  /** Keeps stdout for the result. The text for people goes to stderr from now on. */
+  reserveStdout(): void {
+    const io = this.#io;
+    this.#io = { ...io, out: (data) => io.err(data) };
+  }
+  /** Prints warnings, and adds them to the result. */
+  warn(warnings: readonly string[]): void {
+    this.result.addWarnings(warnings);
+    for (const warning of warnings) this.io.err(asLines([`Warning: ${warning}`]));
+  }
+  /** The same for an error after which the command has more to do. */
+  fail(error: SwarmError): ExitCode {
+    this.result.addError(error);
+    this.io.err(`Error: ${error.message}\n`);
+    return exitCodes.failed;
   }
 
   /** Takes the flags of a command line that the user is still typing. Only before the first use of `target`. */

@@ -84,6 +84,7 @@ const io: Io = {
   },
   err: (data) => void process.stderr.write(data),
   ...(process.stderr.isTTY ? { terminalSize } : {}),
+  isOnTerminal: process.stdout.isTTY && process.stderr.isTTY,
   hasColours: process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb',
   env: process.env,
   nodejsOrigin: nodejsOrigin(process.env),

@@ -1,13 +1,13 @@
 import { Command, CommanderError } from 'commander';
 import { AssertionFailure } from '../lib/assert.js';
-import { messageOf } from '../lib/errors.js';
+import { messageOf, swarmError } from '../lib/errors.js';
 import { StackFileError } from '../stackfiles/problems.js';
 import { App, type Io } from './app.js';
 import { DEFAULT_HOST } from './connect.js';
 import { addWords, withWords } from './flags/define.js';
 import { exitCodeOf, exitCodes, type ExitCode } from './exit-codes.js';
 import { nouns, swarmVerbs } from './registry.js';
-import { legible } from './render/visible.js';
+import { exact, legible } from './render/visible.js';
 import { groupOf, inHelpOrder, INTRODUCTION } from './root-help.js';
 import { withAdvice } from './unknown-command.js';
 import { withFileOption, withOption } from './unknown-option.js';
@@ -18,17 +18,34 @@ type OnCall = (command: Command) => void;
 /** Carries out a command. `argv`: the arguments after the program's name. */
 export async function run(argv: readonly string[], io: Io): Promise<ExitCode> {
   const app = new App(legible(io));
+  const code = await runCommand(app, argv);
+  if (app.result.isAsked) io.out(exact(app.result.render(code)));
+  return code;
+}
+
+async function runCommand(app: App, argv: readonly string[]): Promise<ExitCode> {
   try {
     await buildProgram(app).parseAsync(argv, { from: 'user' });
     return app.exitCode;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.done : exitCodes.failed;
+    if (error instanceof CommanderError) return endOfParsing(app, error);
     if (error instanceof AssertionFailure) throw error;
+    app.result.addError(error);
     app.io.err(`Error: ${describe(error)}\n`);
     return exitCodeOf(error);
   } finally {
     app.close();
   }
+}
+
+/** Commander has printed its help, or its error. */
+function endOfParsing({ result }: App, { exitCode, message }: CommanderError): ExitCode {
+  if (exitCode === 0) {
+    result.isAsked = false;
+    return exitCodes.done;
+  }
+  result.addError(swarmError('USAGE', { why: message.replace(/^error: /, '') }));
+  return exitCodes.failed;
 }
 
 /** Returns the program with the operands and flags of all commands, for the reference in the docs. */

@@ -111,7 +111,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const reader = new ModelReader(context);
   // A file may contain the stack's name, which is also a variable. So the files are parsed before the variables are
   // known.
-  const origin: Origin = { folder, env: input.env, remarks: new Map() };
+  const usedVariables = new Set<string>();
+  const origin: Origin = { folder, env: input.env, remarks: new Map(), used: usedVariables };
   const parsed = reader.parse(files, origin);
   Object.assign(origin, variablesOf(input, folder, nameOf(parsed), context));
   const merged = reader.read(parsed);
@@ -154,6 +155,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
         return (places ??= written && whole ? new Map([...placesOf(written), ...placesOf(whole)]) : new Map());
       },
       variables: context.variables,
+      usedVariables,
       profiles: context.profiles,
       isTemplate: context.skipInterpolation,
       readData: once(input.readData ?? ((path) => Buffer.from(readFile(path)))),
@@ -260,7 +262,8 @@ function keyWarnings(tree: MapNode | undefined, project: Project, { toDeploy, to
   if (ignored.length > 0) warnings.push(`Ignoring unsupported options: ${ignored.sort().join(', ')}`);
   if (ignoresBuild && toDeploy)
     warnings.push('To build the images and send them to the nodes, use "swarm stack deploy --build"');
-  if (deprecated.length > 0) warnings.push(`Ignoring deprecated options:\n\n${deprecated.join('\n\n')}`);
+  // They ask for no action, so a deploy does not repeat them.
+  if (deprecated.length > 0 && !toDeploy) warnings.push(`Ignoring deprecated options:\n\n${deprecated.join('\n\n')}`);
   return warnings;
 }
 

@@ -6,6 +6,8 @@ export interface Variables {
   env: Environment;
   /** Warnings and errors about variables of env files, for when something refers to them. */
   remarks: ReadonlyMap<string, Remark>;
+  /** Collects the names that the files refer to. */
+  used?: Set<string>;
 }
 export interface Remark {
   message: string;
@@ -33,8 +35,9 @@ export type Lookup = (name: string) => string | undefined | { error: string };
 /**
  * Returns a function that looks up variables for a value of a stack file, and adds remarks about them to `warnings`.
  */
-export function lookupIn({ env, remarks }: Variables, warnings: Set<string>): Lookup {
+export function lookupIn({ env, remarks, used }: Variables, warnings: Set<string>): Lookup {
   return (name) => {
+    used?.add(name);
     const remark = remarks.get(name);
     if (remark?.unreadable) return { error: remark.message };
     if (remark) warnings.add(remark.message);

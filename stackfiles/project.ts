@@ -45,6 +45,8 @@ export interface ProjectSource {
   places: ReadonlyMap<string, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
   variables: ReadonlyMap<string, string | undefined>;
+  /** The names of all variables that the files refer to. */
+  usedVariables: ReadonlySet<string>;
   /** Seccomp profiles, by absolute path. */
   profiles: ReadonlyMap<string, string>;
   /** Whether variables are not replaced. Then a `$` in a text may start a variable. */

@@ -11,18 +11,10 @@ import { visible } from './visible.js';
  * config`, and it can be read back as the same stack: Docker prints `$`, which would start a variable, and this
  * function prints `$$`.
  */
-export function renderConfig({
-  name,
-  version,
-  services,
-  networks,
-  volumes,
-  secrets,
-  configs,
-  backup,
-  extensions,
-  source,
-}: Project): string {
+export function renderConfig(
+  { name, version, services, networks, volumes, secrets, configs, backup, extensions, source }: Project,
+  format = 'yaml',
+): string {
   const content = {
     ...(name !== undefined && { name }),
     version,
@@ -45,6 +37,7 @@ export function renderConfig({
     if (!isKey && !source.isTemplate) node.value = node.value.replaceAll('$', '$$$$');
     if (isScalar<string>(node) && needsQuotes(node.value)) node.type = Scalar.QUOTE_DOUBLE;
   });
+  if (format === 'json') return `${JSON.stringify(document)}\n`;
   return document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: Number.MAX_SAFE_INTEGER });
 }
 

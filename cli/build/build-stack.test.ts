@@ -148,5 +148,5 @@ test('--build: what the managers refuse, or the plan, is refused before the buil
 test('--build: without a docker command, the error says so', async () => {
   const io = { readFile: () => 'services: {web: {build: .}}', env: { SWARM_HOST: fake.host, PATH: '/nowhere' } };
   const { err } = await fake.swarm(['stack', 'deploy', '--build', '-c', 'a.yml', 'shop'], io);
-  assert.match(err, /^Error: cannot run the docker command on this machine: it is not in \$PATH/);
+  assert.match(err, /^Error: cannot run the docker command on this machine: it is not in \$PATH/m);
 });

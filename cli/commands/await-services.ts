@@ -15,6 +15,8 @@ export interface WaitFlags {
   quiet?: boolean;
   /** 0: no limit. */
   timeout?: Nanos;
+  /** As for `VerdictView`. */
+  focus?: ReadonlySet<string>;
 }
 
 export function addWaitOptions(command: Command): Command {

@@ -20,13 +20,11 @@ export async function reportingDisruptions(
   if (code === exitCodes.interrupted) return code;
   const requests = (count: number): string => `${count} ${plural(count, 'request')}`;
   for (const { service, held, lost, uncounted } of await disruptions()) {
-    const end = uncounted > 0 ? ` (not counted on ${uncounted} ${plural(uncounted, 'node')})\n` : '\n';
+    const end = uncounted > 0 ? ` (not counted on ${uncounted} ${plural(uncounted, 'node')})` : '';
     if (lost > 0) {
       const others = held > 0 ? `. The proxy held and then served ${held} more` : '';
-      app.io.err(
-        `Warning: ${service} lost ${requests(lost)} during this change, since no task answered${others}${end}`,
-      );
-    } else if (!quiet) app.io.err(`The proxy held ${requests(held)} while ${service} restarted, and lost none${end}`);
+      app.warn([`${service} lost ${requests(lost)} during this change, since no task answered${others}${end}`]);
+    } else if (!quiet) app.io.err(`The proxy held ${requests(held)} while ${service} restarted, and lost none${end}\n`);
   }
   return code;
 }

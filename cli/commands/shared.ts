@@ -109,7 +109,8 @@ export async function forEach<Item>(
 /** Errors that concern every item: no manager can do anything now, or the daemon on this host does not answer. */
 const OF_SWARM = ['QUORUM_LOST', 'RAFT_NO_QUORUM', 'NO_ANSWER'] as const;
 
-/** Asks Docker's question before an action that cannot be undone. Every answer but "y" means no. */
-export async function confirm({ io }: App, question: string): Promise<boolean> {
+/** Asks Docker's question before an action that cannot be undone. Every answer but "y" means no, and so does `--format json`. */
+export async function confirm({ io, result }: App, question: string): Promise<boolean> {
+  if (result.isAsked) return false;
   return (await io.readLine(`${question} [y/N] `)).trim().toLowerCase() === 'y';
 }

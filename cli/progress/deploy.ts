@@ -1,13 +1,20 @@
-import type { Report } from '../../stackfiles/deploy/context.js';
-import { linesOf } from '../../stackfiles/deploy/progress-lines.js';
-import type { Io } from '../app.js';
+import type { Progress, Report } from '../../stackfiles/deploy/context.js';
+import { linesOf, type Line } from '../../stackfiles/deploy/progress-lines.js';
+import { App } from '../app.js';
 
-/** Prints the progress of a deploy: its changes on stdout, and the rest on stderr. */
-export function printProgress(io: Io): Report {
+/** Prints the progress of a deploy: its changes on stdout, and the rest on stderr. `isBrief`: only changes, without ids. */
+export function printProgress({ io, result }: App, { isBrief = false } = {}): Report {
   return (progress) => {
-    for (const { kind, text } of linesOf(progress)) {
+    for (const { kind, text } of isBrief ? briefLinesOf(progress) : linesOf(progress)) {
+      if (kind === 'warning') result.addWarnings([text]);
       if (kind === 'step') io.out(`${text}\n`);
       else io.err(`${kind === 'warning' ? 'Warning: ' : ''}${text}\n`);
     }
   };
+}
+
+function briefLinesOf(progress: Progress): Line[] {
+  if (progress.type !== 'step') return linesOf(progress);
+  const { step } = progress;
+  return step.action === 'unchanged' && !step.files ? [] : linesOf({ type: 'step', step: { ...step, id: null } });
 }

@@ -7,7 +7,7 @@ import { WAITING_FOR, type Obstacle } from '../../stackfiles/deploy/obstacle.js'
 import type { Io } from '../app.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
 import type { Display } from './display.js';
-import { ending, plainLines, serviceLines, summaries, withoutRepetition } from './view.js';
+import { ending, focusedLines, plainLines, serviceLines, summaries, withoutRepetition } from './view.js';
 
 /** Verdicts, and the names of their services in the same order. */
 export interface Named {
@@ -20,21 +20,30 @@ const PATIENCE: Millis = 10_000;
 
 type Screen = Pick<Io, 'clock' | 'err' | 'terminalSize'>;
 
+interface Options {
+  quiet?: boolean | undefined;
+  hint: string;
+  /** For a terminal: the names of the services that change. Others get a line only while they lack tasks. */
+  focus?: ReadonlySet<string>;
+}
+
 export class VerdictView {
   readonly #io: Screen;
   readonly #display: Display;
   readonly #isQuiet: boolean;
   /** Command that shows the progress after this one has ended. */
   readonly #hint: string;
+  readonly #focus: Options['focus'];
   /** By the names of services: how many tasks are counted, and since when. */
   readonly #counts = new Map<string, { running: number; since: Millis }>();
   #shown: string[] = [];
 
-  constructor(io: Screen, display: Display, options: { quiet?: boolean | undefined; hint: string }) {
+  constructor(io: Screen, display: Display, options: Options) {
     this.#io = io;
     this.#display = display;
     this.#isQuiet = options.quiet ?? false;
     this.#hint = options.hint;
+    this.#focus = options.focus;
   }
 
   /** `notes`: lines about the whole wait. */
@@ -43,6 +52,7 @@ export class VerdictView {
     const { terminalSize } = this.#io;
     const [only] = verdicts.length === 1 ? verdicts : [];
     if (!terminalSize) this.#shown = verdicts.flatMap((verdict, i) => plainLines(names[i] ?? '', verdict));
+    else if (this.#focus) this.#shown = focusedLines(names, verdicts, this.#focus);
     else this.#shown = only ? serviceLines(only) : summaries(names, verdicts, terminalSize().rows);
     this.#display.show([...this.#shown, ...notes]);
   }
@@ -55,6 +65,11 @@ export class VerdictView {
     const since = known?.running === verdict.running ? known.since : now;
     this.#counts.set(name, { running: verdict.running, since });
     return now - since < PATIENCE ? rest : verdict;
+  }
+
+  /** With a focus, the last progress already says that a service has converged. It lacks the next run of a job. */
+  #isNews(name: string, { outlook }: Verdict): boolean {
+    return !this.#focus || (this.#focus.has(name) && outlook !== undefined);
   }
 
   showObstacle(obstacle: Obstacle): void {
@@ -83,7 +98,7 @@ export class VerdictView {
       const failed = !hasSucceeded(verdict) && !isOnHold;
       const name = names[i] ?? '';
       if (failed) io.err(`Error: ${name}: ${ending(name, verdict, isWritten ? slotErrors(verdict) : [])}\n`);
-      else if (isOnHold || !this.#isQuiet) io.err(`${ending(name, verdict)}\n`);
+      else if (isOnHold || (!this.#isQuiet && this.#isNews(name, verdict))) io.err(`${ending(name, verdict)}\n`);
       if (failed) code = exitCodes.failed;
       else if (isOnHold && code === exitCodes.done) code = exitCodes.awaitsPromotion;
     });

@@ -1,4 +1,5 @@
 import { dashed, ellipsis } from '../../lib/human.js';
+import { hasSucceeded } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
 import { hindrances, overall } from '../../model/convergence/words.js';
 
@@ -26,9 +27,9 @@ function headLines(verdict: Verdict): string[] {
 }
 
 /** Returns the lines for one of several services: the total, then a line for each error. */
-export function summaryLines(name: string, verdict: Verdict): string[] {
+export function summaryLines(name: string, verdict: Verdict, tasks?: string): string[] {
   return [
-    `${name}: ${overall(verdict)}${verdict.phase === 'converged' && !verdict.active && !verdict.stopped ? ', converged' : ''}`,
+    `${name}: ${overall(verdict, tasks)}${verdict.phase === 'converged' && !verdict.active && !verdict.stopped ? ', converged' : ''}`,
     ...[...errors(verdict), ...pauseLines(verdict)].map((line) => `  ${line}`),
   ];
 }
@@ -42,6 +43,21 @@ export function summaries(names: readonly string[], verdicts: readonly Verdict[]
   const lines = all.flatMap((one) => one.lines);
   if (lines.length < rows) return lines;
   return all.toSorted((a, b) => Number(a.isConverged) - Number(b.isConverged)).flatMap((one) => one.lines);
+}
+
+/** Leaves out services that neither change nor need attention. "new tasks", since the old ones may still serve. */
+export function focusedLines(
+  names: readonly string[],
+  verdicts: readonly Verdict[],
+  focus: ReadonlySet<string>,
+): string[] {
+  return verdicts.flatMap((verdict, i) => {
+    const name = names[i] ?? '';
+    const isReplacing = !hasSucceeded(verdict) && !verdict.rollingBack;
+    if (focus.has(name)) return summaryLines(name, verdict, isReplacing ? 'new tasks' : 'tasks');
+    const lines = summaryLines(name, verdict);
+    return hasSucceeded(verdict) || (verdict.running === verdict.wanted && lines.length === 1) ? [] : lines;
+  });
 }
 
 /**

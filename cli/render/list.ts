@@ -4,14 +4,14 @@ import { renderTable } from './table.js';
 import { parseTemplate, type Template } from './template.js';
 
 type Labels = Readonly<Record<string, string>>;
-type Fields = Record<string, string | boolean>;
+type Fields = Record<string, string | number | boolean>;
 
 /** One column of a list, which is also a field of its --format. */
 export interface Column<Row> {
   /** The name of the field, as in `--format '{{.Key}}'`. */
   key: string;
   header: string;
-  value: (row: Row) => string | boolean;
+  value: (row: Row) => string | number | boolean;
   /** The text in the table, if it shows more than the field. */
   cell?: (row: Row) => string;
   /** Only for --format. */

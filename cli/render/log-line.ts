@@ -27,6 +27,11 @@ export function renderLogLine(line: LogLine, origin: LineOrigin, marker: Marker,
   return Buffer.concat([Buffer.from(time + (format.raw ? '' : marker(origin))), line.data, Buffer.from('\n')]);
 }
 
+export function logLineJson({ timestamp, stream, data }: LogLine, { id, task, node }: LineOrigin): Buffer {
+  const origin = { Service: task?.service_name ?? '', Slot: task?.slot ?? 0, TaskID: id, Node: node };
+  return Buffer.from(`${JSON.stringify({ Time: timestamp, ...origin, Stream: stream, Text: data.toString() })}\n`);
+}
+
 /** Docker's marks, such as "web.2.q1w2e3r4t5y6@host-3    | ". They are aligned for slots up to `slotMax`. */
 export function serviceMarker(slotMax: number, format: LogFormat): Marker {
   return (origin) => {

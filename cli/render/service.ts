@@ -30,6 +30,9 @@ export const serviceColumns: readonly Column<ServiceRow>[] = [
     header: 'PORTS',
     value: ({ service }) => publishedPorts(service.endpoint?.ports ?? service.spec.endpoint_spec?.ports ?? []),
   },
+  { key: 'RunningTasks', header: 'RUNNING', value: ({ running }) => running, extra: true },
+  { key: 'DesiredTasks', header: 'DESIRED', value: ({ desired }) => desired, extra: true },
+  { key: 'CompletedTasks', header: 'COMPLETED', value: ({ completed = 0 }) => completed, extra: true },
 ];
 
 /** Returns a line for each service whose new image runs nowhere. */

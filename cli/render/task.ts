@@ -53,6 +53,11 @@ export function taskColumns({ now, trunc }: { now: Millis; trunc: boolean }): re
     { key: 'CurrentState', header: 'CURRENT STATE', value: ({ task }) => currentState(task, now) },
     { key: 'Error', header: 'ERROR', value: ({ task }) => quoted(task.status.err, trunc) },
     { key: 'Ports', header: 'PORTS', value: ({ task }) => portList(task.status.port_status) },
+    // The fields above are Docker's, which are made for a table.
+    { key: 'Service', header: 'SERVICE', value: ({ task }) => task.service_name, extra: true },
+    { key: 'Slot', header: 'SLOT', value: ({ task }) => task.slot, extra: true },
+    { key: 'State', header: 'STATE', value: ({ task }) => task.status.state, extra: true },
+    { key: 'Since', header: 'SINCE', value: ({ task }) => task.status.timestamp, extra: true },
   ];
 }
 

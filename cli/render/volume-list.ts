@@ -91,13 +91,14 @@ export function volumeRows({ nodes, answers, anonymous: unnamed, records, tasks,
   return [...listed, ...recorded].sort((a, b) => naturalOrder(a.node, b.node) || naturalOrder(a.Name, b.Name));
 }
 
-export const volumeColumns = (now: Millis): Column<VolumeRow>[] => [
+/** `trueCopy`: the table's word for the state "true". */
+export const volumeColumns = (now: Millis, trueCopy = 'true'): Column<VolumeRow>[] => [
   { key: 'Node', header: 'NODE', value: ({ node }) => node },
   { key: 'Name', header: 'VOLUME NAME', value: ({ Name }) => Name },
   { key: 'Driver', header: 'DRIVER', value: ({ Driver }) => Driver },
   { key: 'Tasks', header: 'TASKS', value: ({ tasks }) => tasks.join(', ') },
   { key: 'Size', header: 'SIZE', value: ({ bytes }) => (bytes === undefined ? '' : bytesSize(bytes)) },
-  { key: 'State', header: 'STATE', value: stateOf, cell: (row) => stateCell(row, now) },
+  { key: 'State', header: 'STATE', value: stateOf, cell: (row) => stateCell(row, now, trueCopy) },
   { key: 'Services', header: 'SERVICES', value: ({ services }) => services.join(', ') },
   { key: 'LastBackup', header: 'LAST BACKUP', value: (row) => lastBackup(recordOf(row), now) },
   { key: 'Operation', header: 'OPERATION', value: (row) => recordOf(row)?.operation?.kind ?? '', extra: true },
@@ -119,14 +120,15 @@ function anonymousRemarks({ target, kept_until, is_written }: AnonymousVolume, n
   return [target, ...(isKept ? [`until ${kept_until.slice(0, 16).replace('T', ' ')} UTC`] : [])];
 }
 
-function stateCell(row: VolumeRow, now: Millis): string {
+function stateCell(row: VolumeRow, now: Millis, trueCopy: string): string {
   const { operation, missing = 'present' } = recordOf(row) ?? {};
   const remarks = [
     row.absence || (missing === 'present' ? '' : 'missing'),
     operation ? `${operation.kind} under way` : '',
     ...(row.anonymous && !row.copy ? anonymousRemarks(row.anonymous, now) : []),
   ].filter((remark) => remark !== '');
-  return `${stateOf(row)}${remarks.length > 0 ? ` (${remarks.join(', ')})` : ''}`;
+  const state = stateOf(row);
+  return `${state === 'true' ? trueCopy : state}${remarks.length > 0 ? ` (${remarks.join(', ')})` : ''}`;
 }
 
 function lastBackup(volume: Volume | undefined, now: Millis): string {

@@ -57,7 +57,7 @@ export async function liveSwarm(t: TestContext) {
       ...withFiles({ 'shop.yml': file }),
       ...more,
     });
-  return { world, visitors, run, deploy };
+  return { world, visitors, run, deploy, env };
 }
 
 export type LiveSwarm = Awaited<ReturnType<typeof liveSwarm>>;

@@ -1,6 +1,7 @@
 import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 import type { FakeSwarm, Result } from './fake-swarm.js';
+import { withoutTarget } from './results.js';
 
 /** Lets a command find these files by their names, in any folder. */
 export function withFiles(files: Readonly<Record<string, string>>): Partial<Io> {
@@ -25,4 +26,4 @@ export const runStack = (
   fake: FakeSwarm,
   files: Readonly<Record<string, string>>,
   argv: readonly string[],
-): Promise<Result> => fake.swarm(['stack', ...argv], withFiles(files));
+): Promise<Result> => fake.swarm(['stack', ...argv], withFiles(files)).then(withoutTarget);

@@ -23,14 +23,14 @@ const shared: Readonly<Record<string, string>> = {
   'node update': 'detach deadline down-after force move-volumes wait',
   'service create': `${ofServices} depends-on timeout`,
   'service inspect': '',
-  'service logs': 'force grep ignore-case purge requests until',
+  'service logs': 'force format grep ignore-case purge requests until yes',
   'service ls': '',
   'service ps': '',
   'service rm': '',
   'service rollback': 'to',
   'service scale': '',
   'service update': `${ofServices} depends-on-add depends-on-rm timeout`,
-  'stack config': 'env-file profile',
+  'stack config': 'env-file format profile',
   'stack deploy':
     'build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within timeout verbose',
   'stack ls': '',
@@ -38,7 +38,9 @@ const shared: Readonly<Record<string, string>> = {
   'stack rm': '',
   'stack services': '',
   ...Object.fromEntries(['secret', 'config'].flatMap((noun) => verbs(noun, 'create inspect ls rm'))),
-  ...Object.fromEntries(verbs('network', 'connect create disconnect inspect ls prune rm')),
+  ...Object.fromEntries(verbs('network', 'connect create disconnect inspect ls')),
+  'network prune': 'yes',
+  'network rm': 'yes',
 };
 
 function verbs(noun: string, names: string): [command: string, options: string][] {

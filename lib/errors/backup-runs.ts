@@ -7,6 +7,13 @@ export const backupRuns = {
   STACK_BACKUP_IMPOSSIBLE: row('cannot back up the stack {stack}: {why}', 'FAILED_PRECONDITION'),
   STACK_RESTORE_IMPOSSIBLE: row('cannot restore the stack {stack}: {why}', 'FAILED_PRECONDITION'),
   STACK_OPERATION_FAILED: row('{why}', 'FAILED_PRECONDITION'),
+  OPERATION_FAILED: row('{why}', 'FAILED_PRECONDITION'),
+  OPERATION_CANCELLED: row('{why}', 'ABORTED'),
+  BACKUP_STORED_SUSPECT: row('{why}', 'FAILED_PRECONDITION'),
+  RESTORE_UNCONFIRMED: row(
+    'nothing was restored. To replace the data without a question, use --replace or --yes',
+    'FAILED_PRECONDITION',
+  ),
   STACK_BUSY: row(
     'a {kind} of the stack {stack} is under way. Wait for it, or stop it with "swarm stack cancel {stack}"',
     'FAILED_PRECONDITION',

@@ -6,6 +6,8 @@ export const releases = {
     'another deploy of stack {stack} came first: revision {number}{by}. This one has changed no service. Use "swarm stack history {stack}" to see it, and run the command again to deploy over it',
     'ABORTED',
   ),
+  DEPLOY_FAILED: row('{what} has failed: {why}', 'FAILED_PRECONDITION'),
+  DEPLOY_SUPERSEDED: row('{what} was {how}', 'ABORTED'),
   VOLUME_HAS_SERVER: row(
     'volume {volume} is in use by {other} of stack {stack}, and {name} would be a second server of the same image on its files. For separate data, give the volume another "name", or none. If the program can share its files, give the volume "x-shared: true"',
     'FAILED_PRECONDITION',

@@ -3,22 +3,16 @@ import { slotErrors } from './converge.js';
 import type { Verdict } from './observed.js';
 
 /** Returns "2 out of 3 tasks". */
-export function overall({
-  running,
-  wanted,
-  rollingBack,
-  active,
-  outlook,
-  isSkipped,
-  ofCanaries,
-  stopped,
-}: Verdict): string {
+export function overall(
+  { running, wanted, rollingBack, active, outlook, isSkipped, ofCanaries, stopped }: Verdict,
+  tasks = 'tasks',
+): string {
   if (stopped) return running === 0 ? 'stopped' : `stopping, ${running} left`;
   if (isSkipped) return 'does not run again';
   if (outlook !== undefined) return 'waits for its schedule';
   if (ofCanaries) return `${running} out of ${wanted} canaries`;
   if (active) return `${running} out of ${wanted} complete`;
-  return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} tasks`;
+  return `${rollingBack ? 'rolling back update: ' : ''}${running} out of ${wanted} ${tasks}`;
 }
 
 /** Returns what keeps the tasks from running. */

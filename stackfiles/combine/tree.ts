@@ -160,7 +160,12 @@ export class ModelReader {
     const known = this.#imported.get(variables.env, key);
     if (known) return known;
     const files = paths.map((path) => this.#file(path, item)).filter((file) => file !== undefined);
-    const parsed = this.parse(files, { folder: directory, env: variables.env, remarks: variables.remarks });
+    const parsed = this.parse(files, {
+      ...item.origin,
+      folder: directory,
+      env: variables.env,
+      remarks: variables.remarks,
+    });
     const tree = this.read(parsed, [...including, main]);
     if (tree) this.#imported.set(variables.env, key, tree);
     return tree;

@@ -10,6 +10,7 @@ import { findNodes, onEach } from '../../containers/node-engines.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
 import { bytesSize, shortId } from '../../../lib/human.js';
+import { sameAs } from '../../flags/scripting.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 interface Options {
@@ -28,7 +29,9 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--filter <filter>', 'Provide filter values (e.g. "until=168h")', collect)
     .option('--node <node>', 'Only on this node. May be given several times', collect);
   command.addOption(new Option('-a, --all', 'Remove all unused images, not just dangling ones'));
-  command.addOption(new Option('-f, --force', 'Do not prompt for confirmation'));
+  command
+    .addOption(new Option('-f, --force', 'Do not prompt for confirmation'))
+    .addOption(sameAs('-y, --yes', 'force'));
   command.addOption(new Option('--revisions', 'Also remove images that a rollback to a kept revision would use'));
   command.addHelpText(
     'after',

@@ -6,6 +6,7 @@ import type { LogFilter } from '../../../proto/gen/swarm/v1/LogFilter.js';
 import type { Io } from '../../app.js';
 import { collect } from '../../flags/define.js';
 import { parsePeriod, TIMES_HELP } from '../../flags/period.js';
+import { formatOption, sameAs } from '../../flags/scripting.js';
 import { parseCount } from '../../flags/units.js';
 
 export interface LogFlags {
@@ -21,6 +22,7 @@ export interface LogFlags {
   taskIds: boolean;
   resolve: boolean;
   raw?: boolean;
+  format?: string;
   purge?: boolean;
   force?: boolean;
 }
@@ -39,8 +41,10 @@ export function addLogOptions(command: Command): Command {
     .option('--no-task-ids', 'Do not include task IDs in output')
     .option('--no-resolve', 'Do not map IDs to Names in output')
     .option('--raw', 'Print log lines as they are')
+    .addOption(formatOption('Format of each line').conflicts(['raw', 'purge']))
     .option('--purge', 'Delete the lines that the nodes keep, as after a leaked password')
-    .option('--force', 'Do not ask before --purge');
+    .option('--force', 'Do not ask before --purge')
+    .addOption(sameAs('-y, --yes', 'force'));
 }
 
 export const LOGS_HELP = `--since, --until and --grep search the lines that the nodes keep, also those of removed tasks and services. Without

@@ -6,7 +6,7 @@ import type { ServiceLogsRequestInput } from '../../../proto/gen/swarm/v1/Servic
 import type { Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { waitingFor } from '../../progress/waiting.js';
-import { renderLogLine, type LineOrigin, type LogFormat, type Marker } from '../../render/log-line.js';
+import { logLineJson, renderLogLine, type LineOrigin, type LogFormat, type Marker } from '../../render/log-line.js';
 import { asLines } from '../../render/visible.js';
 import { nodeNames } from '../shared.js';
 import type { LogFlags } from './flags.js';
@@ -72,9 +72,9 @@ export async function printerFor(app: App, { live, marker: markerFor }: LogSourc
     async print(lines) {
       for (const line of lines) {
         if (!raw && !tasks.has(line.task_id)) await lookUp();
-        const text = renderLogLine(line, originOf(line.task_id, line.node_id), marker, format);
-        if (line.stream === 'stderr') io.err(text);
-        else io.out(text);
+        const origin = originOf(line.task_id, line.node_id);
+        if (flags.format === 'json') io.out(logLineJson(line, origin));
+        else io[line.stream === 'stderr' ? 'err' : 'out'](renderLogLine(line, origin, marker, format));
       }
       await io.drained();
     },

@@ -4,6 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { sameAs } from '../../flags/scripting.js';
 import { decodeSwarm } from '../../migrate/docker-swarm.js';
 import { networkDetails } from '../../migrate/networks.js';
 import { planMigration, type Here, type MigrationPlan } from '../../migrate/plan.js';
@@ -25,7 +26,8 @@ interface Options extends WaitFlags {
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<file>', 'file that "swarm migrate save" wrote')
-    .option('--plan', 'Show what would be created, and create nothing');
+    .option('--plan', 'Show what would be created, and create nothing')
+    .addOption(sameAs('--dry-run', 'plan'));
   command.addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
   addWaitOptions(command).addHelpText(
     'after',

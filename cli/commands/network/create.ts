@@ -66,7 +66,7 @@ Examples:
     app.action<Options>(async ([name = ''], options) => {
       const { spec } = makeNetwork({ spec: networkSpec(name, options) });
       const context = contextOf(app);
-      const id = await createNetwork(context, spec, printProgress(app.io));
+      const id = await createNetwork(context, spec, printProgress(app));
       const { driver_config: driver, ipam } = spec;
       const ofOptions = optionWarnings(name, { driver: driver?.options ?? {}, ipam: ipam?.driver?.options ?? {} });
       for (const warning of [...ofOptions, ...(await encryptionWarnings({ networks: [spec] }, context))])

@@ -7,6 +7,7 @@ import { parseDuration } from '../../../lib/units.js';
 import { collect } from '../../flags/define.js';
 import { parseFilters } from '../../flags/pairs.js';
 import { naturalOrder } from '../../../lib/human.js';
+import { sameAs } from '../../flags/scripting.js';
 import { confirm, listNetworks, type AddCommand } from '../shared.js';
 
 const WARNING =
@@ -14,19 +15,22 @@ const WARNING =
 
 export const addCommand: AddCommand = (command, app) => {
   command.option('--filter <filter>', 'Provide filter values (e.g. "until=<timestamp>")', collect);
-  command.addOption(new Option('-f, --force', 'Do not prompt for confirmation')).action(
-    app.action<{ filter?: string[]; force?: boolean }>(async (_, { filter = [], force }) => {
-      const isMeant = parsePruneFilters(filter, app.io.clock.now());
-      if (!force && !(await confirm(app, WARNING)))
-        throw swarmError('USAGE', { why: 'network prune has been cancelled' });
-      const removed: string[] = [];
-      const meant = (await listNetworks(app)).filter(isMeant).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
-      for (const { id, spec } of meant) {
-        if (await removeUnused(id)) removed.push(spec.name);
-      }
-      if (removed.length > 0) app.io.out(`Deleted Networks:\n${removed.map((name) => `${name}\n`).join('')}\n`);
-    }),
-  );
+  command
+    .addOption(new Option('-f, --force', 'Do not prompt for confirmation'))
+    .addOption(sameAs('-y, --yes', 'force'))
+    .action(
+      app.action<{ filter?: string[]; force?: boolean }>(async (_, { filter = [], force }) => {
+        const isMeant = parsePruneFilters(filter, app.io.clock.now());
+        if (!force && !(await confirm(app, WARNING)))
+          throw swarmError('USAGE', { why: 'network prune has been cancelled' });
+        const removed: string[] = [];
+        const meant = (await listNetworks(app)).filter(isMeant).sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+        for (const { id, spec } of meant) {
+          if (await removeUnused(id)) removed.push(spec.name);
+        }
+        if (removed.length > 0) app.io.out(`Deleted Networks:\n${removed.map((name) => `${name}\n`).join('')}\n`);
+      }),
+    );
 
   /** The managers decide whether a network is unused, at the moment of its removal. */
   async function removeUnused(id: string): Promise<boolean> {

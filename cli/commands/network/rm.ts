@@ -9,12 +9,13 @@ const EXTENSION_NOTE =
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<network...>', 'names, ids or beginnings of ids');
+  command.option('-y, --yes', 'Do not ask before removing the ingress network');
   command.addOption(new Option('-f, --force', 'Do not error if the network does not exist')).action(
-    app.action<{ force?: boolean }>(async (refs, { force }) =>
+    app.action<{ force?: boolean; yes?: boolean }>(async (refs, { force, yes }) =>
       forEach(app, refs, async (ref) => {
         try {
           const { id, spec } = await getNetwork(app, ref);
-          if (spec.ingress && !spec.extension && !(await confirm(app, INGRESS_WARNING))) return;
+          if (spec.ingress && !spec.extension && !yes && !(await confirm(app, INGRESS_WARNING))) return;
           await app.cluster.removeNetwork({ ref: id });
           if (spec.extension) app.io.err(EXTENSION_NOTE);
         } catch (error) {

@@ -5,6 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import { NodeEngine } from '../../containers/engine.js';
 import { spotOf } from '../../containers/node-engines.js';
 import { exitCodes } from '../../exit-codes.js';
+import { sameAs } from '../../flags/scripting.js';
 import { confirm, type AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -12,6 +13,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('<node>', 'A node, or "self"')
     .argument('[service...]', 'Default: all services')
     .option('-f, --force', 'Do not prompt for confirmation')
+    .addOption(sameAs('-y, --yes', 'force'))
     .addHelpText(
       'after',
       `

@@ -3,6 +3,7 @@ import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import { isUpdating } from '../../../model/service/update-state.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { sameAs } from '../../flags/scripting.js';
 import { poll } from '../../progress/poll.js';
 import { seeMoves, type MovesSeen } from '../../../model/convergence/moves.js';
 import { renderList, type Column } from '../../render/list.js';
@@ -20,6 +21,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('[service...]', 'names, ids or beginnings of ids (default: all replicated services)')
     .option('--plan', 'Show which tasks would move, and move none')
+    .addOption(sameAs('--dry-run', 'plan'))
     .option(
       '--format <string>',
       "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Name}}'",

@@ -1,5 +1,6 @@
 /** Waits until the leader has ended a revision of a stack, and its rollback if one follows. */
 import { parseTime } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { stackWayBack, withWayBack } from '../../../model/health/way-back.js';
 import { keptPolicyWarnings } from '../../../model/revision/kept-policies.js';
@@ -12,7 +13,6 @@ import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { VerdictView } from '../../progress/verdicts.js';
-import { asLines } from '../../render/visible.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import { showLastLines } from './last-lines.js';
 
@@ -52,8 +52,14 @@ export async function awaitRevision(
     io.err(`Error: ${text}\n`);
     return exitCodes.failed;
   };
-  if (!revision) return fail(`stack ${stack} was removed`);
-  if (revision.state === 'superseded') return fail(`${name} was superseded: ${revision.message}`);
+  if (!revision) return app.fail(swarmError('DEPLOY_SUPERSEDED', { what: `stack ${stack}`, how: 'removed' }));
+  // The leader has made this revision, after a failed deploy.
+  if (revision.request_id === '')
+    app.result.add({ rollback: { revision: number, restores: revision.restores, state: revision.state } });
+  if (revision.state === 'superseded')
+    return app.fail(swarmError('DEPLOY_SUPERSEDED', { what: name, how: `superseded: ${revision.message}` }));
+  if (rollback || revision.state === 'failed')
+    app.result.addError(swarmError('DEPLOY_FAILED', { what: name, why: revision.message }));
   const failure = { since: parseTime(started.created_at), blamed: revision.fault?.service };
   if (rollback) {
     fail(`${name} has failed: ${revision.message}`);
@@ -93,7 +99,8 @@ export async function warnOfFault(app: App, { stack, fault }: StackRevision): Pr
   if (!fault) return;
   const back = stackWayBack((await readHistory(contextOf(app), stack)).revisions);
   const advice = withWayBack(`Use "swarm service logs ${fault.service}" to see why`, back);
-  app.io.err(`Warning: ${fault.text}. ${advice}\n`);
+  app.result.add({ fault: { kind: fault.kind, service: fault.service } });
+  app.warn([`${fault.text}. ${advice}`]);
 }
 
 /** An automatic rollback has no plan that could say which policies of the failed deploy stay. */
@@ -102,7 +109,7 @@ async function warnOfKeptPolicies(app: App, { stack, restores }: StackRevision):
   const target = (await readHistory(context, stack)).revisions.find(({ number }) => number === restores);
   if (!target) return;
   const live = (await readObjects(context)).services.map(({ spec }) => spec);
-  app.io.err(asLines(keptPolicyWarnings(target.services, live).map((text) => `Warning: ${text}`)));
+  app.warn(keptPolicyWarnings(target.services, live));
 }
 
 async function howToEnd(app: App, stack: string): Promise<string> {

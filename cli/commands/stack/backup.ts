@@ -1,11 +1,12 @@
 import { must } from '../../../lib/assert.js';
 import { checkStackName } from '../../../model/stack/name.js';
+import { renderBackupPreview } from '../../render/previews.js';
 import type { AddCommand } from '../shared.js';
-import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
+import { addFollowOptions, showPreview, type FollowFlags } from '../volume/follow.js';
 import { followOperation } from './follow-operation.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  addFollowOptions(command)
+  addFollowOptions(command, app)
     .argument('<stack>')
     .option('--accept', 'Let this set count, even if a volume has shrunk a lot, or has a new database')
     .addHelpText(
@@ -21,6 +22,10 @@ Example:
     .action(
       app.action<FollowFlags & { accept?: boolean }>(async ([operand = ''], flags) => {
         const stack = checkStackName(operand);
+        if (flags.dryRun) {
+          const preview = await app.cluster.previewStackBackup({ stack });
+          return showPreview(app, renderBackupPreview(`stack ${stack}`, preview), { stack, ...preview });
+        }
         const { operation, history } = await app.cluster.backupStack(
           { stack, accept: flags.accept ?? false },
           { shownBy: 'swarm stack backups' },

@@ -15,24 +15,28 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('[stack]', 'list only the sets of this stack')
     .option('--target <target>', 'The target to read (default: that of x-backup, or else all with a recovery key)')
+    .option('--cluster <id>', 'Only sets that this cluster has made')
     .option('--format <format>', 'Format output: "table", "json", or a Go template')
     .addHelpText(
       'after',
       '\nLists the sets of all clusters, oldest first. Problems and operations under way go to stderr.',
     )
     .action(
-      app.action<{ target?: string; format?: string }>(async ([operand], { target = '', format = '' }) => {
-        const { io, cluster } = app;
-        const stack = operand === undefined ? '' : checkStackName(operand);
-        // These come first, since the target may be the problem.
-        if (format === '') io.err(asLines(await stateLines(app, stack)));
-        const { sets, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
-        io.out(exact(renderSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now())));
-        if (format === '' && stack !== '' && sets.length + warnings.length === 0)
-          io.err(`There is no backup set of a stack named ${stack}.\n`);
-        io.err(asLines(warnings.map((warning) => `Error: ${warning}`)));
-        return warnings.length > 0 ? exitCodes.failed : exitCodes.done;
-      }),
+      app.action<{ target?: string; cluster?: string; format?: string }>(
+        async ([operand], { target = '', cluster: maker = '', format = '' }) => {
+          const { io, cluster } = app;
+          const stack = operand === undefined ? '' : checkStackName(operand);
+          // These come first, since the target may be the problem.
+          if (format === '') io.err(asLines(await stateLines(app, stack)));
+          const { sets: all, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
+          const sets = all.filter(({ cluster_id }) => cluster_id.startsWith(maker));
+          io.out(exact(renderSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now())));
+          if (format === '' && stack !== '' && all.length + warnings.length === 0)
+            io.err(`There is no backup set of a stack named ${stack}.\n`);
+          io.err(asLines(warnings.map((warning) => `Error: ${warning}`)));
+          return warnings.length > 0 ? exitCodes.failed : exitCodes.done;
+        },
+      ),
     );
 };
 

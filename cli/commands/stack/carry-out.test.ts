@@ -162,7 +162,7 @@ test('a deploy that can have no revision goes step by step, and refuses --rollba
   assert.match(refused.err, /cannot use --rollback-on-failure, .*: stack shop is too large/);
   assert.deepEqual([refused.code, world.images], [1, []]);
   const made = await deploy(large);
-  assert.match(made.err, /^Warning: this deploy has no revision/);
+  assert.match(made.err, /^Warning: this deploy has no revision/m);
   assert.deepEqual([made.code, world.serving.length, world.history], [0, 5, []]);
 
   const cluster = world.store.view.cluster()!;

@@ -1,5 +1,6 @@
 /** Carries out the plan of a deploy or a rollback, and shows how it goes. */
 import type { Command } from 'commander';
+import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { deploy } from '../../../stackfiles/deploy/deploy.js';
 import type { DeployOptions } from '../../../stackfiles/deploy/hand-over.js';
@@ -13,7 +14,7 @@ import { reportingDisruptions } from '../disruptions.js';
 import { awaitRevision, warnOfFault } from './await-revision.js';
 import { showLastLines } from './last-lines.js';
 
-export type DeployFlags = WaitFlags & DeployOptions;
+export type DeployFlags = WaitFlags & DeployOptions & { verbose?: boolean };
 
 /** Adds the options that a deploy and a rollback share. */
 export const addDeployOptions = (command: Command): Command =>
@@ -21,18 +22,35 @@ export const addDeployOptions = (command: Command): Command =>
 
 /** Has the managers check the plan, makes its changes, and waits for the end unless `--detach` is given. */
 export function carryOut(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
-  const changed = planned.plan.operations.flatMap((one) =>
-    one.kind === 'service' && one.action === 'update' ? one.current : [],
+  const { stack, restores, operations } = planned.plan;
+  app.result.add({
+    stack,
+    restores,
+    revision: null,
+    operations: operations.map(({ action, kind, name }) => ({ action, kind, name })),
+  });
+  const isBrief = !flags.verbose && app.io.isOnTerminal;
+  const focus = new Set(
+    operations.flatMap(({ kind, action, name }) => (kind === 'service' && action !== 'unchanged' ? name : [])),
   );
-  return reportingDisruptions(app, changed, flags, () => deployAndWait(app, planned, flags));
+  const changed = operations.flatMap((one) => (one.kind === 'service' && one.action === 'update' ? one.current : []));
+  return reportingDisruptions(app, changed, flags, () =>
+    deployAndWait(app, planned, isBrief ? { ...flags, focus } : flags),
+  );
 }
 
 async function deployAndWait(app: App, planned: Planned, flags: DeployFlags): Promise<ExitCode> {
   const { io } = app;
   const { stack, restores } = planned.plan;
   const began = io.clock.now();
-  const deployed = await deploy(contextOf(app), planned, flags, printProgress(io));
+  const deployed = await deploy(
+    contextOf(app),
+    planned,
+    flags,
+    printProgress(app, { isBrief: flags.focus !== undefined }),
+  );
   const { revision, interrupted, specs } = deployed;
+  app.result.add({ revision: revision?.number ?? null, ...(flags.detach && { status: 'running' }) });
   if (interrupted) {
     io.err(
       revision
@@ -54,7 +72,11 @@ async function deployAndWait(app: App, planned: Planned, flags: DeployFlags): Pr
       },
       flags,
     );
-    if (code === exitCodes.failed) await showLastLines(app, specs, { since: began });
+    if (code === exitCodes.failed) {
+      app.result.addError(swarmError('DEPLOY_FAILED', { what: `the deploy of stack ${stack}`, why: `see "${hint}"` }));
+      await showLastLines(app, specs, { since: began });
+    } else if (code === exitCodes.done && flags.focus?.size === 0 && !flags.quiet)
+      io.err(`No service of stack ${stack} has changed\n`);
     const last = planned.history.revisions.at(-1);
     if (last?.fault) await warnOfFault(app, last);
     return code;

@@ -3,6 +3,7 @@ import test, { afterEach, beforeEach } from 'node:test';
 import { SystemClock } from '../../../lib/clock.js';
 import { makeTask } from '../../../proto/objects.js';
 import { FakeSwarm, type Result } from '../../testing/fake-swarm.js';
+import { withoutTarget } from '../../testing/results.js';
 
 let fake: FakeSwarm;
 beforeEach(async () => (fake = await FakeSwarm.start()));
@@ -10,10 +11,12 @@ afterEach(() => fake.stop());
 
 /** Uses a real clock, so that no timeout of the command expires during the test. */
 const deploy = (file: string, ...more: string[]): Promise<Result> =>
-  fake.swarm(['stack', 'deploy', '-d', '-c', 'shop.yml', ...more, 'shop'], {
-    readFile: () => file,
-    clock: new SystemClock(),
-  });
+  fake
+    .swarm(['stack', 'deploy', '-d', '-c', 'shop.yml', ...more, 'shop'], {
+      readFile: () => file,
+      clock: new SystemClock(),
+    })
+    .then(withoutTarget);
 
 const INTERRUPTED = 'Stack shop is not completely deployed: run the command again.\n';
 
@@ -64,7 +67,7 @@ test('a network that is being removed is created again when its last tasks have 
     if (++tries === 2) fake.networks.byId.delete(old.id);
   };
   const argv = ['stack', 'deploy', '-d', '-c', 'shop.yml', 'shop'];
-  const { code, err } = await fake.swarm(argv, { readFile: () => 'services: {web: {image: x}}' });
+  const { code, err } = await fake.swarm(argv, { readFile: () => 'services: {web: {image: x}}' }).then(withoutTarget);
   assert.equal(code, 0);
   assert.match(err, /^Waiting: network with name shop_default already exists: it was removed.* \(task: web\.1\)\n$/);
   assert.equal(fake.sent('CreateNetwork').length, 3);

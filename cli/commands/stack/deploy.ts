@@ -1,16 +1,18 @@
 import { Option } from 'commander';
 import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
+import { routeUrl } from '../../../model/route/hosts.js';
 import { makePlan } from '../../../stackfiles/deploy/make-plan.js';
 import type { Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
+import { addResultFormat } from '../../flags/scripting.js';
 import { parseDuration } from '../../flags/units.js';
 import { printProgress } from '../../progress/deploy.js';
 import { tellWhereServed } from '../route/served.js';
 import type { AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { STACK_OPERAND } from './load.js';
-import { addPlanFormat, addPlanOptions, type PlanOptions } from './options.js';
+import { addPlanOptions, addVerbose, type PlanOptions } from './options.js';
 import { printPlan } from './plan.js';
 import { readRequest } from './request.js';
 
@@ -24,7 +26,7 @@ export const addCommand: AddCommand = (command, app) => {
     prune: 'Prune services that are no longer referenced (secrets and configs too)',
     registryAuth: 'Send registry authentication details to the nodes',
   });
-  addPlanFormat(command, 'With --dry-run: format of the plan');
+  addResultFormat(addVerbose(command), app);
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
   addDeployOptions(command);
   command.option('--rollback-on-failure', 'If the deploy fails, roll back the whole stack to its last good revision');
@@ -60,11 +62,12 @@ Examples:
   command.action(
     app.action<PlanOptions & DeployFlags & { dryRun?: boolean }>(async ([operand], options) => {
       const request = await readRequest(app, operand, options);
-      const planned = await makePlan(contextOf(app), request, printProgress(app.io));
+      const planned = await makePlan(contextOf(app), request, printProgress(app));
       if (options.dryRun) return printPlan(app, planned, options);
       const message = options.message ?? (await commitOf(app.io, request.workingDir));
       const code = await carryOut(app, planned, { ...options, message });
       const specs = planned.plan.operations.flatMap((one) => (one.kind === 'service' && one.spec ? [one.spec] : []));
+      app.result.add({ routes: [...new Set(specs.flatMap(({ routes }) => routes.map(routeUrl)))] });
       if (code === exitCodes.done && !options.quiet) await tellWhereServed(app, specs);
       return code;
     }),

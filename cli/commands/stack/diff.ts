@@ -4,15 +4,16 @@ import { diffJson, renderDiff } from '../../../stackfiles/plan/format.js';
 import { contextOf } from '../../cluster-client.js';
 import { exact } from '../../render/visible.js';
 import { listNetworks, type AddCommand } from '../shared.js';
-import { checkStackName } from '../../../model/stack/name.js';
 import { stackServices } from './load.js';
 import { addPlanFormat, type PlanFormat } from './options.js';
+import { PROJECT_STACK, withStackFirst } from './project-name.js';
 import { ofExistingStack, parseRevision } from './revisions.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .argument('<stack>')
-    .argument('<from>', 'number of a revision')
+    .usage('[options] [stack] <from> [to]')
+    .argument('[stack]', PROJECT_STACK)
+    .argument('[from]', 'number of a revision')
     .argument('[to]', 'number of another revision (default: the services as they are now)');
   addPlanFormat(command, 'Format of the differences').addHelpText(
     'after',
@@ -25,8 +26,8 @@ Examples:
   swarm stack diff shop 5      # what has been changed since revision 5?`,
   );
   command.action(
-    app.action<PlanFormat>(async ([operand = '', first = '', second], { format, verbose }) => {
-      const stack = checkStackName(operand);
+    app.action<PlanFormat>(async (operands, { format, verbose }) => {
+      const [stack = '', first = '', second] = await withStackFirst(app, operands);
       const [from, to] = [parseRevision(first), second === undefined ? null : parseRevision(second)];
       const revisions = await ofExistingStack(app, stack, keptRevisions(contextOf(app), stack));
       const specsOf = (number: number) => revisionNumbered(revisions, stack, number).services;

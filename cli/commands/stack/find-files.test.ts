@@ -57,6 +57,7 @@ test("below a project's folder, the nearest stack file above is read, with the f
 
 test('the name of a stack may come from its file', async () => {
   const named = { 'compose.yaml': `name: shop\n${image('a')}` };
+  assert.match((await stack(named, {}, 'logs')).err, /nothing found in stack: shop/);
   assert.match((await stack(named, {}, 'deploy', '-d')).out, /^Creating service shop_web$/m);
   assert.match((await stack(named, {}, 'deploy', '-d', 'other')).out, /^Creating service other_web$/m);
 });

@@ -9,7 +9,9 @@ import type { Io } from '../../app.js';
 export interface Found {
   files: string[];
   /** Env files with their variables. Default: only the .env next to the first stack file. */
-  envFile?: string[];
+  envFile?: string[] | undefined;
+  /** The last of `files`, if it is an override file that nobody has named. */
+  override?: string;
 }
 
 /** `named`: the env files to use instead of `.env`. */
@@ -39,11 +41,12 @@ export function findFiles(io: Io, named: string[] | undefined, exists: (path: st
   const [file = '', ...others] = inside(ORDINARY);
   if (others.length > 0) io.err(`Reading ${file}, and not ${others.join(', ')}: name files with -c to read others.\n`);
   else if (there !== '') io.err(`Reading ${file}\n`);
-  return { files: [file, ...inside(OVERRIDES).slice(0, 1)] };
+  const [override] = inside(OVERRIDES);
+  return override === undefined ? { files: [file] } : { files: [file, override], override };
 }
 
 /** Returns this folder and all above it, as relative paths: "", "..", "../..". */
-function foldersFrom(cwd: string): string[] {
+export function foldersFrom(cwd: string): string[] {
   const depth = cwd.split('/').filter(Boolean).length;
   return Array.from({ length: depth + 1 }, (_, up) => Array<string>(up).fill('..').join('/'));
 }

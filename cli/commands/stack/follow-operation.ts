@@ -7,9 +7,8 @@ import type { StackOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { poll, type Look } from '../../progress/poll.js';
-import { asLines } from '../../render/visible.js';
 import { chooseDisplay } from '../await-services.js';
-import type { FollowFlags } from '../volume/follow.js';
+import { operationError, operationFields, type FollowFlags } from '../volume/follow.js';
 
 /** Shows progress until the operation has ended, and then its result. After Ctrl-C, it continues. */
 export async function followOperation(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
@@ -27,6 +26,7 @@ export async function followOperation(app: App, stack: string, id: string, flags
   };
   if (!flags.detach) await poll(app, chooseDisplay(app, flags), look, { pause: 250 });
   const { result } = seen;
+  app.result.add({ stack, ...(result ? operationFields(result) : { status: 'running', operation: id }) });
   if (!result) {
     const name = shellQuote(stack);
     if (!flags.quiet || !flags.detach)
@@ -36,11 +36,11 @@ export async function followOperation(app: App, stack: string, id: string, flags
     return flags.detach ? exitCodes.done : exitCodes.interrupted;
   }
   const ending = stackOperationEnding(result.kind === 'test' ? result.set.stack : stack, result);
-  io.err(asLines(result.warnings.map((warning) => `Warning: ${warning}`)));
-  if (result.state === 'succeeded' && !result.suspect) {
-    if (!flags.quiet) io.out(`${ending}\n`);
-    return exitCodes.done;
-  }
-  io.err(`Error: ${ending}\n${result.state === 'succeeded' ? `${suspectSetAdvice(stack)}.\n` : ''}`);
-  return exitCodes.failed;
+  app.warn(result.warnings);
+  if (result.state !== 'succeeded') return app.fail(operationError(result, ending));
+  if (result.kind === 'backup') app.result.add({ set: id });
+  if (result.suspect)
+    return app.fail(swarmError('BACKUP_STORED_SUSPECT', { why: `${ending}\n${suspectSetAdvice(stack)}.` }));
+  if (!flags.quiet) io.out(`${ending}\n`);
+  return exitCodes.done;
 }

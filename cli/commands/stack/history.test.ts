@@ -88,7 +88,6 @@ test('errors name the cause, and nothing is changed', async () => {
   await refused(/has no revision 7\. These are kept: 1, 2/, 'diff', 'shop', '7');
   await refused(/a number from "swarm stack history"/, 'rollback', 'shop', '0');
   await refused(/shop_web: secret k has been removed/, 'rollback', 'shop');
-  await refused(/--format json requires --dry-run/, 'rollback', '--format', 'json', 'shop');
   await refused(/nothing found in stack: shpo/i, 'history', 'shpo');
   revisions = revisions.slice(0, 1);
   await refused(/no earlier revision that succeeded/, 'rollback', 'shop');

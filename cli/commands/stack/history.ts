@@ -4,12 +4,12 @@ import { renderList } from '../../render/list.js';
 import { stackRevisionColumns, stackRevisionRows } from '../../render/stack-history.js';
 import { exact } from '../../render/visible.js';
 import type { AddCommand } from '../shared.js';
-import { checkStackName } from '../../../model/stack/name.js';
+import { PROJECT_STACK, stackOrProject } from './project-name.js';
 import { ofExistingStack } from './revisions.js';
 
 export const addCommand: AddCommand = (command, app) => {
   command
-    .argument('<stack>')
+    .argument('[stack]', PROJECT_STACK)
     .option(
       '--format <string>',
       "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Revision}}'",
@@ -26,8 +26,8 @@ Example:
   swarm stack history shop`,
     )
     .action(
-      app.action<{ format?: string; trunc: boolean }>(async ([operand = ''], { format = '', trunc }) => {
-        const stack = checkStackName(operand);
+      app.action<{ format?: string; trunc: boolean }>(async ([operand], { format = '', trunc }) => {
+        const stack = stackOrProject(app.io, operand);
         const revisions = await ofExistingStack(app, stack, keptRevisions(contextOf(app), stack));
         const columns = stackRevisionColumns(app.io.clock.now(), trunc);
         app.io.out(exact(renderList(stackRevisionRows(revisions), columns, { format, quiet: false })));

@@ -56,7 +56,7 @@ export async function readStack(
   io: Io,
   options: FileOptions,
   more: Partial<LoadInput> = {},
-): Promise<LoadedStack & { workingDir: string }> {
+): Promise<LoadedStack & { workingDir: string; found: Found }> {
   const absolute = (path: string): string => resolve(io.cwd, path);
   const exists = (path: string): boolean => fileExists(io, absolute(path));
   // Some files, such as a pipe, can be read only once. But the search and several services may need the same file.
@@ -96,7 +96,7 @@ export async function readStack(
   try {
     const loaded = loadStack(input);
     warn(loaded);
-    return { ...loaded, workingDir };
+    return { ...loaded, workingDir, found: { ...found, envFile } };
   } catch (error) {
     if (error instanceof StackFileError) warn(error);
     throw error;
@@ -104,14 +104,14 @@ export async function readStack(
 }
 
 /** "": the folder gives none. A file such as /dev/fd/63 is a pipe, which is in no project's folder. */
-const defaultNameIn = (folder: string): string =>
+export const defaultNameIn = (folder: string): string =>
   /^\/(dev|dev\/fd|proc\/[^/]+\/fd)$/.test(folder) ? '' : stackNameOfFolder(basename(folder));
 
 /**
  * Returns the env files that the environment names instead of `--env-file`, as in docker compose. Returns an empty list
  * if the environment turns `.env` off.
  */
-function envFilesOf(env: Io['env']): string[] | undefined {
+export function envFilesOf(env: Io['env']): string[] | undefined {
   const named = (variable(env, 'COMPOSE_ENV_FILES') ?? '').split(',').filter((path) => path !== '');
   if (named.length > 0) return named;
   return /^(1|t|true)$/i.test(variable(env, 'COMPOSE_DISABLE_ENV_FILE') ?? '') ? [] : undefined;
@@ -121,7 +121,7 @@ function envFilesOf(env: Io['env']): string[] | undefined {
  * Returns whether a file exists. One that cannot be read counts, so that reading it reports the reason. A folder called
  * .env does not count: it is a Python environment.
  */
-function fileExists(io: Io, path: string): boolean {
+export function fileExists(io: Io, path: string): boolean {
   try {
     return !io.isFolder(path) || basename(path) !== '.env';
   } catch (error) {
@@ -134,13 +134,13 @@ export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
   options: FileOptions & { build?: boolean; isRemote: boolean },
-): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string; workingDir: string }> {
+): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string; workingDir: string; found: Found }> {
   if (operand !== undefined && /\.ya?ml$/i.test(operand))
     throw swarmError('USAGE', {
       why: `"${operand}" is in the place of the stack's name: write "-c ${operand} NAME"`,
     });
   if (operand !== undefined) checkStackName(operand);
-  const { project, builds, name, workingDir } = await readStack(io, options, {
+  const { project, builds, name, workingDir, found } = await readStack(io, options, {
     toDeploy: true,
     toBuild: options.build === true,
     isRemote: options.isRemote,
@@ -151,7 +151,7 @@ export async function loadToDeploy(
       why: `the stack has no name, and the folder ${workingDir} gives no valid one: give a name after the options, or "name: NAME" in its file`,
     });
   }
-  return { stack: checkStackName(name), project, builds, workingDir };
+  return { stack: checkStackName(name), project, builds, workingDir, found };
 }
 
 /** Returns a suggestion of a stack with a similar name, for the end of a message that a stack is empty. */

@@ -1,7 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { suggestion } from '../../../lib/suggestion.js';
 import { shortName } from '../../../model/labels.js';
-import { checkStackName } from '../../../model/stack/name.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { stackMarker } from '../../render/log-line.js';
@@ -12,9 +11,12 @@ import { purgeLogs } from '../logs/purge.js';
 import { anyOrigin, removedHint, removedServices, scopeOf, type RemovedService } from '../logs/removed.js';
 import { listRequest, listTasks, type AddCommand } from '../shared.js';
 import { stackServices, stackSuggestion } from './load.js';
+import { PROJECT_STACK, stackOrProject } from './project-name.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.argument('<stack>').argument('[service...]', 'only these, named as in the stack file or in full');
+  command
+    .argument('[stack]', PROJECT_STACK)
+    .argument('[service...]', 'only these, named as in the stack file or in full');
   addLogOptions(command)
     .addHelpText(
       'after',
@@ -28,9 +30,11 @@ Examples:
   swarm stack logs --since yesterday --grep "order 4711" shop`,
     )
     .action(
-      app.action<LogFlags>(async ([operand = '', ...asked], flags) => {
+      app.action<LogFlags>(async ([operand, ...asked], flags) => {
         const query = await parseLogQuery(app.io, flags);
-        const stack = checkStackName(operand);
+        if (flags.purge && operand === undefined)
+          throw swarmError('USAGE', { why: '--purge needs the name of the stack' });
+        const stack = stackOrProject(app.io, operand);
         const services = await stackServices(app, stack);
         const members = new Members(app, stack, services, query.isKept);
         if (services.length === 0) await members.checkRemoved();

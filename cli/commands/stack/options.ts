@@ -1,10 +1,9 @@
 import { Option, type Command } from 'commander';
-import { swarmError } from '../../../lib/errors.js';
 import { collect } from '../../flags/define.js';
+import { formatOption, oneOf } from '../../flags/scripting.js';
 import { addFileOptions, type FileOptions } from './load.js';
 
 const RESOLVE = ['always', 'changed', 'never'] as const;
-const FORMATS = ['text', 'json'] as const;
 
 /** The options that decide what a plan contains. */
 export interface PlanOptions extends FileOptions, PlanFormat {
@@ -18,7 +17,7 @@ export interface PlanOptions extends FileOptions, PlanFormat {
 
 /** The options that decide how a plan is printed. */
 export interface PlanFormat {
-  format?: (typeof FORMATS)[number];
+  format?: 'text' | 'json';
   verbose?: boolean;
 }
 
@@ -47,19 +46,8 @@ export function addPlanOptions(command: Command, says: Says): Command {
   return command.addOption(new Option('--with-registry-auth', says.registryAuth));
 }
 
-export const addPlanFormat = (command: Command, says: string): Command =>
-  command
-    .addOption(new Option('--verbose', 'Show every setting of a new service, instead of a summary'))
-    .addOption(
-      new Option('--format <string>', `${says} ("text", "json") (default "text")`).argParser(
-        oneOf('--format', FORMATS),
-      ),
-    );
+export const addVerbose = (command: Command): Command =>
+  command.option('--verbose', 'Show every service, and every setting of a new one');
 
-function oneOf<Word extends string>(field: string, words: readonly Word[]): (value: string) => Word {
-  return (value) => {
-    const found = words.find((word) => word === value);
-    if (found !== undefined) return found;
-    throw swarmError('INVALID_FIELD', { field, value, expected: words.join(', ') });
-  };
-}
+export const addPlanFormat = (command: Command, says: string): Command =>
+  addVerbose(command).addOption(formatOption(says));

@@ -9,6 +9,7 @@ import { projectReader } from '../../project/reader.js';
 import { registryAuth } from '../../registry-auth.js';
 import { loadToDeploy } from './load.js';
 import type { PlanOptions } from './options.js';
+import { loadWithTarget } from './target.js';
 
 /**
  * Reads the stack files, and returns what the command line requests. `operand`: the name of the stack. With --build, it
@@ -21,7 +22,9 @@ export async function readRequest(
 ): Promise<DeployRequest & { workingDir: string }> {
   const { io } = app;
   const isRemote = !app.endpoint.isLocal;
-  const { stack, project, builds, workingDir } = await loadToDeploy(io, operand, { ...options, isRemote });
+  const { stack, project, builds, workingDir, sources, warnings } = await loadWithTarget(app, options, (io) =>
+    loadToDeploy(io, operand, { ...options, isRemote }),
+  );
   const context = contextOf(app);
   const { convertFolders, editable } = options;
   const reader = projectReader(io, workingDir);
@@ -32,6 +35,8 @@ export async function readRequest(
     workingDir,
     wanted: files.convert(withBuiltImages(project, images)),
     files,
+    sources,
+    warnings,
     prune: options.prune === true,
     // No rollback undoes a conversion, so it must not bring a new image by the way.
     resolveImage: options.resolveImage ?? (convertFolders ? 'changed' : 'always'),

@@ -7,8 +7,8 @@ import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreSta
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseMoment, TIMES_HELP } from '../../flags/period.js';
+import { sameAs } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
-import { asLines } from '../../render/visible.js';
 import { THROUGH_NODE } from '../backup-target/options.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
@@ -23,12 +23,11 @@ interface Options extends FollowFlags {
   allowEgress?: boolean;
   test?: boolean;
   dropConstraints?: boolean;
-  dryRun?: boolean;
   replace?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
-  addFollowOptions(command)
+  addFollowOptions(command, app)
     .argument('<stack>')
     .option('--set <id>', 'The backup set, as "swarm stack backups" lists it (default: the last good one)')
     .addOption(new Option('--at <time>', 'The last good set up to this time').conflicts('set'))
@@ -38,8 +37,8 @@ export const addCommand: AddCommand = (command, app) => {
     .addOption(new Option('--test', 'Restore such a copy, wait until it is healthy, and remove it').conflicts('as'))
     .option('--allow-egress', 'Let the copy open connections to the outside, such as to send mail')
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
-    .option('--dry-run', 'Only show the plan')
     .option('--replace', 'Do not ask before replacing services and data')
+    .addOption(sameAs('-y, --yes', 'replace'))
     .addHelpText(
       'after',
       `
@@ -81,11 +80,20 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
   const plan = await app.cluster.restoreStack(request, call);
   const set = must(plan.set, 'the set of a plan');
   if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, set, io.clock.now()));
-  io.err(asLines(plan.warnings.map((warning) => `Warning: ${warning}`)));
+  app.warn(plan.warnings);
+  const { stack, steps: operations, replaces } = plan;
+  app.result.add({
+    stack,
+    set: set.id,
+    time: set.time,
+    operations,
+    replaces,
+    ...(request.dry_run && { status: 'planned' }),
+  });
   if (request.dry_run) return exitCodes.done;
   if (plan.operation_id !== '') return followOperation(app, plan.stack, plan.operation_id, flags);
   if (!(await confirm(app, `This replaces the services and the data of ${plan.stack}. Continue?`)))
-    throw swarmError('USAGE', { why: 'nothing was restored. To restore without this question, use --replace' });
+    throw swarmError('RESTORE_UNCONFIRMED', {});
   // A newer set may have been made meanwhile.
   const agreed = { ...request, set: set.id, cluster_id: set.cluster_id, target: set.target, at: '', replace: true };
   return followOperation(app, plan.stack, (await app.cluster.restoreStack(agreed, call)).operation_id, flags);

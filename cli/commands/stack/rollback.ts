@@ -1,5 +1,4 @@
 import { Option } from 'commander';
-import { swarmError } from '../../../lib/errors.js';
 import type { Planned } from '../../../stackfiles/deploy/make-plan.js';
 import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
 import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
@@ -8,23 +7,26 @@ import { undoneWarning } from '../../../stackfiles/plan/rollback-warnings.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
+import { addResultFormat } from '../../flags/scripting.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { checkStackName } from '../../../model/stack/name.js';
-import { addPlanFormat, type PlanFormat } from './options.js';
+import { addVerbose, type PlanFormat } from './options.js';
 import { printPlan } from './plan.js';
 import { credentialsOf } from './request.js';
 import { ofExistingStack, parseRevision } from './revisions.js';
+import { tellTarget } from './target.js';
 
-type Options = DeployFlags & PlanFormat & { dryRun?: boolean; withRegistryAuth?: boolean };
+type Options = DeployFlags & PlanFormat & { dryRun?: boolean; yes?: boolean; withRegistryAuth?: boolean };
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<stack>')
     .argument('[revision]', 'its number in "swarm stack history" (default: the last other good one)')
     .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
+    .option('-y, --yes', 'Do not ask before returning to a release that was rolled back')
     .addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
-  addPlanFormat(command, 'With --dry-run: format of the plan');
+  addResultFormat(addVerbose(command), app);
   addDeployOptions(command).addHelpText(
     'after',
     `
@@ -40,16 +42,15 @@ Examples:
   command.action(
     app.action<Options>(async ([operand = '', revision], options) => {
       const stack = checkStackName(operand);
-      if (options.format === 'json' && !options.dryRun)
-        throw swarmError('FLAG_ALONE', { flag: '--format json', other: '--dry-run' });
       const to = revision === undefined ? undefined : parseRevision(revision);
       const context = contextOf(app);
       const request = { stack, to, credentials: credentialsOf(app.io, options) };
       const planned = await ofExistingStack(app, stack, makeRollbackPlan(context, request));
+      tellTarget(app, { stack }, options);
       if (options.dryRun) return printPlan(app, planned, options);
       // The warnings come with the progress.
       app.io.out(renderPlan(planned.plan, { ...(await outlookOf(context, planned)), warnings: [] }, options));
-      if (to === undefined && !(await isMeant(app, planned))) return exitCodes.failed;
+      if (to === undefined && !options.yes && !(await isMeant(app, planned))) return exitCodes.failed;
       return carryOut(app, planned, options);
     }),
   );
@@ -59,7 +60,7 @@ Examples:
 async function isMeant(app: App, { plan, history: { revisions } }: Planned): Promise<boolean> {
   const target = revisions.find(({ number }) => number === plan.restores);
   const warning = target && undoneWarning(target, revisions);
-  if (warning === undefined || !app.io.terminalSize) return true;
+  if (warning === undefined || !app.io.terminalSize || app.result.isAsked) return true;
   app.io.err(`Warning: ${warning}\n`);
   if (await confirm(app, `Return to revision ${plan.restores}?`)) return true;
   app.io.err('Nothing was changed.\n');

@@ -4,14 +4,14 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { exact } from '../../render/visible.js';
 import { noteServices, serviceRows } from '../service/ls.js';
 import { addListOptions, listFormat, listRequest, type AddCommand, type ListOptions } from '../shared.js';
-import { checkStackName } from '../../../model/stack/name.js';
 import { stackSuggestion } from './load.js';
+import { PROJECT_STACK, stackOrProject } from './project-name.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.argument('<stack>');
+  command.argument('[stack]', PROJECT_STACK);
   addListOptions(command).action(
-    app.action<ListOptions>(async ([operand = ''], options) => {
-      const stack = checkStackName(operand);
+    app.action<ListOptions>(async ([operand], options) => {
+      const stack = stackOrProject(app.io, operand);
       const rows = (await serviceRows(app, listRequest(options))).filter(
         ({ service }) => service.spec.labels[STACK_LABEL] === stack,
       );

@@ -1,12 +1,14 @@
 import { resolve } from 'node:path';
+import { swarmError } from '../../../lib/errors.js';
 import { decodeBackup } from '../../../proto/backup-file.js';
 import { fetchBackup } from '../../backup-files.js';
+import { addResultFormat } from '../../flags/scripting.js';
 import { writePrivateFile } from '../../private-file.js';
 import { describeBackup, secrecyOf } from '../../render/backup.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command
+  addResultFormat(command, app)
     .argument(
       '<file>',
       "file to write, or '-' for standard output. An existing file is replaced when the new one is complete",
@@ -20,6 +22,8 @@ export const addCommand: AddCommand = (command, app) => {
     .action(
       app.action(async ([file = '']) => {
         const { io } = app;
+        if (file === '-' && app.result.isAsked)
+          throw swarmError('USAGE', { why: '--format json needs standard output: name a file for the backup' });
         const bytes = await fetchBackup(app.local);
         const backup = decodeBackup(bytes, file); // checks that it arrived complete
         if (file === '-') {
@@ -27,6 +31,7 @@ export const addCommand: AddCommand = (command, app) => {
           io.err(describeBackup(backup, 'Backup written to standard output'));
         } else {
           await writePrivateFile(resolve(io.cwd, file), bytes, '"swarm backup -" writes to standard output');
+          app.result.add({ file, bytes: bytes.length, sealed: backup.facts.sealed });
           io.out(describeBackup(backup, `Backup written to ${file}`));
         }
         io.err(`${secrecyOf(backup)}\n`);

@@ -10,8 +10,10 @@ import { checkPeers, reachOver, type NetworksThere, type Peer } from '../../chec
 import { answers, socketPath } from '../../connect.js';
 import { canRestartDaemon, DEFAULT_STATE_DIR } from '../../daemon.js';
 import { exitCodes } from '../../exit-codes.js';
+import { formatOption } from '../../flags/scripting.js';
 import { swarmThere } from '../../remote/swarm-there.js';
 import { renderFindings } from '../../render/findings.js';
+import { asLines, exact } from '../../render/visible.js';
 import { problemLine } from '../../render/volume-backups.js';
 import type { AddCommand } from '../shared.js';
 import { readBackupStates } from '../volume/backups.js';
@@ -21,6 +23,7 @@ import { nodeName } from '../../../model/node/name.js';
 interface Options {
   engine?: string;
   stateDir: string;
+  format?: string;
 }
 
 const DATA_PORT = 4789;
@@ -29,6 +32,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .option('--engine <addr>', `Address of the container engine (default $DOCKER_HOST, else ${DEFAULT_ENGINE})`)
     .option('--state-dir <dir>', 'Where swarmd keeps its state', DEFAULT_STATE_DIR)
+    .addOption(formatOption('Format of the findings'))
     .addHelpText(
       'after',
       '\nChecks this host. On a node of a swarm, also checks whether the other nodes answer. Changes nothing.' +
@@ -36,9 +40,10 @@ export const addCommand: AddCommand = (command, app) => {
         '\nThe exit code is 1 if any check warns or fails.',
     )
     .action(
-      app.action<Options>(async (_, { engine, stateDir }) => {
+      app.action<Options>(async (_, { engine, stateDir, format }) => {
         const { socket, ssh } = await machineFor(app, 'check');
         const flags = ['--state-dir', stateDir, ...(engine === undefined ? [] : ['--engine', engine])];
+        if (format === 'json') flags.push('--format', format);
         if (ssh) return swarmThere(app.io, ssh, socket, ['check', ...flags]);
         const addr = engine ?? engineOf(app.io.env, socketPath(socket)) ?? DEFAULT_ENGINE;
         const findings = await app.io.checkHost(addr, stateDir);
@@ -48,7 +53,9 @@ export const addCommand: AddCommand = (command, app) => {
         });
         if (status) findings.push(...(await checkDaemon(app, status)));
         if (status?.manager?.quorum) findings.push(...(await checkBackups(app)));
-        app.io.out(renderFindings(findings));
+        app.io.out(
+          format === 'json' ? exact(asLines(findings.map((one) => JSON.stringify(one)))) : renderFindings(findings),
+        );
         return findings.some(isProblem) ? exitCodes.failed : exitCodes.done;
       }),
     );

@@ -4,6 +4,7 @@ import { decodeBackup, objectsIn, type Backup } from '../../../proto/backup-file
 import type { RestoreResponse } from '../../../proto/gen/swarm/v1/RestoreResponse.js';
 import { parseUnlockKey } from '../../../proto/unlock-key.js';
 import { readBackup, sendBackup } from '../../backup-files.js';
+import { sameAs } from '../../flags/scripting.js';
 import { describeBackup, formerManagersOfBackup, sealLine } from '../../render/backup.js';
 import type { AddCommand } from '../shared.js';
 import {
@@ -28,6 +29,7 @@ export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<file>', 'a file from "swarm backup"')
     .option('--verify', 'Only check the file, and show what is in it')
+    .addOption(sameAs('--dry-run', 'verify'))
     .option('--check-key', 'With --verify: ask for the unlock key of a sealed file, and check that it opens the file');
   addDataPathPort(addAddressOptions(command));
   addYes(addDaemonOptions(command)).addHelpText(

@@ -1,20 +1,16 @@
-import { messageOf } from '../../../lib/errors.js';
 import { unary } from '../../call.js';
-import { exitCodes } from '../../exit-codes.js';
+import { addResultFormat } from '../../flags/scripting.js';
 import type { AddCommand } from '../shared.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  command.action(
+  addResultFormat(command, app).action(
     app.action(async () => {
-      app.io.out(`Client:\n Version:  ${app.io.version}\n`);
-      try {
-        const { version } = await unary(app.local, 'GetStatus', {});
-        app.io.out(`\nServer:\n Version:  ${version}\n`);
-      } catch (error) {
-        app.io.err(`Error: ${messageOf(error)}\n`);
-        return exitCodes.failed;
-      }
-      return exitCodes.done;
+      const { io, result } = app;
+      result.add({ client: io.version });
+      if (!result.isAsked) io.out(`Client:\n Version:  ${io.version}\n`);
+      const { version } = await unary(app.local, 'GetStatus', {});
+      result.add({ server: version });
+      if (!result.isAsked) io.out(`\nServer:\n Version:  ${version}\n`);
     }),
   );
 };

@@ -1,9 +1,10 @@
 import { swarmError } from '../../../lib/errors.js';
+import { renderBackupPreview } from '../../render/previews.js';
 import type { AddCommand } from '../shared.js';
-import { addFollowOptions, follow, type FollowFlags } from './follow.js';
+import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
 
 export const addCommand: AddCommand = (command, app) => {
-  addFollowOptions(command)
+  addFollowOptions(command, app)
     .argument('<volume>', 'its name, or NODE:NAME if several nodes have separate data')
     .option(
       '--accept',
@@ -18,6 +19,10 @@ A backup that is empty, or below a quarter of the last good one, is stored as su
     .action(
       app.action<FollowFlags & { accept?: boolean }>(async ([ref = ''], flags) => {
         const { accept = false } = flags;
+        if (flags.dryRun) {
+          const preview = await app.cluster.previewVolumeBackup({ ref, accept });
+          return showPreview(app, renderBackupPreview(ref, preview), { volume: ref, ...preview });
+        }
         const volume = await app.cluster.backupVolume({ ref, accept }, { shownBy: 'swarm volume backups' });
         if (accept && !(volume.operation ?? volume.history.at(-1))?.accept)
           throw swarmError('BACKUP_NOT_ACCEPTED', { name: ref });

@@ -14,6 +14,7 @@ import { unary } from '../../../proto/rpc/handlers.js';
 import { RpcServer } from '../../../proto/rpc/server.js';
 import type { Io } from '../../app.js';
 import { FakeSwarm, type Result } from '../../testing/fake-swarm.js';
+import { jsonOf } from '../../testing/results.js';
 
 type Swarm = (line: string, io?: Partial<Io>) => Promise<Result>;
 
@@ -33,6 +34,8 @@ async function commandsFor(t: TestContext, world: BackupWorld, { knowsAccept = t
     GetCluster: unary(() => cluster.view.cluster()!),
     ListNodes: unary(() => ({ nodes: [...cluster.view.nodes.values()] })),
     RestoreVolume: slow(backups.restore.bind(backups)),
+    PreviewVolumeBackup: unary(({ ref }: GetRequest) => backups.previewBackup(ref)),
+    PreviewVolumeRestore: slow(backups.previewRestore.bind(backups)),
     ListBackups: slow(backups.list.bind(backups)),
     ListVolumes: unary(() => ({ volumes: [...cluster.view.volumes.values()] })),
     GetVolume: unary(({ ref }: GetRequest) => world.pass(10_000).then(() => resolveVolume(cluster.view, ref))),
@@ -189,4 +192,26 @@ test('volume backups: the state is not "ok" while the data is in doubt', async (
   const { out, err } = await swarm('volume backups');
   assert.match(out, /^data .* never +split$/m);
   assert.match(err, /^Warning: The volume data is split: h2:data .*"swarm volume use data h1"/);
+});
+
+test('volume backup and restore: a dry run begins nothing, and JSON has the result or a code', async (t) => {
+  const world = await BackupWorld.withDatabase();
+  const swarm = await commandsFor(t, world);
+  const json = async (line: string) =>
+    jsonOf(await swarm(`volume ${line} --format json data`, { readLine: () => assert.fail('a script was asked') }));
+  const { snapshot } = await json('backup');
+  const before = world.cluster.volume('data');
+  assert.match((await swarm('volume backup --dry-run data')).out, /^Would back up data to vault\n.*by the method stop/);
+  assert.match(
+    (await swarm('volume restore --dry-run data')).out,
+    /^Would restore data .* aaaaaaa2 .*\nIts present data/,
+  );
+  const plan = await json('restore --dry-run --yes');
+  assert.deepEqual([plan['status'], plan['snapshot'], plan['replaces']], ['planned', snapshot, true]);
+  assert.equal((await json('restore --dry-run --snapshot ffff'))['status'], 'failed');
+  assert.equal((await json('restore')).error?.code, 'RESTORE_UNCONFIRMED');
+  assert.deepEqual(world.cluster.volume('data'), before);
+  assert.equal((await json('restore --yes'))['status'], 'succeeded');
+  world.nodes.fail('backup-store');
+  assert.equal((await json('backup')).error?.code, 'OPERATION_FAILED');
 });

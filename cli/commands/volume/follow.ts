@@ -1,13 +1,15 @@
 /** Follows the operations that the leader carries out on volumes: moves, backups and restores. */
 import type { Command } from 'commander';
 import { must } from '../../../lib/assert.js';
-import { swarmError } from '../../../lib/errors.js';
+import { nanosToMillis } from '../../../lib/clock.js';
+import { swarmError, SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { exactRef } from '../../../model/volume/names.js';
 import { suspectAdvice } from '../../../model/volume/suspect.js';
-import type { BackupStatus, Volume, VolumeOperation } from '../../../proto/types.js';
+import type { BackupStatus, StackOperation, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { addResultFormat } from '../../flags/scripting.js';
 import { poll, type Look } from '../../progress/poll.js';
 import { operationEnding, operationLine } from '../../../model/volume/operation-words.js';
 import { chooseDisplay } from '../await-services.js';
@@ -15,6 +17,7 @@ import { chooseDisplay } from '../await-services.js';
 export interface FollowFlags {
   detach?: boolean;
   quiet?: boolean;
+  dryRun?: boolean;
 }
 
 export interface Started {
@@ -24,10 +27,27 @@ export interface Started {
   ref: string;
 }
 
-export const addFollowOptions = (command: Command): Command =>
-  command
+export const addFollowOptions = (command: Command, app: App): Command =>
+  addResultFormat(command, app)
+    .option('--dry-run', 'Only show the plan')
     .option('-d, --detach', 'Exit immediately instead of waiting for the result')
     .option('-q, --quiet', 'Suppress progress output');
+
+/** Ends a dry run. `fields`: the same as `text`, for the result. */
+export function showPreview({ io, result }: App, text: string, fields: object): ExitCode {
+  result.add({ status: 'planned', ...fields });
+  if (!result.isAsked) io.out(text);
+  return exitCodes.done;
+}
+
+/** Returns the fields of the result that all operations on data have. */
+export const operationFields = ({ id, state, message, paused }: VolumeOperation | StackOperation) =>
+  state === 'running'
+    ? { status: state, operation: id }
+    : { operation: id, message, pausedMs: Math.round(nanosToMillis(paused)) };
+
+export const operationError = ({ state }: VolumeOperation | StackOperation, why: string): SwarmError =>
+  swarmError(state === 'cancelled' ? 'OPERATION_CANCELLED' : 'OPERATION_FAILED', { why });
 
 /** Shows progress until the operations have ended, and then their results. After Ctrl-C, they continue. */
 export async function follow(app: App, started: readonly Started[], flags: FollowFlags): Promise<ExitCode> {
@@ -43,17 +63,23 @@ export async function follow(app: App, started: readonly Started[], flags: Follo
   const end = flags.detach ? 'done' : await poll(app, chooseDisplay(app, flags), look, { pause: 250 });
   let code: ExitCode = exitCodes.done;
   for (const { ref, operation, backups, isRunning } of followed) {
+    app.result.add({ volume: ref, ...operationFields(operation), ...placeOfData(operation, backups) });
+    app.result.addWarnings(operation.warnings);
     if (isRunning) {
       if (!flags.quiet || end === 'interrupted') io.err(continues(ref, operation));
     } else if (operation.state !== 'succeeded') {
-      io.err(`Error: ${operationEnding(ref, operation)}\n`);
-      code = exitCodes.failed;
+      code = app.fail(operationError(operation, operationEnding(ref, operation)));
     } else if (operation.kind === 'backup' && backups.suspect) {
-      io.err(`Error: ${operationEnding(ref, operation)}\n${suspectAdvice(backups, ref)}.\n`);
-      code = exitCodes.failed;
+      const why = `${operationEnding(ref, operation)}\n${suspectAdvice(backups, ref)}.`;
+      code = app.fail(swarmError('BACKUP_STORED_SUSPECT', { why }));
     } else if (!flags.quiet) io.out(`${operationEnding(ref, operation)}\n`);
   }
   return end === 'interrupted' ? exitCodes.interrupted : code;
+}
+
+function placeOfData({ kind, state, node_id }: VolumeOperation, { suspect, last_snapshot }: BackupStatus): object {
+  if (state !== 'succeeded') return {};
+  return kind === 'backup' ? { snapshot: suspect?.snapshot ?? last_snapshot } : { nodeId: node_id };
 }
 
 class Followed {

@@ -56,7 +56,7 @@ async function list(app: App, { node: refs = [], all, format = '' }: Options): P
     ({ nodeId, Name, anonymous }) =>
       (chosen.size === 0 || chosen.has(nodeId)) && (all || !isAnonymousName(Name) || anonymous?.is_written),
   );
-  const columns = volumeColumns(app.io.clock.now());
+  const columns = volumeColumns(app.io.clock.now(), app.io.isOnTerminal ? 'true copy' : 'true');
   app.io.out(exact(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
   if (!isTable || stored.records.length === 0) return code;
   const shown = [...new Set(rows.flatMap(({ copy }) => copy?.volume ?? []))];

@@ -5,6 +5,7 @@ import { VOLUMES_LEVEL } from '../../../model/features/table.js';
 import { makeCluster, makeNode, makeTask } from '../../../proto/objects.js';
 import { FakeMoves } from '../../testing/fake-moves.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
+import { jsonOf } from '../../testing/results.js';
 
 const DRAIN = ['node', 'update', '--availability', 'drain'];
 
@@ -133,4 +134,15 @@ test('volume move and drain --move-volumes: what stays behind is named once, bef
     assert.equal((await fake.swarm(words, { err })).code, 0);
     assert.deepEqual(said, ['0 Warning: a folder stays\n']);
   }
+});
+
+test('volume move: a dry run begins nothing, and JSON has the result', async () => {
+  const json = async (...flags: string[]) =>
+    jsonOf(await fake.swarm(['volume', 'move', '--format', 'json', ...flags, 'db']));
+  moves.warnings = ['a folder stays'];
+  const { status, warnings } = await json('--dry-run');
+  assert.deepEqual([status, warnings, changes()], ['planned', moves.warnings, []]);
+  moves.course = [{ state: 'succeeded', message: 'moved', paused: 1.8e9, node_id: 'n1' }];
+  const result = { volume: 'db', operation: 'o', message: 'moved', pausedMs: 1800, nodeId: 'n1', warnings };
+  assert.deepEqual(await json(), { status: 'succeeded', ...result });
 });

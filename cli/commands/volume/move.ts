@@ -3,9 +3,10 @@ import { warningsAboutMoves } from '../../../model/warnings/volume-move.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
+import { renderMovePreview } from '../../render/previews.js';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
-import { addFollowOptions, follow, type FollowFlags } from './follow.js';
+import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
 
 export const addVolumeMove: AddCommand = (command, app) => {
   command
@@ -27,19 +28,27 @@ For that, name no node, or the standby's.
 Example:
   swarm volume move shop_db host-2`,
     );
-  addFollowOptions(command).action(
+  addFollowOptions(command, app).action(
     app.action<FollowFlags & { maxPause?: string }>(async ([ref = '', node], flags) => {
       const max_pause = flags.maxPause === undefined ? 0 : parseDuration('--max-pause', flags.maxPause);
       if (flags.maxPause !== undefined && max_pause <= 0)
         throw swarmError('USAGE', { why: '--max-pause must be longer than 0, since the last pass stops the tasks' });
       if (node === '') throw swarmError('USAGE', { why: 'the name of the node is empty' });
       const request = { ref, node: node === undefined ? '' : (await findNode(app, node)).id, max_pause };
-      for (const warning of await warningsAboutMoves(contextOf(app), [request])) app.io.err(`Warning: ${warning}\n`);
+      app.result.add({ volume: ref, ...(flags.dryRun && { status: 'planned' }) });
       try {
+        if (flags.dryRun) {
+          const preview = await app.cluster.previewMove(request);
+          const { to_node, volumes, tasks, warnings } = preview;
+          app.warn(warnings);
+          return showPreview(app, renderMovePreview(preview), { node: to_node, volumes, tasks });
+        }
+        app.warn(await warningsAboutMoves(contextOf(app), [request]));
         const volume = await app.cluster.moveVolume(request);
         return await follow(app, [{ volume, ref }], flags);
       } catch (error) {
         if (!hasCode(error, 'MOVE_NEEDLESS')) throw error;
+        app.result.add({ operation: null, message: messageOf(error) });
         app.io.err(`Nothing to do: ${messageOf(error)}.\n`);
         return exitCodes.done;
       }

@@ -8,10 +8,12 @@ import { checkLevel } from '../../../model/route/available.js';
 import type { Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { parseMoment, TIMES_HELP, zoneOf } from '../../flags/period.js';
+import { sameAs } from '../../flags/scripting.js';
+import { renderRestorePreview } from '../../render/previews.js';
 import { localTime } from '../../render/timeline.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { parseRevision } from '../stack/revisions.js';
-import { addFollowOptions, follow, type FollowFlags } from './follow.js';
+import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
 import { THROUGH_NODE } from '../backup-target/options.js';
 
 interface Options extends FollowFlags {
@@ -28,7 +30,7 @@ interface Options extends FollowFlags {
 }
 
 export const addCommand: AddCommand = (command, app) => {
-  addFollowOptions(command)
+  addFollowOptions(command, app)
     .argument('<volume>', 'its name, or NODE:NAME if several nodes have separate data')
     .option('--node <node>', 'Restore on this node (default: that of the volume if it is up, else one that fits)')
     .option('--snapshot <id>', 'The backup, as "swarm volume backups VOLUME" lists it (default: the last one)')
@@ -44,6 +46,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--from <volume>', 'The volume of which it was made (default: the same one)')
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
     .option('--replace', 'Do not ask before replacing the data of a volume whose node is up')
+    .addOption(sameAs('-y, --yes', 'replace'))
     .addOption(
       new Option('--allow-partial', 'If the WAL cannot be replayed up to the moment, accept what there is').conflicts(
         'snapshot',
@@ -74,13 +77,23 @@ Examples:
         if (allow_partial)
           checkLevel(await app.cluster.getCluster({}), { name: '--allow-partial', level: VERIFIED_LEVEL });
         const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at, allow_partial };
+        if (options.dryRun) {
+          const preview = await app.cluster.previewVolumeRestore(
+            { ref, node, backup, test, before_revision },
+            THROUGH_NODE,
+          );
+          return showPreview(app, renderRestorePreview(test ? `a test copy of ${ref}` : ref, preview), {
+            volume: ref,
+            ...preview,
+          });
+        }
         const call = { ...THROUGH_NODE, shownBy: `swarm volume inspect ${shellQuote(ref)}` };
         const request = (replace: boolean): Promise<Volume> =>
           app.cluster.restoreVolume({ ref, node, backup, test, replace, before_revision }, call);
         const volume = await request(options.replace ?? false).catch(async (error: unknown) => {
           if (!hasCode(error, 'RESTORE_REPLACES')) throw error;
           if (await confirm(app, `Warning: ${messageOf(error)}. Continue?`)) return request(true);
-          throw swarmError('USAGE', { why: 'nothing was restored. To restore without this question, use --replace' });
+          throw swarmError('RESTORE_UNCONFIRMED', {});
         });
         return follow(app, [{ volume, ref }], options);
       }),

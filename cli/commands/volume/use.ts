@@ -3,6 +3,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import { someOf } from '../../../lib/some-of.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { sameAs } from '../../flags/scripting.js';
 import { asLines } from '../../render/visible.js';
 import { copiesOf, copyRef } from '../../../model/volume/refs.js';
 import { findNode } from '../node/self.js';
@@ -26,6 +27,7 @@ export const addVolumeUse: AddCommand = (command, app) => {
     )
     .option('--empty', 'Give up the data, and start with an empty volume on a node that has no copy')
     .option('-f, --force', 'Do not ask for confirmation')
+    .addOption(sameAs('-y, --yes', 'force'))
     .addHelpText(
       'after',
       `

@@ -51,6 +51,9 @@ test('compose: one-time services, health checks and braces mean what they mean t
     assert.equal((await cluster.containers('h1', 'app_setup')).length, 1);
     const printed = await cluster.swarm('service', 'logs', '--raw', 'app_setup');
     assert.equal(printed.trim(), '{{ created_year }}/{{ title }}-1');
+    const json = await cluster.swarm('service', 'logs', '--format', 'json', 'app_setup');
+    const { Service, Text } = JSON.parse(json) as Record<string, unknown>;
+    assert.deepEqual([Service, Text], ['app_setup', printed.trim()]);
   });
 
   await chapter('the slow start has got a second try, and the first names start_period', async () => {

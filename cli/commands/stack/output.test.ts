@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { liveSwarm } from '../../testing/live-swarm.js';
+import { jsonOf } from '../../testing/results.js';
+import { withFiles } from '../../testing/stack-files.js';
+
+const file = (tag: string, more = ''): string =>
+  `services: {db: {image: 'db:1'}, cache: {image: 'cache:1'}, web: {image: 'web:${tag}'${more}}}`;
+const size = () => ({ rows: 24, columns: 200 });
+const NO_QUESTION = { terminalSize: size, readLine: () => assert.fail('a script was asked') };
+
+test('--format json: stdout is one object, however a deploy or a rollback ends', async (t) => {
+  const { run, deploy } = await liveSwarm(t);
+  const end = async (running: ReturnType<typeof run>) => {
+    const result = await running;
+    const { status, revision, error } = jsonOf(result);
+    return [result.code, status, error?.code ?? revision];
+  };
+  const deployed = (text: string, flags = '') => end(deploy(text, `${flags} --format json`));
+  assert.deepEqual(await deployed(file('1'), '--dry-run'), [0, 'planned', undefined]);
+  assert.deepEqual(await deployed(file('1')), [0, 'succeeded', 1]);
+  assert.deepEqual(await deployed(file('1')), [0, 'succeeded', null]);
+  assert.deepEqual(await deployed(file('2')), [0, 'succeeded', 2]);
+  for (const revision of [3, 4])
+    assert.deepEqual(await end(run('swarm stack rollback shop --format=json', NO_QUESTION)), [
+      0,
+      'succeeded',
+      revision,
+    ]);
+  assert.equal((await run('swarm stack rollback --yes shop', NO_QUESTION)).code, 0);
+
+  const { error, revision, rollback } = jsonOf(await deploy(file('bad'), '--rollback-on-failure --format json'));
+  assert.deepEqual(
+    [error?.code, revision, rollback],
+    ['DEPLOY_FAILED', 6, { revision: 7, restores: 5, state: 'succeeded' }],
+  );
+  assert.deepEqual(await deployed('services: 1'), [1, 'failed', 'STACK_FILE_INVALID']);
+  assert.deepEqual(await deployed(file('1'), '--timeout soon'), [1, 'failed', 'INVALID_FIELD']);
+  assert.deepEqual(await deployed(file('1'), '--unknown'), [1, 'failed', 'USAGE']);
+  assert.deepEqual(await deployed(file('3'), '--detach'), [0, 'running', 8]);
+  assert.deepEqual(await deployed(file('4', ', x-canary: {tasks: 1, promote: manual}')), [3, 'awaits_promotion', 9]);
+  assert.doesNotMatch((await run('swarm stack deploy --format json --help')).out, /"status"/);
+});
+
+test('a terminal shows only the services that change, and a pipe still gets all', async (t) => {
+  const { deploy } = await liveSwarm(t);
+  const terminal = { terminalSize: size, isOnTerminal: true };
+  await deploy(file('1'));
+  const { out, err } = await deploy(file('2'), '', terminal);
+  assert.equal(out, 'Updating service shop_web: image\n');
+  assert.doesNotMatch(err, /shop_db|verify|0 out of 1 tasks/);
+  assert.match(err, /shop_web: 1 out of 1 tasks, converged\nStack shop is deployed as revision 2\n/);
+  assert.match((await deploy(file('2'), '', terminal)).err, /No service of stack shop has changed\n$/);
+  for (const full of [
+    await deploy(file('2'), '--verbose', terminal),
+    await deploy(file('2'), '', { terminalSize: size }),
+  ])
+    assert.match(full.out, /^Unchanged service shop_db \(id: /m);
+});
+
+test('the JSON of commands that read has plain values', async (t) => {
+  const { run, deploy } = await liveSwarm(t);
+  const text = 'services: {web: {image: "web:1"}}';
+  await deploy(text);
+  const json = async (line: string) =>
+    jsonOf(await run(`swarm ${line} --format json`, withFiles({ 'compose.yaml': text })));
+  const { Service, Slot, State } = await json('stack ps shop');
+  assert.deepEqual(
+    [Service, Slot, State, (await json('stack services shop'))['RunningTasks']],
+    ['shop_web', 1, 'running', 1],
+  );
+  assert.deepEqual((await json('stack config'))['services'], { web: { image: 'web:1' } });
+  assert.match(JSON.stringify(await json('task why shop_web')), /"ServiceLabels":\{"com\.docker\./);
+});
