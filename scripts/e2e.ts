@@ -24,7 +24,7 @@ import { compiledFiles, type Selection } from './unit.js';
  */
 
 /** Each file has a cluster of three or four hosts. Some of them wait as much as they work. */
-const FILES_PER_CORE = { always: 1, most: 1.5 };
+const FILES_PER_CORE = { always: 1, most: 2 };
 
 interface Options extends Selection {
   /** How often each file runs. */

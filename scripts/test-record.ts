@@ -39,7 +39,8 @@ export class TimeRecord {
 
   add(name: string, times: Times): void {
     this.#measured.set(name, times);
-    const rows = [...this.#measured].sort(([, a], [, b]) => b.wall - a.wall);
+    // Another run may be adding times too.
+    const rows = [...readTimes(this.#path).set(name, times)].sort(([, a], [, b]) => b.wall - a.wall);
     const lines = rows.map(([each, { wall, processor }]) => `${wall.toFixed(1)}\t${processor.toFixed(1)}\t${each}\n`);
     const draft = `${this.#path}.${process.pid}`;
     writeFileSync(draft, lines.join(''));

@@ -8,7 +8,7 @@ import type { Tally } from './run-tests.js';
 import { parseShard, type Shard } from './shards.js';
 import { Journal } from './test-record.js';
 import { TIERS, type Tier } from './tiers.js';
-import { unit } from './unit.js';
+import { unit, type Selection } from './unit.js';
 
 /*
  * `npm test`: types, lint, unit tests and end-to-end tests, in this order, until one of them fails. The last line says
@@ -26,13 +26,17 @@ const tallyOf = (status: number | null): Tally => (status === 0 ? NOTHING : { ..
 const shell = (line: string) => (): Promise<Tally> =>
   Promise.resolve(tallyOf(spawnSync('bash', ['-c', line], { cwd: CHECKOUT, stdio: 'inherit' }).status));
 
+/** Scenarios wait for a part of their time. The long simulations, one for every two cores, use that time. */
+async function together(selection: Selection): Promise<Tally> {
+  const [a, b] = await Promise.all([unit(selection, { always: 0.5, most: 0.5 }), e2e(selection)]);
+  return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
+}
+
 function partsOf(command: 'main' | 'promises' | 'all', journal: Journal, shard?: Shard): Part[] {
   const tiers: readonly Tier[] = command === 'all' ? TIERS : [command];
-  const parts: Part[] = [];
-  if (command !== 'promises') {
-    parts.push(['types', shell('npm run --silent bundle')]);
-    if (!shard || shard.number === 1) parts.push(['lint', shell('npm run --silent lint')]);
-  }
+  if (command === 'promises') return [['unit tests and end-to-end tests', () => together({ tiers, journal, shard })]];
+  const parts: Part[] = [['types', shell('npm run --silent bundle')]];
+  if (!shard || shard.number === 1) parts.push(['lint', shell('npm run --silent lint')]);
   parts.push(['unit tests', () => unit({ tiers, journal, shard })]);
   parts.push(['end-to-end tests', () => e2e({ tiers, journal, shard })]);
   if (command === 'all')

@@ -50,13 +50,13 @@ function expectedSeconds(): (compiled: string) => number {
 
 const sourceOf = (compiled: string): string => join(CHECKOUT, compiled.replace(/\.js$/, '.ts'));
 
-export async function unit(selection: Selection): Promise<Tally> {
+export async function unit(selection: Selection, perCore = FILES_PER_CORE): Promise<Tally> {
   const { words = [], journal } = selection;
   const files = compiledFiles('.test.js', selection);
   if (files.length === 0 && words.length > 0) throw new Error(`no unit test matches ${words.join(' ')}`);
   return runTests({
     files: words.length > 0 ? files : inBatches(files, CHECKOUT),
-    perCore: FILES_PER_CORE,
+    perCore,
     verbose: words.length > 0,
     record: new TimeRecord(CHECKOUT),
     journal,
