@@ -21,7 +21,7 @@ const OPEN_KEYS = [
   'x-ready.(port|interval|timeout|retries|start_period)',
   // What it is connected to
   'ports', 'network_mode', 'networks', 'networks.*.aliases', 'depends_on.*', 'depends_on.*.required',
-  '(secrets|configs).*', '(secrets|configs).*.(uid|gid|mode)',
+  '(secrets|configs|stored).*', '(secrets|configs).*.(uid|gid|mode)',
   'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared|x-standby)', 'volumes.*.(bind|tmpfs).*',
   'volumes.*.volume.(nocopy|subpath|driver)',
   'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
@@ -48,7 +48,7 @@ const OPEN = new RegExp(
 export const maySee = (role: Role, key: string): boolean => role === 'admin' || OPEN.test(key);
 
 /** A difference of model/words, or of an entry of the timeline. */
-interface Sides {
+export interface Sides {
   key: string;
   old?: string | null;
   new?: string | null;

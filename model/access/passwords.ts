@@ -1,0 +1,69 @@
+/**
+ * Keeps what looks like a password out of text for people, which ends up in CI logs and on shared screens. It goes by
+ * names and patterns, so it guards against accidents. hiding.ts is what keeps values from a role.
+ */
+import type { ServiceSpec } from '../../proto/types.js';
+import type { TimelineEntry } from '../timeline/types.js';
+import { hiddenSpec } from './hiding.js';
+import { HIDDEN, maySee, type Sides } from './open-keys.js';
+
+const SENSITIVE =
+  /passw|passphrase|secret|token|credential|(api|access|app|private|master)key|webhook|basicauth|((?<!by|com)pass|masterauth|cookie)$|(^|[^a-z])(pass|pwd?|keys?|salts?|dsn|auth|authorization|pepper)($|[^a-z])/i;
+const HARMLESS_NAME = /[_.-](file|path|dir|method|enabled|ttl|length|seconds|minutes|days)$/i;
+const HARMLESS_VALUE = /^\\?["']?(|true|false|\$\{stored:[^}]+\}|\$\{?[A-Z_]+\}?|\(hidden( \d+)?\))\\?["']?$/;
+
+export const isPasswordName = (name: string): boolean =>
+  SENSITIVE.test(name.replace(/([a-z])([A-Z])/g, '$1_$2')) && !HARMLESS_NAME.test(name);
+
+const hiddenValue = (value: string): string => (HARMLESS_VALUE.test(value) ? value : HIDDEN);
+
+const VALUE = /\\"(?:(?!\\").)*\\"|"(?:[^"\\]|\\.)*"|'[^']*'|(?:(?!, |\]$)[^\s"'])+/y;
+/** What comes before a value: `NAME=`, `"name": `, `--name `, or SQL's `PASSWORD '`. */
+const NAMED =
+  /(?<![\w.-])(?:([\w.-]+)(?:=|\\?": ?|: (?:Bearer |Basic )?)|(--[\w-]+),? +(?!-)|(password|identified by) +(?=\\?['"]))/gi;
+/** Also Go's `user:password@tcp(host)`, and a token in the place of a user. */
+const IN_URL =
+  /(:\/\/[^\s:/$]{0,200}(?:\$\{[^}]{0,500}\})?:|^"?\w+:(?=\S{1,500}@tcp\()|https?:\/\/(?=[\w-]+@))([^\s"]{1,500})(?=@)/g;
+/** The short flags of the usual clients. */
+const OF_CLIENT =
+  /((?<![\w-])(?:(?:mysql|mariadb)[\w-]{0,20}(?![\w-]).{0,200}? "?-p|(?:redis|valkey)-cli\b.{0,200}? -a,? |curl\b.{0,200}? (?:-u|--user),? ))((?:(?!, |\]$)\S)+)/g;
+
+/** Hides the passwords in a URL, a command line or a connection string. */
+export function withoutPasswords(whole: string): string {
+  const hide = (_: string, before: string, value: string): string => before + hiddenValue(value);
+  const text = whole.replace(IN_URL, hide).replace(OF_CLIENT, hide);
+  let [shown, from] = ['', 0];
+  for (const { 0: before, 1: key, 2: flag, 3: sql, index } of text.matchAll(NAMED)) {
+    if (index < from || !(sql ?? isPasswordName(key ?? flag ?? ''))) continue;
+    const start = (VALUE.lastIndex = index + before.length);
+    const [value = ''] = VALUE.exec(text) ?? [];
+    shown += text.slice(from, start) + hiddenValue(value);
+    from = start + value.length;
+  }
+  return shown + text.slice(from);
+}
+
+/** `key`: as in model/words, or the name of a variable or label. */
+export function maskedValue(key: string, value: string): string {
+  if (maySee('view', key)) return value;
+  const name = /\[([^\]]*)\]$/.exec(key)?.[1] ?? key.replace(/^volumes\[[^\]]*\]/, '');
+  return isPasswordName(name) ? hiddenValue(value) : withoutPasswords(value);
+}
+
+export const maskedDifferences = <Difference extends Sides>(all: readonly Difference[]): Difference[] =>
+  all.map((one) => ({
+    ...one,
+    ...(typeof one.old === 'string' && { old: maskedValue(one.key, one.old) }),
+    ...(typeof one.new === 'string' && { new: maskedValue(one.key, one.new) }),
+  }));
+
+export function maskedEntry<Entry extends TimelineEntry>(entry: Entry): Entry {
+  const { command } = entry.facts;
+  return {
+    ...entry,
+    facts: { ...entry.facts, ...(command !== undefined && { command: withoutPasswords(command) }) },
+    differences: maskedDifferences(entry.differences),
+  };
+}
+
+export const maskedSpec = (spec: ServiceSpec): ServiceSpec => hiddenSpec(spec, maskedValue);
