@@ -10,6 +10,7 @@ import { replyOf, type EngineClient, type EngineReply } from '../engine/client.j
 import { lineOf, type Line } from './events.js';
 import { linesOf } from '../engine/streams/lines.js';
 import type { Overlay, Overlays } from '../engine/overlays.js';
+import { redactedEvent } from './sealed-values.js';
 
 export interface Listener {
   event(line: Line): void;
@@ -108,7 +109,7 @@ export class EngineEvents {
     for await (const line of linesOf(answer)) {
       if (line.trim() === '') continue;
       const shown = line.includes('"network"') ? await this.#translated(line) : line;
-      if (shown !== undefined) tell(lineOf(shown));
+      if (shown !== undefined) tell(lineOf(redactedEvent(shown)));
     }
   }
 

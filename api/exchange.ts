@@ -1,5 +1,6 @@
 /** One request and its answer, as the routes see them. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Redaction } from '../engine/proxy/translated.js';
 import type { Clock } from '../lib/clock.js';
 import type { Log } from '../lib/log.js';
 import { swarmError, type SwarmError } from '../lib/errors.js';
@@ -48,6 +49,7 @@ export interface Exchange extends Backend {
   api: number;
   asked: number | undefined;
   call: Call;
+  redact?: Redaction | undefined;
 }
 
 /** Resolves with undefined if the route has already answered. */

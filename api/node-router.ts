@@ -9,7 +9,7 @@ import type { ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { parseForEngine, readBytes } from '../engine/http/body.js';
 import type { Target } from '../engine/http/target.js';
-import { pass } from '../engine/proxy/translated.js';
+import { pass, translated, type Redaction } from '../engine/proxy/translated.js';
 import { versionText } from '../engine/versions.js';
 import type { Log } from '../lib/log.js';
 import { limitedHolder } from '../model/access/roles.js';
@@ -29,6 +29,7 @@ import { ExecNodes } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
 import { confinedLoad, isImageLoad, passLoad } from './routing/image-loads.js';
 import { LIMITED_ANSWERS } from './routing/limited-answers.js';
+import { redactionOf } from './sealed-values.js';
 
 interface Options extends EnginesOptions {
   events: EventFeed;
@@ -36,7 +37,11 @@ interface Options extends EnginesOptions {
 }
 
 /** Answers with this host's routes and engine. `node`: what the routes get instead, to describe another node. */
-export type LocalAnswer = (target: Target, node?: Pick<Backend, 'engine' | 'nodeStatus'>) => Promise<void>;
+export type LocalAnswer = (
+  target: Target,
+  node?: Pick<Backend, 'engine' | 'nodeStatus'>,
+  redact?: Redaction,
+) => Promise<void>;
 
 /** The only requests of a holder below `admin` whose connections may leave HTTP, after which nothing is checked. */
 const LIMITED_UPGRADES = /^\/(exec\/[^/]+\/start|containers\/[^/]+\/(attach|port\/\d+))$/;
@@ -70,8 +75,15 @@ export class NodeRouter {
       return pass({ response }, await limited(asked, { engine }));
     }
     this.#auditor.record(asked, subject);
-    if (tunnel) return this.#engines.of(tunnel).forward(asked.request, response, await this.#urlFor(destination));
-    return locally(target, other && { engine: this.#engines.of(namedNode(other)), nodeStatus: () => statusOf(other) });
+    const { request, call } = asked;
+    const engine = this.#engines.of(tunnel ?? (other && namedNode(other)));
+    const isReader = call.caller.kind === 'local' && call.caller.isReader && request.method === 'GET';
+    const redact = isReader ? redactionOf(target.path, engine.client, call) : undefined;
+    if (!tunnel) return locally(target, other && { engine, nodeStatus: () => statusOf(other) }, redact);
+    const url = await this.#urlFor(destination);
+    return redact
+      ? translated({ engine, response, url, asked: undefined, call, redact })
+      : engine.forward(request, response, url);
   }
 
   /** Passes on a connection that its client wants to use for another protocol than HTTP. */

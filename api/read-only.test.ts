@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { withVariableValues } from '../agent/dependencies/variables.js';
+import { makeServiceSpec } from '../proto/objects.js';
+import { redactedEvent } from './sealed-values.js';
 import { ask, stage } from './testing/api.js';
 
 const CONTENT = { 'GET /containers/c/json': { Id: 'c' }, 'GET /images/json': [] };
@@ -70,5 +73,34 @@ test('the read-only socket passes on only the parameters that it knows, and no o
   assert.deepEqual(
     seen.map(({ url }) => url.replace('/containers/c/', '')),
     ['top?ps_args=aux', 'top?ps_args=-ef', 'top', 'stats?stream=0%3Bps_args%3De'],
+  );
+});
+
+test('the read-only socket hides the stored variables of containers', async (t) => {
+  const { container_spec: spec } = makeServiceSpec({
+    task_template: { container_spec: { env: ['A=${stored:K}', 'B=open'], args: ['${stored:K}'] } },
+  }).task_template;
+  const { labels: Labels, env: Env, args: Cmd } = withVariableValues(spec, new Map([['K', 'psst']]));
+  const listed = [{ Id: 'c', Labels, Command: 'psst' }];
+  const engine = {
+    'GET /containers/c/json': {
+      Id: 'c',
+      Args: Cmd,
+      Config: { Labels, Env, Cmd, Healthcheck: { Test: ['CMD', 'psst'] } },
+    },
+    'GET /containers/json': listed,
+    'GET /system/df': { Containers: listed },
+    'GET /containers/c/top': { Processes: [['1', 'psst']] },
+    'GET /exec/e/json': { ContainerID: 'c', ProcessConfig: { arguments: ['psst'] } },
+  };
+  const { socket, readOnlySocket } = await stage(t, { engine });
+  for (const line of Object.keys(engine)) {
+    assert.match((await ask(socket, line)).text, /psst/, line);
+    assert.match((await ask(readOnlySocket, line)).text, /^(?!.*psst).*\(hidden\)/, line);
+  }
+  assert.match((await ask(readOnlySocket, 'GET /containers/c/json')).text, /"B=open"/);
+  assert.doesNotMatch(
+    redactedEvent(JSON.stringify({ Action: 'exec_start: "a" psst', Actor: { Attributes: Labels } })),
+    /psst/,
   );
 });

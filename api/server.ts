@@ -10,6 +10,7 @@ import type { Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
+import { translated } from '../engine/proxy/translated.js';
 import { AssertionFailure } from '../lib/assert.js';
 import type { Clock } from '../lib/clock.js';
 import type { EngineGuard } from '../engine/client.js';
@@ -221,8 +222,9 @@ export class DockerApi {
     const { method = '', url: whole = '/' } = request;
     const target = readOnly ? await checkedRead(request, targetOf(whole)) : targetOf(whole);
     const call = callOf(response, caller);
-    const locally: LocalAnswer = async ({ asked, url, path, query }, node) => {
+    const locally: LocalAnswer = async ({ asked, url, path, query }, node, redact) => {
       const match = findRoute(method, path);
+      if (!match && redact) return translated({ engine, response, url, asked, call, redact });
       if (!match) return engine.forward(request, response, await engine.pathOf(url, asked));
       const { route, params } = match;
       const api = asked ?? NEWEST;
@@ -237,6 +239,7 @@ export class DockerApi {
         api,
         params,
         call,
+        redact,
       });
       if (answer) send(response, answer);
     };

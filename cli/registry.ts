@@ -248,6 +248,17 @@ const volumeVerbs: readonly Verb[] = [
   },
 ];
 
+const stackEnv: Noun = {
+  name: 'env',
+  says: "Keep a stack's variables in the cluster, instead of a .env file",
+  verbs: [
+    verb('import', 'Store the variables of an env file', () => import('./commands/stack/env/import.js')),
+    verb('ls', 'List the stored variables, and who uses them', () => import('./commands/stack/env/ls.js'), 'list'),
+    verb('rm', 'Remove stored variables', () => import('./commands/stack/env/rm.js'), 'remove', 'unset'),
+    verb('set', 'Set or generate variables, and restart their users', () => import('./commands/stack/env/set.js')),
+  ],
+};
+
 const volumeTarget: Noun = {
   name: 'target',
   says: 'Manage backup targets (S3, SFTP or a folder)',
@@ -392,7 +403,12 @@ export const nouns: readonly Noun[] = [
   ui,
   { name: 'node', says: 'Add, list, drain and remove nodes', verbs: nodeVerbs },
   { name: 'service', says: 'Inspect, scale and change single services', verbs: serviceVerbs },
-  { name: 'stack', says: 'Deploy Docker Compose files, list their releases, and roll back', verbs: stackVerbs },
+  {
+    name: 'stack',
+    says: 'Deploy Docker Compose files, list their releases, and roll back',
+    verbs: stackVerbs,
+    nouns: [stackEnv],
+  },
   { name: 'route', says: 'Manage the routes of the built-in reverse proxy', verbs: routeVerbs },
   { name: 'dns', says: 'Manage the DNS records of routes, with failover', verbs: dnsVerbs },
   { name: 'network', says: 'Manage networks', verbs: networkVerbs },

@@ -4,6 +4,7 @@ import { Allocator } from './routes/allocator/allocator.js';
 import { GrantRemover } from './services/cleanup/grant-remover.js';
 import { NetworkRemover } from './services/cleanup/network-remover.js';
 import { PayloadRemover } from './services/cleanup/payload-remover.js';
+import { ValueRemover } from './services/cleanup/value-remover.js';
 import { Deployer, type DeployerOptions } from './services/deploys/deployer.js';
 import { Evictor } from './services/orchestrator/evictor.js';
 import { Orchestrator, type OrchestratorOptions } from './services/orchestrator/orchestrator.js';
@@ -21,6 +22,7 @@ export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): L
   new Allocator(options),
   new NetworkRemover(options),
   new PayloadRemover(options),
+  new ValueRemover(options),
   new GrantRemover(options),
   new Evictor(options),
   new RunReconciler(options),

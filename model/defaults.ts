@@ -14,6 +14,7 @@ export const LATEST_DEFAULTS: Version = '0.18';
 const SINCE = {
   routed_start_first: '0.17',
   one_server_per_volume: '0.18',
+  unset_variables_refused: '0.18',
 } satisfies Record<string, Version>;
 
 export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];

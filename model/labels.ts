@@ -4,6 +4,12 @@ export const STACK_LABEL = 'com.docker.stack.namespace';
 export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
 /** Marks the job that stands for `x-pre-deploy`. The value is the name of the service with that key. */
 export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
+/** Of a secret or config whose data has placeholders: the names of these stored variables, with commas between them. */
+export const VARIABLES_LABEL = 'swarm-ts.stack.variables';
+/** Of a container: the keys of its environment that have stored values, as a JSON list. */
+export const SEALED_ENV_LABEL = 'swarm-ts.sealed.env';
+/** Marks a container whose command or health check has a stored value. */
+export const SEALED_COMMAND_LABEL = 'swarm-ts.sealed.command';
 /** Marks what `stack restore --as` has made. The value is the name of the original stack. */
 export const COPY_LABEL = 'swarm-ts.stack.copy-of';
 /** Gives a service routes, for clients that know only Docker's options. The value has them in their short form. */

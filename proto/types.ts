@@ -15,6 +15,7 @@ import type { SetManifest as SetManifestMessage } from './gen/swarm/v1/SetManife
 import type { SetVolume as SetVolumeMessage } from './gen/swarm/v1/SetVolume.js';
 import type { StackBackup as StackBackupMessage } from './gen/swarm/v1/StackBackup.js';
 import type { StackOperation as StackOperationMessage } from './gen/swarm/v1/StackOperation.js';
+import type { VariableSet as VariableSetMessage } from './gen/swarm/v1/VariableSet.js';
 import type { Task as TaskMessage } from './gen/swarm/v1/Task.js';
 import type { TaskSpec as TaskSpecMessage } from './gen/swarm/v1/TaskSpec.js';
 import type { Volume as VolumeMessage } from './gen/swarm/v1/Volume.js';
@@ -79,6 +80,12 @@ export type StackBackup = With<
   Always<StackBackupMessage, 'version' | 'status'>,
   { operation: StackOperation | null; history: StackOperation[] }
 >;
+export type VariableSet = Always<VariableSetMessage, 'version'>;
+export type { EnvironmentRecipe } from './gen/swarm/v1/EnvironmentRecipe.js';
+export type { StoredVariable } from './gen/swarm/v1/StoredVariable.js';
+export type { VariableList } from './gen/swarm/v1/VariableList.js';
+export type { VariableReference } from './gen/swarm/v1/VariableReference.js';
+export type { VariableSetting } from './gen/swarm/v1/VariableSetting.js';
 export type SetManifest = With<
   Always<SetManifestMessage, 'set'>,
   { services: Service[]; networks: Network[]; secrets: Secret[]; configs: Config[]; volumes: SetVolume[] }

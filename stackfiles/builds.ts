@@ -34,6 +34,12 @@ export function readBuilds(tree: StackNode, project: Project, context: ReadConte
       problem(entry(node, 'platforms')?.at, `"platforms" lacks ${platform}, which is the "platform" of the service`);
     const secrets = (config.secrets ?? []).flatMap((grant) => {
       const secret = secretOf(grant, project);
+      const sealed = project.source.variables.get(`secrets.${grant.source}.environment`) ?? '';
+      for (const { name } of context.stored.namedBy(sealed))
+        problem(
+          context.itemPlaces.get(grant),
+          `the build runs on this machine, which cannot read the sealed variable ${name}. Remove it with "swarm stack env rm", and set it here`,
+        );
       return typeof secret === 'string' ? (problem(context.itemPlaces.get(grant), secret) ?? []) : secret;
     });
     const constraints = deploy?.placement?.constraints ?? [];

@@ -1,4 +1,7 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { someOf } from '../lib/some-of.js';
+import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
+import type { VariableList } from '../proto/gen/swarm/v1/VariableList.js';
 import { readBuilds, type ServiceBuild } from './builds.js';
 import { checkProject } from './check/check.js';
 import { interpolate } from './variables/interpolate.js';
@@ -7,6 +10,8 @@ import { checkContents } from './convert/objects.js';
 import { addEnvFiles, shownPath } from './variables/env-files.js';
 import { ModelReader, type ParsedFile } from './combine/tree.js';
 import { lookupIn, variable, type Environment, type Origin, type Variables } from './origin.js';
+import { NO_VARIABLES, StoredVariables } from './variables/stored.js';
+import { variableUsesOf } from './variables/uses.js';
 import type { MapNode, StackNode } from './yaml/parse.js';
 import { cannotRead, Problems, StackFileError, type Position, type Problem, type StackFile } from './problems.js';
 import { withProfiles } from './combine/profiles.js';
@@ -38,6 +43,8 @@ export interface LoadInput {
    * them.
    */
   envFiles?: readonly string[];
+  /** The variables that the cluster has for the stack. They take precedence over all others. */
+  stored?: VariableList;
   /** Active profiles, instead of those in $COMPOSE_PROFILES. */
   profiles?: readonly string[];
   /** Keeps variables as they are written. */
@@ -72,6 +79,8 @@ export interface LoadedStack {
 /** All that was found. With problems, the project is incomplete. */
 export interface ExaminedStack extends LoadedStack {
   problems: Problem[];
+  /** The variables that the files could use. */
+  env: Environment;
   /** Variables without a value, each with its first use. They are not among the warnings. */
   unset: ReadonlyMap<string, Position>;
   warningPlaces: ReadContext['warningPlaces'];
@@ -80,8 +89,33 @@ export interface ExaminedStack extends LoadedStack {
 const defaultVersion = '3.13';
 
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
-export function loadStack(input: LoadInput): LoadedStack {
-  const { project, builds, name, problems, unset, warnings: others } = examineStack(input);
+export const loadStack = (input: LoadInput): LoadedStack => accepted(examineStack(input));
+
+/** The same with the stack's stored variables. Only the files may know the name of the stack, so they are read twice. */
+export async function loadWithStored(
+  input: LoadInput,
+  storedOf: (stack: string) => Promise<VariableList>,
+): Promise<LoadedStack> {
+  const alone = examineStack(input);
+  const {
+    name,
+    problems,
+    project: { source },
+  } = alone;
+  const dependsOnVariables =
+    source.usedVariables.size > 0 || problems.some(({ code }) => code === 'VARIABLE' || code === 'ENV_FILE');
+  if (name === undefined || (problems.length > 0 && !dependsOnVariables)) return accepted(alone);
+  const stored = await storedOf(name);
+  if (stored.variables.length === 0) return accepted(alone);
+  const loaded = loadStack({ ...input, name, stored, readData: (path) => source.readData(path) });
+  const overridden = stored.variables
+    .map((one) => one.name)
+    .filter((one) => source.usedVariables.has(one) && variable(alone.env, one) !== undefined);
+  const note = `Using the cluster's values, and not this machine's, for ${someOf(overridden, 5)}. "swarm stack env set" changes them.`;
+  return overridden.length === 0 ? loaded : { ...loaded, warnings: [note, ...loaded.warnings] };
+}
+
+function accepted({ project, builds, name, problems, unset, warnings: others }: ExaminedStack): LoadedStack {
   const warnings = [...[...unset.keys()].sort().map(unsetWarning), ...others];
   if (problems.length > 0) throw new StackFileError(problems, project.source.files, warnings);
   return { project, builds, ...(name !== undefined && { name }), warnings };
@@ -103,6 +137,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
     homePaths: new Set(),
     itemPlaces: new WeakMap(),
     variables: new Map(),
+    stored: new StoredVariables(input.stored ?? NO_VARIABLES, folder),
+    envFiles: new WeakMap(),
     profiles: new Map(),
     warnings: new Set(),
     warningPlaces: new Map(),
@@ -118,7 +154,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const merged = reader.read(parsed);
   const written = merged && settle(merged);
   const whole = written && withOwnKeysAtHome(written, problems);
-  const tree = whole && withProfiles(whole, activeProfiles(input, origin.env));
+  const active = whole && withProfiles(whole, activeProfiles(input, origin.env, context));
+  const tree = active && context.stored.checked(active, { problems, toBuild: input.toBuild === true });
   // If parts of the files could not be read, missing definitions are not reported.
   const isWhole = problems.areOnly('VARIABLE', 'DUPLICATE_KEY', 'ENV_FILE');
   const config = tree && stackFile(tree, context);
@@ -156,6 +193,8 @@ export function examineStack(input: LoadInput): ExaminedStack {
       },
       variables: context.variables,
       usedVariables,
+      stored: context.stored,
+      uses: variableUsesOf(tree, context),
       profiles: context.profiles,
       isTemplate: context.skipInterpolation,
       readData: once(input.readData ?? ((path) => Buffer.from(readFile(path)))),
@@ -180,6 +219,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
     ...(stack !== undefined && { name: stack }),
     warnings: [...context.warnings, ...(found.length > 0 ? [] : keyWarnings(tree, project, input))],
     problems: found,
+    env: origin.env,
     unset: reader.unset,
     warningPlaces: context.warningPlaces,
   };
@@ -195,19 +235,27 @@ function once(read: (path: string) => Uint8Array): (path: string) => Uint8Array 
   };
 }
 
-/** Returns the variables that the files may use: those of the environment, then of env files, then the stack's name. */
+/** Returns the variables that the files may use: the stored ones, those of the environment, then of env files, then the stack's name. */
 function variablesOf(input: LoadInput, folder: string, named: string | undefined, context: ReadContext): Variables {
   const byDefault = join(folder, '.env');
   const paths = input.envFiles ?? (input.fileExists?.(byDefault) ? [byDefault] : []);
-  const files = paths.flatMap((path): StackFile[] => {
-    const name = shownPath(path);
-    try {
-      return [{ name, text: input.readFile(isAbsolute(path) ? path : join(folder, path)) }];
-    } catch (error) {
-      return context.problems.add('ENV_FILE', { file: name, line: 1, column: 1 }, cannotRead(name, error)) ?? [];
-    }
-  });
-  const known = addEnvFiles({ env: input.env, remarks: new Map() }, files, context.warnings);
+  const files = paths
+    .filter((path) => !context.stored.replaces(path) || context.stored.fileAt(path) !== DEFAULT_ENV_FILE)
+    .flatMap((path): StackFile[] => {
+      const name = shownPath(path);
+      try {
+        return [{ name, text: input.readFile(isAbsolute(path) ? path : join(folder, path)) }];
+      } catch (error) {
+        return context.problems.add('ENV_FILE', { file: name, line: 1, column: 1 }, cannotRead(name, error)) ?? [];
+      }
+    });
+  // Paths with ~ need the home folder of this machine.
+  const stored = [...context.stored.of(DEFAULT_ENV_FILE)].filter(([name]) => name !== 'HOME' || !input.env[name]);
+  const known = addEnvFiles(
+    { env: { ...input.env, ...Object.fromEntries(stored) }, remarks: new Map() },
+    files,
+    context.warnings,
+  );
   const template = named === undefined ? undefined : interpolate(named, lookupIn(known, context.warnings));
   const ownName = template && 'text' in template ? template.text : undefined;
   const name = input.name ?? (variable(known.env, 'COMPOSE_PROJECT_NAME') || ownName || input.defaultName);
@@ -227,9 +275,14 @@ function nameOf(files: readonly ParsedFile[]): string | undefined {
  * As in docker compose, $COMPOSE_PROFILES applies if the command line names no profile. If neither does, the profile ''
  * is active. Files use it for services that run by default, but not once a profile is chosen.
  */
-function activeProfiles({ profiles = [] }: LoadInput, env: Environment): ReadonlySet<string> {
+function activeProfiles({ profiles = [] }: LoadInput, env: Environment, { stored }: ReadContext): ReadonlySet<string> {
   if (profiles.length > 0) return new Set(profiles);
-  return new Set((variable(env, 'COMPOSE_PROFILES') ?? '').split(',').map((name) => name.trim()));
+  return new Set(
+    stored
+      .withPlainValues(variable(env, 'COMPOSE_PROFILES') ?? '')
+      .split(',')
+      .map((name) => name.trim()),
+  );
 }
 
 function placesOf(tree: StackNode): Map<string, Position> {

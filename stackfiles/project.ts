@@ -5,6 +5,8 @@ import type { Extensions } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
 import type { StackBackupConfig } from './schema/stack-backup.js';
 import type { VolumeConfig } from './schema/stack.js';
+import { StoredVariables } from './variables/stored.js';
+import type { VariableUses } from './variables/uses.js';
 
 /**
  * A stack as its files describe it, merged and in normal form: long forms only, sizes in bytes, durations in
@@ -47,6 +49,8 @@ export interface ProjectSource {
   variables: ReadonlyMap<string, string | undefined>;
   /** The names of all variables that the files refer to. */
   usedVariables: ReadonlySet<string>;
+  stored: StoredVariables;
+  uses: VariableUses;
   /** Seccomp profiles, by absolute path. */
   profiles: ReadonlyMap<string, string>;
   /** Whether variables are not replaced. Then a `$` in a text may start a variable. */

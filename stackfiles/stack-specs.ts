@@ -5,6 +5,7 @@ import type { Rollout } from '../model/service/update-order.js';
 import type { DriverInput } from '../proto/gen/swarm/v1/Driver.js';
 import type { NetworkSpecInput } from '../proto/gen/swarm/v1/NetworkSpec.js';
 import type { ServiceSpecInput } from '../proto/gen/swarm/v1/ServiceSpec.js';
+import type { Gap } from './variables/uses.js';
 
 export interface StackSpecs {
   /**
@@ -22,6 +23,8 @@ export interface StackSpecs {
   inferredBackups?: string[];
   /** By the names of services: their settings for which the files give an `order`. */
   chosenOrders?: Record<string, Rollout[]>;
+  /** Where a variable or an env file was missing. */
+  gaps?: Gap[];
 }
 
 /** A network in the stack's files. */

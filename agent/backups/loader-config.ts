@@ -6,6 +6,7 @@ import { swarmError } from '../../lib/errors.js';
 import { withCopiesOnly } from '../../model/project/mounts.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Mount, Task } from '../../proto/types.js';
+import { sealingLabelsOf } from '../dependencies/variables.js';
 import type { ContainerConfig } from '../engine/engine.js';
 import { BACKUP_LABEL } from './deps.js';
 
@@ -61,7 +62,7 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
     ...config,
     name,
     // Without the service's labels, no proxy sends requests to it, and the agent takes it for no task.
-    Labels: { [BACKUP_LABEL]: nodeId },
+    Labels: { ...sealingLabelsOf(config.Labels ?? {}), [BACKUP_LABEL]: nodeId },
     HostConfig: {
       ...config.HostConfig,
       NetworkMode: 'none',

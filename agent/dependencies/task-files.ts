@@ -2,7 +2,9 @@
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { expandPayload, type PayloadFunctions, type TemplateContext } from '../../model/template/template.js';
-import type { Config, ContainerSpec, Driver, FileTarget, Secret } from '../../proto/types.js';
+import { filledIn, variablesOfPayload } from '../../model/variables/placeholders.js';
+import type { Config, ContainerSpec, FileTarget, Secret } from '../../proto/types.js';
+import { variableValuesOf } from './variables.js';
 
 export interface TaskFile {
   /** Path below the task's folder, such as "secrets/0". The target cannot be a file name. */
@@ -43,8 +45,13 @@ export function taskFiles(
 ): TaskFile[] {
   const root = spec.userns_mode === 'host' ? HOST_ROOT : containerRoot;
   const functions = payloadFunctions(spec, known);
-  const content = ({ data, templating }: { data: Buffer; templating: Driver | null }, what: string): Buffer =>
-    templating ? Buffer.from(expandPayload(data.toString(), context, functions, what)) : data;
+  const values = variableValuesOf(spec, known);
+  const content = (payload: (Secret | Config)['spec'], what: string): Buffer => {
+    const { data, templating } = payload;
+    if (!templating && variablesOfPayload(payload).length === 0) return data;
+    const text = templating ? expandPayload(data.toString(), context, functions, what) : data.toString();
+    return Buffer.from(filledIn(text, (name) => values.get(name)));
+  };
   const secrets = spec.secrets.flatMap(({ file, secret_id, secret_name }, index) => {
     if (!file) return [];
     const what = `secret ${secret_name}`;

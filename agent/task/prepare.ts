@@ -4,6 +4,7 @@ import { SwarmError } from '../../lib/errors.js';
 import type { DependencyStore } from '../dependencies/store.js';
 import type { TaskFiles } from '../dependencies/folder.js';
 import { needsFiles, taskFiles } from '../dependencies/task-files.js';
+import { variableValuesOf, withVariableValues } from '../dependencies/variables.js';
 import { admit } from '../engine/admission.js';
 import { dockerSockets, type FileMount } from '../engine/config/mounts.js';
 import {
@@ -72,6 +73,7 @@ export class Preparer {
     admit(task.spec.container_spec, { allowed, apiVersion, engineVersion });
     const container_spec = this.#expanded(task);
     await this.#checkConfined(task); // the engine writes to an empty volume as soon as it creates the container
+    const filled = withVariableValues(container_spec, variableValuesOf(container_spec, this.#options.store));
     const files = needsFiles(container_spec) ? await this.#write(task, container_spec) : [];
     const shared = task.spec.network_owner === '' ? undefined : sharedNetworking(ownerContainerId);
     const networking = shared ?? (await networks?.attach(task)) ?? DEFAULT_NETWORKING;
@@ -83,7 +85,7 @@ export class Preparer {
     for (const mount of project?.mounts ?? container_spec.mounts)
       mounts.push(drivers ? await drivers.mountFor(mount) : mount);
     const runtime = runtimeOf(task, info());
-    const expanded = { ...task, spec: { ...task.spec, container_spec: { ...container_spec, mounts, runtime } } };
+    const expanded = { ...task, spec: { ...task.spec, container_spec: { ...filled, mounts, runtime } } };
     const host = {
       nodeId,
       files,

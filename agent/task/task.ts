@@ -312,7 +312,9 @@ export class TaskRunner implements PodTask {
       container: container
         ? this.#oomKills.judged(this.#quick.judged(this.#health.judged(container)))
         : this.#watch.observed,
-      awaitsManager: this.#assignment === 'unconfirmed' && (needsFiles(spec) || spec.pull_options !== null),
+      awaitsManager:
+        this.#assignment === 'unconfirmed' &&
+        (needsFiles(spec) || spec.variables.length > 0 || spec.pull_options !== null),
       isWithdrawn: this.#status.withdrawn,
       isUnready: this.#status.not_ready,
       awaitsPort: this.#status.awaits_port,

@@ -33,3 +33,6 @@ export function oneOf<Word extends string>(field: string, words: readonly Word[]
     throw swarmError('INVALID_FIELD', { field, value, expected: words.join(', ') });
   };
 }
+
+export const showPasswordsOption = (): Option =>
+  new Option('--show-passwords', 'Do not hide values that look like passwords');

@@ -1,5 +1,6 @@
 /** The revisions of a service, and what a rollback does, for people. */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { maskedDifferences } from '../../model/access/passwords.js';
 import { relapsesOf } from '../../model/health/relapses.js';
 import { revisionDifferences } from '../../model/revision/changes.js';
 import { earlierVersion } from '../../model/revision/service-history.js';
@@ -19,14 +20,24 @@ interface HistoryView {
   tasks: readonly Task[];
   now: Millis;
   trunc: boolean;
+  showPasswords?: boolean | undefined;
 }
 
-export function revisionColumns({ history, networks, tasks, now, trunc }: HistoryView): Column<ServiceRevision>[] {
+export function revisionColumns({
+  history,
+  networks,
+  tasks,
+  now,
+  trunc,
+  showPasswords,
+}: HistoryView): Column<ServiceRevision>[] {
   const image = ({ spec }: ServiceRevision): string => spec.task_template.container_spec.image;
   // The image has a column of its own.
   const describe = (each: Difference): string => (each.key === 'image' ? each.key : describeDifference(each));
-  const changes = (row: ServiceRevision): string =>
-    (revisionDifferences(row, history, networks) ?? []).map(describe).join(', ');
+  const changes = (row: ServiceRevision, isMasked: boolean): string => {
+    const all = revisionDifferences(row, history, networks) ?? [];
+    return (isMasked ? maskedDifferences(all) : all).map(describe).join(', ');
+  };
   const relapses = relapsesOf(history, tasks, now);
   return [
     { key: 'Revision', header: 'REVISION', value: ({ number }) => String(number) },
@@ -44,8 +55,8 @@ export function revisionColumns({ history, networks, tasks, now, trunc }: Histor
     {
       key: 'Changes',
       header: 'CHANGES',
-      value: changes,
-      cell: (row) => (trunc ? ellipsis(changes(row), CHANGES_WIDTH) : changes(row)),
+      value: (row) => changes(row, false),
+      cell: (row) => (trunc ? ellipsis(changes(row, !showPasswords), CHANGES_WIDTH) : changes(row, !showPasswords)),
     },
   ];
 }
@@ -77,7 +88,7 @@ interface Rollback {
 /** Says what a rollback undoes. If that is no version, it says how to reach the one before. */
 export function rollbackLines({ from, to, history, networks }: Rollback): string[] {
   const { name } = from;
-  const changes = differences(from, to, networks).map((each) => `  ${describeDifference(each)}`);
+  const changes = maskedDifferences(differences(from, to, networks)).map((each) => `  ${describeDifference(each)}`);
   const lines = changes.length > 0 ? [`Rolling back ${name}:`, ...changes] : [];
   if (changes.length > 0 && isNewRun(to, from)) lines.push('The job runs again.');
   if (!isSameVersion(from, to)) return lines;

@@ -22,7 +22,7 @@ const shared: Readonly<Record<string, string>> = {
   'node rm': '',
   'node update': 'detach deadline down-after force move-volumes wait',
   'service create': `${ofServices} depends-on timeout`,
-  'service inspect': '',
+  'service inspect': 'show-passwords',
   'service logs': 'force format grep ignore-case purge requests until yes',
   'service ls': '',
   'service ps': '',
@@ -32,7 +32,7 @@ const shared: Readonly<Record<string, string>> = {
   'service update': `${ofServices} depends-on-add depends-on-rm timeout`,
   'stack config': 'env-file format profile',
   'stack deploy':
-    'build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within timeout verbose',
+    'build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within show-passwords timeout verbose',
   'stack ls': '',
   'stack ps': '',
   'stack rm': '',

@@ -5,6 +5,9 @@ import { setHeaders } from '../http/headers.js';
 import type { EngineReply } from '../client.js';
 import type { EngineProxy } from './proxy.js';
 
+/** Removes what the client must not see from an answer, in place. Returns whether there was any. */
+export type Redaction = (body: unknown) => Promise<boolean> | boolean;
+
 /** The parts of a request that are needed to query the engine. */
 export interface Question {
   engine: EngineProxy;
@@ -14,6 +17,7 @@ export interface Question {
   /** API version of the client, if it names one. */
   asked: number | undefined;
   call: { readonly signal: AbortSignal };
+  redact?: Redaction | undefined;
 }
 
 /**
@@ -21,14 +25,15 @@ export interface Question {
  * client gets exactly the engine's bytes.
  */
 export async function translated(
-  { engine, response, asked, url, call }: Question,
-  change: (body: unknown) => Promise<boolean>,
+  { engine, response, asked, url, call, redact }: Question,
+  change?: (body: unknown) => Promise<boolean>,
   asAsked = url,
 ): Promise<undefined> {
   const answer = await engine.client.ask('GET', asAsked, { asked, signal: call.signal });
   if (answer.status !== 200) return pass({ response }, answer);
   const body = parseExact(answer.bytes.toString());
-  const bytes = (await change(body)) ? Buffer.from(`${exactText(body)}\n`) : answer.bytes;
+  const isChanged = [await change?.(body), await redact?.(body)].includes(true);
+  const bytes = isChanged ? Buffer.from(`${exactText(body)}\n`) : answer.bytes;
   return pass({ response }, { ...answer, bytes });
 }
 

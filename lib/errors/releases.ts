@@ -12,6 +12,18 @@ export const releases = {
     'volume {volume} is in use by {other} of stack {stack}, and {name} would be a second server of the same image on its files. For separate data, give the volume another "name", or none. If the program can share its files, give the volume "x-shared: true"',
     'FAILED_PRECONDITION',
   ),
+  VARIABLE_UNSET: row(
+    'stack {stack} would lose values that it runs with:{losses}\nNothing was changed. Set the variables, or keep them in the cluster with "swarm stack env import {stack}". If a variable is meant to be empty, set it to ""',
+    'FAILED_PRECONDITION',
+  ),
+  VARIABLE_DIFFERS: row(
+    'stack {stack} has another value of {names}, on which its data may depend. Nothing was stored. {remedy}',
+    'FAILED_PRECONDITION',
+  ),
+  VARIABLE_IN_USE: row(
+    'service {service} needs the stored variable {name}. Deploy a stack file without it first, or give it another value',
+    'FAILED_PRECONDITION',
+  ),
   STACK_TOO_LARGE: row(
     'stack {stack} is too large for a revision: its services take {bytes} bytes, and the limit is {limit}. Split it into several stacks',
     'RESOURCE_EXHAUSTED',

@@ -16,8 +16,12 @@ export const releases = {
   rollback_within_ms_max: 3_600_000,
   /** The name of a release. A longer one is cut. */
   release_name_bytes_max: 100,
-  /** The names of all files that a deploy has read. With more, its revision records none. */
-  deploy_sources_bytes_max: 8_192,
+  /** The names of the files and the absent variables of a deploy. With more, its revision records none. */
+  deploy_sources_bytes_max: 32_768,
+  /** Stored variables of one stack. The env files of large apps have some hundreds. */
+  stack_variables_max: 1_000,
+  /** The value of a stored variable. Linux starts no program with a variable of 128 KiB. */
+  variable_bytes_max: 64 * 1024,
   /** How long the removal of a stack's services waits for tasks to stop, beyond their grace period. */
   stop_wait_ms: 60_000,
   /** The name of who made a revision. A longer one is cut. */

@@ -63,6 +63,7 @@ import { previewOf } from '../services/requests/preview.js';
 import { ServiceApi } from '../services/requests/services.js';
 import { setStopped } from '../services/requests/stop-start.js';
 import { TaskApi } from '../services/requests/tasks.js';
+import { listVariables, setVariables } from '../services/requests/variables.js';
 import { revisionNeeds } from '../services/revisions/needs.js';
 import { prepareRun, endRun, followRun } from '../services/runs/requests.js';
 import { previewDrain } from '../services/scheduler/drain-preview.js';
@@ -197,6 +198,9 @@ function handlers(options: Options): Handlers {
     prepareRun: (request) => prepareRun(options, request),
     followRun: (request, { signal }) => followRun(options, request, signal),
     endRun: ({ id }) => endRun(options, id),
+
+    listStackVariables: ({ stack }) => listVariables(store.view, stack),
+    setStackVariables: (request, { author }) => setVariables(options, request, author),
 
     listStackRevisions: (request) => ({ revisions: stacks.revisions(request) }),
     deployStack: async (request, { author, caller }) => ({

@@ -4,11 +4,12 @@ import { limits } from '../../lib/limits.js';
 import { SLICE_ITEMS } from '../../lib/listing.js';
 import type { Sink } from '../../model/cluster-api.js';
 import { STACK_LABEL } from '../../model/labels.js';
+import { isVariableValue } from '../../model/variables/names.js';
 import type { WatchEventInput } from '../../proto/gen/swarm/v1/WatchEvent.js';
 import type { WatchRequest } from '../../proto/gen/swarm/v1/WatchRequest.js';
 import type { Service, Task } from '../../proto/types.js';
 import { shownService, shownTask, stackRevisionSummary, withoutData } from '../rules/objects/redact.js';
-import { isRemoved, type PayloadKind } from '../store/references.js';
+import { isListed, isRemoved, type PayloadKind } from '../store/references.js';
 import type { Store, StoreEvent, StoreView } from '../store/types.js';
 
 export interface WatchSink extends Sink<WatchEventInput> {
@@ -155,7 +156,7 @@ function* present(view: StoreView, { kinds, services, stack }: Scope): Iterable<
   const action = 'create';
   if (kinds.has('node')) for (const node of view.nodes.values()) yield { action, node };
   if (kinds.has('secret'))
-    for (const secret of view.secrets.values()) if (!isRemoved(secret)) yield { action, secret: withoutData(secret) };
+    for (const secret of view.secrets.values()) if (isListed(secret)) yield { action, secret: withoutData(secret) };
   if (kinds.has('config'))
     for (const config of view.configs.values()) if (!isRemoved(config)) yield { action, config: withoutData(config) };
   if (kinds.has('network')) for (const network of view.networks.values()) yield { action, network };
@@ -198,6 +199,7 @@ function toMessage(event: StoreEvent, { kinds, services, stack }: Scope): Unsent
 /** A removal counts from when the user asked for it, although the data may be kept for a while. */
 function payloadMessage(event: Extract<StoreEvent, { kind: PayloadKind }>): Unsent | undefined {
   const { action, kind, object } = event;
+  if (isVariableValue(object)) return undefined;
   const isBack = action === 'update' && isRemoved(event.old);
   if (!isRemoved(object)) return { action: isBack ? 'create' : action, [kind]: withoutData(object) };
   return action === 'update' ? { action: 'remove', [kind]: withoutData(event.old) } : undefined;

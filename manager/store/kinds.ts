@@ -32,6 +32,7 @@ const DECLARED = {
   issuer: { table: 'issuers', Table: ObjectTable<objects.Issuer> },
   dns_zone: { table: 'dnsZones', Table: NamedTable<objects.DnsZone> },
   stack_backup: { table: 'stackBackups', Table: ObjectTable<objects.StackBackup> },
+  variable_set: { table: 'variableSets', Table: ObjectTable<objects.VariableSet> },
 } as const;
 
 type Declared = typeof DECLARED;

@@ -2,6 +2,7 @@
  * Which secrets, configs and networks services refer to. Checked when the log is applied: a removal and a new reference
  * that were decided at the same time, perhaps by two managers, must not both be stored.
  */
+import { isVariableValue } from '../../model/variables/names.js';
 import type { Config, Network, Secret, Service, ServiceSpec } from '../../proto/types.js';
 import { storedNetworks } from '../../model/network/needs.js';
 import { secretsOf, type SecretUser } from '../../model/route/secrets.js';
@@ -28,6 +29,9 @@ export interface Lookup {
  * still have it. It has lost its name, so that a new one can get that name.
  */
 export const isRemoved = ({ spec }: Secret | Config): boolean => spec.name === '';
+
+/** Whether users see the secret or config, and can name it. */
+export const isListed = (payload: Secret | Config): boolean => !isRemoved(payload) && !isVariableValue(payload);
 
 /** Returns the ids of the secrets (or configs, or networks) that the specification names. */
 export function referencedIds(spec: SecretUser, kind: ReferredKind): string[] {

@@ -13,6 +13,7 @@ import type {
   TaskSpec,
   VolumePolicy,
 } from '../../proto/types.js';
+import { STANDBY_STACK_LABEL } from '../labels.js';
 import { isEngineNetwork } from '../network/needs.js';
 import { secretsOfRoute, type SecretName } from '../route/secrets.js';
 import { localVolumes } from '../service/local-volumes.js';
@@ -85,6 +86,7 @@ const CONTAINER: Rules<ContainerSpec> = {
   shm_size: harmless,
   pull_options: harmless,
   never_pull: harmless,
+  variables: harmless, // no service may name those of another stack
   project_mounts: harmless, // the files are those of its own stack, and a volume only counts if `mounts` has it
 
   labels: (labels) => ofLabels(labels),
@@ -153,6 +155,7 @@ const SERVICE: Rules<ServiceSpec> = {
   keep_logs_off: harmless,
 
   // Its sets stop and read each volume that they cover, and may delete its backups.
+  environment_recipe: harmless,
   stack_backup: (policy, spec) =>
     policy
       ? [
@@ -199,7 +202,9 @@ export function faultsOfNetwork({ labels, ingress, ipam, driver_config: driver }
 
 /** Agents take these as notes of their own, such as that a volume is left over and must be removed. */
 const ofLabels = (labels: Record<string, string>): string[] =>
-  Object.keys(labels).flatMap((key) => (key.startsWith('com.docker.swarm.') ? [`has the label ${key}`] : []));
+  Object.keys(labels).flatMap((key) =>
+    key.startsWith('com.docker.swarm.') || key === STANDBY_STACK_LABEL ? [`has the label ${key}`] : [],
+  );
 
 /** Without a name, the options go to the engine's default driver, which may be any. */
 const ofLogOptions = (driver: TaskSpec['log_driver']): Finding[] =>

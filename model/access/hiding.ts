@@ -17,6 +17,7 @@ import type {
   VolumePolicy,
 } from '../../proto/types.js';
 import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
+import { inline } from '../words/rows.js';
 import { HIDDEN } from './open-keys.js';
 
 type Texts = Record<string, string>;
@@ -42,8 +43,11 @@ function fieldsBy(hide: Hide) {
   const values = (place: string, texts: Texts): Texts => hiddenValues(texts, within(hide, place));
   return {
     values,
-    words: (place: string, command: readonly string[]) =>
-      command.length > 0 ? [hide(place, JSON.stringify(command))] : [],
+    words: (place: string, command: string[]) => {
+      const line = command.map(inline).join(' ');
+      const shown = line && hide(place, line);
+      return shown === line ? command : [shown];
+    },
     driver: (place: string, one: Driver | null) => one && { ...one, options: values(place, one.options) },
   };
 }
@@ -115,6 +119,7 @@ export const hiddenSpec = (spec: ServiceSpec, hide = plainly): ServiceSpec => ({
   ...spec,
   labels: hiddenValues(spec.labels, within(hide, 'labels')),
   task_template: hiddenTemplate(spec.task_template, hide),
+  environment_recipe: null,
   volumes: spec.volumes.map((policy) => hiddenPolicy(policy, hide)),
 });
 

@@ -35,6 +35,9 @@ export const CLUSTER_CALLS = {
   followRun: 'deploy',
   endRun: 'deploy',
 
+  listStackVariables: 'view',
+  setStackVariables: 'deploy',
+
   listStackRevisions: 'view',
   deployStack: 'deploy',
   commitFilesets: 'deploy',

@@ -154,6 +154,16 @@ export const FEATURES: readonly Feature[] = [
   { name: 'the option hold of a route', level: 16, indicators: ['Route.hold_off'] },
   { name: 'the setting --defaults', level: 16, indicators: ['ClusterSpec.defaults'] },
   { name: 'the sources of a deploy', level: 17, indicators: ['StackRevision.sources'] },
+  {
+    name: 'stored variables',
+    level: 17,
+    indicators: [
+      'Change.variable_set',
+      'ContainerSpec.variables',
+      'ServiceSpec.environment_recipe',
+      'SetStackVariablesRequest.stack',
+    ],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

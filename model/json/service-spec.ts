@@ -77,6 +77,7 @@ const OWN_OF_SERVICE = [
   'sticky',
   'keep_logs_off',
   'stack_backup',
+  'environment_recipe',
   'canary',
   'routes',
 ] as const;
@@ -98,6 +99,7 @@ const OWN_OF_CONTAINER = [
   'annotations',
   'never_pull',
   'project_mounts',
+  'variables',
 ] as const satisfies readonly (keyof ContainerSpecInput)[];
 
 /** Returns the requested specification, with the stored value of each of these options that it lacks. */

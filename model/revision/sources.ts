@@ -12,6 +12,8 @@ export function sourcesOf(history: readonly StackRevision[], revision = history.
   return origin ? sourcesOf(earlier, origin) : null;
 }
 
+export const STORED_SOURCE = 'the cluster';
+
 export const boundedSources = (sources: DeploySources | null): DeploySources | null =>
   Buffer.byteLength(JSON.stringify(sources)) <= limits.deploy_sources_bytes_max ? sources : null;
 
@@ -22,7 +24,11 @@ export const filesText = ({ files }: DeploySources): string => files.join(', ');
 export function changedSourceWarnings(stack: string, history: readonly StackRevision[], next: DeploySources): string[] {
   const last = sourcesOf(history);
   if (!last) return [];
-  const changed = [filesText, variablesText].filter((text) => text(last) !== text(next));
+  // Stored variables belong to this very stack, and are meant to replace other sources.
+  const isImport =
+    next.variables.includes(STORED_SOURCE) &&
+    next.variables.every((one) => one === STORED_SOURCE || last.variables.includes(one));
+  const changed = (isImport ? [filesText] : [filesText, variablesText]).filter((text) => text(last) !== text(next));
   if (changed.length === 0) return [];
   const [before, now] = [last, next].map((sources) => changed.map((text) => text(sources)).join(' and '));
   return [

@@ -1,4 +1,4 @@
-/** The secrets of a service: those that its tasks get, and those with the certificates and users of its routes. */
+/** The secrets of a service: those that its tasks get as files or variables, and those with the certificates and users of its routes. */
 import type { Route, SecretReference, ServiceSpec } from '../../proto/types.js';
 
 export type SecretName = Pick<SecretReference, 'secret_id' | 'secret_name'>;
@@ -16,7 +16,9 @@ export const secretsOfRoute = (route: Route): SecretName[] => [
 
 /** Returns the very objects of the specification. */
 export const secretsOf = ({ task_template: { container_spec }, routes = [] }: SecretUser): readonly SecretName[] =>
-  routes.length === 0 ? container_spec.secrets : [...container_spec.secrets, ...routes.flatMap(secretsOfRoute)];
+  routes.length + container_spec.variables.length === 0
+    ? container_spec.secrets
+    : [...container_spec.secrets, ...container_spec.variables, ...routes.flatMap(secretsOfRoute)];
 
 /** Returns the route with other names or ids for its secrets. */
 export const mapRouteSecrets = (route: Route, change: Change): Route => ({
@@ -28,7 +30,12 @@ export const mapRouteSecrets = (route: Route, change: Change): Route => ({
 /** The same for a whole specification. */
 export function mapSecrets(spec: ServiceSpec, change: Change): ServiceSpec {
   const { container_spec: container } = spec.task_template;
-  const container_spec = { ...container, secrets: container.secrets.map((ref) => ({ ...ref, ...change(ref) })) };
+  const changed = <Reference extends SecretName>(ref: Reference): Reference => ({ ...ref, ...change(ref) });
+  const container_spec = {
+    ...container,
+    secrets: container.secrets.map(changed),
+    variables: container.variables.map(changed),
+  };
   const routes = spec.routes.map((route) => mapRouteSecrets(route, change));
   return { ...spec, routes, task_template: { ...spec.task_template, container_spec } };
 }

@@ -107,6 +107,7 @@ const SENTENCES: Readonly<Record<EntryType, Sentence>> = {
   'manager.reachable': (e) => `manager ${name(e)} answered again`,
   'leader.elected': (e) => `manager ${name(e)} became the leader`,
 
+  'variables.updated': (e) => did(e, 'changed', `the environment of stack ${name(e)}`),
   'secret.created': (e) => did(e, 'created'),
   'secret.updated': (e) => did(e, 'updated'),
   'secret.removed': (e) => did(e, 'removed'),

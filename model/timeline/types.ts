@@ -42,6 +42,7 @@ type Change =
   | 'manager.unreachable' // the subject is the node. message: what it says about its disk
   | 'manager.reachable'
   | 'leader.elected' // a note; the subject is the node
+  | 'variables.updated'
   | 'secret.created'
   | 'secret.updated'
   | 'secret.removed'

@@ -3,6 +3,7 @@ import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { libcWarning } from '../image/libc.js';
 import { POSTGRES_HOME, postgresLibcOf, postgresMajorOf, postgresVolumeOf } from '../image/postgres.js';
 import { digestOf, withoutDigest } from '../image/reference.js';
+import { placeholdersIn } from '../variables/placeholders.js';
 import { isWithin } from '../volume/shadows.js';
 
 const STEPS = 'docs/guides/postgres-upgrade.md has the steps';
@@ -35,8 +36,9 @@ const isSameImage = (a: string, b: string): boolean => a === b || (digestOf(a) !
 /** A service that only uses the image's clients has none. */
 function dataSourcesOf({ env, mounts }: ContainerSpec): string[] {
   const folder = env.findLast((variable) => variable.startsWith('PGDATA='))?.slice('PGDATA='.length);
+  const isUnknown = placeholdersIn(folder ?? '').length > 0;
   return mounts
     .filter(({ source, read_only }) => source !== '' && !read_only)
-    .filter(({ target }) => (folder ? isWithin(folder, target) : isWithin(target, POSTGRES_HOME)))
+    .filter(({ target }) => isUnknown || (folder ? isWithin(folder, target) : isWithin(target, POSTGRES_HOME)))
     .map(({ source }) => source);
 }

@@ -8,6 +8,7 @@ import { anonymousVolumeWarnings } from './anonymous-volumes.js';
 import { bindMountWarnings } from './bind-mounts.js';
 import { firstVersionWarnings } from './canary.js';
 import { composeWarnings } from './compose.js';
+import { databasePasswordWarnings } from './database-password.js';
 import { dependencyWarnings } from './dependencies.js';
 import { dockerSocketWarnings } from './docker-socket.js';
 import { encryptionWarnings } from './encryption.js';
@@ -66,6 +67,7 @@ const RULES = {
   volumes: volumeWarnings,
   anonymous: anonymousVolumeWarnings,
   postgres: eachUpdate(postgresVersionWarnings),
+  password: eachUpdate(databasePasswordWarnings),
   folders: bindMountWarnings,
   socket: dockerSocketWarnings,
 } satisfies Record<string, Rule>;

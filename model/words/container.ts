@@ -8,6 +8,7 @@ import type { Mount } from '../../proto/gen/swarm/v1/Mount.js';
 import type { Privileges } from '../../proto/gen/swarm/v1/Privileges.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { SecretReference } from '../../proto/gen/swarm/v1/SecretReference.js';
+import { valueNameOf } from '../variables/names.js';
 import {
   always,
   alwaysDuration,
@@ -112,6 +113,13 @@ export const container = message<ContainerSpec>({
   command: at('entrypoint'),
   args: at('command'),
   env: at('environment', environment),
+  variables: at(
+    'stored',
+    named(
+      ({ name }) => name,
+      ({ secret_name }) => said(`version ${valueNameOf(secret_name)?.version ?? 0}`),
+    ),
+  ),
   labels: at('labels', mapping(STACK_LABEL)),
   dir: at('working_dir'),
   groups: at('group_add'),

@@ -21,6 +21,8 @@ export interface ControlCalls {
   PrepareRun: { request: import("./swarm/v1/PrepareRunRequest.js").PrepareRunRequest; answer: import("./swarm/v1/PrepareRunResponse.js").PrepareRunResponse; answerName: "PrepareRunResponse"; isStream: false };
   FollowRun: { request: import("./swarm/v1/FollowRunRequest.js").FollowRunRequest; answer: import("./swarm/v1/Task.js").Task; answerName: "Task"; isStream: false };
   EndRun: { request: import("./swarm/v1/EndRunRequest.js").EndRunRequest; answer: import("./swarm/v1/EndRunResponse.js").EndRunResponse; answerName: "EndRunResponse"; isStream: false };
+  ListStackVariables: { request: import("./swarm/v1/ListStackVariablesRequest.js").ListStackVariablesRequest; answer: import("./swarm/v1/VariableList.js").VariableList; answerName: "VariableList"; isStream: false };
+  SetStackVariables: { request: import("./swarm/v1/SetStackVariablesRequest.js").SetStackVariablesRequest; answer: import("./swarm/v1/VariableList.js").VariableList; answerName: "VariableList"; isStream: false };
   ListStackRevisions: { request: import("./swarm/v1/ListStackRevisionsRequest.js").ListStackRevisionsRequest; answer: import("./swarm/v1/ListStackRevisionsResponse.js").ListStackRevisionsResponse; answerName: "ListStackRevisionsResponse"; isStream: false };
   DeployStack: { request: import("./swarm/v1/DeployStackRequest.js").DeployStackRequest; answer: import("./swarm/v1/DeployStackResponse.js").DeployStackResponse; answerName: "DeployStackResponse"; isStream: false };
   CommitFilesets: { request: import("./swarm/v1/CommitFilesetsRequest.js").CommitFilesetsRequest; answer: import("./swarm/v1/CommitFilesetsResponse.js").CommitFilesetsResponse; answerName: "CommitFilesetsResponse"; isStream: false };

@@ -107,6 +107,7 @@ import type { EndpointInput as _swarm_v1_EndpointInput, Endpoint as _swarm_v1_En
 import type { EndpointSpecInput as _swarm_v1_EndpointSpecInput, EndpointSpec as _swarm_v1_EndpointSpec } from './swarm/v1/EndpointSpec.js';
 import type { EndpointVirtualIpInput as _swarm_v1_EndpointVirtualIpInput, EndpointVirtualIp as _swarm_v1_EndpointVirtualIp } from './swarm/v1/EndpointVirtualIp.js';
 import type { EngineDescriptionInput as _swarm_v1_EngineDescriptionInput, EngineDescription as _swarm_v1_EngineDescription } from './swarm/v1/EngineDescription.js';
+import type { EnvironmentRecipeInput as _swarm_v1_EnvironmentRecipeInput, EnvironmentRecipe as _swarm_v1_EnvironmentRecipe } from './swarm/v1/EnvironmentRecipe.js';
 import type { ExpenseInput as _swarm_v1_ExpenseInput, Expense as _swarm_v1_Expense } from './swarm/v1/Expense.js';
 import type { ExplainTaskResponseInput as _swarm_v1_ExplainTaskResponseInput, ExplainTaskResponse as _swarm_v1_ExplainTaskResponse } from './swarm/v1/ExplainTaskResponse.js';
 import type { ExternalCaInput as _swarm_v1_ExternalCaInput, ExternalCa as _swarm_v1_ExternalCa } from './swarm/v1/ExternalCa.js';
@@ -192,6 +193,7 @@ import type { ListStackBackupsRequestInput as _swarm_v1_ListStackBackupsRequestI
 import type { ListStackBackupsResponseInput as _swarm_v1_ListStackBackupsResponseInput, ListStackBackupsResponse as _swarm_v1_ListStackBackupsResponse } from './swarm/v1/ListStackBackupsResponse.js';
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from './swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from './swarm/v1/ListStackRevisionsResponse.js';
+import type { ListStackVariablesRequestInput as _swarm_v1_ListStackVariablesRequestInput, ListStackVariablesRequest as _swarm_v1_ListStackVariablesRequest } from './swarm/v1/ListStackVariablesRequest.js';
 import type { ListTasksResponseInput as _swarm_v1_ListTasksResponseInput, ListTasksResponse as _swarm_v1_ListTasksResponse } from './swarm/v1/ListTasksResponse.js';
 import type { ListUsageBlocksRequestInput as _swarm_v1_ListUsageBlocksRequestInput, ListUsageBlocksRequest as _swarm_v1_ListUsageBlocksRequest } from './swarm/v1/ListUsageBlocksRequest.js';
 import type { ListUsageBlocksResponseInput as _swarm_v1_ListUsageBlocksResponseInput, ListUsageBlocksResponse as _swarm_v1_ListUsageBlocksResponse } from './swarm/v1/ListUsageBlocksResponse.js';
@@ -367,6 +369,7 @@ import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput
 import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from './swarm/v1/SetMaintenanceResponse.js';
 import type { SetManifestInput as _swarm_v1_SetManifestInput, SetManifest as _swarm_v1_SetManifest } from './swarm/v1/SetManifest.js';
 import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSilenceRequest as _swarm_v1_SetSilenceRequest } from './swarm/v1/SetSilenceRequest.js';
+import type { SetStackVariablesRequestInput as _swarm_v1_SetStackVariablesRequestInput, SetStackVariablesRequest as _swarm_v1_SetStackVariablesRequest } from './swarm/v1/SetStackVariablesRequest.js';
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from './swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from './swarm/v1/SetStoppedResponse.js';
 import type { SetVolumeInput as _swarm_v1_SetVolumeInput, SetVolume as _swarm_v1_SetVolume } from './swarm/v1/SetVolume.js';
@@ -385,6 +388,7 @@ import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus 
 import type { StatusAckInput as _swarm_v1_StatusAckInput, StatusAck as _swarm_v1_StatusAck } from './swarm/v1/StatusAck.js';
 import type { StatusReportInput as _swarm_v1_StatusReportInput, StatusReport as _swarm_v1_StatusReport } from './swarm/v1/StatusReport.js';
 import type { StoredUsageBlockInput as _swarm_v1_StoredUsageBlockInput, StoredUsageBlock as _swarm_v1_StoredUsageBlock } from './swarm/v1/StoredUsageBlock.js';
+import type { StoredVariableInput as _swarm_v1_StoredVariableInput, StoredVariable as _swarm_v1_StoredVariable } from './swarm/v1/StoredVariable.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { SyncedInput as _swarm_v1_SyncedInput, Synced as _swarm_v1_Synced } from './swarm/v1/Synced.js';
@@ -435,6 +439,10 @@ import type { UseInput as _swarm_v1_UseInput, Use as _swarm_v1_Use } from './swa
 import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from './swarm/v1/UseVolumeRequest.js';
 import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from './swarm/v1/UserList.js';
 import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from './swarm/v1/UsersSecret.js';
+import type { VariableListInput as _swarm_v1_VariableListInput, VariableList as _swarm_v1_VariableList } from './swarm/v1/VariableList.js';
+import type { VariableReferenceInput as _swarm_v1_VariableReferenceInput, VariableReference as _swarm_v1_VariableReference } from './swarm/v1/VariableReference.js';
+import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from './swarm/v1/VariableSet.js';
+import type { VariableSettingInput as _swarm_v1_VariableSettingInput, VariableSetting as _swarm_v1_VariableSetting } from './swarm/v1/VariableSetting.js';
 import type { VerifyNetworksRequestInput as _swarm_v1_VerifyNetworksRequestInput, VerifyNetworksRequest as _swarm_v1_VerifyNetworksRequest } from './swarm/v1/VerifyNetworksRequest.js';
 import type { VerifyNetworksResponseInput as _swarm_v1_VerifyNetworksResponseInput, VerifyNetworksResponse as _swarm_v1_VerifyNetworksResponse } from './swarm/v1/VerifyNetworksResponse.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
@@ -568,6 +576,7 @@ export interface ProtoGrpcType {
       EndpointSpec: MessageTypeDefinition<_swarm_v1_EndpointSpecInput, _swarm_v1_EndpointSpec>
       EndpointVirtualIp: MessageTypeDefinition<_swarm_v1_EndpointVirtualIpInput, _swarm_v1_EndpointVirtualIp>
       EngineDescription: MessageTypeDefinition<_swarm_v1_EngineDescriptionInput, _swarm_v1_EngineDescription>
+      EnvironmentRecipe: MessageTypeDefinition<_swarm_v1_EnvironmentRecipeInput, _swarm_v1_EnvironmentRecipe>
       Expense: MessageTypeDefinition<_swarm_v1_ExpenseInput, _swarm_v1_Expense>
       ExplainTaskResponse: MessageTypeDefinition<_swarm_v1_ExplainTaskResponseInput, _swarm_v1_ExplainTaskResponse>
       ExternalCa: MessageTypeDefinition<_swarm_v1_ExternalCaInput, _swarm_v1_ExternalCa>
@@ -653,6 +662,7 @@ export interface ProtoGrpcType {
       ListStackBackupsResponse: MessageTypeDefinition<_swarm_v1_ListStackBackupsResponseInput, _swarm_v1_ListStackBackupsResponse>
       ListStackRevisionsRequest: MessageTypeDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsRequest>
       ListStackRevisionsResponse: MessageTypeDefinition<_swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsResponse>
+      ListStackVariablesRequest: MessageTypeDefinition<_swarm_v1_ListStackVariablesRequestInput, _swarm_v1_ListStackVariablesRequest>
       ListTasksResponse: MessageTypeDefinition<_swarm_v1_ListTasksResponseInput, _swarm_v1_ListTasksResponse>
       ListUsageBlocksRequest: MessageTypeDefinition<_swarm_v1_ListUsageBlocksRequestInput, _swarm_v1_ListUsageBlocksRequest>
       ListUsageBlocksResponse: MessageTypeDefinition<_swarm_v1_ListUsageBlocksResponseInput, _swarm_v1_ListUsageBlocksResponse>
@@ -829,6 +839,7 @@ export interface ProtoGrpcType {
       SetMaintenanceResponse: MessageTypeDefinition<_swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceResponse>
       SetManifest: MessageTypeDefinition<_swarm_v1_SetManifestInput, _swarm_v1_SetManifest>
       SetSilenceRequest: MessageTypeDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SetSilenceRequest>
+      SetStackVariablesRequest: MessageTypeDefinition<_swarm_v1_SetStackVariablesRequestInput, _swarm_v1_SetStackVariablesRequest>
       SetStoppedRequest: MessageTypeDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedRequest>
       SetStoppedResponse: MessageTypeDefinition<_swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedResponse>
       SetVolume: MessageTypeDefinition<_swarm_v1_SetVolumeInput, _swarm_v1_SetVolume>
@@ -848,6 +859,7 @@ export interface ProtoGrpcType {
       StatusAck: MessageTypeDefinition<_swarm_v1_StatusAckInput, _swarm_v1_StatusAck>
       StatusReport: MessageTypeDefinition<_swarm_v1_StatusReportInput, _swarm_v1_StatusReport>
       StoredUsageBlock: MessageTypeDefinition<_swarm_v1_StoredUsageBlockInput, _swarm_v1_StoredUsageBlock>
+      StoredVariable: MessageTypeDefinition<_swarm_v1_StoredVariableInput, _swarm_v1_StoredVariable>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
       SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       Synced: MessageTypeDefinition<_swarm_v1_SyncedInput, _swarm_v1_Synced>
@@ -898,6 +910,10 @@ export interface ProtoGrpcType {
       UseVolumeRequest: MessageTypeDefinition<_swarm_v1_UseVolumeRequestInput, _swarm_v1_UseVolumeRequest>
       UserList: MessageTypeDefinition<_swarm_v1_UserListInput, _swarm_v1_UserList>
       UsersSecret: MessageTypeDefinition<_swarm_v1_UsersSecretInput, _swarm_v1_UsersSecret>
+      VariableList: MessageTypeDefinition<_swarm_v1_VariableListInput, _swarm_v1_VariableList>
+      VariableReference: MessageTypeDefinition<_swarm_v1_VariableReferenceInput, _swarm_v1_VariableReference>
+      VariableSet: MessageTypeDefinition<_swarm_v1_VariableSetInput, _swarm_v1_VariableSet>
+      VariableSetting: MessageTypeDefinition<_swarm_v1_VariableSettingInput, _swarm_v1_VariableSetting>
       VerifyNetworksRequest: MessageTypeDefinition<_swarm_v1_VerifyNetworksRequestInput, _swarm_v1_VerifyNetworksRequest>
       VerifyNetworksResponse: MessageTypeDefinition<_swarm_v1_VerifyNetworksResponseInput, _swarm_v1_VerifyNetworksResponse>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>

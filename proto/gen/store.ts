@@ -73,6 +73,7 @@ import type { EndpointInput as _swarm_v1_EndpointInput, Endpoint as _swarm_v1_En
 import type { EndpointSpecInput as _swarm_v1_EndpointSpecInput, EndpointSpec as _swarm_v1_EndpointSpec } from './swarm/v1/EndpointSpec.js';
 import type { EndpointVirtualIpInput as _swarm_v1_EndpointVirtualIpInput, EndpointVirtualIp as _swarm_v1_EndpointVirtualIp } from './swarm/v1/EndpointVirtualIp.js';
 import type { EngineDescriptionInput as _swarm_v1_EngineDescriptionInput, EngineDescription as _swarm_v1_EngineDescription } from './swarm/v1/EngineDescription.js';
+import type { EnvironmentRecipeInput as _swarm_v1_EnvironmentRecipeInput, EnvironmentRecipe as _swarm_v1_EnvironmentRecipe } from './swarm/v1/EnvironmentRecipe.js';
 import type { ExpenseInput as _swarm_v1_ExpenseInput, Expense as _swarm_v1_Expense } from './swarm/v1/Expense.js';
 import type { ExternalCaInput as _swarm_v1_ExternalCaInput, ExternalCa as _swarm_v1_ExternalCa } from './swarm/v1/ExternalCa.js';
 import type { FetchTimelineRequestInput as _swarm_v1_FetchTimelineRequestInput, FetchTimelineRequest as _swarm_v1_FetchTimelineRequest } from './swarm/v1/FetchTimelineRequest.js';
@@ -118,6 +119,7 @@ import type { ListRoutesRequestInput as _swarm_v1_ListRoutesRequestInput, ListRo
 import type { ListRoutesResponseInput as _swarm_v1_ListRoutesResponseInput, ListRoutesResponse as _swarm_v1_ListRoutesResponse } from './swarm/v1/ListRoutesResponse.js';
 import type { ListStackBackupsRequestInput as _swarm_v1_ListStackBackupsRequestInput, ListStackBackupsRequest as _swarm_v1_ListStackBackupsRequest } from './swarm/v1/ListStackBackupsRequest.js';
 import type { ListStackBackupsResponseInput as _swarm_v1_ListStackBackupsResponseInput, ListStackBackupsResponse as _swarm_v1_ListStackBackupsResponse } from './swarm/v1/ListStackBackupsResponse.js';
+import type { ListStackVariablesRequestInput as _swarm_v1_ListStackVariablesRequestInput, ListStackVariablesRequest as _swarm_v1_ListStackVariablesRequest } from './swarm/v1/ListStackVariablesRequest.js';
 import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from './swarm/v1/ListVolumesRequest.js';
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from './swarm/v1/ListVolumesResponse.js';
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from './swarm/v1/LogPurge.js';
@@ -214,6 +216,7 @@ import type { SetImageInput as _swarm_v1_SetImageInput, SetImage as _swarm_v1_Se
 import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput, SetMaintenanceRequest as _swarm_v1_SetMaintenanceRequest } from './swarm/v1/SetMaintenanceRequest.js';
 import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from './swarm/v1/SetMaintenanceResponse.js';
 import type { SetManifestInput as _swarm_v1_SetManifestInput, SetManifest as _swarm_v1_SetManifest } from './swarm/v1/SetManifest.js';
+import type { SetStackVariablesRequestInput as _swarm_v1_SetStackVariablesRequestInput, SetStackVariablesRequest as _swarm_v1_SetStackVariablesRequest } from './swarm/v1/SetStackVariablesRequest.js';
 import type { SetVolumeInput as _swarm_v1_SetVolumeInput, SetVolume as _swarm_v1_SetVolume } from './swarm/v1/SetVolume.js';
 import type { SetbackInput as _swarm_v1_SetbackInput, Setback as _swarm_v1_Setback } from './swarm/v1/Setback.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from './swarm/v1/Silence.js';
@@ -227,6 +230,7 @@ import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision 
 import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as _swarm_v1_StandbyClone } from './swarm/v1/StandbyClone.js';
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from './swarm/v1/StandbyStatus.js';
 import type { StoreSnapshotInput as _swarm_v1_StoreSnapshotInput, StoreSnapshot as _swarm_v1_StoreSnapshot } from './swarm/v1/StoreSnapshot.js';
+import type { StoredVariableInput as _swarm_v1_StoredVariableInput, StoredVariable as _swarm_v1_StoredVariable } from './swarm/v1/StoredVariable.js';
 import type { StringListInput as _swarm_v1_StringListInput, StringList as _swarm_v1_StringList } from './swarm/v1/StringList.js';
 import type { SuspectBackupInput as _swarm_v1_SuspectBackupInput, SuspectBackup as _swarm_v1_SuspectBackup } from './swarm/v1/SuspectBackup.js';
 import type { TakeDnsNameRequestInput as _swarm_v1_TakeDnsNameRequestInput, TakeDnsNameRequest as _swarm_v1_TakeDnsNameRequest } from './swarm/v1/TakeDnsNameRequest.js';
@@ -257,6 +261,10 @@ import type { UploadFilesetResponseInput as _swarm_v1_UploadFilesetResponseInput
 import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from './swarm/v1/UseVolumeRequest.js';
 import type { UserListInput as _swarm_v1_UserListInput, UserList as _swarm_v1_UserList } from './swarm/v1/UserList.js';
 import type { UsersSecretInput as _swarm_v1_UsersSecretInput, UsersSecret as _swarm_v1_UsersSecret } from './swarm/v1/UsersSecret.js';
+import type { VariableListInput as _swarm_v1_VariableListInput, VariableList as _swarm_v1_VariableList } from './swarm/v1/VariableList.js';
+import type { VariableReferenceInput as _swarm_v1_VariableReferenceInput, VariableReference as _swarm_v1_VariableReference } from './swarm/v1/VariableReference.js';
+import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from './swarm/v1/VariableSet.js';
+import type { VariableSettingInput as _swarm_v1_VariableSettingInput, VariableSetting as _swarm_v1_VariableSetting } from './swarm/v1/VariableSetting.js';
 import type { VerifyNetworksRequestInput as _swarm_v1_VerifyNetworksRequestInput, VerifyNetworksRequest as _swarm_v1_VerifyNetworksRequest } from './swarm/v1/VerifyNetworksRequest.js';
 import type { VerifyNetworksResponseInput as _swarm_v1_VerifyNetworksResponseInput, VerifyNetworksResponse as _swarm_v1_VerifyNetworksResponse } from './swarm/v1/VerifyNetworksResponse.js';
 import type { VersionInput as _swarm_v1_VersionInput, Version as _swarm_v1_Version } from './swarm/v1/Version.js';
@@ -348,6 +356,7 @@ export interface ProtoGrpcType {
       EndpointSpec: MessageTypeDefinition<_swarm_v1_EndpointSpecInput, _swarm_v1_EndpointSpec>
       EndpointVirtualIp: MessageTypeDefinition<_swarm_v1_EndpointVirtualIpInput, _swarm_v1_EndpointVirtualIp>
       EngineDescription: MessageTypeDefinition<_swarm_v1_EngineDescriptionInput, _swarm_v1_EngineDescription>
+      EnvironmentRecipe: MessageTypeDefinition<_swarm_v1_EnvironmentRecipeInput, _swarm_v1_EnvironmentRecipe>
       Expense: MessageTypeDefinition<_swarm_v1_ExpenseInput, _swarm_v1_Expense>
       ExternalCa: MessageTypeDefinition<_swarm_v1_ExternalCaInput, _swarm_v1_ExternalCa>
       FetchTimelineRequest: MessageTypeDefinition<_swarm_v1_FetchTimelineRequestInput, _swarm_v1_FetchTimelineRequest>
@@ -393,6 +402,7 @@ export interface ProtoGrpcType {
       ListRoutesResponse: MessageTypeDefinition<_swarm_v1_ListRoutesResponseInput, _swarm_v1_ListRoutesResponse>
       ListStackBackupsRequest: MessageTypeDefinition<_swarm_v1_ListStackBackupsRequestInput, _swarm_v1_ListStackBackupsRequest>
       ListStackBackupsResponse: MessageTypeDefinition<_swarm_v1_ListStackBackupsResponseInput, _swarm_v1_ListStackBackupsResponse>
+      ListStackVariablesRequest: MessageTypeDefinition<_swarm_v1_ListStackVariablesRequestInput, _swarm_v1_ListStackVariablesRequest>
       ListVolumesRequest: MessageTypeDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesRequest>
       ListVolumesResponse: MessageTypeDefinition<_swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesResponse>
       LogPurge: MessageTypeDefinition<_swarm_v1_LogPurgeInput, _swarm_v1_LogPurge>
@@ -490,6 +500,7 @@ export interface ProtoGrpcType {
       SetMaintenanceRequest: MessageTypeDefinition<_swarm_v1_SetMaintenanceRequestInput, _swarm_v1_SetMaintenanceRequest>
       SetMaintenanceResponse: MessageTypeDefinition<_swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceResponse>
       SetManifest: MessageTypeDefinition<_swarm_v1_SetManifestInput, _swarm_v1_SetManifest>
+      SetStackVariablesRequest: MessageTypeDefinition<_swarm_v1_SetStackVariablesRequestInput, _swarm_v1_SetStackVariablesRequest>
       SetVolume: MessageTypeDefinition<_swarm_v1_SetVolumeInput, _swarm_v1_SetVolume>
       Setback: MessageTypeDefinition<_swarm_v1_SetbackInput, _swarm_v1_Setback>
       Severity: EnumTypeDefinition
@@ -504,6 +515,7 @@ export interface ProtoGrpcType {
       StandbyClone: MessageTypeDefinition<_swarm_v1_StandbyCloneInput, _swarm_v1_StandbyClone>
       StandbyStatus: MessageTypeDefinition<_swarm_v1_StandbyStatusInput, _swarm_v1_StandbyStatus>
       StoreSnapshot: MessageTypeDefinition<_swarm_v1_StoreSnapshotInput, _swarm_v1_StoreSnapshot>
+      StoredVariable: MessageTypeDefinition<_swarm_v1_StoredVariableInput, _swarm_v1_StoredVariable>
       StringList: MessageTypeDefinition<_swarm_v1_StringListInput, _swarm_v1_StringList>
       SuspectBackup: MessageTypeDefinition<_swarm_v1_SuspectBackupInput, _swarm_v1_SuspectBackup>
       TakeDnsNameRequest: MessageTypeDefinition<_swarm_v1_TakeDnsNameRequestInput, _swarm_v1_TakeDnsNameRequest>
@@ -534,6 +546,10 @@ export interface ProtoGrpcType {
       UseVolumeRequest: MessageTypeDefinition<_swarm_v1_UseVolumeRequestInput, _swarm_v1_UseVolumeRequest>
       UserList: MessageTypeDefinition<_swarm_v1_UserListInput, _swarm_v1_UserList>
       UsersSecret: MessageTypeDefinition<_swarm_v1_UsersSecretInput, _swarm_v1_UsersSecret>
+      VariableList: MessageTypeDefinition<_swarm_v1_VariableListInput, _swarm_v1_VariableList>
+      VariableReference: MessageTypeDefinition<_swarm_v1_VariableReferenceInput, _swarm_v1_VariableReference>
+      VariableSet: MessageTypeDefinition<_swarm_v1_VariableSetInput, _swarm_v1_VariableSet>
+      VariableSetting: MessageTypeDefinition<_swarm_v1_VariableSettingInput, _swarm_v1_VariableSetting>
       VerifyNetworksRequest: MessageTypeDefinition<_swarm_v1_VerifyNetworksRequestInput, _swarm_v1_VerifyNetworksRequest>
       VerifyNetworksResponse: MessageTypeDefinition<_swarm_v1_VerifyNetworksResponseInput, _swarm_v1_VerifyNetworksResponse>
       Version: MessageTypeDefinition<_swarm_v1_VersionInput, _swarm_v1_Version>

@@ -64,6 +64,8 @@ const table: Record<string, Record<string, Row>> = {
     EndRun: acts(USERS),
     GetRevisionNeeds: reads(USERS),
     ListServiceRevisions: reads(USERS),
+    ListStackVariables: reads(USERS),
+    SetStackVariables: acts(USERS),
     ListStackRevisions: reads(USERS),
     DeployStack: acts(USERS),
     CommitFilesets: acts(USERS),

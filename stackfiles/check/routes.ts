@@ -69,7 +69,12 @@ export function checkRoutes(project: Project, stack: string, context: Context): 
     const data = key === undefined ? undefined : secretData(project, key);
     for (const use of same) {
       // The managers check an external secret.
-      const why = data?.length ? use.problemOf(data) : undefined;
+      const [sealed] = project.source.stored.namedBy(data?.toString() ?? '');
+      const why = sealed
+        ? `only tasks get the sealed variable ${sealed.name}. Use an external secret`
+        : data?.length
+          ? use.problemOf(data)
+          : undefined;
       if (why !== undefined) use.placed.refuse('VALUE', `the secret ${use.written} cannot be used: ${why}`);
       if (!data) refuseUndefined(project, stack, use, context);
     }

@@ -65,8 +65,8 @@ export class ModelReader {
   }
 
   #interpolated(tree: MapNode): MapNode {
-    const { problems, warnings, skipInterpolation } = this.#context;
-    return skipInterpolation ? tree : interpolateTree(tree, { problems, warnings, unset: this.unset });
+    const { problems, warnings, stored, skipInterpolation } = this.#context;
+    return skipInterpolation ? tree : interpolateTree(tree, { problems, warnings, stored, unset: this.unset });
   }
 
   /** Reads another file that `node` names. Reports a problem if that fails. */

@@ -90,7 +90,7 @@ function convertReach(service: ServiceConfig): ContainerSpecInput {
  * Sorts the variables, so that their order in the file never restarts a service. A name without a value unsets the
  * image's variable.
  */
-function convertEnvironment(environment: Record<string, string | null>): string[] {
+export function convertEnvironment(environment: Record<string, string | null>): string[] {
   return Object.entries(environment)
     .map(([name, value]) => (value === null ? name : `${name}=${value}`))
     .sort();

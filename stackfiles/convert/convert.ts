@@ -22,6 +22,7 @@ import { convertRoutes } from './routes.js';
 import { ownerOfJob, withPreDeploy } from './pre-deploy.js';
 import { servicesThatRunOnce } from './runs-once.js';
 import { convertStackBackup, inferredBackups, withStackDefaults } from './stack-backup.js';
+import { withStoredVariables } from './variables.js';
 import { convertVolumePolicies } from './volume-policies.js';
 import { networkOwnerOf } from '../schema/networks.js';
 import type { ServiceConfig } from '../schema/service.js';
@@ -38,15 +39,19 @@ export function convert(written: Project, stack: string): StackSpecs {
   const once = servicesThatRunOnce(project);
   const names = otherNames(project);
   const orders = chosenOrders(project, stack);
+  const [secrets, configs] = [convertSecrets(project, stack), convertConfigs(project, stack)];
+  const { gaps } = project.source.uses;
   return {
     services: Object.entries(project.services).flatMap(([key, service]) => {
       const spec = convertService(service, { key, otherNames: names.get(key) }, project, stack);
       const whole = once.has(key) ? runningOnce(spec, service) : spec;
-      return service['x-pre-deploy'] ? withPreDeploy(whole, service['x-pre-deploy']) : [whole];
+      const specs = service['x-pre-deploy'] ? withPreDeploy(whole, service['x-pre-deploy']) : [whole];
+      return specs.map((each) => withStoredVariables(each, key, project, [...secrets, ...configs]));
     }),
     networks: convertNetworks(project, stack),
-    secrets: convertSecrets(project, stack),
-    configs: convertConfigs(project, stack),
+    secrets,
+    configs,
+    ...(gaps.length > 0 && { gaps }),
     ...(written.backup && { inferredBackups: inferredBackups(written, stack) }),
     ...(orders.length > 0 && { chosenOrders: Object.fromEntries(orders) }),
   };

@@ -4,7 +4,7 @@ import { limits } from '../../lib/limits.js';
 import { checkTemplate } from '../../model/template/template.js';
 import type { ConfigReferenceInput } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { SecretReferenceInput } from '../../proto/gen/swarm/v1/SecretReference.js';
-import { STACK_LABEL } from '../../model/labels.js';
+import { STACK_LABEL, VARIABLES_LABEL } from '../../model/labels.js';
 import type { GrantConfig, ObjectConfig } from '../schema/objects.js';
 import { cannotRead, Problems, type ProblemCode } from '../problems.js';
 import type { Project } from '../project.js';
@@ -45,13 +45,17 @@ function convertObjects(
   const problems = new Problems();
   const objects = Object.entries(definitions).map(([key, definition]): StackObject => {
     const external = definition.external === true;
+    const data = external ? Buffer.alloc(0) : content(kind, key, definition, project, problems);
+    const names =
+      definition.file === undefined ? project.source.stored.namedBy(data.toString()).map(({ name }) => name) : [];
+    const variables = names.length > 0 && { [VARIABLES_LABEL]: [...new Set(names)].join() };
     return {
       kind,
       key,
       name: objectName(definition, key, stack),
       external,
-      data: external ? Buffer.alloc(0) : content(kind, key, definition, project, problems),
-      labels: external ? {} : { ...definition.labels, [STACK_LABEL]: stack },
+      data,
+      labels: external ? {} : { ...definition.labels, ...variables, [STACK_LABEL]: stack },
       templating: definition.template_driver === undefined ? null : { name: definition.template_driver, options: {} },
     };
   });

@@ -12,6 +12,7 @@ export type DeployMethod =
   | `list${'Secrets' | 'Configs' | 'StackRevisions' | 'BackupSets'}`
   | `get${'Service' | 'Config' | 'RevisionNeeds'}`
   | `${'create' | 'update' | 'remove'}${'Service' | 'Secret' | 'Config'}`
+  | `${'list' | 'set'}StackVariables`
   | 'countDisruptions'
   | 'createNetwork'
   | 'deployStack'

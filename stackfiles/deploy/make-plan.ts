@@ -21,6 +21,7 @@ import type { Context, Report } from './context.js';
 import { withSwarmDefaults } from './defaults.js';
 import { withFileChanges } from './filesets.js';
 import { readHistory, readRevisionNeeds, type History } from './history.js';
+import { checkNothingBlanked, withPresentValues } from './variables.js';
 
 /**
  * Returns the credentials for an image's registry, as PullOptions of a service contain them, or "" if there are none.
@@ -59,8 +60,9 @@ export interface Planned {
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
   const { stack, prune, credentials } = request;
-  const wanted = await withSwarmDefaults(context, await withFeasibleBackups(context, request.wanted));
+  const completed = await withSwarmDefaults(context, await withFeasibleBackups(context, request.wanted));
   const history = await readHistory(context, stack);
+  const { wanted, warnings: ofValues } = await withPresentValues(context, stack, completed);
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
   const configs = await withData(context, listedConfigs, request);
   const hasPayloads = secrets.length + configs.length > 0;
@@ -87,9 +89,11 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     prune,
   };
   const { converted = [] } = request.files ?? {};
-  const warnings = [...(request.warnings ?? []), ...ofBackups];
+  const operations = plan(input);
+  const ofGaps = await checkNothingBlanked(context, operations, wanted, history);
+  const warnings = [...(request.warnings ?? []), ...ofBackups, ...ofValues, ...ofGaps];
   const planned = {
-    ...plan(input),
+    ...operations,
     ...(warnings.length > 0 && { warnings }),
     ...(converted.length > 0 && { converted }),
   };

@@ -2,6 +2,7 @@
  * Plans as text and as JSON. Neither contains credentials or the data of secrets, because the operations do not show
  * them.
  */
+import { maskedDifferences } from '../../model/access/passwords.js';
 import type { ServiceDiff } from './compare.js';
 import { describeDifference, type Difference } from '../../model/words/differences.js';
 import { effectsOfOperation, type ServiceOutlook } from './effects.js';
@@ -26,6 +27,7 @@ const DONE: Record<Action, string> = {
 export interface Detail {
   /** Lists every setting of a new service, instead of a summary. */
   verbose?: boolean | undefined;
+  showPasswords?: boolean | undefined;
 }
 
 /** Renders the whole plan for people: its operations in order, with every setting that changes. */
@@ -75,7 +77,8 @@ function describe(entry: Entry, detail: Detail, effects: readonly string[] = [])
   return [`${SIGNS[action]} ${kind} ${name}${why ? ` (${why})` : ''}`, ...lines.map((line) => `    ${line}`)];
 }
 
-function settingLines({ action, kind, differences }: Entry, { verbose }: Detail): string[] {
+function settingLines({ action, kind, differences: all }: Entry, { verbose, showPasswords }: Detail): string[] {
+  const differences = showPasswords ? all : maskedDifferences(all);
   if (action !== 'create') return differences.map(describeDifference);
   return kind === 'service' && !verbose ? [summary(differences)] : differences.map(setting);
 }

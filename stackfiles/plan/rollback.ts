@@ -10,6 +10,7 @@ import { restoredSpec } from '../../model/revision/version.js';
 import { secretsOf } from '../../model/route/secrets.js';
 import { isOneOffJob, modeOf } from '../../model/service/mode.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
+import { valueNameOf } from '../../model/variables/names.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { Plan, ServiceOperation } from './operations.js';
 import { rollbackWarnings } from './rollback-warnings.js';
@@ -79,7 +80,10 @@ function missingObjects(spec: ServiceSpec, { secrets, configs, networks }: Rollb
   const lacks = (stored: readonly { id: string }[], wanted: string): boolean => !stored.some(({ id }) => id === wanted);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
-    ...secretsOf(spec).flatMap((ref) => (lacks(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
+    // No list has the values of variables, and they stay as long as the revision.
+    ...secretsOf(spec)
+      .filter((ref) => !valueNameOf(ref.secret_name))
+      .flatMap((ref) => (lacks(secrets, ref.secret_id) ? `secret ${ref.secret_name}` : [])),
     ...task.container_spec.configs.flatMap((ref) => (lacks(configs, ref.config_id) ? `config ${ref.config_name}` : [])),
     ...storedNetworks(task).flatMap(({ target }) => (lacks(usable, target) ? `network ${target}` : [])),
   ].map((what) => `${what} has been removed`);

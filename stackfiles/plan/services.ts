@@ -1,5 +1,6 @@
 /** Plans the changes of a stack's services. */
 import { swarmError } from '../../lib/errors.js';
+import { valueNameOf } from '../../model/variables/names.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { isImageOf } from '../../model/image/reference.js';
 import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
@@ -58,8 +59,8 @@ export function planServices(input: Input): ServiceOperation[] {
   // The job of `x-pre-deploy` goes with its key, like any other setting of a service.
   const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
   const changes = inDeployOrder(pairs).map(({ current, spec }) => ({
-    ...changeTo(current, spec, networks.stored),
     why: whyOf(spec, failedJobs),
+    ...changeTo(current, spec, networks.stored),
   }));
   return [...removal(surplus), ...changes.map(takingUpAgain)];
 }
@@ -89,7 +90,17 @@ export function changeTo(current: Service | null, spec: ServiceSpec, networks: r
   }
   const changes = changesBetween(withNetworkNames(before, networks), shown).filter(isKnown);
   const action = sameMessage(before, after) ? 'unchanged' : 'update';
-  return { kind: 'service', action, name, changes, differences, current, spec };
+  const isOfRecipe = differences.length === 0 && !sameMessage(before.environment_recipe, after.environment_recipe);
+  return {
+    kind: 'service',
+    action,
+    name,
+    changes,
+    differences,
+    current,
+    spec,
+    ...(isOfRecipe && { why: 'the variables that it can use' }),
+  };
 }
 
 /** The id of a secret or config that is not created yet is unknown, which is not a change. */
@@ -99,7 +110,7 @@ const isKnown = ({ field, new: value }: Change): boolean => value !== null || !/
  * Deploying a service whose update has stopped continues the update, even with an unchanged specification. `service
  * update` does the same.
  */
-function takingUpAgain(operation: ServiceOperation): ServiceOperation {
+export function takingUpAgain(operation: ServiceOperation): ServiceOperation {
   if (operation.action === 'create' || operation.action === 'remove') return operation;
   const state = operation.current.update_status?.state;
   if (state !== 'paused' && state !== 'rollback_paused' && state !== 'rollback_completed') return operation;
@@ -172,6 +183,7 @@ function withReferences(
     }),
   };
   return mapSecrets({ ...spec, task_template: { ...spec.task_template, container_spec } }, ({ secret_name }) => {
+    if (valueNameOf(secret_name)) return {};
     const { name, id } = secrets.present(secret_name);
     return { secret_name: name, secret_id: id };
   });

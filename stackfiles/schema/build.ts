@@ -52,7 +52,10 @@ function pairsWith(
   });
 }
 
-const args = pairsWith((name, written, node, context) => written ?? inherited(name, node, context));
+const args = pairsWith((name, written, node, context) => {
+  const value = written ?? inherited(name, node, context);
+  return value && context.stored.literal(value, node, context.problems);
+});
 
 const agents = pairsWith((_, written, node, context) => (written ? absolute(written, node, context) : ''));
 

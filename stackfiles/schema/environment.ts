@@ -2,6 +2,7 @@
 import { parseDotenv } from '../variables/dotenv.js';
 import { parseEnvFile, type EnvFile } from '../variables/env-file.js';
 import { lookupIn, type Environment } from '../origin.js';
+import type { EnvFileUse } from '../variables/uses.js';
 import type { StackNode } from '../yaml/parse.js';
 import { cannotRead } from '../problems.js';
 import { either, scalar } from './form.js';
@@ -72,12 +73,16 @@ export function resolveEnvironment(
 ): Record<string, string | null> {
   const written = entry(service, 'environment');
   if (env_file.length === 0 && Object.values(environment).every((value) => value !== null)) return environment;
-  const known: Known = { own: context.skipInterpolation ? {} : withValue(environment), earlier: new Map() };
+  const known: Known = {
+    own: context.skipInterpolation ? {} : withValue(environment),
+    earlier: new Map(),
+    unset: new Map(),
+  };
   const files = items(entry(service, 'env_file'));
-  for (const [index, file] of [env_file].flat().entries()) {
-    const found = envFileVariables(file, files[index] ?? service, context, known);
-    for (const [name, value] of found) known.earlier.set(name, value);
-  }
+  context.envFiles.set(
+    service,
+    [env_file].flat().map((file, index) => readEnvFile(file, files[index] ?? service, context, known)),
+  );
   const resolved = new Map<string, string | null>();
   for (const [name, value] of known.earlier) resolved.set(name, literal(value, context));
   for (const [name, value] of Object.entries(environment)) {
@@ -93,6 +98,8 @@ interface Known {
   own: Environment;
   /** Variables of earlier env files. */
   earlier: Map<string, string>;
+  /** As in `EnvFileUse`. */
+  unset: Map<string, string>;
 }
 
 const withValue = (variables: Readonly<Record<string, string | null>>): Environment =>
@@ -120,11 +127,12 @@ export function resolveLabels(
   { label_file = [], labels = {} }: { label_file?: string[]; labels?: Record<string, string> },
   context: ReadContext,
 ): Record<string, string> {
-  const known: Known = { own: {}, earlier: new Map() };
+  const known: Known = { own: {}, earlier: new Map(), unset: new Map() };
   const files = items(entry(service, 'label_file'));
   for (const [index, path] of [label_file].flat().entries()) {
     const variables = readVariables(path, files[index] ?? service, context, known, parseDotenv);
-    for (const [name, value] of variables) known.earlier.set(name, value);
+    for (const [name, value] of variables)
+      known.earlier.set(name, context.stored.literal(value, files[index] ?? service, context.problems));
   }
   const found = [...known.earlier].map(([name, value]) => [name, literal(value, context)] as const);
   return Object.fromEntries([...found, ...Object.entries(labels)].sort(([a], [b]) => compareText(a, b)));
@@ -134,16 +142,25 @@ function items(node: StackNode | undefined): StackNode[] {
   return node?.kind === 'list' ? node.items : node ? [node] : [];
 }
 
-function envFileVariables(
-  file: EnvFileConfig,
-  node: StackNode,
-  context: ReadContext,
-  known: Known,
-): Map<string, string> {
-  if (typeof file === 'string') return shortEnvFile(file, node, context, known);
-  const { path = '', required = true, format } = file;
-  if (!required && !context.fileExists(absolute(path, node, context))) return new Map();
-  return readVariables(path, node, context, known, format === 'raw' ? parseEnvFile : parseDotenv);
+/** Adds the variables of the file to `known`. Stored ones take precedence, and stand in for a file that is missing. */
+function readEnvFile(config: EnvFileConfig, node: StackNode, context: ReadContext, known: Known): EnvFileUse {
+  const { stored } = context;
+  const { path = '', required = true, format } = typeof config === 'string' ? { path: config } : config;
+  const whole = absolute(path, node, context);
+  const file = stored.fileAt(whole);
+  const ofCluster = stored.of(file);
+  const isMissing = !stored.replaces(whole) && (!required || ofCluster.size > 0) && !context.fileExists(whole);
+  const unset = new Map<string, string>();
+  const read = (): Map<string, string> =>
+    typeof config === 'string'
+      ? shortEnvFile(path, node, context, { ...known, unset })
+      : readVariables(path, node, context, { ...known, unset }, format === 'raw' ? parseEnvFile : parseDotenv);
+  const local = isMissing || stored.replaces(whole) ? new Map<string, string>() : read();
+  for (const [name, value] of [...local, ...ofCluster]) known.earlier.set(name, value);
+  if (isMissing && required)
+    context.warnings.add(`${file} is missing and was never imported, so services get only its stored variables.`);
+  const gap = stored.replaces(whole) || (isMissing && required) ? 'file' : isMissing ? 'optional file' : undefined;
+  return { file, gap, unset, localKeys: [...local.keys()].filter((key) => !ofCluster.has(key)) };
 }
 
 /**
@@ -178,7 +195,7 @@ function readVariables(
   path: string,
   node: StackNode,
   context: ReadContext,
-  { own, earlier }: Known,
+  { own, earlier, unset }: Known,
   parse: (text: string, env: Environment, earlier: ReadonlyMap<string, string>) => EnvFile,
 ): Map<string, string> {
   if (context.skipInterpolation && path.includes('$')) return new Map();
@@ -192,5 +209,6 @@ function readVariables(
   const { variables, errors, warnings } = parse(content, { ...own, ...node.origin.env }, earlier);
   for (const { line, message } of errors) context.problems.add('ENV_FILE', { file: path, line, column: 1 }, message);
   for (const { line, message } of warnings) warnAt({ file: path, line }, context, message);
+  for (const warning of warnings) unset.set(warning.name, warning.unset.join(' or '));
   return variables;
 }

@@ -100,7 +100,7 @@ const variableName: Reader<string> = accepting(scalar('name'), (node, context) =
   const name = text(node, context);
   const value = name === undefined ? undefined : lookupIn(node.origin, context.warnings)(name);
   if (typeof value === 'object') return context.problems.add('VARIABLE', node.at, `${node.path}: ${value.error}`);
-  if (name !== undefined) context.variables.set(node.path, value);
+  if (name !== undefined) context.variables.set(node.path, value && context.stored.withPlainValues(value));
   return name;
 });
 

@@ -5,6 +5,8 @@
  */
 import { isAbsolute, join } from 'node:path';
 import { nearest, suggestion } from '../../lib/suggestion.js';
+import { StoredVariables } from '../variables/stored.js';
+import type { EnvFileUse } from '../variables/uses.js';
 import { either, empty, inAnyCase, listOf, numeric, scalar, words } from './form.js';
 import type { FieldForm, Form, RecordForm } from './form.js';
 import { variable } from '../origin.js';
@@ -30,6 +32,9 @@ export interface ReadContext {
   itemPlaces: WeakMap<object, Position>;
   /** Values of the variables that secrets and configs are made from, by the path of the key that names the variable. */
   variables: Map<string, string | undefined>;
+  stored: StoredVariables;
+  /** What the env files have given to each service. */
+  envFiles: WeakMap<StackNode, EnvFileUse[]>;
   /** Seccomp profiles, by absolute path. */
   profiles: Map<string, string>;
   /** Warnings for the user. */

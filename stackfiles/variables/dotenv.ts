@@ -45,7 +45,7 @@ export function parseDotenv(text: string, env: Environment, earlier: ReadonlyMap
     if (result.unset.length > 0) {
       const unset = result.unset.map((one) => `"${one}"`).join(', ');
       const message = `${name}: the value names ${unset}, not set: write $$ for a dollar sign`;
-      file.warnings.push({ line, name, message });
+      file.warnings.push({ line, name, message, unset: result.unset });
     }
   }
   return file;

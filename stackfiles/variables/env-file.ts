@@ -14,7 +14,7 @@ export interface EnvFile {
   /** Problems of lines that are left out. */
   errors: EnvFileError[];
   /** Problems of lines whose values contain variables without a value. */
-  warnings: Required<EnvFileError>[];
+  warnings: (Required<EnvFileError> & { unset: string[] })[];
 }
 
 /**

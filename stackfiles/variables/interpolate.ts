@@ -8,6 +8,7 @@ import { limits } from '../../lib/limits.js';
 import { lookupIn, type Lookup } from '../origin.js';
 import { withValues, type ScalarNode, type StackNode } from '../yaml/parse.js';
 import type { Position, Problems } from '../problems.js';
+import { StoredVariables, type Keys } from './stored.js';
 
 export type Interpolation =
   | { text: string; unset: string[] }
@@ -164,22 +165,27 @@ export interface InterpolationContext {
   warnings: Set<string>;
   /** Names without a value or a default, each with its first use. */
   unset: Map<string, Position>;
+  stored: StoredVariables;
 }
 
 /** Replaces the variables in all texts of the tree with those of their origin. Like Docker, leaves keys unchanged. */
-export function interpolateTree<N extends StackNode>(node: N, context: InterpolationContext): N;
-export function interpolateTree(node: StackNode, context: InterpolationContext): StackNode {
-  if (node.kind !== 'scalar') return withValues(node, (child) => interpolateTree(child, context));
+export function interpolateTree<N extends StackNode>(node: N, context: InterpolationContext, keys?: Keys): N;
+export function interpolateTree(node: StackNode, context: InterpolationContext, keys: Keys = []): StackNode {
+  if (node.kind !== 'scalar') return withValues(node, (child, key) => interpolateTree(child, context, [...keys, key]));
   if (typeof node.value !== 'string' || !node.value.includes('$')) return node;
-  return interpolateScalar(node, node.value, context);
+  return interpolateScalar(node, node.value, context, keys);
 }
 
-function interpolateScalar(node: ScalarNode, text: string, context: InterpolationContext): ScalarNode {
+function interpolateScalar(node: ScalarNode, text: string, context: InterpolationContext, keys: Keys): ScalarNode {
   const result = interpolate(text, lookupIn(node.origin, context.warnings));
   if ('error' in result) {
     context.problems.add('VARIABLE', node.dollars[result.at] ?? node.at, `${node.path}: ${result.error}`);
     return { ...node, refused: true };
   }
   for (const name of result.unset) if (!context.unset.has(name)) context.unset.set(name, node.at);
-  return { ...node, value: result.text, interpolated: true };
+  return { ...node, value: context.stored.textAt(keys, result.text), interpolated: true, template: text };
 }
+
+/** Returns all variables that a text names, also in words that are not used. */
+export const variablesIn = (template: string): string[] =>
+  Array.from(template.matchAll(/\$(?:\$|\{?([_a-zA-Z]\w*))/g)).flatMap(([, name]) => name ?? []);

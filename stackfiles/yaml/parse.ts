@@ -24,6 +24,8 @@ export interface ScalarNode extends Place {
   value: ScalarValue;
   /** The value comes from a variable, so a number or a boolean is text. */
   interpolated?: true;
+  /** The text before its variables were replaced. */
+  template?: string;
   /** Its variables could not be replaced. This has been reported, so no further problem with it is. */
   refused?: true;
   /** Positions of the `$` signs in a text, in order. */
@@ -224,7 +226,7 @@ function mergeTagOf(node: unknown): { tag?: MergeTag } {
  */
 export function withValues(
   node: MapNode | ListNode,
-  change: (value: StackNode) => StackNode | undefined,
+  change: (value: StackNode, key: string | number) => StackNode | undefined,
 ): MapNode | ListNode {
   if (node.kind === 'list') {
     const items = node.items.map(change);
@@ -233,7 +235,7 @@ export function withValues(
   }
   let entries: Map<string, MapEntry> | undefined;
   for (const [key, entry] of node.entries) {
-    const value = change(entry.value);
+    const value = change(entry.value, key);
     if (value === entry.value) continue;
     entries ??= new Map(node.entries);
     if (value) entries.set(key, { ...entry, value });

@@ -12,6 +12,9 @@ export type Action =
   /** Without `revision`: to the last version that ran well. */
   | { kind: 'roll-back'; service: string; revision?: number }
   | { kind: 'roll-back-stack'; stack: string; revision?: number }
+  /** No answer contains the value. */
+  | { kind: 'set-variable'; stack: string; name: string; value: string; source: 'sealed' | 'plain' | 'generated' }
+  | { kind: 'remove-variable'; stack: string; name: string }
   | { kind: 'promote'; service: string }
   | { kind: 'promote-stack'; stack: string }
   | { kind: 'set-availability'; node: string; availability: 'active' | 'pause' | 'drain'; moveVolumes?: boolean }

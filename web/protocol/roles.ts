@@ -4,7 +4,12 @@ import type { Holder } from '../../proto/rpc/caller.js';
 import type { Action } from './actions.js';
 
 /** The others, such as a restore, need an admin even on the user's own stack. */
-const OWN_STACK_ACTIONS: readonly Action['kind'][] = ['roll-back-stack', 'promote-stack'];
+const OWN_STACK_ACTIONS: readonly Action['kind'][] = [
+  'roll-back-stack',
+  'promote-stack',
+  'set-variable',
+  'remove-variable',
+];
 
 export function mayAct(
   { role, stacks }: Pick<Holder, 'role' | 'stacks'>,

@@ -62,6 +62,8 @@ export interface Setting {
   key: string;
   /** Null: the role may not see it. */
   value: string | null;
+  /** Set if the value has a password: what is shown until the user asks. */
+  masked?: string;
 }
 
 export interface ServiceTasks {

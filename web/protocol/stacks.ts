@@ -1,4 +1,5 @@
 /** Stacks and their revisions. The standing of their services is in the picture. */
+import type { VariableStanding } from '../../model/variables/standing.js';
 import type { Difference } from '../../model/words/differences.js';
 import type { StackRevision } from '../../proto/types.js';
 import type { Call, Nothing } from './messages.js';
@@ -62,6 +63,7 @@ export interface StackCalls {
   'stacks.last': Call<Nothing, (OfStack & Revision)[]>;
   /** The services in tiers: each depends only on those of earlier tiers. */
   'stack.tiers': Call<OfStack, Member[][]>;
+  'stack.variables': Call<OfStack, VariableStanding[]>;
   /** The newest first. `unavailable`: why the cluster keeps none. */
   'stack.revisions': Call<OfStack, { revisions: Revision[]; unavailable: string }>;
   /** What each revision up to `last` has changed. One is left out if the revision before it is not kept. */

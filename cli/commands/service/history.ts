@@ -1,5 +1,6 @@
 import type { ServiceRevision } from '../../../proto/types.js';
 import type { App } from '../../app.js';
+import { showPasswordsOption } from '../../flags/scripting.js';
 import { renderList } from '../../render/list.js';
 import { revisionColumns } from '../../render/service-history.js';
 import { exact } from '../../render/visible.js';
@@ -8,6 +9,7 @@ import { listFormat, listNetworks, listRequest, listTasks, type AddCommand } fro
 interface Options {
   format?: string;
   trunc: boolean;
+  showPasswords?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -17,7 +19,8 @@ export const addCommand: AddCommand = (command, app) => {
       '--format <string>',
       "Format output: 'table', 'json', 'table TEMPLATE' or a Go template such as '{{.Revision}}'",
     )
-    .option('--no-trunc', 'Do not truncate output');
+    .option('--no-trunc', 'Do not truncate output')
+    .addOption(showPasswordsOption());
   command.addHelpText(
     'after',
     `
@@ -35,7 +38,14 @@ Examples:
     app.action<Options>(async ([ref = ''], options) => {
       const [history, networks] = await Promise.all([listRevisions(app, ref), listNetworks(app)]);
       const tasks = await listTasks(app, listRequest({}, { service: [history[0]?.service_id ?? ref] }));
-      const columns = revisionColumns({ history, networks, tasks, now: app.io.clock.now(), trunc: options.trunc });
+      const columns = revisionColumns({
+        history,
+        networks,
+        tasks,
+        now: app.io.clock.now(),
+        trunc: options.trunc,
+        showPasswords: options.showPasswords,
+      });
       app.io.out(exact(renderList(history, columns, listFormat(options))));
     }),
   );

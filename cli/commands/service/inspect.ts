@@ -1,6 +1,8 @@
+import { maskedSpec } from '../../../model/access/passwords.js';
 import { makeRestartPolicy } from '../../../proto/blank.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
+import { showPasswordsOption } from '../../flags/scripting.js';
 import { renderInspect } from '../../render/inspect.js';
 import { withDefaults, type ShownService } from '../../../model/json/service-defaults.js';
 import { renderServicePretty } from '../../render/service-pretty.js';
@@ -9,21 +11,30 @@ import { addInspectOptions, forEach, listNetworks, type AddCommand } from '../sh
 
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<service...>', 'names, ids or beginnings of ids');
-  addInspectOptions(command).action(
-    app.action<{ format?: string; pretty?: boolean }>(async (refs, { format, pretty }) => {
-      const services: ShownService[] = [];
-      const code = await forEach(app, refs, async (ref) => {
-        services.push(withDefaults(withWindow(await app.cluster.getService({ ref }))));
-      });
-      if (!pretty) app.io.out(exact(renderInspect(services, format ?? '')));
-      else {
-        const now = app.io.clock.now();
-        const names = await networkNames(app, services);
-        app.io.out(services.map((service) => renderServicePretty(service, now, names)).join(''));
-      }
-      return code;
-    }),
-  );
+  addInspectOptions(command)
+    .addOption(showPasswordsOption())
+    .action(
+      app.action<{ format?: string; pretty?: boolean; showPasswords?: boolean }>(
+        async (refs, { format, pretty, showPasswords }) => {
+          const services: ShownService[] = [];
+          const code = await forEach(app, refs, async (ref) => {
+            const service = await app.cluster.getService({ ref });
+            services.push(
+              withDefaults(
+                withWindow(pretty && !showPasswords ? { ...service, spec: maskedSpec(service.spec) } : service),
+              ),
+            );
+          });
+          if (!pretty) app.io.out(exact(renderInspect(services, format ?? '')));
+          else {
+            const now = app.io.clock.now();
+            const names = await networkNames(app, services);
+            app.io.out(services.map((service) => renderServicePretty(service, now, names)).join(''));
+          }
+          return code;
+        },
+      ),
+    );
 };
 
 /** Scripts read `.RestartPolicy.Window` of any service from this command. The Docker API omits it if it is not set. */

@@ -12,7 +12,7 @@ import { tellWhereServed } from '../route/served.js';
 import type { AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { STACK_OPERAND } from './load.js';
-import { addPlanOptions, addVerbose, type PlanOptions } from './options.js';
+import { addPlanOptions, addDetailOptions, type PlanOptions } from './options.js';
 import { printPlan } from './plan.js';
 import { readRequest } from './request.js';
 
@@ -26,7 +26,7 @@ export const addCommand: AddCommand = (command, app) => {
     prune: 'Prune services that are no longer referenced (secrets and configs too)',
     registryAuth: 'Send registry authentication details to the nodes',
   });
-  addResultFormat(addVerbose(command), app);
+  addResultFormat(addDetailOptions(command), app);
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
   addDeployOptions(command);
   command.option('--rollback-on-failure', 'If the deploy fails, roll back the whole stack to its last good revision');

@@ -26,14 +26,14 @@ Examples:
   swarm stack diff shop 5      # what has been changed since revision 5?`,
   );
   command.action(
-    app.action<PlanFormat>(async (operands, { format, verbose }) => {
+    app.action<PlanFormat>(async (operands, { format, ...detail }) => {
       const [stack = '', first = '', second] = await withStackFirst(app, operands);
       const [from, to] = [parseRevision(first), second === undefined ? null : parseRevision(second)];
       const revisions = await ofExistingStack(app, stack, keptRevisions(contextOf(app), stack));
       const specsOf = (number: number) => revisionNumbered(revisions, stack, number).services;
       const next = to === null ? (await stackServices(app, stack)).map(({ spec }) => spec) : specsOf(to);
       const diff = { stack, from, to, services: compareStacks(specsOf(from), next, await listNetworks(app)) };
-      app.io.out(format === 'json' ? exact(`${JSON.stringify(diffJson(diff))}\n`) : renderDiff(diff, { verbose }));
+      app.io.out(format === 'json' ? exact(`${JSON.stringify(diffJson(diff))}\n`) : renderDiff(diff, detail));
     }),
   );
 };

@@ -5,8 +5,9 @@ import { limits } from '../../../lib/limits.js';
 import { suggestion } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
 import { checkStackName, stackNameOfFolder } from '../../../model/stack/name.js';
+import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import type { Service } from '../../../proto/types.js';
-import { loadStack, type LoadedStack, type LoadInput } from '../../../stackfiles/load.js';
+import { loadStack, loadWithStored, type LoadedStack, type LoadInput } from '../../../stackfiles/load.js';
 import { variable } from '../../../stackfiles/origin.js';
 import { StackFileError, type StackFile } from '../../../stackfiles/problems.js';
 import type { App, Io } from '../../app.js';
@@ -51,12 +52,12 @@ function collectPaths(value: string, before: string[] | undefined): string[] {
   return [...(before ?? []), ...value.split(',')];
 }
 
-/** Reads the stack files of the command line, and prints their warnings on stderr. */
-export async function readStack(
+/** Finds and reads the stack files of the command line. */
+export async function inputOf(
   io: Io,
   options: FileOptions,
-  more: Partial<LoadInput> = {},
-): Promise<LoadedStack & { workingDir: string; found: Found }> {
+  more: Partial<LoadInput>,
+): Promise<{ input: LoadInput; workingDir: string; found: Found }> {
   const absolute = (path: string): string => resolve(io.cwd, path);
   const exists = (path: string): boolean => fileExists(io, absolute(path));
   // Some files, such as a pipe, can be read only once. But the search and several services may need the same file.
@@ -90,13 +91,25 @@ export async function readStack(
     ...(options.profile && { profiles: options.profile }),
     ...more,
   };
+  return { input, workingDir, found: { ...found, envFile } };
+}
+
+type ReadOptions = FileOptions & { storedOf?: (stack: string) => Promise<VariableList> };
+
+/** Loads the stack files of the command line, and prints their warnings on stderr. */
+export async function readStack(
+  io: Io,
+  options: ReadOptions,
+  more: Partial<LoadInput> = {},
+): Promise<LoadedStack & { workingDir: string; found: Found }> {
+  const { input, ...place } = await inputOf(io, options, more);
   const warn = ({ warnings }: LoadedStack | StackFileError): void => {
     for (const warning of warnings) io.err(`${warning}\n`);
   };
   try {
-    const loaded = loadStack(input);
+    const loaded = options.storedOf ? await loadWithStored(input, options.storedOf) : loadStack(input);
     warn(loaded);
-    return { ...loaded, workingDir, found: { ...found, envFile } };
+    return { ...loaded, ...place };
   } catch (error) {
     if (error instanceof StackFileError) warn(error);
     throw error;
@@ -133,7 +146,7 @@ export function fileExists(io: Io, path: string): boolean {
 export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
-  options: FileOptions & { build?: boolean; isRemote: boolean },
+  options: ReadOptions & { build?: boolean; isRemote: boolean },
 ): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string; workingDir: string; found: Found }> {
   if (operand !== undefined && /\.ya?ml$/i.test(operand))
     throw swarmError('USAGE', {

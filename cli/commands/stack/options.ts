@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { collect } from '../../flags/define.js';
-import { formatOption, oneOf } from '../../flags/scripting.js';
+import { formatOption, oneOf, showPasswordsOption } from '../../flags/scripting.js';
 import { addFileOptions, type FileOptions } from './load.js';
 
 const RESOLVE = ['always', 'changed', 'never'] as const;
@@ -19,6 +19,7 @@ export interface PlanOptions extends FileOptions, PlanFormat {
 export interface PlanFormat {
   format?: 'text' | 'json';
   verbose?: boolean;
+  showPasswords?: boolean;
 }
 
 /** Help texts of the options whose effect depends on the command. */
@@ -46,8 +47,8 @@ export function addPlanOptions(command: Command, says: Says): Command {
   return command.addOption(new Option('--with-registry-auth', says.registryAuth));
 }
 
-export const addVerbose = (command: Command): Command =>
-  command.option('--verbose', 'Show every service, and every setting of a new one');
+export const addDetailOptions = (command: Command): Command =>
+  command.option('--verbose', 'Show every service, and every setting of a new one').addOption(showPasswordsOption());
 
 export const addPlanFormat = (command: Command, says: string): Command =>
-  addVerbose(command).addOption(formatOption(says));
+  addDetailOptions(command).addOption(formatOption(says));

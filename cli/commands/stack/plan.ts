@@ -7,7 +7,7 @@ import { addResultFormat } from '../../flags/scripting.js';
 import { printProgress } from '../../progress/deploy.js';
 import type { AddCommand } from '../shared.js';
 import { STACK_OPERAND } from './load.js';
-import { addPlanOptions, addVerbose, type PlanFormat, type PlanOptions } from './options.js';
+import { addPlanOptions, addDetailOptions, type PlanFormat, type PlanOptions } from './options.js';
 import { readRequest } from './request.js';
 
 export const addCommand: AddCommand = (command, app) => {
@@ -17,7 +17,7 @@ export const addCommand: AddCommand = (command, app) => {
     prune: 'Also show what a deploy with --prune would remove',
     registryAuth: 'Look up images with your login to their registry',
   });
-  addResultFormat(addVerbose(command), app).addHelpText(
+  addResultFormat(addDetailOptions(command), app).addHelpText(
     'after',
     '\nExample: what would a deploy do, and which tasks would it restart?\n  swarm stack plan -c shop.yml shop',
   );
@@ -29,8 +29,8 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-export async function printPlan(app: App, planned: Planned, { format, verbose }: PlanFormat): Promise<void> {
+export async function printPlan(app: App, planned: Planned, { format, ...detail }: PlanFormat): Promise<void> {
   const outlook = await outlookOf(contextOf(app), planned);
   if (format === 'json') app.result.add({ status: 'planned', ...planJson(planned.plan, outlook) });
-  else app.io.out(renderPlan(planned.plan, outlook, { verbose }));
+  else app.io.out(renderPlan(planned.plan, outlook, detail));
 }

@@ -2,6 +2,7 @@ import { withBuiltImages, type NamedBuild } from '../../../stackfiles/builds.js'
 import { checkPlan } from '../../../stackfiles/deploy/deploy.js';
 import type { DeployOptions } from '../../../stackfiles/deploy/hand-over.js';
 import { makePlan, type Credentials, type DeployRequest } from '../../../stackfiles/deploy/make-plan.js';
+import { readStoredVariables } from '../../../stackfiles/deploy/variables.js';
 import { resolveProjectFiles } from '../../../stackfiles/project-files/resolve.js';
 import type { App, Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
@@ -23,7 +24,7 @@ export async function readRequest(
   const { io } = app;
   const isRemote = !app.endpoint.isLocal;
   const { stack, project, builds, workingDir, sources, warnings } = await loadWithTarget(app, options, (io) =>
-    loadToDeploy(io, operand, { ...options, isRemote }),
+    loadToDeploy(io, operand, { ...options, isRemote, storedOf: (name) => readStoredVariables(contextOf(app), name) }),
   );
   const context = contextOf(app);
   const { convertFolders, editable } = options;

@@ -11,7 +11,7 @@ import { addResultFormat } from '../../flags/scripting.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { checkStackName } from '../../../model/stack/name.js';
-import { addVerbose, type PlanFormat } from './options.js';
+import { addDetailOptions, type PlanFormat } from './options.js';
 import { printPlan } from './plan.js';
 import { credentialsOf } from './request.js';
 import { ofExistingStack, parseRevision } from './revisions.js';
@@ -26,7 +26,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
     .option('-y, --yes', 'Do not ask before returning to a release that was rolled back')
     .addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
-  addResultFormat(addVerbose(command), app);
+  addResultFormat(addDetailOptions(command), app);
   addDeployOptions(command).addHelpText(
     'after',
     `

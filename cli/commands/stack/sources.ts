@@ -1,5 +1,6 @@
 /** Names the files and the sources of variables that a deploy has read. */
 import { join, relative, resolve } from 'node:path';
+import { STORED_SOURCE } from '../../../model/revision/sources.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import { variable } from '../../../stackfiles/origin.js';
 import type { Project } from '../../../stackfiles/project.js';
@@ -24,7 +25,19 @@ export function sourcesRead(io: Io, { services, source }: Project, { files, envF
   const ofServices = Object.values(services)
     .flatMap(({ env_file = [] }) => env_file)
     .flatMap((file) => (typeof file === 'string' ? file : (file.path ?? [])));
-  const envFiles = [...(envFile ?? [join(source.folder, '.env')].filter(exists)), ...ofServices.filter(exists).sort()];
-  const usesShell = [...source.usedVariables].some((name) => variable(io.env, name) !== undefined);
-  return { files: files.map(nameOf), variables: [...new Set(envFiles.map(nameOf)), ...(usesShell ? [SHELL] : [])] };
+  const { stored } = source;
+  const envFiles = [
+    ...(envFile ?? [join(source.folder, '.env')].filter(exists)),
+    ...ofServices.filter(exists).sort(),
+  ].filter((path) => !stored.replaces(resolve(io.cwd, path)));
+  const usesShell = [...source.usedVariables].some((name) => !stored.get(name) && variable(io.env, name) !== undefined);
+  return {
+    files: files.map(nameOf),
+    absent: [...new Set(source.uses.gaps.flatMap((gap) => (gap.kind === 'file' ? [] : gap.source)))],
+    variables: [
+      ...(stored.isEmpty ? [] : [STORED_SOURCE]),
+      ...new Set(envFiles.map(nameOf)),
+      ...(usesShell ? [SHELL] : []),
+    ],
+  };
 }

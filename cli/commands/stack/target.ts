@@ -30,7 +30,15 @@ export function tellTarget(app: App, { stack, isNew, sources }: Target, { quiet 
   const place = app.host === DEFAULT_HOST ? 'this host' : app.host;
   const cluster = context === LOCAL_CONTEXT ? place : `${context} (${place})`;
   const read = sources ? `; ${filesText(sources)}; ${variablesText(sources)}` : '';
-  app.result.add({ stack, target: { context: app.target.context ?? null, host: app.host, ...sources } });
+  app.result.add({
+    stack,
+    target: {
+      context: app.target.context ?? null,
+      host: app.host,
+      files: sources?.files,
+      variables: sources?.variables,
+    },
+  });
   if (!quiet) app.io.err(asLines([`Target: ${isNew ? 'new ' : ''}stack ${stack} on ${cluster}${read}`]));
 }
 

@@ -1,6 +1,7 @@
 import { DAY, parseTime, rfc3339 } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { nameSuggestion } from '../../../lib/suggestion.js';
+import { maskedEntry } from '../../../model/access/passwords.js';
 import { MONITORING_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { KINDS, typesOf } from '../../../model/timeline/kinds.js';
@@ -12,6 +13,7 @@ import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineRespo
 import type { App, Io } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parsePeriod, TIMES_HELP, zoneOf } from '../../flags/period.js';
+import { showPasswordsOption } from '../../flags/scripting.js';
 import { parseWord } from '../../flags/units.js';
 import { parseTemplate } from '../../render/template.js';
 import { localTime, timelineRow, TimelineText } from '../../render/timeline.js';
@@ -25,6 +27,7 @@ interface Options {
   problems?: boolean;
   follow?: boolean;
   details?: boolean;
+  showPasswords?: boolean;
   format?: string;
 }
 
@@ -39,6 +42,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--problems', 'Only what went wrong, and when it was over')
     .option('-f, --follow', 'Go on with new entries as they happen')
     .option('--details', 'Show all settings, differences and log lines in full')
+    .addOption(showPasswordsOption())
     .option('--format <string>', "Format each entry: 'json' or a Go template such as '{{.Time}} {{.Text}}'")
     .addHelpText(
       'after',
@@ -61,7 +65,7 @@ async function tell(app: App, subjects: string[], options: Options): Promise<Exi
   const types = options.kind === undefined ? [] : typesOf(parseWord('--kind', options.kind, KINDS));
   const problems = options.problems === true;
   const request = { ...periodOf(io, options), subjects, types, problems, follow: options.follow === true };
-  const printer = options.format ? forPrograms(io, options.format) : forPeople(io, options.details === true);
+  const printer = options.format ? forPrograms(io, options.format) : forPeople(io, options);
   const interrupted = new AbortController();
   const forget = io.onInterrupt(() => interrupted.abort());
   const seen = new Set<string>();
@@ -106,11 +110,11 @@ interface Printer {
   flush(): void;
 }
 
-function forPeople(io: Io, details: boolean): Printer {
+function forPeople(io: Io, { details = false, showPasswords }: Options): Printer {
   const text = new TimelineText({ zone: zoneOf(io), details, hasColours: io.hasColours === true });
   let story = new Story();
   return {
-    add: (entry) => story.add(entry),
+    add: (entry) => story.add(showPasswords ? entry : maskedEntry(entry)),
     flush: () => {
       for (const item of story.items) io.out(exact(text.of(item)));
       story = new Story();

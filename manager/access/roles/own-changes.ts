@@ -8,11 +8,13 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { rollbackTarget } from '../../../model/revision/stack-history.js';
 import { changedHosts } from '../../../model/route/maintenance.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
+import { isVariableValue } from '../../../model/variables/names.js';
 import { MANAGERS } from '../../../model/volume/repository.js';
 import { makeNetwork, makeServiceSpec, sameMessage } from '../../../proto/objects.js';
 import type { Holder } from '../../../proto/rpc/caller.js';
 import type { Cluster, StackRevision } from '../../../proto/types.js';
 import { resolveConfig, resolveSecret, resolveService } from '../../rules/objects/resolve.js';
+import { nameOfValue } from '../../rules/objects/variables.js';
 import { readSpec } from '../../rules/specs/service-writes.js';
 import { resolveOrigin } from '../../rules/tasks/run-origin.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
@@ -39,6 +41,8 @@ export function limitedTo(holder: Holder, store: Store): Store {
 function checkChange(own: OwnStacks, view: StoreView, change: StoreChange): void {
   const { action, kind, object } = change;
   if (kind === 'service_revision') return; // it is only written together with its service
+  if (kind === 'variable_set') return checkOpenStack(own, object.id);
+  if (kind === 'secret' && isVariableValue(object)) return checkOpenStack(own, nameOfValue(object).stack);
   if (kind === 'stack_revision') return checkRevision(own, view, object, action);
   if (kind === 'task' && object.run) return own.checkTask(object);
   if (kind === 'cluster' && changesOnlyMaintenance(view.cluster(), object))
@@ -62,10 +66,14 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange): void
 const changesOnlyMaintenance = (before: Cluster | undefined, after: Cluster): boolean =>
   sameMessage(before, { ...after, maintenance: before?.maintenance });
 
-function checkRevision(own: OwnStacks, view: StoreView, revision: StackRevision, action: StoreChange['action']): void {
-  const { stack, services, rollback_on_failure } = revision;
+function checkOpenStack(own: OwnStacks, stack: string): void {
   own.checkStack(stack);
   own.checkUntouchedByAdmin({ name: '', labels: { [STACK_LABEL]: stack } });
+}
+
+function checkRevision(own: OwnStacks, view: StoreView, revision: StackRevision, action: StoreChange['action']): void {
+  const { stack, services, rollback_on_failure } = revision;
+  checkOpenStack(own, stack);
   if (action !== 'create') return;
   const fallback = rollback_on_failure ? rollbackTarget([...view.stackRevisions.byStack(stack), revision]) : undefined;
   for (const spec of [...services, ...(fallback?.services ?? [])]) own.checkService(spec);
@@ -107,6 +115,7 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackup
       if (convert_folders.length > 0) own.refuse('--convert-folders');
       for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));
     },
+    setStackVariables: ({ stack }, own) => checkOpenStack(own, stack),
     commitFilesets: ({ stack }, own) => own.checkStack(stack),
     uploadFileset: ({ fileset }, own) => own.checkStack(fileset?.stack ?? ''),
     previewFileset: ({ fileset, volume }, own) => {

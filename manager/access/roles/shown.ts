@@ -3,9 +3,10 @@ import { mapListing } from '../../../lib/listing.js';
 import { historyHider } from '../../../model/access/hidden-history.js';
 import { withoutAddresses } from '../../../model/access/hidden-targets.js';
 import { hiddenNetwork, hiddenPayload, hiddenService, hiddenTask, hiddenVolume } from '../../../model/access/hiding.js';
-import { hiddenEntry } from '../../../model/access/open-keys.js';
+import { HIDDEN, hiddenEntry } from '../../../model/access/open-keys.js';
 import type { CallsOf } from '../../../model/access/table.js';
 import type { AnswerOf } from '../../../model/cluster-api.js';
+import { valueNameOf } from '../../../model/variables/names.js';
 import type { Config, Network, Secret, Service, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { OwnStacks } from './own-stacks.js';
@@ -56,6 +57,14 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   prepareRun: asItIs,
   followRun: task,
   endRun: asItIs,
+
+  listStackVariables: (list, own) => ({
+    ...list,
+    variables: list.variables.map((one) =>
+      own.has(valueNameOf(one.secret_name)?.stack) ? one : { ...one, value: one.value && HIDDEN },
+    ),
+  }),
+  setStackVariables: asItIs,
 
   listStackRevisions: ({ revisions }, own, view) => {
     const hide = hiderOn(view);

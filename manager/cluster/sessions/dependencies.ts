@@ -39,8 +39,8 @@ export class NodeDependencies {
     const configIds = new Set<string>();
     const tasks = [...this.#view.tasks.byNode(this.#nodeId)].filter(needsDependencies);
     for (const task of tasks) {
-      const { secrets, configs } = task.spec.container_spec;
-      for (const { secret_id: id } of secrets) secretIds.add(id);
+      const { secrets, variables, configs } = task.spec.container_spec;
+      for (const { secret_id: id } of [...secrets, ...variables]) secretIds.add(id);
       for (const { config_id: id } of configs) configIds.add(id);
     }
     const [update_secrets, remove_secret_ids] = changes(this.#secrets, secretIds, this.#view.secrets);
@@ -75,7 +75,8 @@ function changes<T extends Secret | Config>(
 
 const needsDependencies = (task: Task): boolean => isAssigned(task) && !isTerminal(task.status.state);
 
-const uses = ({ spec: { container_spec: spec } }: Task): boolean => spec.secrets.length > 0 || spec.configs.length > 0;
+const uses = ({ spec: { container_spec: spec } }: Task): boolean =>
+  spec.secrets.length + spec.variables.length + spec.configs.length > 0;
 
 /**
  * Returns the nodes whose needs the event may have changed. That is 'all' for a secret, a config or a folder, since

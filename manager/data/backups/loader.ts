@@ -53,12 +53,12 @@ function likeTaskOf(context: Context, service: Service, { name }: Volume, nodeId
   const slot = (known ?? slotsOf(service.spec).find((task) => volumeNamesOf(task).includes(name)))?.slot ?? 1;
   const task = newTask(context, service, { slot, node_id: nodeId }, { desired_state: 'running' });
   if (!volumeNamesOf(task).includes(name)) return undefined;
-  const { secrets, configs } = task.spec.container_spec;
+  const { secrets, variables, configs } = task.spec.container_spec;
   const base64 = ({ data }: { data: Uint8Array }): string => Buffer.from(data).toString('base64');
   return {
     task,
     volume: name,
-    secrets: secrets
+    secrets: [...secrets, ...variables]
       .flatMap(({ secret_id }) => view.secrets.get(secret_id) ?? [])
       .map((secret) => ({ secret: withoutData(secret), data: base64(secret.spec) })),
     configs: configs

@@ -7,9 +7,10 @@ import { isUsersPath } from '../../../model/host-paths/binds.js';
 import { STANDBY_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
 import { filesetStackOf, withCopiesOnly } from '../../../model/project/mounts.js';
+import { usedReferences } from '../../../model/variables/placeholders.js';
 import { lastingName } from '../../../model/volume/names.js';
 import { cloneVolume, followerName, isStandby } from '../../../model/volume/standby.js';
-import { makeSecret } from '../../../proto/objects.js';
+import { makeSecret, sameMessage } from '../../../proto/objects.js';
 import type { Mount, Secret, Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import { creation, readSpec } from '../../rules/specs/service-writes.js';
 import { hasEnded } from '../../rules/tasks/task.js';
@@ -64,7 +65,13 @@ export function followerUpkeep(view: StoreView, source: Source, now: Millis, ran
     return [{ action: 'create', kind: 'secret', object: makeSecret({ id: newId(random), spec }) }];
   }
   const spec = followerSpec(source, secret);
-  if (service?.spec.labels[PLAN_LABEL] === spec.labels[PLAN_LABEL]) return [];
+  // The digest also changes when a version adds a field.
+  if (
+    service &&
+    (service.spec.labels[PLAN_LABEL] === spec.labels[PLAN_LABEL] ||
+      sameMessage(service.spec.task_template, spec.task_template))
+  )
+    return [];
   if (service) return [{ action: 'remove', kind: 'service', object: service }];
   if (!followerTasks(view, id, node_id).every(hasEnded)) return [];
   return creation({ view, now }, newId(random), spec, { author: '', confinement: source.primary.confinement });
@@ -77,6 +84,7 @@ function followerSpec({ volume, primary, port }: Source, secret: Secret): Servic
   const plan = { id, host: `tasks.${primary.service_name}`, port, passwordFile: `/run/secrets/${PASSWORD_FILE}` };
   const file = { name: PASSWORD_FILE, uid: '0', gid: '0', mode: 0o444 };
   const { source = '', target = '' } = dataMountOf(primary, volume) ?? {};
+  const program = followerOf(container, plan);
   const spec = readSpec({
     name: followerName(id),
     mode: { replicated: { replicas: 1 } },
@@ -84,7 +92,8 @@ function followerSpec({ volume, primary, port }: Source, secret: Secret): Servic
     task_template: {
       container_spec: {
         ...{ image, pull_options, never_pull, user, groups, shm_size, ulimits, configs },
-        ...followerOf(container, plan),
+        ...program,
+        variables: usedReferences(program, container.variables),
         stop_signal: 'SIGTERM',
         healthcheck: { test: ['NONE'] },
         mounts: [{ type: 'volume', source: cloneVolume(id, '{{.Node.ID}}'), target }, ...harmlessMounts(primary)],

@@ -14,7 +14,7 @@ import type {
   Service,
   Task,
 } from '../../../proto/types.js';
-import { isRemoved } from '../../store/references.js';
+import { isListed } from '../../store/references.js';
 import type { StoreView, Table } from '../../store/types.js';
 
 interface Candidate {
@@ -67,9 +67,8 @@ function resolveNamed<T extends Candidate & { spec: { name: string } }>(
 }
 
 function resolvePayload<T extends Secret | Config>(kind: string, table: NamedTable<T>, ref: string): T {
-  const byId = table.get(ref);
-  const exact = byId && !isRemoved(byId) ? byId : table.byName(ref);
-  const candidates = exact ? [] : [...table.values()].filter((payload) => !isRemoved(payload));
+  const exact = [table.get(ref), table.byName(ref)].find((payload) => payload && isListed(payload));
+  const candidates = exact ? [] : [...table.values()].filter(isListed);
   return resolve(kind, ref, exact, candidates, ({ spec }) => spec.name);
 }
 

@@ -147,6 +147,7 @@ const ASIDE = [
   'canary',
   'volumes',
   'stack_backup',
+  'environment_recipe',
 ] as const;
 
 /** Returns the new values of the fields that differ. Undefined: none differs, or other fields differ too. */

@@ -11,6 +11,7 @@ import { checkPod } from './pods.js';
 import { checkPorts } from './ports.js';
 import { checkReferencesExist } from './references.js';
 import { withRouteSecretIds } from './routes.js';
+import { checkVariables } from './variables.js';
 import { checkTargets } from './volumes.js';
 
 /** Adds the ids of the stored objects that users may name without one. */
@@ -23,6 +24,7 @@ export function checkAgainstStored(view: StoreView, service: Pick<Service, 'id' 
   if (hasForeignTemplate(spec.task_template.container_spec))
     checkLevel({ feature_level: clusterLevel(view) }, FOREIGN_TEMPLATES);
   checkReferencesExist(view, service);
+  checkVariables(view, spec);
   checkNetworksExist(view, spec);
   checkTargets(view, spec);
   checkPorts(view, service);

@@ -72,11 +72,12 @@ export function objectsOf(
   view: StoreView,
   stack: string,
   moment: string,
-): Pick<SetManifest, 'services' | 'networks' | 'secrets' | 'configs'> {
+): Pick<SetManifest, 'services' | 'networks' | 'secrets' | 'configs' | 'variables'> {
   const services = servicesOf(view, stack);
   const why = whyCodeDiffers(view, stack, moment);
   if (why !== undefined) throw impossible(stack, why);
   const folders = wantedVersions(view, stack);
+  const variables = view.variableSets.get(stack) ?? null;
   const named = <Stored extends { id: string }>(
     table: Table<Stored>,
     idsOf: (spec: Service['spec']) => string[],
@@ -88,7 +89,11 @@ export function objectsOf(
       return makeService({ id, spec: withFolderVersions(spec, folders), stopped, confinement, run_skipped });
     }),
     networks: named(view.networks, (spec) => spec.task_template.networks.map(({ target }) => target)),
-    secrets: named(view.secrets, (spec) => secretsOf(spec).map(({ secret_id }) => secret_id)),
+    secrets: named(view.secrets, (spec) => [
+      ...secretsOf(spec).map(({ secret_id }) => secret_id),
+      ...(variables?.secret_ids ?? []),
+    ]),
+    variables,
     configs: named(view.configs, (spec) => spec.task_template.container_spec.configs.map(({ config_id }) => config_id)),
   };
 }

@@ -4,6 +4,7 @@ import { portsOf, storedNetworks } from '../../../model/network/needs.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import { completeCheck, usualPorts } from '../../../model/service/ready-check.js';
 import { BASE_LABEL } from '../../../model/stack/payload-versions.js';
+import { isVariableValue } from '../../../model/variables/names.js';
 import { lastingName } from '../../../model/volume/names.js';
 import { firstTaskOf, namedVolumes, slotsOf } from '../../../model/volume/policy.js';
 import { makeVolumeOptions } from '../../../proto/blank.js';
@@ -72,7 +73,8 @@ class Copier {
         .map((network) => this.#network(network)),
       secrets: secrets
         .filter(({ id }) => tasks.some((task) => task.container_spec.secrets.some(({ secret_id }) => secret_id === id)))
-        .map((secret) => ({ ...secret, spec: this.#owned(secret.spec) })),
+        .map((secret) => ({ ...secret, spec: this.#owned(secret.spec) }))
+        .concat(secrets.filter(isVariableValue)),
       configs: configs.map((config) => ({ ...config, spec: this.#owned(config.spec) })),
       volumes: volumes.map((volume) => this.#volume(volume)),
     };

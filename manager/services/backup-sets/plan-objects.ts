@@ -6,10 +6,12 @@ import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { mapTargets } from '../../../model/network/targets.js';
 import { mapSecrets } from '../../../model/route/secrets.js';
 import { BASE_LABEL, isVersionOf, VERSION_LABEL, versionName } from '../../../model/stack/payload-versions.js';
+import { isVariableValue } from '../../../model/variables/names.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import { makeConfig, makeNetwork, makeSecret, sameMessage } from '../../../proto/objects.js';
 import type { Config, Network, Secret, ServiceSpec, SetManifest } from '../../../proto/types.js';
 import { stillThere } from '../../rules/networks/network-users.js';
+import { contentOfValue, hasValue, keptValuesOf, nextValue, storedVariablesOf } from '../../rules/objects/variables.js';
 import { checkPayload, payloadsOf, sameData } from '../../rules/specs/payloads.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import { checkNetworkFree, validateNetworkSpec } from '../../rules/validate/network-spec.js';
@@ -25,6 +27,8 @@ export class ObjectPlan {
   readonly steps: RestoreStep[] = [];
   /** The store after the creations. */
   readonly view: StoreView;
+  /** Those of the set, with the ids of this cluster. */
+  readonly variables: SetManifest['variables'];
   readonly #context: Context;
   readonly #stack: string;
   readonly #tables = emptyTables();
@@ -42,7 +46,9 @@ export class ObjectPlan {
     for (const config of view.configs.values()) configs.put(config);
     this.view = { ...view, networks, secrets, configs };
     for (const network of manifest.networks) this.#note('network', network, this.#network(network));
-    for (const secret of manifest.secrets) this.#note('secret', secret, this.#payload('secret', secret));
+    this.variables = this.#variables(manifest);
+    for (const secret of manifest.secrets.filter((one) => !isVariableValue(one)))
+      this.#note('secret', secret, this.#payload('secret', secret));
     for (const config of manifest.configs) this.#note('config', config, this.#payload('config', config));
   }
 
@@ -78,6 +84,30 @@ export class ObjectPlan {
       name !== wanted.spec.name ? `the former content of ${wanted.spec.name}` : isInternal ? 'internal' : '';
     this.steps.push({ kind, name, action: isNew ? 'create' : 'keep', detail });
     this.#present.set(wanted.id, { id: object.id, name });
+  }
+
+  /** A copy gets values of its own, since no service may name those of another stack. */
+  #variables({ secrets, variables }: SetManifest): SetManifest['variables'] {
+    const stack = this.#stack;
+    const kept = keptValuesOf(this.view, stack);
+    const { values: present } = storedVariablesOf(this.view, stack);
+    for (const wanted of secrets.filter(isVariableValue)) {
+      const value = { ...contentOfValue(wanted), stack };
+      const now = present.get(value.name);
+      let object = [now, ...kept].find((secret) => secret && hasValue(secret, value));
+      if (!object) {
+        object = nextValue(this.#context.newId(), value, kept);
+        kept.push(object);
+        this.#tables.secrets.put(object);
+        this.creations.push({ action: 'create', kind: 'secret', object });
+      }
+      this.#present.set(wanted.id, { id: object.id, name: object.spec.name });
+      if (object !== now && variables?.secret_ids.includes(wanted.id))
+        this.steps.push({ kind: 'variable', name: value.name, action: now ? 'replace' : 'create', detail: '' });
+    }
+    return (
+      variables && { ...variables, secret_ids: variables.secret_ids.flatMap((id) => this.#present.get(id)?.id ?? []) }
+    );
   }
 
   #network({ spec }: Network): Network {

@@ -59,6 +59,7 @@ export const withoutWork = (operation: StackOperation): StackOperation => ({
   volumes: [],
   services: [],
   kept_sets: [],
+  variables: null,
 });
 
 /** Ends the record's operation, and frees its volumes. */

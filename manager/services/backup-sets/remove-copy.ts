@@ -4,6 +4,7 @@ import { hasCode, messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
 import { copiesOf } from '../../../model/volume/refs.js';
+import { variablesRemoval } from '../../rules/objects/variables.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { Table } from '../../store/types.js';
 import { NetworkApi } from '../../routes/networks/requests.js';
@@ -46,6 +47,7 @@ export async function removeCopy(run: StackRun): Promise<void> {
         .map((object) => ({ action: 'remove', kind: 'service', object })),
     }));
   await run.until(() => tasks().length === 0, limits.set_removal_ms);
+  if (run.operation.variables) await run.advance(() => ({ changes: variablesRemoval(view, stack) }));
   const removals = [
     [view.secrets, secretApi(options)],
     [view.configs, configApi(options)],

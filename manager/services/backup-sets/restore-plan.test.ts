@@ -219,3 +219,25 @@ test('a set from before a conversion does not put a service back on its original
   view.services.put(service('db', { ...mounting('data'), project_mounts: [{ path: './db', volume: 'data' }] }));
   assert.throws(() => plan({ services: [service('db', mounting('/srv/db'))] }), /\/srv\/db lacks what was written/);
 });
+
+test('a copy gets the stored variables under its own name, also those that no service has', () => {
+  const secrets = ['KEY', 'TAG'].map((id) =>
+    makeSecret({ id, spec: { name: `shop/${id}.v4`, data: Buffer.from(id) } }),
+  );
+  const services = [
+    service('shop_web', { variables: [{ name: 'KEY', secret_id: 'KEY', secret_name: 'shop/KEY.v4' }] }),
+  ];
+  const { creations, variables } = clusterOf('h1').plan(
+    { services, secrets, variables: { secret_ids: ['KEY', 'TAG'] } },
+    { stack: 'copy' },
+  );
+  const made = creations.flatMap(({ kind, object }) => (kind === 'secret' ? object : []));
+  assert.deepEqual(
+    made.map(({ spec }) => `${spec.name} ${spec.data.toString()}`),
+    ['copy/KEY.v1 KEY', 'copy/TAG.v1 TAG'],
+  );
+  assert.deepEqual(
+    variables?.secret_ids,
+    made.map(({ id }) => id),
+  );
+});

@@ -36,6 +36,7 @@ export type RestoreWish = { stack: string } & Pick<StackOperation, 'allow_egress
 export interface RestorePlan {
   /** Networks, secrets and configs. */
   creations: StoreChange[];
+  variables: SetManifest['variables'];
   volumes: VolumePlacement[];
   services: Service[];
   steps: RestoreStep[];
@@ -102,6 +103,7 @@ export function planRestore(
   );
   return {
     creations: objects.creations,
+    variables: objects.variables,
     volumes,
     services,
     steps,

@@ -7,6 +7,7 @@ import { stopTimeOf } from '../../../model/route/drain.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import type { BackupSet, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
 import { clusterIdOf } from '../../data/backups/repository.js';
+import { variablesRestore } from '../../rules/objects/variables.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { hasEnded, isLost } from '../../rules/tasks/task.js';
 import { updated, withOperation } from '../../rules/volumes/operation.js';
@@ -58,13 +59,14 @@ async function prepare(run: StackRun): Promise<void> {
   // Each may fill a transaction.
   for (const creation of plan().creations) await run.advance(() => ({ changes: [creation] }));
   await run.advance(() => {
-    const { creations, volumes, services } = plan();
+    const { creations, variables, volumes, services } = plan();
     return {
       operation: {
         phase: 'copying',
         set,
         services,
         warnings,
+        variables,
         volumes: volumes.map(({ source, record }) => ({ ...source, id: record.id })),
       },
       changes: [...creations, ...volumeRequests(run, volumes)],
@@ -160,7 +162,10 @@ async function replace(run: StackRun): Promise<void> {
   await run.advance(() => ({
     record: lineageAfter(set, stack, clusterIdOf(view)),
     operation: { phase: 'starting', message: [done, ...notes].join('') },
-    changes: deployOf(run.context, stack, run.operation),
+    changes: [
+      ...deployOf(run.context, stack, run.operation),
+      ...variablesRestore(view, stack, run.operation.variables),
+    ],
   }));
 }
 

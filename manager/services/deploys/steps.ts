@@ -12,6 +12,7 @@ import { isJob, modeOf } from '../../../model/service/mode.js';
 import { meaningOf } from '../../../model/task/meaning.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Confinement, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
+import { variablesRollback } from '../../rules/objects/variables.js';
 import { withCredentials } from '../../rules/specs/registry-auth.js';
 import { changeOf } from '../../rules/specs/service-changes.js';
 import { withAuthority } from '../../rules/specs/service-history.js';
@@ -53,7 +54,11 @@ export function nextSteps(
       if (action === 'remove') draft.services.remove(object.id);
       else draft.services.put(object);
     }
-    groups.push(groups.length === 0 ? [...conversionCommit(occasion.view, revision), ...changes] : changes);
+    groups.push(
+      groups.length === 0
+        ? [...conversionCommit(occasion.view, revision), ...variablesRollback(occasion.view, revision), ...changes]
+        : changes,
+    );
   }
   const taken = fitting(revision, groups);
   const steps_done = revision.steps_done + taken.length;

@@ -19,7 +19,7 @@ import {
   payloadsOf,
   sameData,
 } from '../../rules/specs/payloads.js';
-import { isRemoved, type PayloadKind } from '../../store/references.js';
+import { isListed, type PayloadKind } from '../../store/references.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
 /** The differences between secrets and configs. */
@@ -62,7 +62,7 @@ class PayloadApi<T extends Secret | Config> {
   list(request: ListRequest): Iterable<T> {
     const { view } = this.#store;
     const all = payloadsOf(view, this.#payload.kind).values() as Iterable<T>;
-    const found = filterPayloads(all, request).filter((payload) => !isRemoved(payload));
+    const found = filterPayloads(all, request).filter(isListed);
     return mapLazily(found, request.with_data ? this.#payload.shown : withoutData);
   }
 

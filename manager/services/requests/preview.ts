@@ -21,6 +21,7 @@ import { ofService, problem } from '../../rules/validate/problem.js';
 import { checkSites } from '../../rules/validate/routes.js';
 import { validateSelf } from '../../rules/validate/service-spec.js';
 import { checkClusterForStandby } from '../../rules/validate/standby.js';
+import { checkVariables } from '../../rules/validate/variables.js';
 import { checkTargets } from '../../rules/validate/volumes.js';
 import { draftOf } from '../../store/draft.js';
 import { portConflict } from '../../store/ports.js';
@@ -53,6 +54,7 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
       const spec = withAllRoutes(asked);
       validateSelf(spec);
       checkTargets(view, spec);
+      checkVariables(view, spec);
       checkClusterForStandby(view, spec, view.services.byName(spec.name)?.spec);
       const withIds = withStoredIds(view, spec);
       checkAttachable(view, withIds);

@@ -274,3 +274,45 @@ export const ChannelFields = ({ action, onChange }: FieldsProps<ActionOf<'add-ch
     </div>
   </>
 );
+
+const VALUE_SOURCES = {
+  sealed: { title: 'Sealed', hint: 'Only tasks get the value. It is never shown again.' },
+  plain: { title: 'Plain', hint: 'For settings such as a domain, which any key of the stack file can use.' },
+  generated: { title: 'Generated', hint: 'A sealed password, unless the variable has a value already.' },
+};
+
+export function VariableFields({ action, onChange }: FieldsProps<ActionOf<'set-variable'>>) {
+  const [isNew] = useState(action.name === '');
+  return (
+    <>
+      <Field label="Name">
+        <Text class="code" autofocus={isNew} value={action.name} onText={(name) => onChange({ ...action, name })} />
+      </Field>
+      <Field label="Kind" hint={VALUE_SOURCES[action.source].hint}>
+        <select
+          value={action.source}
+          onChange={({ currentTarget }) => onChange({ ...action, source: currentTarget.value as typeof action.source })}
+        >
+          {Object.entries(VALUE_SOURCES).map(([source, { title }]) => (
+            <option key={source} value={source}>
+              {title}
+            </option>
+          ))}
+        </select>
+      </Field>
+      {action.source !== 'generated' && (
+        <Field label="Value">
+          <textarea
+            class="code"
+            rows={2}
+            autofocus={!isNew}
+            autocomplete="off"
+            spellcheck={false}
+            value={action.value}
+            onInput={({ currentTarget }) => onChange({ ...action, value: currentTarget.value })}
+          />
+        </Field>
+      )}
+    </>
+  );
+}

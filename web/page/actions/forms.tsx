@@ -11,6 +11,7 @@ import {
   RestoreFields,
   ScaleFields,
   SilenceFields,
+  VariableFields,
   type FieldsProps,
 } from './fields.js';
 
@@ -61,6 +62,21 @@ const FORMS: { [Kind in Action['kind']]: Form<ActionOf<Kind>> } = {
   },
   'roll-back': { title: (action) => `Roll back ${action.service}`, button: back, watch: service },
   'roll-back-stack': { title: (action) => `Roll back stack ${action.stack}`, button: back, watch: stack },
+  'set-variable': {
+    title: (action) => `Set a variable of stack ${action.stack}`,
+    button: () => 'Set the variable',
+    watch: stack,
+    Fields: VariableFields,
+    refusal: ({ name, value, source }) => {
+      if (name.trim() === '') return 'The variable needs a name';
+      return source === 'sealed' && value === '' ? 'The variable needs a value. An empty one can be plain' : undefined;
+    },
+  },
+  'remove-variable': {
+    title: (action) => `Remove a variable of stack ${action.stack}`,
+    button: ({ name }) => `Remove ${name}`,
+    watch: stack,
+  },
   promote: { title: (action) => `Promote the canaries of ${action.service}`, button: () => 'Promote', watch: service },
   'promote-stack': {
     title: (action) => `Promote the canaries of stack ${action.stack}`,

@@ -1,14 +1,18 @@
 /** All that a service sets, under the keys of a stack file. */
-import { EyeOff } from 'lucide-preact';
+import { Eye, EyeOff } from 'lucide-preact';
+import { useState } from 'preact/hooks';
 import type { Setting } from '../../protocol/services.js';
+import { Button } from '../ui/button.js';
 
 export const Settings = ({ settings }: { settings: readonly Setting[] }) => (
   <dl class="service-settings">
-    {settings.map(({ key, value }) => (
+    {settings.map(({ key, value, masked }) => (
       <div key={key}>
         <dt>{key}</dt>
         <dd>
-          {value ?? (
+          {value !== null ? (
+            <Value name={key} value={value} masked={masked} />
+          ) : (
             <span class="service-hidden soft" title="Only the role admin sees this value">
               <EyeOff /> hidden
             </span>
@@ -18,3 +22,19 @@ export const Settings = ({ settings }: { settings: readonly Setting[] }) => (
     ))}
   </dl>
 );
+
+function Value({ name, value, masked }: { name: string; value: string; masked: string | undefined }) {
+  const [isShown, setShown] = useState(false);
+  if (masked === undefined) return <>{value}</>;
+  return (
+    <>
+      {isShown ? value : masked}{' '}
+      <Button
+        look="quiet"
+        icon={isShown ? EyeOff : Eye}
+        label={`${isShown ? 'Hide' : 'Show'} ${name}`}
+        onClick={() => setShown(!isShown)}
+      />
+    </>
+  );
+}

@@ -23,6 +23,7 @@ import { DeployProgress } from './progress.js';
 import { Revisions } from './revisions.js';
 import { standingOfStack, tasksText, troublesOfStack } from './standing.js';
 import { Tiers } from './tiers.js';
+import { Variables } from './variables.js';
 
 const TRAIL = [['Stacks', '/stacks']] as const;
 
@@ -72,6 +73,7 @@ export function StackView({ name }: { name: string }) {
       )}
       <Tiers stack={name} />
       <UsageCard kind="stack" name={name} />
+      <Variables stack={name} />
       {hasBackups && <StackBackups key={name} stack={name} status={backups} />}
       <div class="columns">
         <Revisions stack={name} history={history} />

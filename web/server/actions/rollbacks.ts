@@ -21,7 +21,7 @@ import { name } from '../row.js';
 import { needless, revision, swarm, type Kinds, type Prepared } from './kind.js';
 import { servicePlanOf } from './service-plan.js';
 import { getService } from './services.js';
-import { stackPlanOf } from './stack-plan.js';
+import { handToLeader, stackPlanOf } from './stack-plan.js';
 
 export const rollbackKinds: Kinds<'roll-back' | 'roll-back-stack'> = {
   'roll-back': {
@@ -89,12 +89,10 @@ async function stackRollback(context: Context, stack: string, to?: number): Prom
   if (plan.isNothing)
     return needless(command, `stack ${stack} is as in revision ${number} already`, planned.plan.warnings);
   const note = `the stack returns to revision ${number}. Numbers of replicas and the data of volumes stay`;
-  // The leader carries out the revision, so there is no need to watch it.
-  const onInterrupt = (interrupt: () => void) => context.clock.after(0, interrupt);
   return {
     plan: { ...plan, notes: [note, ...plan.notes] },
     async run() {
-      await deploy({ ...context, onInterrupt }, planned, {}, () => undefined);
+      await handToLeader(context, planned);
       return { text: `stack ${stack} is being rolled back to revision ${number}` };
     },
   };

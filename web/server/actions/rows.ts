@@ -15,12 +15,14 @@ import { rollbackKinds } from './rollbacks.js';
 import { serviceKinds } from './services.js';
 import { signInKinds } from './sign-ins.js';
 import { silenceKinds } from './silences.js';
+import { variableKinds } from './variables.js';
 import { volumeKinds } from './volumes.js';
 
 /** All kinds of action. The compiler demands an entry for each. */
 const KINDS: Kinds<Action['kind']> = {
   ...serviceKinds,
   ...rollbackKinds,
+  ...variableKinds,
   ...promotionKinds,
   ...nodeKinds,
   ...volumeKinds,

@@ -1,5 +1,6 @@
 /** The plan of a change of one service. */
 import { collect } from '../../../lib/listing.js';
+import { maskedDifferences } from '../../../model/access/passwords.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
 import { forecastOf, NO_EFFECT, type Forecast } from '../../../model/service/forecast.js';
@@ -32,7 +33,7 @@ export async function differencesOf(
   const networks = await collect((await cluster.listNetworks({ filters: {} }, call)).networks);
   // A restart is no setting. It shows among the effects.
   const unforced = { ...next, task_template: { ...next.task_template, force_update: old.task_template.force_update } };
-  return serviceDifferences(withNetworkNames(old, networks), withNetworkNames(unforced, networks));
+  return maskedDifferences(serviceDifferences(withNetworkNames(old, networks), withNetworkNames(unforced, networks)));
 }
 
 export interface Update {

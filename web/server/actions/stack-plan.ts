@@ -1,10 +1,14 @@
 /** The plan of a deploy or a rollback, as the page shows it. */
+import { maskedDifferences } from '../../../model/access/passwords.js';
 import { lastRequested } from '../../../model/revision/stack-history.js';
 import type { RuleAccess } from '../../../model/warnings/proposal.js';
+import { deploy } from '../../../stackfiles/deploy/deploy.js';
+import type { DeployOptions } from '../../../stackfiles/deploy/hand-over.js';
 import type { Planned } from '../../../stackfiles/deploy/make-plan.js';
 import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
 import { effectsOfOperation } from '../../../stackfiles/plan/effects.js';
 import type { Change, Plan } from '../../protocol/actions.js';
+import type { Context } from '../context.js';
 import { basisOf } from './basis.js';
 
 export const TASKS_NAMED_MAX = 6;
@@ -18,7 +22,7 @@ export async function stackPlanOf(access: RuleAccess, planned: Planned, command:
     if (verb === 'unchanged') return [];
     const why = kind === 'network' ? '' : (operation.why ?? '');
     const effects = effectsOfOperation(operation, plan, services, TASKS_NAMED_MAX);
-    return [{ verb, kind, name, why, differences, effects }];
+    return [{ verb, kind, name, why, differences: maskedDifferences(differences), effects }];
   });
   const same = plan.operations.filter(({ kind, action }) => kind === 'service' && action === 'unchanged').length;
   const others = same === 1 ? '1 other service stays as it is' : `${same} other services stay as they are`;
@@ -31,4 +35,10 @@ export async function stackPlanOf(access: RuleAccess, planned: Planned, command:
     isNothing: changes.length === 0,
     basis: basisOf([plan.stack, plan.restores, lastRequested(history.revisions)?.request_id, steps]),
   };
+}
+
+/** The leader carries out the revision, so there is no need to watch it. */
+export async function handToLeader(context: Context, planned: Planned, options: DeployOptions = {}): Promise<void> {
+  const onInterrupt = (interrupt: () => void) => context.clock.after(0, interrupt);
+  await deploy({ ...context, onInterrupt }, planned, options, () => undefined);
 }

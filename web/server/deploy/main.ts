@@ -1,12 +1,11 @@
 /** The process that reader.ts starts. It answers one upload, and ends. */
 import { messageOf } from '../../../lib/errors.js';
-import type { Upload } from '../../protocol/deploy.js';
-import { readUpload, type Reading } from './read-upload.js';
+import { readUpload, type Reading, type UploadToRead } from './read-upload.js';
 
 /** A text says why the files could not be read at all. */
 export type ReaderAnswer = Reading | string;
 
-function answerTo(upload: Upload): ReaderAnswer {
+function answerTo(upload: UploadToRead): ReaderAnswer {
   try {
     return readUpload(upload);
   } catch (error) {
@@ -14,4 +13,4 @@ function answerTo(upload: Upload): ReaderAnswer {
   }
 }
 
-process.once('message', (upload: Upload) => process.send?.(answerTo(upload)));
+process.once('message', (upload: UploadToRead) => process.send?.(answerTo(upload)));

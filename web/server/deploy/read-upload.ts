@@ -4,6 +4,7 @@ import { cut } from '../../../lib/cut.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { checkStackName } from '../../../model/stack/name.js';
+import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import { convert } from '../../../stackfiles/convert/convert.js';
 import { examineStack, unsetWarning, type ExaminedStack } from '../../../stackfiles/load.js';
 import { formatProblem, type Position, type StackFile } from '../../../stackfiles/problems.js';
@@ -11,6 +12,8 @@ import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import { parseEnvFile } from '../../../stackfiles/variables/env-file.js';
 import type { Checked, Remark, Upload } from '../../protocol/deploy.js';
 import { located, UploadedFiles, withOwnPaths } from './uploaded-files.js';
+
+export type UploadToRead = Upload & { stored?: VariableList };
 
 export interface Reading {
   checked: Checked;
@@ -22,7 +25,7 @@ const REMARKS_MAX = 100;
 const REMARK_BYTES_MAX = 1_000;
 const NO_NAME = 'the stack has no name: type one, or write "name: NAME" in its file';
 
-export function readUpload(upload: Upload): Reading {
+export function readUpload(upload: UploadToRead): Reading {
   const files = new UploadedFiles(upload.files);
   const { variables: env, errors } = parseEnvFile(upload.variables, {});
   const remarks = errors.map(({ line, message }) => error(`line ${line} of the variables: ${message}`));
@@ -58,7 +61,12 @@ export function readUpload(upload: Upload): Reading {
 
 const error = (text: string): Remark => ({ severity: 'error', text });
 
-function examine({ name }: Upload, texts: StackFile[], files: UploadedFiles, env: Map<string, string>): ExaminedStack {
+function examine(
+  { name, stored }: UploadToRead,
+  texts: StackFile[],
+  files: UploadedFiles,
+  env: Map<string, string>,
+): ExaminedStack {
   return examineStack({
     files: texts,
     workingDir: dirname(located(texts[0]?.name ?? '')),
@@ -67,6 +75,7 @@ function examine({ name }: Upload, texts: StackFile[], files: UploadedFiles, env
     readData: (path) => files.bytes(path),
     fileExists: (path) => files.has(path),
     ...(name !== '' && problemOfName(name) === '' && { name }),
+    ...(stored && { stored }),
     toDeploy: true,
     isUploaded: true,
   });

@@ -8,9 +8,8 @@ import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { Turns } from '../../../lib/turns.js';
-import type { Upload } from '../../protocol/deploy.js';
 import { STATIC_FOLDER } from '../static-folder.js';
-import type { Reading } from './read-upload.js';
+import type { Reading, UploadToRead } from './read-upload.js';
 import type { ReaderAnswer } from './main.js';
 
 /** scripts/bundle.ts puts it at the same place. */
@@ -26,10 +25,15 @@ const BUDGET: Budget = { ms: limits.page_reading_ms, mib: limits.page_reading_mi
 const turns = new Turns();
 
 /** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` ends the reader. */
-export const read = (upload: Upload, clock: Clock, signal: AbortSignal, budget = BUDGET): Promise<Reading> =>
+export const read = (upload: UploadToRead, clock: Clock, signal: AbortSignal, budget = BUDGET): Promise<Reading> =>
   turns.take(() => readApart(upload, clock, signal, budget));
 
-async function readApart(upload: Upload, clock: Clock, signal: AbortSignal, { ms, mib }: Budget): Promise<Reading> {
+async function readApart(
+  upload: UploadToRead,
+  clock: Clock,
+  signal: AbortSignal,
+  { ms, mib }: Budget,
+): Promise<Reading> {
   signal.throwIfAborted();
   const reader = fork(PROGRAM, {
     cwd: '/',

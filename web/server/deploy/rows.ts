@@ -3,9 +3,12 @@ import * as v from 'valibot';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { maskedValue } from '../../../model/access/passwords.js';
 import { deploy } from '../../../stackfiles/deploy/deploy.js';
 import { makePlan, type Planned } from '../../../stackfiles/deploy/make-plan.js';
 import { linesOf } from '../../../stackfiles/deploy/progress-lines.js';
+import { readStoredVariables } from '../../../stackfiles/deploy/variables.js';
+import { NO_VARIABLES } from '../../../stackfiles/variables/stored.js';
 import type { Plan } from '../../protocol/actions.js';
 import type { DeployCalls, Deployment, Upload } from '../../protocol/deploy.js';
 import { checkBasis } from '../actions/basis.js';
@@ -13,6 +16,7 @@ import { swarm } from '../actions/kind.js';
 import { stackPlanOf } from '../actions/stack-plan.js';
 import { lasting, type Context } from '../context.js';
 import { query, type Rows, type Shape } from '../row.js';
+import type { Reading } from './read-upload.js';
 import { read } from './reader.js';
 
 const { page_upload_bytes_max: BYTES_MAX, page_upload_files_max: FILES_MAX } = limits;
@@ -34,11 +38,7 @@ const upload: Shape<Upload> = v.object({
 const deployment = { upload, prune: v.boolean(), rollbackOnFailure: v.boolean() };
 
 export const deployRows: Rows<DeployCalls> = {
-  'deploy.check': query(
-    'deploy',
-    upload,
-    async (asked, { clock, call }) => (await read(asked, clock, call.signal)).checked,
-  ),
+  'deploy.check': query('deploy', upload, async (asked, context) => (await readWithStored(asked, context)).checked),
   'deploy.plan': query('deploy', v.object(deployment), async (asked, context) => (await prepare(asked, context)).plan),
   'deploy.run': {
     role: 'deploy',
@@ -56,8 +56,17 @@ export const deployRows: Rows<DeployCalls> = {
   },
 };
 
+/** Only the files may know the name of the stack. */
+async function readWithStored(asked: Upload, context: Context): Promise<Reading> {
+  const { clock, call } = context;
+  const alone = await read(asked, clock, call.signal);
+  const { name } = alone.checked;
+  const stored = name === '' ? NO_VARIABLES : await readStoredVariables(context, name);
+  return stored.variables.length === 0 ? alone : read({ ...asked, name, stored }, clock, call.signal);
+}
+
 async function prepare(asked: Deployment, context: Context): Promise<{ plan: Plan; planned: Planned }> {
-  const { checked, ready } = await read(asked.upload, context.clock, context.call.signal);
+  const { checked, ready } = await readWithStored(asked.upload, context);
   const { name: stack, nameProblem, remarks } = checked;
   if (!ready)
     throw new SwarmError(
@@ -82,5 +91,7 @@ function commandOf(asked: Deployment, stack: string, env: ReadonlyMap<string, st
   ];
   const command = swarm('stack', 'deploy', ...flags, stack);
   // Unlike a shell, `env` takes any name.
-  return env.size === 0 ? command : ['env', ...[...env].map((pair) => shellQuote(pair.join('='))), command].join(' ');
+  return env.size === 0
+    ? command
+    : ['env', ...[...env].map(([key, value]) => shellQuote(`${key}=${maskedValue(key, value)}`)), command].join(' ');
 }

@@ -1,5 +1,6 @@
 /** Turns what the managers send into entries with positions. */
 import { FIRST_STAMP, stampOf } from '../../../lib/log-stamp.js';
+import { maskedEntry } from '../../../model/access/passwords.js';
 import { sentenceOf, toneOf } from '../../../model/timeline/sentences.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { LogLine as StoredLine } from '../../../proto/gen/swarm/v1/LogLine.js';
@@ -50,7 +51,10 @@ export function readEvents(
         const at = `${stampOf(entry.time) ?? FIRST_STAMP} #${entry.key}`;
         const isNeedless = entry.type === 'task.last_lines' && hasLines(entry.subject?.id ?? '');
         if (entry.type !== 'gap')
-          take(at, isOf(source, entry) && !isNeedless ? eventOf(at, entryFor(user.role, entry)) : undefined);
+          take(
+            at,
+            isOf(source, entry) && !isNeedless ? eventOf(at, maskedEntry(entryFor(user.role, entry))) : undefined,
+          );
       }
       return true;
     },

@@ -1,5 +1,6 @@
 /** The settings of one service, and what it is connected to. */
 import { parseTime } from '../../../lib/clock.js';
+import { maskedValue } from '../../../model/access/passwords.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { nextTime } from '../../../model/service/schedule.js';
@@ -41,7 +42,11 @@ export function serviceDetails(service: Service, state: State, role: Role): Serv
 function settingsOf(spec: ServiceSpec, role: Role): Setting[] {
   const rank = ({ key }: Setting): number => Number(key.startsWith('deploy.'));
   return serviceDifferences(null, spec)
-    .map(({ key, new: value }) => ({ key, value: maySee(role, key) ? value : null }))
+    .map(({ key, new: value }) => {
+      if (value === null || !maySee(role, key)) return { key, value: null };
+      const masked = maskedValue(key, value);
+      return { key, value, ...(masked !== value && { masked }) };
+    })
     .sort((a, b) => rank(a) - rank(b));
 }
 

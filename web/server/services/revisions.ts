@@ -1,6 +1,7 @@
 /** The history of one service, as `swarm service history` has it. */
 import type { Millis } from '../../../lib/clock.js';
 import { familiarImage } from '../../../lib/human.js';
+import { maskedDifferences } from '../../../model/access/passwords.js';
 import { relapsesOf } from '../../../model/health/relapses.js';
 import { revisionDifferences } from '../../../model/revision/changes.js';
 import { isSameVersion } from '../../../model/revision/version.js';
@@ -28,7 +29,7 @@ export function revisionsOf(history: readonly ServiceRevision[], state: State, r
       hasRelapsed: relapses.has(revision.number),
       isInForce: isSameVersion(revision.spec, present.spec),
       image: familiarImage(revision.spec.task_template.container_spec.image),
-      differences: differences ? differencesFor(role, differences) : null,
+      differences: differences ? maskedDifferences(differencesFor(role, differences)) : null,
     };
   });
 }

@@ -1,14 +1,18 @@
 /** What `swarm stack ls`, `history` and `diff` show, and how the services of a stack belong together. */
 import * as v from 'valibot';
 import { nextTurn } from '../../../lib/clock.js';
+import { maskedDifferences } from '../../../model/access/passwords.js';
 import { isEngineNetwork, storedNetworks } from '../../../model/network/needs.js';
 import { inTiers } from '../../../model/stack/dependency-order.js';
+import { standingOfVariable } from '../../../model/variables/standing.js';
 import { namedVolumes, whyUntracked } from '../../../model/volume/policy.js';
 import type { Service } from '../../../proto/types.js';
 import { keptRevisions, readHistory, revisionNumbered } from '../../../stackfiles/deploy/history.js';
+import { readStoredVariables } from '../../../stackfiles/deploy/variables.js';
 import { changesOfRevision, compareStacks, type ServiceDiff } from '../../../stackfiles/plan/compare.js';
+import { mayAct } from '../../protocol/roles.js';
 import type { Member, ServiceChange, StackCalls } from '../../protocol/stacks.js';
-import { differencesFor } from '../../../model/access/open-keys.js';
+import { differencesFor, HIDDEN } from '../../../model/access/open-keys.js';
 import { listNetworks } from '../networks.js';
 import { live, name, nothing, query, type Rows } from '../row.js';
 import { revisionOf, sendProgress } from './progress.js';
@@ -32,6 +36,17 @@ export const stackRows: Rows<StackCalls> = {
   ),
   'stack.tiers': live('view', v.object({ stack: name }), ({ stack }, { mirror }) =>
     inTiers(servicesOf(stack, mirror.state)).map((tier) => tier.map(memberOf)),
+  ),
+  'stack.variables': live(
+    'view',
+    v.object({ stack: name }),
+    async ({ stack }, context) => {
+      const { variables } = await readStoredVariables(context, stack);
+      const services = servicesOf(stack, context.mirror.state);
+      const isOpen = mayAct(context.user, { kind: 'remove-variable', stack, name: '' }, () => stack);
+      return variables.map((one) => standingOfVariable(isOpen ? one : { ...one, value: HIDDEN }, services));
+    },
+    { least: 500, most: 2_000 },
   ),
   'stack.revisions': live(
     'view',
@@ -65,7 +80,10 @@ export const stackRows: Rows<StackCalls> = {
       const specsOf = (wanted: number) => (wanted === 0 ? [] : revisionNumbered(revisions, stack, wanted).services);
       const next = to === null ? servicesOf(stack, mirror.state).map(({ spec }) => spec) : specsOf(to);
       return compareStacks(specsOf(from), next, networks).flatMap((diff) =>
-        changeOf(diff).map((change) => ({ ...change, differences: differencesFor(user.role, diff.differences) })),
+        changeOf(diff).map((change) => ({
+          ...change,
+          differences: maskedDifferences(differencesFor(user.role, diff.differences)),
+        })),
       );
     },
   ),

@@ -2,6 +2,7 @@
 import { rfc3339, type Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { MOMENT_FORMS, momentOf } from '../../../lib/moment.js';
+import { maskedEntry } from '../../../model/access/passwords.js';
 import type { TimelineEntry } from '../../../model/timeline/types.js';
 import type { TimelineRequest } from '../../../proto/gen/swarm/v1/TimelineRequest.js';
 import type { TimelineResponse } from '../../../proto/gen/swarm/v1/TimelineResponse.js';
@@ -27,7 +28,7 @@ export async function read(
 ): Promise<void> {
   const write = ({ entries, position }: TimelineResponse): boolean => {
     take(
-      withTerminals(entries).map((entry) => entryFor(user.role, entry)),
+      withTerminals(entries).map((entry) => maskedEntry(entryFor(user.role, entry))),
       position,
     );
     return true;

@@ -1,14 +1,22 @@
 /** Finds checks that call their own service by its name, as `wget http://api/` does. Pure. */
+import { filledIn } from '../../../../model/variables/placeholders.js';
 import type { TaskSpec } from '../../../../proto/types.js';
+import type { StoreView } from '../../../store/kinds.js';
 
 /** Whether the health check or the readiness command has one of these names in an argument, or in a variable of one. */
-export function isCheckedByName({ container_spec: container, ready }: TaskSpec, names: readonly string[]): boolean {
+export function isCheckedByName(
+  { container_spec: container, ready }: TaskSpec,
+  names: readonly string[],
+  secrets?: StoreView['secrets'],
+): boolean {
+  const valueOf = (name: string) =>
+    secrets?.get(container.variables.find((one) => one.name === name)?.secret_id ?? '')?.spec.data.toString();
   const commands = [container.healthcheck?.test.slice(1) ?? [], ready?.command ?? []];
   // Programs are often called like their service: "consul members".
   const args = commands.map((command) => command.join(' ').replace(/^\s*\S+/, '')).join(' ');
   const variables = new Set(Array.from(args.matchAll(/\$\{?(\w+)/g), ([, name]) => name));
   const values = container.env.filter((entry) => variables.has(entry.split('=', 1)[0]));
-  const words = [args, ...values].flatMap((text) => text.toLowerCase().match(HOST) ?? []);
+  const words = [args, ...values].flatMap((text) => filledIn(text, valueOf).toLowerCase().match(HOST) ?? []);
   const known = new Set(names.map((name) => name.toLowerCase()));
   // The name of the network may follow: "api.backend".
   return words.some((word) => known.has(word) || known.has(word.split('.', 1)[0] ?? ''));

@@ -123,7 +123,7 @@ export function serviceRecords(service: Service, view: StoreView): ProjectedReco
       aliases,
       virtual_ip: virtual.get(network_id) ?? '',
       sticky: spec.sticky,
-      checked_by_name: isCheckedByName(spec.task_template, [spec.name, ...aliases]),
+      checked_by_name: isCheckedByName(spec.task_template, [spec.name, ...aliases], view.secrets),
     };
     records.push({ group: network_id, kind: 'services', value });
   }

@@ -14,7 +14,7 @@ import { ofCluster } from './cluster.js';
 import { ofDnsZone } from './dns.js';
 import { dockerEventOf } from './docker-events.js';
 import { ofNode } from './nodes.js';
-import { ofNetwork, ofPayload } from './resources.js';
+import { ofNetwork, ofPayload, ofVariables } from './resources.js';
 import { ofRun } from './runs.js';
 import { ofDeploy, ofService, ofTask } from './services.js';
 import { ofStackBackup } from './stack-backups.js';
@@ -82,6 +82,8 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
       return ofDnsZone(event);
     case 'stack_backup':
       return ofStackBackup(event);
+    case 'variable_set':
+      return ofVariables(event, context.view);
     case 'service_revision':
     case 'notice':
       return [];

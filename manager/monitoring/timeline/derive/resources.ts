@@ -1,9 +1,11 @@
 /** Secrets, configs and networks. Of the first two, only names and labels are told, not even a digest of their data. */
 import { STACK_LABEL } from '../../../../model/labels.js';
+import { valueNameOf } from '../../../../model/variables/names.js';
 import { differences, networkDifferences } from '../../../../model/words/differences.js';
-import { at, mapping } from '../../../../model/words/rows.js';
+import { at, mapping, type Row } from '../../../../model/words/rows.js';
 import type { Config, Network, Secret } from '../../../../proto/types.js';
-import { isRemoved } from '../../../store/references.js';
+import type { StoreView } from '../../../store/kinds.js';
+import { isListed, isRemoved } from '../../../store/references.js';
 import type { StoreEvent } from '../../../store/types.js';
 import type { EventOf, Told } from './told.js';
 
@@ -19,7 +21,7 @@ const about = (kind: string, { id, spec }: Secret | Config | Network): Pick<Told
 /** A removal counts from when the user asked for it, although the data may be kept for a while. */
 export function asUsersSee(event: PayloadEvent): { action: StoreEvent['action']; object: Secret | Config } | undefined {
   const { action, object } = event;
-  if (action !== 'update') return isRemoved(object) ? undefined : event;
+  if (action !== 'update') return isListed(object) ? event : undefined;
   if (isRemoved(event.old)) return isRemoved(object) ? undefined : { action: 'create', object };
   return isRemoved(object) ? { action: 'remove', object: event.old } : event;
 }
@@ -34,6 +36,19 @@ export function ofPayload(event: PayloadEvent): Told[] {
   const changed = differences(labels, old, object.spec.labels);
   if (old && changed.length === 0) return [];
   return [{ ...about(kind, object), type: old ? `${kind}.updated` : `${kind}.created`, differences: changed }];
+}
+
+/** Names the versions, and never a value. */
+export function ofVariables(event: EventOf<'variable_set'>, view: StoreView): Told[] {
+  const { action, object } = event;
+  const versions: Row<string[]> = (ids) =>
+    ids
+      .flatMap((id) => valueNameOf(view.secrets.get(id)?.spec.name ?? '') ?? [])
+      .map(({ name, version }) => ({ path: ['stored', name], text: `version ${version}` }));
+  const old = action === 'update' ? event.old.secret_ids : action === 'remove' ? object.secret_ids : [];
+  const changed = differences(versions, old, action === 'remove' ? [] : object.secret_ids);
+  const subject = { kind: 'variables', id: object.id, name: object.id };
+  return changed.length === 0 ? [] : [{ type: 'variables.updated', subject, stack: object.id, differences: changed }];
 }
 
 /** A network that is removed stays until its last task has ended. Its specification never changes. */

@@ -20,6 +20,7 @@ import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertif
 import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
+import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -64,7 +65,8 @@ export interface ChangeInput {
   'issuer'?: (_swarm_v1_IssuerInput | null);
   'dns_zone'?: (_swarm_v1_DnsZoneInput | null);
   'stack_backup'?: (_swarm_v1_StackBackupInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup";
+  'variable_set'?: (_swarm_v1_VariableSetInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set";
 }
 
 export interface Change {
@@ -91,4 +93,5 @@ export interface Change {
   'issuer'?: (_swarm_v1_Issuer | null);
   'dns_zone'?: (_swarm_v1_DnsZone | null);
   'stack_backup'?: (_swarm_v1_StackBackup | null);
+  'variable_set'?: (_swarm_v1_VariableSet | null);
 }

@@ -11,6 +11,7 @@ import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _sw
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from '../../swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from '../../swarm/v1/DeviceRequest.js';
 import type { ProjectMountInput as _swarm_v1_ProjectMountInput, ProjectMount as _swarm_v1_ProjectMount } from '../../swarm/v1/ProjectMount.js';
+import type { VariableReferenceInput as _swarm_v1_VariableReferenceInput, VariableReference as _swarm_v1_VariableReference } from '../../swarm/v1/VariableReference.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ContainerSpecInput {
@@ -58,6 +59,7 @@ export interface ContainerSpecInput {
   'annotations'?: ({[key: string]: string});
   'never_pull'?: (boolean);
   'project_mounts'?: (_swarm_v1_ProjectMountInput)[];
+  'variables'?: (_swarm_v1_VariableReferenceInput)[];
   '_stop_grace_period'?: "stop_grace_period";
   '_init'?: "init";
 }
@@ -107,4 +109,5 @@ export interface ContainerSpec {
   'annotations': ({[key: string]: string});
   'never_pull': (boolean);
   'project_mounts': (_swarm_v1_ProjectMount)[];
+  'variables': (_swarm_v1_VariableReference)[];
 }

@@ -88,6 +88,7 @@ import type { ListStackBackupsRequestInput as _swarm_v1_ListStackBackupsRequestI
 import type { ListStackBackupsResponseInput as _swarm_v1_ListStackBackupsResponseInput, ListStackBackupsResponse as _swarm_v1_ListStackBackupsResponse } from '../../swarm/v1/ListStackBackupsResponse.js';
 import type { ListStackRevisionsRequestInput as _swarm_v1_ListStackRevisionsRequestInput, ListStackRevisionsRequest as _swarm_v1_ListStackRevisionsRequest } from '../../swarm/v1/ListStackRevisionsRequest.js';
 import type { ListStackRevisionsResponseInput as _swarm_v1_ListStackRevisionsResponseInput, ListStackRevisionsResponse as _swarm_v1_ListStackRevisionsResponse } from '../../swarm/v1/ListStackRevisionsResponse.js';
+import type { ListStackVariablesRequestInput as _swarm_v1_ListStackVariablesRequestInput, ListStackVariablesRequest as _swarm_v1_ListStackVariablesRequest } from '../../swarm/v1/ListStackVariablesRequest.js';
 import type { ListTasksResponseInput as _swarm_v1_ListTasksResponseInput, ListTasksResponse as _swarm_v1_ListTasksResponse } from '../../swarm/v1/ListTasksResponse.js';
 import type { ListVolumesRequestInput as _swarm_v1_ListVolumesRequestInput, ListVolumesRequest as _swarm_v1_ListVolumesRequest } from '../../swarm/v1/ListVolumesRequest.js';
 import type { ListVolumesResponseInput as _swarm_v1_ListVolumesResponseInput, ListVolumesResponse as _swarm_v1_ListVolumesResponse } from '../../swarm/v1/ListVolumesResponse.js';
@@ -146,6 +147,7 @@ import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, Se
 import type { SetMaintenanceRequestInput as _swarm_v1_SetMaintenanceRequestInput, SetMaintenanceRequest as _swarm_v1_SetMaintenanceRequest } from '../../swarm/v1/SetMaintenanceRequest.js';
 import type { SetMaintenanceResponseInput as _swarm_v1_SetMaintenanceResponseInput, SetMaintenanceResponse as _swarm_v1_SetMaintenanceResponse } from '../../swarm/v1/SetMaintenanceResponse.js';
 import type { SetSilenceRequestInput as _swarm_v1_SetSilenceRequestInput, SetSilenceRequest as _swarm_v1_SetSilenceRequest } from '../../swarm/v1/SetSilenceRequest.js';
+import type { SetStackVariablesRequestInput as _swarm_v1_SetStackVariablesRequestInput, SetStackVariablesRequest as _swarm_v1_SetStackVariablesRequest } from '../../swarm/v1/SetStackVariablesRequest.js';
 import type { SetStoppedRequestInput as _swarm_v1_SetStoppedRequestInput, SetStoppedRequest as _swarm_v1_SetStoppedRequest } from '../../swarm/v1/SetStoppedRequest.js';
 import type { SetStoppedResponseInput as _swarm_v1_SetStoppedResponseInput, SetStoppedResponse as _swarm_v1_SetStoppedResponse } from '../../swarm/v1/SetStoppedResponse.js';
 import type { SilenceInput as _swarm_v1_SilenceInput, Silence as _swarm_v1_Silence } from '../../swarm/v1/Silence.js';
@@ -168,6 +170,7 @@ import type { UpdateServiceRequestInput as _swarm_v1_UpdateServiceRequestInput, 
 import type { UploadFilesetRequestInput as _swarm_v1_UploadFilesetRequestInput, UploadFilesetRequest as _swarm_v1_UploadFilesetRequest } from '../../swarm/v1/UploadFilesetRequest.js';
 import type { UploadFilesetResponseInput as _swarm_v1_UploadFilesetResponseInput, UploadFilesetResponse as _swarm_v1_UploadFilesetResponse } from '../../swarm/v1/UploadFilesetResponse.js';
 import type { UseVolumeRequestInput as _swarm_v1_UseVolumeRequestInput, UseVolumeRequest as _swarm_v1_UseVolumeRequest } from '../../swarm/v1/UseVolumeRequest.js';
+import type { VariableListInput as _swarm_v1_VariableListInput, VariableList as _swarm_v1_VariableList } from '../../swarm/v1/VariableList.js';
 import type { VerifyNetworksRequestInput as _swarm_v1_VerifyNetworksRequestInput, VerifyNetworksRequest as _swarm_v1_VerifyNetworksRequest } from '../../swarm/v1/VerifyNetworksRequest.js';
 import type { VerifyNetworksResponseInput as _swarm_v1_VerifyNetworksResponseInput, VerifyNetworksResponse as _swarm_v1_VerifyNetworksResponse } from '../../swarm/v1/VerifyNetworksResponse.js';
 import type { VolumeInput as _swarm_v1_VolumeInput, Volume as _swarm_v1_Volume } from '../../swarm/v1/Volume.js';
@@ -707,6 +710,15 @@ export interface ControlClient extends grpc.Client {
   listStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
   listStackRevisions(argument: _swarm_v1_ListStackRevisionsRequestInput, callback: grpc.requestCallback<_swarm_v1_ListStackRevisionsResponse>): grpc.ClientUnaryCall;
   
+  ListStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  ListStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  ListStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  ListStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  listStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  listStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  listStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  listStackVariables(argument: _swarm_v1_ListStackVariablesRequestInput, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  
   ListTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListTasksResponse>): grpc.ClientUnaryCall;
   ListTasks(argument: _swarm_v1_ListRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_ListTasksResponse>): grpc.ClientUnaryCall;
   ListTasks(argument: _swarm_v1_ListRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_ListTasksResponse>): grpc.ClientUnaryCall;
@@ -1032,6 +1044,15 @@ export interface ControlClient extends grpc.Client {
   setSilence(argument: _swarm_v1_SetSilenceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
   setSilence(argument: _swarm_v1_SetSilenceRequestInput, callback: grpc.requestCallback<_swarm_v1_Silence>): grpc.ClientUnaryCall;
   
+  SetStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  SetStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  SetStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  SetStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  setStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  setStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  setStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  setStackVariables(argument: _swarm_v1_SetStackVariablesRequestInput, callback: grpc.requestCallback<_swarm_v1_VariableList>): grpc.ClientUnaryCall;
+  
   SetStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
   SetStopped(argument: _swarm_v1_SetStoppedRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
   SetStopped(argument: _swarm_v1_SetStoppedRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_SetStoppedResponse>): grpc.ClientUnaryCall;
@@ -1319,6 +1340,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListStackRevisions: grpc.handleUnaryCall<_swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponseInput>;
   
+  ListStackVariables: grpc.handleUnaryCall<_swarm_v1_ListStackVariablesRequest, _swarm_v1_VariableListInput>;
+  
   ListTasks: grpc.handleUnaryCall<_swarm_v1_ListRequest, _swarm_v1_ListTasksResponseInput>;
   
   ListVolumes: grpc.handleUnaryCall<_swarm_v1_ListVolumesRequest, _swarm_v1_ListVolumesResponseInput>;
@@ -1392,6 +1415,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   SetMaintenance: grpc.handleUnaryCall<_swarm_v1_SetMaintenanceRequest, _swarm_v1_SetMaintenanceResponseInput>;
   
   SetSilence: grpc.handleUnaryCall<_swarm_v1_SetSilenceRequest, _swarm_v1_SilenceInput>;
+  
+  SetStackVariables: grpc.handleUnaryCall<_swarm_v1_SetStackVariablesRequest, _swarm_v1_VariableListInput>;
   
   SetStopped: grpc.handleUnaryCall<_swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponseInput>;
   
@@ -1499,6 +1524,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListSilences: MethodDefinition<_swarm_v1_ListSilencesRequestInput, _swarm_v1_ListSilencesResponseInput, _swarm_v1_ListSilencesRequest, _swarm_v1_ListSilencesResponse>
   ListStackBackups: MethodDefinition<_swarm_v1_ListStackBackupsRequestInput, _swarm_v1_ListStackBackupsResponseInput, _swarm_v1_ListStackBackupsRequest, _swarm_v1_ListStackBackupsResponse>
   ListStackRevisions: MethodDefinition<_swarm_v1_ListStackRevisionsRequestInput, _swarm_v1_ListStackRevisionsResponseInput, _swarm_v1_ListStackRevisionsRequest, _swarm_v1_ListStackRevisionsResponse>
+  ListStackVariables: MethodDefinition<_swarm_v1_ListStackVariablesRequestInput, _swarm_v1_VariableListInput, _swarm_v1_ListStackVariablesRequest, _swarm_v1_VariableList>
   ListTasks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListTasksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListTasksResponse>
   ListVolumes: MethodDefinition<_swarm_v1_ListVolumesRequestInput, _swarm_v1_ListVolumesResponseInput, _swarm_v1_ListVolumesRequest, _swarm_v1_ListVolumesResponse>
   MatchSecret: MethodDefinition<_swarm_v1_MatchSecretRequestInput, _swarm_v1_MatchSecretResponseInput, _swarm_v1_MatchSecretRequest, _swarm_v1_MatchSecretResponse>
@@ -1536,6 +1562,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ServiceLogs: MethodDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsRequest, _swarm_v1_ServiceLogsResponse>
   SetMaintenance: MethodDefinition<_swarm_v1_SetMaintenanceRequestInput, _swarm_v1_SetMaintenanceResponseInput, _swarm_v1_SetMaintenanceRequest, _swarm_v1_SetMaintenanceResponse>
   SetSilence: MethodDefinition<_swarm_v1_SetSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_SetSilenceRequest, _swarm_v1_Silence>
+  SetStackVariables: MethodDefinition<_swarm_v1_SetStackVariablesRequestInput, _swarm_v1_VariableListInput, _swarm_v1_SetStackVariablesRequest, _swarm_v1_VariableList>
   SetStopped: MethodDefinition<_swarm_v1_SetStoppedRequestInput, _swarm_v1_SetStoppedResponseInput, _swarm_v1_SetStoppedRequest, _swarm_v1_SetStoppedResponse>
   StreamConfigs: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListConfigsResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListConfigsResponse>
   StreamNetworks: MethodDefinition<_swarm_v1_ListRequestInput, _swarm_v1_ListNetworksResponseInput, _swarm_v1_ListRequest, _swarm_v1_ListNetworksResponse>

@@ -4,9 +4,11 @@
 export interface DeploySourcesInput {
   'files'?: (string)[];
   'variables'?: (string)[];
+  'absent'?: (string)[];
 }
 
 export interface DeploySources {
   'files': (string)[];
   'variables': (string)[];
+  'absent': (string)[];
 }

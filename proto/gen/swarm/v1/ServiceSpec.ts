@@ -11,6 +11,7 @@ import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as 
 import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from '../../swarm/v1/Canary.js';
 import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from '../../swarm/v1/StackBackupPolicy.js';
+import type { EnvironmentRecipeInput as _swarm_v1_EnvironmentRecipeInput, EnvironmentRecipe as _swarm_v1_EnvironmentRecipe } from '../../swarm/v1/EnvironmentRecipe.js';
 
 export interface ServiceSpecInput {
   'name'?: (string);
@@ -32,6 +33,7 @@ export interface ServiceSpecInput {
   'routes'?: (_swarm_v1_RouteInput)[];
   'keep_logs_off'?: (boolean);
   'stack_backup'?: (_swarm_v1_StackBackupPolicyInput | null);
+  'environment_recipe'?: (_swarm_v1_EnvironmentRecipeInput | null);
 }
 
 export interface ServiceSpec {
@@ -54,4 +56,5 @@ export interface ServiceSpec {
   'routes': (_swarm_v1_Route)[];
   'keep_logs_off': (boolean);
   'stack_backup': (_swarm_v1_StackBackupPolicy | null);
+  'environment_recipe': (_swarm_v1_EnvironmentRecipe | null);
 }

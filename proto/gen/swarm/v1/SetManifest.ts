@@ -7,6 +7,7 @@ import type { SecretInput as _swarm_v1_SecretInput, Secret as _swarm_v1_Secret }
 import type { ConfigInput as _swarm_v1_ConfigInput, Config as _swarm_v1_Config } from '../../swarm/v1/Config.js';
 import type { SetVolumeInput as _swarm_v1_SetVolumeInput, SetVolume as _swarm_v1_SetVolume } from '../../swarm/v1/SetVolume.js';
 import type { SetImageInput as _swarm_v1_SetImageInput, SetImage as _swarm_v1_SetImage } from '../../swarm/v1/SetImage.js';
+import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
 
 export interface SetManifestInput {
   'feature_level'?: (number);
@@ -17,6 +18,7 @@ export interface SetManifestInput {
   'configs'?: (_swarm_v1_ConfigInput)[];
   'volumes'?: (_swarm_v1_SetVolumeInput)[];
   'images'?: (_swarm_v1_SetImageInput)[];
+  'variables'?: (_swarm_v1_VariableSetInput | null);
 }
 
 export interface SetManifest {
@@ -28,4 +30,5 @@ export interface SetManifest {
   'configs': (_swarm_v1_Config)[];
   'volumes': (_swarm_v1_SetVolume)[];
   'images': (_swarm_v1_SetImage)[];
+  'variables': (_swarm_v1_VariableSet | null);
 }

@@ -5,6 +5,7 @@ import type { VolumeProgressInput as _swarm_v1_VolumeProgressInput, VolumeProgre
 import type { BackupSetInput as _swarm_v1_BackupSetInput, BackupSet as _swarm_v1_BackupSet } from '../../swarm/v1/BackupSet.js';
 import type { SetVolumeInput as _swarm_v1_SetVolumeInput, SetVolume as _swarm_v1_SetVolume } from '../../swarm/v1/SetVolume.js';
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from '../../swarm/v1/Service.js';
+import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/stack-backup.proto
@@ -74,6 +75,7 @@ export interface StackOperationInput {
   'kept_sets'?: (string)[];
   'cancelled'?: (boolean);
   'drop_constraints'?: (boolean);
+  'variables'?: (_swarm_v1_VariableSetInput | null);
 }
 
 export interface StackOperation {
@@ -98,4 +100,5 @@ export interface StackOperation {
   'kept_sets': (string)[];
   'cancelled': (boolean);
   'drop_constraints': (boolean);
+  'variables': (_swarm_v1_VariableSet | null);
 }

@@ -20,6 +20,7 @@ import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertif
 import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer } from '../../swarm/v1/Issuer.js';
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
+import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -44,6 +45,7 @@ export interface StoreSnapshotInput {
   'issuers'?: (_swarm_v1_IssuerInput)[];
   'dns_zones'?: (_swarm_v1_DnsZoneInput)[];
   'stack_backups'?: (_swarm_v1_StackBackupInput)[];
+  'variable_sets'?: (_swarm_v1_VariableSetInput)[];
 }
 
 export interface StoreSnapshot {
@@ -68,4 +70,5 @@ export interface StoreSnapshot {
   'issuers': (_swarm_v1_Issuer)[];
   'dns_zones': (_swarm_v1_DnsZone)[];
   'stack_backups': (_swarm_v1_StackBackup)[];
+  'variable_sets': (_swarm_v1_VariableSet)[];
 }

@@ -1,0 +1,45 @@
+/** Fills in the stored variables of a task. Pure. */
+import { swarmError } from '../../lib/errors.js';
+import { SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
+import { commandWordsOf, filledIn } from '../../model/variables/placeholders.js';
+import type { ContainerSpec } from '../../proto/types.js';
+import { DependencyStore } from './store.js';
+
+export type VariableValues = ReadonlyMap<string, string>;
+
+/** Throws DEPENDENCY_MISSING. */
+export function variableValuesOf({ variables }: ContainerSpec, known: Pick<DependencyStore, 'secret'>): VariableValues {
+  return new Map(
+    variables.map(({ name, secret_id }) => {
+      const secret = known.secret(secret_id);
+      if (!secret) throw swarmError('DEPENDENCY_MISSING', { what: `variable ${name}` });
+      return [name, secret.spec.data.toString()];
+    }),
+  );
+}
+
+/** Call this after the templates are expanded, since a value may have braces. The labels tell the Docker API what to hide. */
+export function withVariableValues(spec: ContainerSpec, values: VariableValues): ContainerSpec {
+  if (values.size === 0) return spec;
+  const { labels, env, command, args, healthcheck } = spec;
+  const fill = (text: string): string => filledIn(text, (name) => values.get(name));
+  const hasValue = (text: string): boolean => fill(text) !== text;
+  return {
+    ...spec,
+    labels: {
+      ...labels,
+      [SEALED_ENV_LABEL]: JSON.stringify(env.filter(hasValue).map((entry) => entry.split('=', 1)[0])),
+      ...(commandWordsOf(spec).some(hasValue) && { [SEALED_COMMAND_LABEL]: 'true' }),
+    },
+    env: env.map(fill),
+    command: command.map(fill),
+    args: args.map(fill),
+    healthcheck: healthcheck && { ...healthcheck, test: healthcheck.test.map(fill) },
+  };
+}
+
+/** For another container with the same environment. */
+export const sealingLabelsOf = (labels: Record<string, string>): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(labels).filter(([key]) => key === SEALED_ENV_LABEL || key === SEALED_COMMAND_LABEL),
+  );

@@ -1,0 +1,68 @@
+/** A change of variables needs no stack files. If they are at hand, they show where each variable is used. */
+import type { Command } from 'commander';
+import { SwarmError } from '../../../../lib/errors.js';
+import { maskedValue } from '../../../../model/access/passwords.js';
+import { DEFAULT_ENV_FILE } from '../../../../model/variables/names.js';
+import { makeServiceSpec } from '../../../../proto/objects.js';
+import { convert } from '../../../../stackfiles/convert/convert.js';
+import type { VariablesRequest } from '../../../../stackfiles/deploy/change-variables.js';
+import { examineStack, type LoadInput } from '../../../../stackfiles/load.js';
+import { App, type Io } from '../../../app.js';
+import { collect } from '../../../flags/define.js';
+import { inputOf, type FileOptions } from '../load.js';
+
+export const addCheckoutOption = (command: Command): Command =>
+  command.option(
+    '-c, --compose-file <path>',
+    'Stack file that shows where the variables are used (default: as for a deploy, if there is one)',
+    collect,
+  );
+
+/** Undefined: there are no stack files. */
+export async function readCheckout(io: Io, stack: string, options: FileOptions): Promise<LoadInput | undefined> {
+  try {
+    return (await inputOf({ ...io, err: () => undefined }, options, { name: stack, toBuild: true })).input;
+  } catch (error) {
+    if (options.composeFile || !(error instanceof SwarmError)) throw error;
+    return undefined;
+  }
+}
+
+/** Returns the name under which the files know an env file: its own if a service has it as an `env_file`. */
+export function envFileNameOf(path: string, input: LoadInput | undefined): string {
+  const project = input && examineStack(input).project;
+  const files = Object.values(project?.services ?? {}).flatMap(({ env_file = [] }) => env_file);
+  const isNamed = files.some((file) => (typeof file === 'string' ? file : file.path) === path);
+  return project && isNamed ? project.source.stored.fileAt(path) : DEFAULT_ENV_FILE;
+}
+
+/** Makes the variables plain that the files need in keys such as `image`, unless they look like passwords. */
+export async function fittedTo(
+  app: App,
+  input: LoadInput | undefined,
+  asked: VariablesRequest,
+): Promise<VariablesRequest> {
+  if (!input) return asked;
+  const examine = async ({ stack, set, remove, imported_file }: VariablesRequest) =>
+    examineStack({
+      ...input,
+      stored: await app.cluster.setStackVariables({ stack, set, remove, imported_file, dry_run: true }),
+    });
+  const sealed = await examine(asked);
+  const { misplaced } = sealed.project.source.stored;
+  const set = asked.set.map((setting) => {
+    const { name, value, generate, visibility } = setting;
+    if (!misplaced.has(name)) return setting;
+    if (visibility === 'as_before' && !generate && maskedValue(name, value) === value)
+      return { ...setting, visibility: 'plain' as const };
+    app.warn([
+      `${name} is sealed, but the stack file needs it where only a plain variable can be. If it is no password, use --plain`,
+    ]);
+    return setting;
+  });
+  const { project, problems } = misplaced.size > 0 ? await examine({ ...asked, set }) : sealed;
+  if (problems.length > 0) return { ...asked, set };
+  const services = convert({ ...project, secrets: {}, configs: {} }, asked.stack).services.map(makeServiceSpec);
+  const values = new Map(set.flatMap(({ name, value, generate }) => (generate ? [] : [[name, value] as const])));
+  return { ...asked, set, checkout: { services, values } };
+}

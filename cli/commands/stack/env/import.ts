@@ -1,0 +1,83 @@
+import { resolve } from 'node:path';
+import { swarmError } from '../../../../lib/errors.js';
+import { checkStackName } from '../../../../model/stack/name.js';
+import { DEFAULT_ENV_FILE, parseEnvFilePath, variableName } from '../../../../model/variables/names.js';
+import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
+import { parseDotenv } from '../../../../stackfiles/variables/dotenv.js';
+import { parseEnvFile } from '../../../../stackfiles/variables/env-file.js';
+import type { Io } from '../../../app.js';
+import { collect } from '../../../flags/define.js';
+import type { AddCommand } from '../../shared.js';
+import type { FileOptions } from '../load.js';
+import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
+import { addCheckoutOption, envFileNameOf, fittedTo, readCheckout } from './checkout.js';
+
+type Options = ChangeFlags & FileOptions & { as?: string; plain?: string[]; raw?: boolean; replace?: boolean };
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<stack>')
+    .argument('[file]', 'an env file, or "-" for stdin (default: .env)')
+    .option('--as <path>', 'The env_file that it stands for (default: its own path if a service names it, else .env)')
+    .option('--plain <name>', 'Do not seal this variable, so that any key of the stack file can use it', collect)
+    .option('--replace', 'Also change sealed or running values that differ from the file')
+    .option('--raw', 'Take values as they are written, with quotes, "$" and "#"');
+  addChangeOptions(addCheckoutOption(command), app).addHelpText(
+    'after',
+    `
+From then on, deploys of this stack do not read that file, and need none. Other stored variables stay.
+In the project's folder, variables that keys such as "image" need become plain. Services that run with
+the same values switch to the stored ones, and restart once. Secrets and configs switch with the next deploy.
+
+Examples:
+  swarm stack env import shop
+  swarm stack env import staging .env.staging
+  sops -d prod.env | swarm stack env import shop -`,
+  );
+  command.action(
+    app.action<Options>(async ([operand = '', path = DEFAULT_ENV_FILE], options) => {
+      const { io } = app;
+      const { plain = [] } = options;
+      const stack = checkStackName(operand);
+      const variables = variablesOfFile(path, path === '-' ? await io.readStdin() : io.readFile(path), io, options);
+      for (const key of plain)
+        if (!variables.has(key)) throw swarmError('USAGE', { why: `${path} has no variable ${key}` });
+      if (variables.has('COMPOSE_FILE'))
+        app.warn(['a stored COMPOSE_FILE chooses no files. In a checkout without .env, name them with -c']);
+      const checkout = await readCheckout(io, stack, options);
+      const imported_file = parseEnvFilePath(options.as ?? envFileNameOf(resolve(io.cwd, path), checkout));
+      const set = [...variables].map(([key, value]): VariableSetting => ({
+        name: variableName(imported_file, key),
+        value,
+        generate: false,
+        // These are settings of the command, and not of a task.
+        visibility: plain.includes(key) || key.startsWith('COMPOSE_') ? 'plain' : 'as_before',
+      }));
+      return changeVariables(
+        app,
+        await fittedTo(app, checkout, { stack, set, remove: [], imported_file, mayReplace: options.replace }),
+        options,
+      );
+    }),
+  );
+};
+
+/** Nobody can read a sealed value back, so a doubt stops the import. No message quotes a line. Throws USAGE. */
+function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Options): Map<string, string> {
+  const text = written.replace(/\r\n?/g, '\n');
+  const ofShell = new Map(Object.entries(env).map(([name, value = '']) => [name, value]));
+  const { variables, errors, warnings } = raw ? parseEnvFile(text, {}) : parseDotenv(text, {}, ofShell);
+  const problems = [
+    ...errors.map(
+      ({ line, name }) =>
+        `${path}:${line}: ${name === undefined ? 'this is not NAME=value' : `the value of ${name} cannot be read. Check its quotes and its "$"`}`,
+    ),
+    ...warnings.map(
+      ({ line, name }) =>
+        `${path}:${line}: a "$" in the value of ${name} names a variable that is not set. Put the value in single quotes, or use --raw`,
+    ),
+  ];
+  if (problems.length > 0) throw swarmError('USAGE', { why: problems.slice(0, 10).join('\n') });
+  if (variables.size === 0) throw swarmError('USAGE', { why: `${path} has no variables` });
+  return variables;
+}

@@ -1,0 +1,25 @@
+import { checkStackName } from '../../../../model/stack/name.js';
+import { parseVariableName } from '../../../../model/variables/names.js';
+import type { AddCommand } from '../../shared.js';
+import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
+
+export const addCommand: AddCommand = (command, app) => {
+  addChangeOptions(command.argument('<stack>').argument('<name...>'), app).addHelpText(
+    'after',
+    `
+A service gets the default of \${NAME:-default}, or loses the variable if its env_file gave it. If a service
+cannot do without it, nothing is removed. A value is deleted once no kept revision has it.
+
+Example:
+  swarm stack env rm shop LOG_LEVEL`,
+  );
+  command.action(
+    app.action<ChangeFlags>(([stack = '', ...names], flags) =>
+      changeVariables(
+        app,
+        { stack: checkStackName(stack), set: [], remove: names.map(parseVariableName), imported_file: '' },
+        flags,
+      ),
+    ),
+  );
+};

@@ -1,0 +1,69 @@
+import { Option } from 'commander';
+import { swarmError } from '../../../../lib/errors.js';
+import { checkStackName } from '../../../../model/stack/name.js';
+import { parseVariableName } from '../../../../model/variables/names.js';
+import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
+import type { Io } from '../../../app.js';
+import type { AddCommand } from '../../shared.js';
+import type { FileOptions } from '../load.js';
+import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
+import { addCheckoutOption, fittedTo, readCheckout } from './checkout.js';
+
+type Options = ChangeFlags & FileOptions & { generate?: boolean; plain?: boolean; sealed?: boolean };
+
+export const addCommand: AddCommand = (command, app) => {
+  command
+    .argument('<stack>')
+    .argument('<variable...>', 'NAME=VALUE, or a NAME whose value is typed or comes from stdin')
+    .addOption(new Option('--generate', 'Give each NAME a random password, unless it has a value').conflicts('plain'))
+    .addOption(new Option('--plain', 'Do not seal the values, so that any key of the stack file can use them'))
+    .addOption(new Option('--sealed', 'Seal the values of variables that were plain').conflicts('plain'));
+  addChangeOptions(addCheckoutOption(command), app).addHelpText(
+    'after',
+    `
+Restarts the services that use the variables, as a new revision. That needs no checkout and no build.
+A variable of another env_file than .env has that path in its name, such as db.env:PASSWORD.
+
+Examples:
+  swarm stack env set shop LOG_LEVEL=debug
+  swarm stack env set shop STRIPE_KEY               # asks, so that the shell's history lacks it
+  swarm stack env set --generate shop DB_PASSWORD
+  swarm stack env set --plain shop DOMAIN=shop.example.com`,
+  );
+  command.action(
+    app.action<Options>(async ([operand = '', ...words], options) => {
+      // The error for an invalid name would print the value.
+      if (operand.includes('=')) throw swarmError('USAGE', { why: 'name the stack before the variables' });
+      const stack = checkStackName(operand);
+      const request = { stack, set: await settingsOf(app.io, words, options), remove: [], imported_file: '' };
+      return changeVariables(app, await fittedTo(app, await readCheckout(app.io, stack, options), request), options);
+    }),
+  );
+};
+
+async function settingsOf(
+  io: Io,
+  words: readonly string[],
+  { generate = false, plain, sealed }: Options,
+): Promise<VariableSetting[]> {
+  if (!generate && words.length > 1 && words.some((word) => !word.includes('=')))
+    throw swarmError('USAGE', {
+      why: 'write each variable as NAME=VALUE, or give only one NAME to have its value read',
+    });
+  const visibility = plain ? 'plain' : sealed ? 'sealed' : 'as_before';
+  return Promise.all(
+    words.map(async (word) => {
+      const [, written = '', given] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+      const name = parseVariableName(written);
+      const value = given ?? (generate ? '' : await readValue(io, name));
+      return { name, value, generate: generate && given === undefined, visibility };
+    }),
+  );
+}
+
+/** `echo` and editors end a value with a line break. No input is more likely a failed command than an empty value. */
+async function readValue(io: Io, name: string): Promise<string> {
+  const value = (await io.readSecret(`Value of ${name}: `)).replace(/\r?\n$/, '');
+  if (value === '') throw swarmError('USAGE', { why: `${name} got no value. For an empty one, write ${name}=` });
+  return value;
+}

@@ -1,0 +1,50 @@
+/** For tests of stored variables: commands in checkouts, and what the tasks get. */
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { taskFiles } from '../../agent/dependencies/task-files.js';
+import { variableValuesOf, withVariableValues } from '../../agent/dependencies/variables.js';
+import { must } from '../../lib/assert.js';
+import type { TemplateContext } from '../../model/template/template.js';
+import type { Task } from '../../proto/types.js';
+import type { Io } from '../app.js';
+import { liveSwarm } from './live-swarm.js';
+import { withFiles } from './stack-files.js';
+
+export async function teamSwarm(t: TestContext) {
+  const { world, run } = await liveSwarm(t);
+  await run('swarm update --defaults latest');
+  const transcript: string[] = [];
+  /** Returns what runs `swarm stack …` in a folder with these files, and checks the exit code. */
+  const folder =
+    (files: Record<string, string>, more: Partial<Io> = {}) =>
+    async (line: string, code = 0): Promise<string> => {
+      const result = await run(`swarm stack ${line.replace(/^(deploy|plan)/, '$1 --resolve-image never')}`, {
+        ...withFiles(files),
+        ...more,
+      });
+      const text = result.err + result.out;
+      assert.equal(result.code, code, `${line}: ${text}`);
+      transcript.push(text);
+      return text;
+    };
+  const taskOf = (service: string): Task =>
+    must(
+      [...world.store.view.tasks.values()].find(
+        (task) => task.service_name === service && task.desired_state === 'running' && task.status.state === 'running',
+      ),
+      `a task of ${service}`,
+    );
+  const known = {
+    secret: (id: string) => world.store.view.secrets.get(id),
+    config: (id: string) => world.store.view.configs.get(id),
+  };
+  /** Returns what a node would give to the engine. */
+  const containerOf = (service: string) => {
+    const task = taskOf(service);
+    const { container_spec: spec } = task.spec;
+    const { env, args } = withVariableValues(spec, variableValuesOf(spec, known));
+    const files = taskFiles(spec, known, {} as TemplateContext).map(({ data }) => data.toString());
+    return { id: task.id, env, args, files, image: spec.image };
+  };
+  return { world, run, folder, containerOf, transcript };
+}

@@ -1,0 +1,125 @@
+/** Reads and changes the stored variables of a stack. Pure. */
+import { must } from '../../../lib/assert.js';
+import { secretNameOf, splitVariableName, valueNameOf, type ValueName } from '../../../model/variables/names.js';
+import { makeSecret, sameMessage } from '../../../proto/objects.js';
+import type { Secret, ServiceSpec, SetManifest, StackRevision } from '../../../proto/types.js';
+import type { StoreView } from '../../store/kinds.js';
+import type { StoreChange } from '../../store/types.js';
+import { sameData } from '../specs/payloads.js';
+
+const PLAIN_LABEL = 'swarm-ts.variable.plain';
+const AUTHOR_LABEL = 'swarm-ts.variable.author';
+
+export const nameOfValue = ({ spec }: Secret): ValueName => must(valueNameOf(spec.name), 'the value of a variable');
+const isPlain = ({ spec }: Secret): boolean => PLAIN_LABEL in spec.labels;
+
+/** What a stack has at one time. */
+export interface Variables {
+  values: ReadonlyMap<string, Secret>;
+  importedFiles: readonly string[];
+}
+
+const valuesWith = (view: StoreView, ids: readonly string[]): Map<string, Secret> =>
+  new Map(ids.flatMap((id) => view.secrets.get(id) ?? []).map((secret) => [nameOfValue(secret).name, secret]));
+
+export function storedVariablesOf(view: StoreView, stack: string): Variables {
+  const { secret_ids = [], imported_files = [] } = view.variableSets.get(stack) ?? {};
+  return { values: valuesWith(view, secret_ids), importedFiles: imported_files };
+}
+
+/** Returns the present values, and the earlier ones that are kept. */
+export const keptValuesOf = (view: StoreView, stack: string): Secret[] =>
+  [...view.secrets.values()].filter(({ spec }) => spec.name.startsWith(`${stack}/`));
+
+export interface Value {
+  stack: string;
+  name: string;
+  data: Buffer;
+  isPlain: boolean;
+  author: string;
+}
+
+export const contentOfValue = (secret: Secret): Value => ({
+  ...nameOfValue(secret),
+  data: secret.spec.data,
+  isPlain: isPlain(secret),
+  author: secret.spec.labels[AUTHOR_LABEL] ?? '',
+});
+
+export const hasValue = (secret: Secret, value: Value): boolean =>
+  nameOfValue(secret).name === value.name &&
+  isPlain(secret) === value.isPlain &&
+  sameData(secret.spec.data, value.data);
+
+/** `kept`: the values of its stack. */
+export function nextValue(id: string, value: Value, kept: readonly Secret[]): Secret {
+  const prefix = `${value.stack}/${value.name}.v`;
+  const versions = kept.filter(({ spec }) => spec.name.startsWith(prefix)).map((secret) => nameOfValue(secret).version);
+  const name = secretNameOf({ ...value, version: Math.max(0, ...versions) + 1 });
+  const labels = { [AUTHOR_LABEL]: value.author, ...(value.isPlain && { [PLAIN_LABEL]: 'true' }) };
+  return makeSecret({ id, spec: { name, labels, data: value.data } });
+}
+
+/** Returns the write that gives a stack these variables. An env file without any is read again. */
+export function variablesWrite(view: StoreView, stack: string, { values, importedFiles }: Variables): StoreChange[] {
+  const kind = 'variable_set';
+  const stored = view.variableSets.get(stack);
+  if (values.size === 0) return variablesRemoval(view, stack);
+  const files = new Set([...values.keys()].map((name) => splitVariableName(name).file));
+  const object = {
+    ...(stored ?? { id: stack, version: { index: 0 }, created_at: '', updated_at: '' }),
+    secret_ids: [...values.values()].map(({ id }) => id).sort(),
+    imported_files: [...files].filter((file) => importedFiles.includes(file)).sort(),
+  };
+  return sameMessage(stored, object) ? [] : [{ action: stored ? 'update' : 'create', kind, object }];
+}
+
+/** The values stay for as long as a revision or a task has them. */
+export function variablesRemoval(view: StoreView, stack: string): StoreChange[] {
+  const object = view.variableSets.get(stack);
+  return object ? [{ action: 'remove', kind: 'variable_set', object }] : [];
+}
+
+export const valueIdsOf = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string[] =>
+  task_template.container_spec.variables.map(({ secret_id }) => secret_id);
+
+/**
+ * A rollback makes its values the present ones, or the next deploy would undo it. A staged value stays: no revision has
+ * it, so it would be lost.
+ */
+export function variablesRollback(
+  view: StoreView,
+  { stack, cause, services, steps_done }: StackRevision,
+): StoreChange[] {
+  if (cause !== 'rolled_back' || steps_done > 0) return [];
+  const { values, importedFiles } = storedVariablesOf(view, stack);
+  const deployed = new Set(
+    view.stackRevisions.byStack(stack).flatMap((revision) => revision.services.flatMap(valueIdsOf)),
+  );
+  const wanted = services.flatMap(valueIdsOf);
+  // A service that the stack file no longer has may still have an older value than the others.
+  const oldestFirst = wanted
+    .flatMap((id) => view.secrets.get(id) ?? [])
+    .sort((a, b) => a.version.index - b.version.index);
+  const restored = [
+    ...valuesWith(
+      view,
+      oldestFirst.map(({ id }) => id),
+    ),
+  ].filter(([name]) => {
+    const present = values.get(name);
+    // No service refers to an empty value.
+    return !present?.spec.data.length || deployed.has(present.id);
+  });
+  return variablesWrite(view, stack, { values: new Map([...values, ...restored]), importedFiles });
+}
+
+/** The values of a backup set fit its data. Variables that the set lacks stay. */
+export function variablesRestore(view: StoreView, stack: string, ofSet: SetManifest['variables']): StoreChange[] {
+  if (!ofSet) return [];
+  const { values, importedFiles } = storedVariablesOf(view, stack);
+  return variablesWrite(view, stack, {
+    values: new Map([...values, ...valuesWith(view, ofSet.secret_ids)]),
+    importedFiles: [...importedFiles, ...ofSet.imported_files],
+  });
+}

@@ -1,0 +1,67 @@
+/**
+ * Deletes the earlier values of stored variables.
+ *
+ * - Owns: which values are kept.
+ * - Watches: the variables of stacks; removals of services, tasks and revisions that have values; restores.
+ * - Writes: removals of the secrets with these values.
+ * - Never: removes a present value, or a value that a service, a task, a revision or a restore has.
+ */
+import { isTerminal } from '../../../model/task/state.js';
+import { valueNameOf } from '../../../model/variables/names.js';
+import type { Secret, TaskSpec } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { keptValuesOf, valueIdsOf } from '../../rules/objects/variables.js';
+import type { StoreView } from '../../store/kinds.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { Watches } from '../../store/watches.js';
+
+export class ValueRemover extends KeyedLoop {
+  readonly name = 'value-remover';
+
+  protected async reconcile(stack: string): Promise<void> {
+    await this.options.store.update((view) =>
+      fitTransaction(unusedValues(view, stack).map((object) => ({ action: 'remove', kind: 'secret', object }))),
+    );
+  }
+
+  protected enqueueAll(): void {
+    for (const { spec } of this.options.store.view.secrets.values()) this.#enqueueOwner(spec.name);
+  }
+
+  protected readonly watches: Watches = {
+    variable_set: ({ object }) => this.enqueue(object.id),
+    stack_backup: ({ action, object }) => (action === 'remove' || !object.operation) && this.enqueue(object.id),
+    // One transaction may not have had room for all.
+    secret: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object.spec.name),
+    stack_revision: ({ action, object }) =>
+      action === 'remove' && object.services.forEach(({ task_template }) => this.#enqueueUsed(task_template)),
+    service_revision: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec.task_template),
+    service: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec.task_template),
+    task: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec),
+  };
+
+  #enqueueUsed({ container_spec }: TaskSpec): void {
+    this.#enqueueOwner(container_spec.variables[0]?.secret_name ?? '');
+  }
+  #enqueueOwner(secretName: string): void {
+    const value = valueNameOf(secretName);
+    if (value) this.enqueue(value.stack);
+  }
+}
+
+function unusedValues(view: StoreView, stack: string): Secret[] {
+  // A restore stores its values long before anything refers to them.
+  if (view.stackBackups.get(stack)?.operation) return [];
+  const services = [...view.services.byStack(stack)];
+  const specs = [
+    ...view.stackRevisions.byStack(stack).flatMap((revision) => revision.services),
+    ...services.flatMap(({ id }) => view.serviceRevisions.byService(id).map(({ spec }) => spec)),
+    ...services.flatMap(({ id }) =>
+      [...view.tasks.byService(id)]
+        .filter(({ status }) => !isTerminal(status.state))
+        .map(({ spec }) => ({ task_template: spec })),
+    ),
+  ];
+  const used = new Set([...(view.variableSets.get(stack)?.secret_ids ?? []), ...specs.flatMap(valueIdsOf)]);
+  return keptValuesOf(view, stack).filter(({ id }) => !used.has(id) && [...view.services.byPayload(id)].length === 0);
+}

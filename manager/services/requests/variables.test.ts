@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { SwarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { silentLog } from '../../../lib/log.js';
+import { STANDBY_STACK_LABEL } from '../../../model/labels.js';
+import { DeployWorld, shop } from '../../testing/deploys.js';
+import { localCall } from '../../testing/timeline.js';
+import { ValueRemover } from '../cleanup/value-remover.js';
+import { listVariables, setVariables } from './variables.js';
+
+const request = (stack: string, values: Record<string, string>, visibility: 'sealed' | 'plain' = 'sealed') => ({
+  stack,
+  set: Object.entries(values).map(([name, value]) => ({ name, value, generate: false, visibility })),
+  remove: [],
+  imported_file: '',
+  dry_run: false,
+});
+const user = (variables: object[]) => shop('shop_web', 'web:1', { task_template: { container_spec: { variables } } });
+
+test('variables: no other stack can name, read or set them', async () => {
+  const world = await DeployWorld.start();
+  const api = world.api();
+  const { variables } = await api.setStackVariables(request('bank', { KEY: 'psst' }, 'plain'), localCall());
+  const secrets = variables.map((one) => ({ ...one, file: { name: 'key' } }));
+  const holder = { name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] };
+  const ci = { ...localCall(), caller: { kind: 'user', holder } } as never;
+  const create = (spec: object, call = localCall()) => api.createService({ spec } as never, call);
+  await assert.rejects(create(user(variables)), /no value of the variable KEY of this service's stack/);
+  await assert.rejects(create(user([{ ...variables[0], secret_name: 'shop/KEY.v1' }])), /not found/);
+  await assert.rejects(
+    create(shop('shop_web', 'web:1', { task_template: { container_spec: { secrets } } })),
+    /no secret/,
+  );
+  await assert.rejects(create({ ...user(variables), labels: { [STANDBY_STACK_LABEL]: 'bank' } }, ci), {
+    code: 'UNCONFINED',
+  });
+  await assert.rejects(api.setStackVariables({ ...request('bank', { KEY: 'psst' }), dry_run: true }, ci), {
+    code: 'STACK_REFUSED',
+  });
+  assert.doesNotMatch(JSON.stringify(await api.listStackVariables({ stack: 'bank' }, ci)), /psst/);
+  assert.equal((await api.setStackVariables(request('shop', { KEY: 'own' }), ci)).variables.length, 1);
+});
+
+test('variables: a large file is stored whole, and one past a limit not at all', async () => {
+  const world = await DeployWorld.start();
+  const many = (count: number, value: string) =>
+    Object.fromEntries(Array.from({ length: count }, (_, at) => [`V${at}`, value]));
+  for (const values of [many(1_001, 'x'), { A: 'a', B: 'x'.repeat(65_537) }, { A: 'a', B: '\0' }, { A: 'a', 'B}': '' }])
+    await assert.rejects(setVariables(world, request('shop', values)), SwarmError);
+  assert.deepEqual(listVariables(world.store.view, 'shop').variables, []);
+  for (const values of [many(30, 'x'.repeat(65_536)), many(450, 'x')])
+    assert.equal((await setVariables(world, request('shop', values))).variables.length, Object.keys(values).length);
+});
+
+test('variables: an earlier value is deleted once no revision has it', async (t) => {
+  const world = await DeployWorld.start();
+  const { store, clock, random } = world;
+  const remover = new ValueRemover({ store, clock, random, log: silentLog, onFatal: assert.ifError });
+  remover.start();
+  t.after(() => remover.stop());
+  const kept = () => [...world.store.view.secrets.values()].map(({ spec }) => spec.data.toString());
+  const set = async (KEY: string) => (await setVariables(world, request('shop', { KEY }))).variables;
+  await world.deploy([user(await set('first'))]);
+  await set('staged');
+  await world.deploy([user(await set('second'))]);
+  assert.deepEqual(kept(), ['first', 'second']);
+  for (let round = 0; round < limits.revisions_kept; round++) await world.deploy([user(await set(`later ${round}`))]);
+  assert.ok(!kept().includes('first') && kept().includes('later 0'), kept().join());
+});

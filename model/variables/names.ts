@@ -1,0 +1,48 @@
+/** The names of stored variables, and of the secrets that have their values. Pure. */
+import { posix } from 'node:path';
+import { swarmError } from '../../lib/errors.js';
+
+/** The env file whose variables are also those of `${NAME}`. */
+export const DEFAULT_ENV_FILE = '.env';
+
+const KEY = /^[\p{L}\p{N}_.[\]-]{1,200}$/u;
+const FILE = /^[\p{L}\p{N}_./@+ -]{1,200}$/u;
+
+/** A variable of another env file has that file's path in its name: `db.env:PASSWORD`. */
+export const variableName = (file: string, key: string): string => (file === DEFAULT_ENV_FILE ? key : `${file}:${key}`);
+
+export function splitVariableName(name: string): { file: string; key: string } {
+  const colon = name.indexOf(':');
+  return { file: colon < 0 ? DEFAULT_ENV_FILE : name.slice(0, colon), key: name.slice(colon + 1) };
+}
+
+/** Returns the path in normal form. Throws INVALID_FIELD. */
+export function parseEnvFilePath(value: string): string {
+  if (FILE.test(value)) return posix.normalize(value);
+  throw swarmError('INVALID_FIELD', { field: 'env file', value, expected: 'a path such as config/db.env' });
+}
+
+/** Returns the name in normal form. Throws INVALID_FIELD. */
+export function parseVariableName(value: string): string {
+  const { file, key } = splitVariableName(value);
+  if (KEY.test(key)) return variableName(parseEnvFilePath(file), key);
+  throw swarmError('INVALID_FIELD', { field: 'variable', value, expected: 'a name such as DB_PASSWORD' });
+}
+
+/** One version of a variable. */
+export interface ValueName {
+  stack: string;
+  name: string;
+  version: number;
+}
+
+/** Users cannot give a secret a name with a slash, so they cannot forge a value. */
+export const secretNameOf = ({ stack, name, version }: ValueName): string => `${stack}/${name}.v${version}`;
+
+/** Undefined: the secret is an ordinary one. */
+export function valueNameOf(secretName: string): ValueName | undefined {
+  const [, stack, name = '', version] = /^([^/]+)\/(.+)\.v(\d+)$/.exec(secretName) ?? [];
+  return stack === undefined ? undefined : { stack, name, version: Number(version) };
+}
+
+export const isVariableValue = ({ spec }: { spec: { name: string } }): boolean => spec.name.includes('/');

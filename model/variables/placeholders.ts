@@ -1,0 +1,41 @@
+/** A specification has a placeholder for each stored value, which only the task's node fills in. Pure. */
+import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
+import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
+import type { ContainerSpec } from '../../proto/types.js';
+import { VARIABLES_LABEL } from '../labels.js';
+
+const PLACEHOLDER = /\$\{stored:([^${}]+)\}/g;
+
+export const placeholderOf = (name: string): string => `\${stored:${name}}`;
+
+export const placeholdersIn = (text: string): string[] =>
+  Array.from(text.matchAll(PLACEHOLDER), ([, name = '']) => name);
+
+/** A placeholder without a value stays text. Values are not searched again. */
+export const filledIn = (text: string, valueOf: (name: string) => string | undefined): string =>
+  text.replace(PLACEHOLDER, (placeholder, name: string) => valueOf(name) ?? placeholder);
+
+/** The fields that may have placeholders. */
+type Texts = Pick<ContainerSpec, 'env' | 'command' | 'args'> & Partial<Pick<ContainerSpec, 'healthcheck'>>;
+
+export const commandWordsOf = ({ command, args, healthcheck }: Texts): string[] => [
+  ...command,
+  ...args,
+  ...(healthcheck?.test ?? []),
+];
+
+export const variablesNamedBy = (texts: Texts): Set<string> =>
+  new Set([...texts.env, ...commandWordsOf(texts)].flatMap(placeholdersIn));
+
+/** Returns the references that a container with these texts needs. */
+export function usedReferences(texts: Texts, references: readonly VariableReference[]): VariableReference[] {
+  const named = variablesNamedBy(texts);
+  return references.filter(({ name, in_files }) => in_files || named.has(name));
+}
+
+/** Returns the stored variables that the data of a secret or config names. */
+export const variablesOfPayload = ({ labels }: { labels: Record<string, string> }): string[] =>
+  labels[VARIABLES_LABEL]?.split(',') ?? [];
+
+export const shapeOf = (value: string): StoredVariable['shape'] =>
+  value === '' ? 'empty' : /\s/.test(value) ? 'words' : 'word';

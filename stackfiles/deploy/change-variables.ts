@@ -1,0 +1,143 @@
+/** Stores variables, and plans the revision that brings them to the stack's services. */
+import { swarmError } from '../../lib/errors.js';
+import { someOf } from '../../lib/some-of.js';
+import { nameSuggestion } from '../../lib/suggestion.js';
+import { STACK_LABEL } from '../../model/labels.js';
+import { hasFailed, titleOf } from '../../model/revision/stack-history.js';
+import { isSameTask } from '../../model/revision/version.js';
+import { inDeployOrder } from '../../model/stack/deploy-order.js';
+import type { SetStackVariablesRequest } from '../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
+import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
+import { changeTo, takingUpAgain } from '../plan/services.js';
+import {
+  displacedBy,
+  splitWarnings,
+  unreachedWarnings,
+  withAdoptedValues,
+  withChangedVariables,
+  type Checkout,
+} from '../plan/variables.js';
+import type { Context } from './context.js';
+import { readHistory } from './history.js';
+import { readObjects, type Planned } from './make-plan.js';
+import { readStoredVariables } from './variables.js';
+
+export interface VariablesRequest extends Omit<SetStackVariablesRequest, 'dry_run'> {
+  checkout?: Checkout | undefined;
+  /** No service changes. */
+  isStaged?: boolean | undefined;
+  /** An import may change values that the stack has. */
+  mayReplace?: boolean | undefined;
+}
+
+export interface PlannedVariables {
+  /** It has no operations if no service changes. */
+  planned: Planned;
+  /** The name of the release. */
+  message: string;
+  /** The variables that no service has afterwards. */
+  unused: string[];
+  stored: VariableList;
+}
+
+const STILL_READABLE =
+  'earlier revisions, stopped tasks and the timeline still have these values. Change a password that their readers must not know';
+
+/** Changes nothing. Throws the error with which the change would be refused. */
+export async function previewVariables(
+  context: Context,
+  request: VariablesRequest,
+): Promise<PlannedVariables & { before: VariableList }> {
+  const before = await readStoredVariables(context, request.stack);
+  const names = before.variables.map(({ name }) => name);
+  for (const ref of request.remove)
+    if (!names.includes(ref))
+      throw swarmError('NOT_FOUND', { kind: 'variable', ref }, { suggestion: nameSuggestion(ref, names) });
+  const preview = await planWith(context, request, await storeVariables(context, request, true));
+  checkNothingReplaced(request, before, preview);
+  return { ...preview, before };
+}
+
+/** The caller carries out the plan. Until then, the values are staged. */
+export async function commitVariables(context: Context, request: VariablesRequest): Promise<PlannedVariables> {
+  return planWith(context, request, await storeVariables(context, request, false));
+}
+
+const storeVariables = (
+  { cluster, call }: Context,
+  { stack, set, remove, imported_file }: VariablesRequest,
+  dry_run: boolean,
+): Promise<VariableList> => cluster.setStackVariables({ stack, set, remove, imported_file, dry_run }, call);
+
+async function planWith(context: Context, request: VariablesRequest, stored: VariableList): Promise<PlannedVariables> {
+  const { stack, set, remove, checkout, isStaged } = request;
+  const history = await readHistory(context, stack);
+  const { services, networks } = await readObjects(context);
+  const names = [...set.map(({ name }) => name), ...remove];
+  const change = { stack, names, stored: new Map(stored.variables.map((variable) => [variable.name, variable])) };
+  const pairs = services
+    .filter(({ spec }) => !isStaged && spec.labels[STACK_LABEL] === stack)
+    .map((current) => {
+      const changed = withChangedVariables(current.spec, change);
+      const spec = checkout ? withAdoptedValues(changed, checkout, change) : changed;
+      return { current, spec, hasAdopted: !isSameTask(changed.task_template, spec.task_template) };
+    });
+  const all = inDeployOrder(pairs).map(({ current, spec }) => changeTo(current, spec, networks));
+  const specs = pairs.map(({ spec }) => spec);
+  const used = new Set(
+    specs.flatMap(({ task_template }) => task_template.container_spec.variables.map(({ name }) => name)),
+  );
+  const changed = stored.variables.filter(({ name }) => names.includes(name));
+  const message = `${set.length > 0 ? 'Set' : 'Remove'} ${someOf(names)}`;
+  const failed = history.revisions.slice(-1).find(hasFailed);
+  // The revision judges all services, so that it cannot make a failed release count as good.
+  const operations =
+    failed?.name === message || all.some(({ action }) => action === 'update') ? all.map(takingUpAgain) : [];
+  const warnings = [
+    ...(failed && operations.length > 0
+      ? [`${titleOf(failed)} has failed, and this change tries its release again`]
+      : []),
+    ...splitWarnings(specs, changed),
+    ...unreachedWarnings(specs, names),
+    ...(pairs.some(({ hasAdopted }) => hasAdopted) ? [STILL_READABLE] : []),
+  ];
+  return {
+    planned: { plan: { stack, operations, warnings }, services, history, credentials: () => Promise.resolve('') },
+    message,
+    unused: changed.filter(({ name, shape }) => shape !== 'empty' && !used.has(name)).map(({ name }) => name),
+    stored,
+  };
+}
+
+/** A slip, such as the import of a developer's file, must not cost a password. Throws VARIABLE_DIFFERS. */
+function checkNothingReplaced(
+  { stack, set, imported_file, checkout, mayReplace }: VariablesRequest,
+  before: VariableList,
+  { planned, stored }: PlannedVariables,
+): void {
+  const byName = ({ variables }: VariableList) => new Map(variables.map((variable) => [variable.name, variable]));
+  const [had, has] = [byName(before), byName(stored)];
+  const guarded = set.filter(
+    ({ name, generate }) => (generate || imported_file !== '') && had.get(name)?.secret_id !== has.get(name)?.secret_id,
+  );
+  if (mayReplace || guarded.length === 0) return;
+  const values = new Map(guarded.map(({ name, value }) => [name, value]));
+  const change = { stack, names: [...values.keys()], stored: has };
+  const running = planned.services
+    .filter(({ spec }) => spec.labels[STACK_LABEL] === stack)
+    .flatMap(({ spec }) =>
+      displacedBy(values, spec, [
+        ...(spec.environment_recipe ? [withChangedVariables(spec, change)] : []),
+        ...(checkout?.services ?? []).filter(({ name }) => name === spec.name),
+      ]),
+    );
+  const sealed = before.variables.filter(
+    ({ name, is_plain, shape }) => values.has(name) && !is_plain && shape !== 'empty',
+  );
+  const names = [...new Set([...sealed.map(({ name }) => name), ...running])];
+  const remedy =
+    imported_file === ''
+      ? 'To keep the running value, import it. To replace it, set a value of your own'
+      : 'Check that you mean this stack and this file. If quotes or "$" belong to the values, add --raw. To replace the values, add --replace';
+  if (names.length > 0) throw swarmError('VARIABLE_DIFFERS', { stack, names: someOf(names), remedy });
+}

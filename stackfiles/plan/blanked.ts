@@ -1,0 +1,81 @@
+/** Finds the running values that a plan would lose because a variable or an env file is missing. Pure. */
+import { isPasswordName, maskedValue } from '../../model/access/passwords.js';
+import { keyOf } from '../../model/words/rows.js';
+import { isVersionOf } from '../../model/stack/payload-versions.js';
+import { placeholdersIn } from '../../model/variables/placeholders.js';
+import type { Difference } from '../../model/words/differences.js';
+import type { StackSpecs } from '../stack-specs.js';
+import type { Gap } from '../variables/uses.js';
+import type { Plan } from './operations.js';
+
+export interface Loss {
+  text: string;
+  /** The files may well mean it, so it never stops a deploy. */
+  isDoubtful: boolean;
+}
+
+const isBlank = (text: string | null): boolean => text === null || text === '""';
+const hasPassword = ({ key, old }: Difference): boolean => old !== null && maskedValue(key, old) !== old;
+const hasStoredValue = ({ old, new: next }: Difference): boolean =>
+  placeholdersIn(old ?? '').length > placeholdersIn(next ?? '').length;
+
+const CAUSES: Record<Gap['kind'], (source: string) => string> = {
+  unset: (name) => `${name} is not set`,
+  default: (name) => `${name} is not set`,
+  file: (path) => `the stored variables of ${path} lack it`,
+  'optional file': (path) => `the env file ${path} is missing`,
+};
+
+/** `absent`: the sources that the running release went without too. */
+export function lossesOf(
+  { stack, operations }: Plan,
+  { gaps = [], configs }: StackSpecs,
+  absent: readonly string[],
+): Loss[] {
+  const updates = operations.filter((one) => one.kind === 'service').filter(({ action }) => action === 'update');
+  const losses = gaps.flatMap((gap): Loss[] => {
+    const [section, key, ...setting] = gap.keys;
+    const lossOf = (what: string, isDoubtful = false): Loss => ({
+      text: `${what}, since ${CAUSES[gap.kind](gap.source)}`,
+      isDoubtful,
+    });
+    const isNewGap = !absent.includes(gap.source);
+    if (section === 'configs') {
+      const base = configs.find((config) => config.key === key)?.name ?? '';
+      const isChanged = updates.some(({ differences }) =>
+        differences.some((one) => one.key.startsWith('configs') && isVersionOf(one.old ?? '', base)),
+      );
+      return isChanged && isNewGap && (gap.kind === 'unset' || isPasswordName(gap.source))
+        ? [lossOf(`config ${base}`)]
+        : [];
+    }
+    const service = section === 'services' ? updates.find(({ name }) => name === `${stack}_${key}`) : undefined;
+    const { templates = {}, inherited = [] } = service?.current?.spec.environment_recipe ?? {};
+    const written = new Set([...Object.keys(templates), ...inherited].map((name) => keyOf(['environment', name])));
+    return (service?.differences ?? [])
+      .filter((one) => isWithin(one.key, keyOf(setting)) && !isBlank(one.old))
+      .filter((one) =>
+        gap.kind === 'unset' || gap.kind === 'default'
+          ? (setting[0] === 'environment' && isBlank(one.new)) || (isNewGap && isReplaced(one, gap))
+          : isNewGap && one.new === null && !hasStoredValue(one) && !written.has(one.key),
+      )
+      .map((one) => lossOf(`${one.key} of ${stack}_${key}`, gap.kind === 'optional file' && !hasPassword(one)));
+  });
+  return [...new Map(losses.map((loss) => [loss.text, loss])).values()];
+}
+
+/** The digest of a project's files is no value of the stack file. */
+const isWithin = (key: string, outer: string): boolean =>
+  key === outer || (key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length)) && !key.endsWith('].files'));
+
+/** A default such as "changeme" is as bad as no password. */
+function isReplaced(difference: Difference, { kind, source, keys }: Gap): boolean {
+  const hadPassword = isPasswordName(source) || (keys[2] === 'environment' && hasPassword(difference));
+  return kind === 'unset' || (hadPassword && !keepsPasswords(difference));
+}
+
+/** Such as a URL of which only the port has changed. */
+const keepsPasswords = ({ old, new: next }: Difference): boolean => {
+  const [login] = /:\/\/\S+@/.exec(old ?? '') ?? [];
+  return login !== undefined && next?.includes(login) === true;
+};

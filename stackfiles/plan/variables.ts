@@ -1,0 +1,178 @@
+/** Gives the running services of a stack other values of their variables, without the stack's files. Pure. */
+import { isDeepStrictEqual } from 'node:util';
+import { swarmError } from '../../lib/errors.js';
+import { splitVariableName, variableName } from '../../model/variables/names.js';
+import {
+  filledIn,
+  placeholderOf,
+  placeholdersIn,
+  usedReferences,
+  variablesNamedBy,
+} from '../../model/variables/placeholders.js';
+import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
+import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
+import { convertEnvironment } from '../convert/container.js';
+import { referenceTo } from '../convert/variables.js';
+import { interpolate, variablesIn } from '../variables/interpolate.js';
+import { textOfVariable } from '../variables/stored.js';
+
+export interface VariableChange {
+  stack: string;
+  /** The variables that are set or removed. Services keep their versions of all others. */
+  names: readonly string[];
+  /** All variables after the change. */
+  stored: ReadonlyMap<string, StoredVariable>;
+}
+
+type Entries = Map<string, string | null>;
+
+function entriesOf({ env }: ContainerSpec): Entries {
+  return new Map(
+    env.map((entry) => {
+      const equals = entry.indexOf('=');
+      return equals < 0 ? [entry, null] : [entry.slice(0, equals), entry.slice(equals + 1)];
+    }),
+  );
+}
+
+/** Another order alone would restart the tasks. */
+const envOf = (entries: Entries, container: ContainerSpec): string[] =>
+  isDeepStrictEqual(entries, entriesOf(container)) ? container.env : convertEnvironment(Object.fromEntries(entries));
+
+/** The result is what a deploy of the same files would make. Throws VARIABLE_IN_USE. */
+export function withChangedVariables(spec: ServiceSpec, change: VariableChange): ServiceSpec {
+  const { container_spec: container } = spec.task_template;
+  const { environment_recipe: recipe } = spec;
+  if (!recipe) return withTexts(spec, {}, change);
+  const entries = entriesOf(container);
+  const textOf = (name: string): string | undefined => {
+    const variable = change.stored.get(name);
+    return variable && textOfVariable(variable);
+  };
+  const local_variables = recipe.local_variables.filter((name) => !change.names.includes(name));
+  for (const [key, template] of Object.entries(recipe.templates)) {
+    const [name] = variablesIn(template).filter((one) => change.names.includes(one));
+    if (name === undefined || variablesIn(template).some((one) => local_variables.includes(one))) continue;
+    const result = interpolate(template, (one) => (one === 'COMPOSE_PROJECT_NAME' ? change.stack : textOf(one)));
+    const lacking = 'error' in result ? name : result.unset.find((one) => change.names.includes(one));
+    if ('error' in result || lacking !== undefined)
+      throw swarmError('VARIABLE_IN_USE', { service: spec.name, name: lacking ?? name });
+    entries.set(key, result.text);
+  }
+  for (const key of recipe.inherited) if (change.names.includes(key)) entries.set(key, textOf(key) ?? null);
+  const localKeys = new Map(Object.entries(recipe.local_keys));
+  for (const { file, key } of change.names.map(splitVariableName)) {
+    const files = recipe.env_files.slice(Math.max(0, recipe.env_files.indexOf(localKeys.get(key) ?? '')));
+    if (!files.includes(file)) continue;
+    const text = files.flatMap((one) => textOf(variableName(one, key)) ?? []).at(-1);
+    if (text !== undefined && localKeys.get(key) === file) localKeys.delete(key);
+    if (Object.hasOwn(recipe.templates, key) || recipe.inherited.includes(key)) continue;
+    if (text !== undefined) entries.set(key, text);
+    else if (placeholdersIn(entries.get(key) ?? '').length > 0 || entries.get(key) === '') entries.delete(key);
+  }
+  const environment_recipe = { ...recipe, local_variables, local_keys: Object.fromEntries(localKeys) };
+  return withTexts({ ...spec, environment_recipe }, { env: envOf(entries, container) }, change);
+}
+
+/** The files of a checkout, and the values that are being stored. */
+export interface Checkout {
+  services: readonly ServiceSpec[];
+  values: ReadonlyMap<string, string>;
+}
+
+/**
+ * Puts placeholders where the service has the very values that are being stored. The files only say where to look, so
+ * nothing else of the checkout is deployed, and the tasks get what they had.
+ */
+export function withAdoptedValues(
+  spec: ServiceSpec,
+  { services, values }: Checkout,
+  change: VariableChange,
+): ServiceSpec {
+  const written = services.find(({ name }) => name === spec.name);
+  if (!written) return spec;
+  const [live, wanted] = [spec.task_template.container_spec, written.task_template.container_spec];
+  const adopted = (texts: string[], candidates: readonly string[]): string[] =>
+    texts.map((text) => candidates.find((one) => filledIn(one, (name) => values.get(name)) === text) ?? text);
+  const byPlace = (texts: string[], candidates: readonly string[] = []): string[] =>
+    texts.flatMap((text, at) => adopted([text], candidates.slice(at, at + 1)));
+  const texts = {
+    env: adopted(live.env, wanted.env),
+    command: byPlace(live.command, wanted.command),
+    args: byPlace(live.args, wanted.args),
+    healthcheck: live.healthcheck && {
+      ...live.healthcheck,
+      test: byPlace(live.healthcheck.test, wanted.healthcheck?.test),
+    },
+  };
+  const { environment_recipe } = isDeepStrictEqual(texts.env, wanted.env) ? written : spec;
+  return withTexts({ ...spec, environment_recipe }, texts, change);
+}
+
+/**
+ * Returns those of `values` in whose place the service runs with another value that is not stored. `later`: versions of
+ * the service that show where the variables go. Without any, a key with the name of a variable counts.
+ */
+export function displacedBy(
+  values: ReadonlyMap<string, string>,
+  live: ServiceSpec,
+  later: readonly ServiceSpec[],
+): string[] {
+  const running = entriesOf(live.task_template.container_spec);
+  const fill = (text: string): string => filledIn(text, (name) => values.get(name));
+  const places =
+    later.length > 0
+      ? later.flatMap(({ task_template }) => [...entriesOf(task_template.container_spec)])
+      : [...values.keys()].map((name) => [name, placeholderOf(name)] as const);
+  return places.flatMap(([key, text]) => {
+    const value = running.get(key);
+    if (!value || !text || fill(value) === fill(text)) return [];
+    return placeholdersIn(text).filter((name) => values.has(name) && !placeholdersIn(value).includes(name));
+  });
+}
+
+/** The cluster cannot compute a value of which a part came from the machine that deployed. */
+export function unreachedWarnings(specs: readonly ServiceSpec[], names: readonly string[]): string[] {
+  return specs.flatMap(({ name: service, environment_recipe: recipe, task_template }) =>
+    Object.entries(recipe?.templates ?? {}).flatMap(([key, template]) => {
+      const local = variablesIn(template).find((name) => recipe?.local_variables.includes(name));
+      if (local === undefined) return [];
+      const has = placeholdersIn(entriesOf(task_template.container_spec).get(key) ?? '');
+      const isMissed = variablesIn(template).some((name) => names.includes(name) && !has.includes(name));
+      return isMissed ? `${service}: ${key} changes only with the next deploy, since ${local} is not stored` : [];
+    }),
+  );
+}
+
+/** Returns the specification with these texts, and with the references that they need. */
+function withTexts(spec: ServiceSpec, texts: Partial<ContainerSpec>, { names, stored }: VariableChange): ServiceSpec {
+  const container = { ...spec.task_template.container_spec, ...texts };
+  const held = new Map(usedReferences(container, container.variables).map((reference) => [reference.name, reference]));
+  const variables = [...new Set([...held.keys(), ...variablesNamedBy(container)])].sort().flatMap((name) => {
+    const [reference, variable] = [held.get(name), stored.get(name)];
+    if (reference && !names.includes(name)) return reference;
+    if (reference && !variable) throw swarmError('VARIABLE_IN_USE', { service: spec.name, name });
+    return variable ? referenceTo(variable, reference?.in_files ?? false) : [];
+  });
+  return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, variables } } };
+}
+
+/** Compose would have split such a value into several arguments. */
+export function splitWarnings(specs: readonly ServiceSpec[], stored: readonly StoredVariable[]): string[] {
+  return stored
+    .filter(({ shape }) => shape === 'words')
+    .flatMap(({ name }) =>
+      specs
+        .filter(
+          ({
+            task_template: {
+              container_spec: { command, args },
+            },
+          }) => [...command, ...args].includes(placeholderOf(name)),
+        )
+        .map(
+          (spec) =>
+            `${spec.name}: ${name} has spaces, and is one argument of its command. For several, store it with --plain, and deploy`,
+        ),
+    );
+}

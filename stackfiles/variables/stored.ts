@@ -1,0 +1,109 @@
+/** The variables that the cluster has for a stack, as its files see them: each value is a placeholder. */
+import { relative, resolve } from 'node:path';
+import { splitVariableName } from '../../model/variables/names.js';
+import { filledIn, placeholderOf, placeholdersIn } from '../../model/variables/placeholders.js';
+import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
+import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
+import { Problems } from '../problems.js';
+import { withValues, type StackNode } from '../yaml/parse.js';
+
+/** The way to a value in a stack file. Numbers are places in lists. */
+export type Keys = readonly (string | number)[];
+
+export const NO_VARIABLES: VariableList = { variables: [], imported_files: [] };
+
+const COMMANDS: readonly unknown[] = ['command', 'entrypoint', 'x-pre-deploy'];
+
+/** An empty value has no placeholder, so that `${NAME:-default}` sees that it is empty. */
+export const textOfVariable = ({ name, shape }: StoredVariable): string =>
+  shape === 'empty' ? '' : placeholderOf(name);
+
+/** Whether nodes fill in the placeholders of this value of a service. */
+function isFilledByNodes([section, , key, inner]: Keys, text: string): boolean {
+  if (section !== 'services') return false;
+  if (key === 'environment') return typeof inner === 'string' || /^[^$=]+=/.test(text);
+  return COMMANDS.includes(key) || (key === 'healthcheck' && inner === 'test');
+}
+
+export class StoredVariables {
+  /** The sealed variables that the files use where only a plain one can be. */
+  readonly misplaced = new Set<string>();
+  readonly #byName: ReadonlyMap<string, StoredVariable>;
+  readonly #imported: readonly string[];
+  readonly #folder: string;
+
+  constructor({ variables, imported_files }: VariableList, projectFolder: string) {
+    this.#byName = new Map(variables.map((variable) => [variable.name, variable]));
+    this.#imported = imported_files;
+    this.#folder = projectFolder;
+  }
+
+  get isEmpty(): boolean {
+    return this.#byName.size === 0;
+  }
+  get(name: string): StoredVariable | undefined {
+    return this.#byName.get(name);
+  }
+  namedBy(text: string): StoredVariable[] {
+    return placeholdersIn(text).flatMap((name) => this.get(name) ?? []);
+  }
+
+  /** Returns the name that an env file has in all checkouts. */
+  fileAt(path: string): string {
+    return relative(this.#folder, resolve(this.#folder, path));
+  }
+  /** An imported file is not read, since a developer's own has settings that must not reach the cluster. */
+  replaces(path: string): boolean {
+    return this.#imported.includes(this.fileAt(path));
+  }
+  /** Returns the stored variables of an env file, by their keys. */
+  of(file: string): Map<string, string> {
+    return new Map(
+      [...this.#byName.values()].flatMap((variable) => {
+        const { file: own, key } = splitVariableName(variable.name);
+        return own === file ? [[key, textOfVariable(variable)] as const] : [];
+      }),
+    );
+  }
+
+  withPlainValues(text: string, isWanted: (variable: StoredVariable) => boolean = () => true): string {
+    return filledIn(text, (name) => {
+      const variable = this.get(name);
+      return variable?.is_plain && isWanted(variable) ? variable.value : undefined;
+    });
+  }
+
+  /** Where nodes fill in values, plain variables stay placeholders too, so that they can change without the files. */
+  textAt(keys: Keys, text: string): string {
+    if (!isFilledByNodes(keys, text)) return this.withPlainValues(text);
+    const isSplitIntoWords = keys.length === 3;
+    return this.withPlainValues(text, ({ shape }) => isSplitIntoWords && shape === 'words');
+  }
+
+  /** Returns a text that must have its values now. Reports a problem if it has a sealed one. */
+  literal(text: string, { at, path }: Pick<StackNode, 'at' | 'path'>, problems: Problems): string {
+    const filled = this.withPlainValues(text);
+    for (const { name } of this.namedBy(filled)) {
+      this.misplaced.add(name);
+      problems.add(
+        'VARIABLE',
+        at,
+        `${path}: ${name} is sealed, so it can only be in environment, command, entrypoint, healthcheck.test, and the secrets and configs of tasks. If it is no password, store it with "swarm stack env set --plain"`,
+      );
+    }
+    return filled;
+  }
+
+  /** Refuses each value of the tree that has a sealed variable in the wrong place. */
+  checked<Node extends StackNode>(node: Node, options: { problems: Problems; toBuild: boolean }, keys?: Keys): Node;
+  checked(node: StackNode, options: { problems: Problems; toBuild: boolean }, keys: Keys = []): StackNode {
+    const [section = '', , key] = keys;
+    const hasNoEffect = /^x-(?!backup$)/.test(String(section)) || (key === 'build' && !options.toBuild);
+    if (this.isEmpty || hasNoEffect || key === 'content') return node;
+    if (node.kind !== 'scalar')
+      return withValues(node, (child, inner) => this.checked(child, options, [...keys, inner]));
+    const text = String(node.value);
+    if (this.namedBy(text).length === 0 || isFilledByNodes(keys, text)) return node;
+    return { ...node, value: this.literal(text, node, options.problems), refused: true };
+  }
+}
