@@ -70,7 +70,7 @@ export class Gallery {
     const db = {
       image: 'postgres:15',
       secrets: ['db_password'],
-      environment: { POSTGRES_PASSWORD_FILE: '/run/secrets/db_password' },
+      environment: { POSTGRES_PASSWORD_FILE: '/run/secrets/db_password', PEPPER: '${PEPPER}' },
       volumes: ['db:/var/lib/postgresql/data'],
       healthcheck: { test: 'pg_isready -h 127.0.0.1 -t 30', interval: '3s', start_period: '2m' },
       deploy,
@@ -90,7 +90,7 @@ export class Gallery {
       '--mount',
       'sh',
       '-c',
-      `mount --bind ${this.#folder} /mnt && cd /mnt && swarm stack deploy --build --resolve-image never shop 2>&1`,
+      `mount --bind ${this.#folder} /mnt && cd /mnt && swarm stack env set -q --generate shop PEPPER && swarm stack deploy --build --resolve-image never shop 2>&1`,
     ]);
   }
 

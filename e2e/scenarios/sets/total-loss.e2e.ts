@@ -47,6 +47,9 @@ test('total loss: a new host serves the site from the target alone, and each row
   });
 
   await chapter('init, the target and one command bring it back', async () => {
+    const pepper = (host: string) => lab.swarm(host, ['exec', 'shop_db', 'printenv', 'PEPPER']);
+    const generated = await pepper('h1');
+    assert.match(generated, /^\w{64}\n$/);
     await Promise.all(['h1', 'h2'].map((host) => lab.powerOff(host)));
     site.deleteProject();
     await lab.startSwarmd('h3');
@@ -54,6 +57,8 @@ test('total loss: a new host serves the site from the target alone, and each row
     const said = await vault.type(lab, 'h3', `exec 2>&1\n${printedIn('restores.md', '### Restore in a new cluster')}`);
     assert.match(said, /later commits, follow with "swarm volume restore --target vault --cluster \w+ shop_db"/);
     await site.assertWhole('h3', 'one', before);
+    await lab.swarm('h3', ['stack', 'env', 'set', '--generate', 'shop', 'PEPPER']);
+    assert.equal(await pepper('h3'), generated);
     assert.deepEqual(await site.visit('h3', 'cgi-bin/page?migrations'), ['1']);
     assert.doesNotMatch(
       await lab.must('h3', ['docker', 'volume', 'ls']),
