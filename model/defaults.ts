@@ -15,6 +15,8 @@ const SINCE = {
   routed_start_first: '0.17',
   one_server_per_volume: '0.18',
   unset_variables_refused: '0.18',
+  migration_tries_once: '0.18',
+  routes_await_release: '0.18',
 } satisfies Record<string, Version>;
 
 export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];

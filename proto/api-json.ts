@@ -103,6 +103,7 @@ const NEVER_SHOWN = new Set([
   'reason_code',
   'awaited_services',
   'run_skipped',
+  'former_routes',
   'stack_revision',
   'excused',
   'volume_marks',

@@ -25,6 +25,8 @@ export interface StackSpecs {
   chosenOrders?: Record<string, Rollout[]>;
   /** Where a variable or an env file was missing. */
   gaps?: Gap[];
+  /** The names of the migrations for which the files do not say whether they restart after a failure. */
+  retriedMigrations?: string[];
 }
 
 /** A network in the stack's files. */

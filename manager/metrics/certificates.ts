@@ -2,6 +2,7 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { gauge, type Reading } from '../../lib/metrics.js';
 import { certificateReport } from '../../model/route/certificate-report.js';
+import { servedRoutes } from '../../model/route/hosts.js';
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
 import type { StoreView } from '../store/types.js';
 
@@ -12,7 +13,7 @@ interface Moment {
 
 const ofHosts = (name: string, help: string, valueOf: (report: CertificateReport) => number | boolean) =>
   gauge(name, ['host', 'tls'], help, ({ view, now }: Moment) => {
-    const routes = [...view.services.values()].flatMap(({ spec }) => spec.routes);
+    const routes = [...view.services.values()].flatMap(servedRoutes);
     return [...new Map(routes.map((route) => [route.host, route])).values()].map((route) => {
       const report = certificateReport(route, view, now);
       return [{ host: route.host, tls: route.tls }, report ? valueOf(report) : undefined];

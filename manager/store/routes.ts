@@ -4,12 +4,14 @@
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { routeKey } from '../../model/route/hosts.js';
 import { PROXY_PORTS } from '../../model/route/ports.js';
-import type { Route, Service } from '../../proto/types.js';
+import type { Route, Service, ServiceSpec } from '../../proto/types.js';
 import { claimKeys, restorableSpec } from './ports.js';
 
-type Claimant = Pick<Service, 'id' | 'spec'> & Partial<Pick<Service, 'update_status' | 'previous_spec'>>;
+type Claimant = Pick<Service, 'id' | 'spec'> &
+  Partial<Pick<Service, 'update_status' | 'previous_spec' | 'former_routes'>>;
 
 /** The services of the cluster. */
 export interface RouteLookup {
@@ -20,8 +22,16 @@ export interface RouteLookup {
   values(): Iterable<Service>;
 }
 
-/** Returns the routes that no other service may get. They include those that a rollback may soon restore. */
-const claimsOf = (service: Claimant): Route[] => [...service.spec.routes, ...(restorableSpec(service)?.routes ?? [])];
+/**
+ * Returns the routes that `rival` may not get. They include those that a rollback may soon restore. Former routes may
+ * only move within their stack.
+ */
+function claimsOf(service: Claimant, rival: ServiceSpec): Route[] {
+  const isForeign = service.spec.labels[STACK_LABEL] !== rival.labels[STACK_LABEL];
+  return [service.spec, restorableSpec(service), isForeign ? service.former_routes : null].flatMap(
+    (one) => one?.routes ?? [],
+  );
+}
 
 const inWords = (key: string): string => key.split('/').reverse().join('/');
 
@@ -40,7 +50,8 @@ export function routeConflict(
   for (const [host, routes] of groupBy(gained, (route) => route.host)) {
     const paths = new Set(routes.map(({ path }) => path));
     for (const other of lookup.byRouteHost(host)) {
-      const taken = other.id !== id && claimsOf(other).find((route) => route.host === host && paths.has(route.path));
+      const taken =
+        other.id !== id && claimsOf(other, spec).find((route) => route.host === host && paths.has(route.path));
       if (taken) return swarmError('ROUTE_IN_USE', { route: routeKey(taken), name: other.spec.name });
     }
   }
@@ -58,7 +69,7 @@ function portRefusal({ id, spec }: Claimant, stored: Service | undefined, lookup
   if (spec.routes.length > 0) return refusal(spec.routes[0], spec.name);
   if (stored && claimKeys({ id, spec: stored.spec }).includes(key)) return undefined;
   for (const other of lookup.values()) {
-    const found = other.id === id ? undefined : refusal(claimsOf(other)[0], other.spec.name);
+    const found = other.id === id ? undefined : refusal(claimsOf(other, spec)[0], other.spec.name);
     if (found) return found;
   }
   return undefined;

@@ -28,7 +28,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false, ends
   const service = seen.services.get(serviceId);
   if (!service) return { ...none, phase: seen.synced ? 'removed' : 'waiting' };
   if (service.stopped) return assessStop(seen, service);
-  if (isJob(service.spec)) return assessJob(seen, service);
+  if (isJob(service.spec) || service.run_skipped) return assessJob(seen, service);
   const all = [...(seen.tasks.get(serviceId)?.values() ?? [])];
   const reachable = all.filter((task) => isDone(task) || !isLost(seen, task));
   if (isOnTrial(service)) return assessCanaries(service, reachable, seen.synced);

@@ -238,3 +238,7 @@ export const STANDBY_LEVEL = 14;
 export const FORCED_FAILOVER_LEVEL = 15;
 /** From this level on, revisions say which files their folders want, and a node can return a folder to them. */
 export const FOLDER_VERSIONS_LEVEL = 16;
+/** From this level on, a rollback skips the run of a migration that is no job. An older leader would start it. */
+export const MIGRATION_SERVICES_LEVEL = 17;
+/** From this level on, the routes that a deploy moves wait for its tasks. */
+export const FORMER_ROUTES_LEVEL = 17;

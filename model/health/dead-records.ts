@@ -5,6 +5,7 @@ import { parseAddress } from '../../lib/ip.js';
 import type { Node, Route } from '../../proto/types.js';
 import { addressesOf } from '../dns/addresses.js';
 import { isKept } from '../dns/names.js';
+import { servedRoutes } from '../route/hosts.js';
 import { runsProxy } from '../route/settings.js';
 import type { HealthView } from './problem.js';
 
@@ -13,7 +14,7 @@ const recordOf = (address: string): string => `${address.includes(':') ? 'AAAA' 
 /** Returns sentences that name the records to remove by hand, each with a space after it. */
 export function recordAdvice(node: Node, view: HealthView): string {
   if (!runsProxy(node)) return '';
-  const routes = [...view.services.values()].flatMap(({ spec }) => spec.routes);
+  const routes = [...view.services.values()].flatMap(servedRoutes);
   const [seen, unknown] = [new Map<string, string[]>(), new Set<string>()];
   for (const { host, tls } of routes) {
     if (parseAddress(host) || isKept(host, view.dnsZones.values())) continue;

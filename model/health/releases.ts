@@ -7,6 +7,7 @@ import { nextSteps } from '../convergence/paused.js';
 import { taskReason } from '../reasons.js';
 import { isAutomaticRollback } from '../revision/automatic.js';
 import { hasTasks, isUnderWay, rollbackTarget, titleOf } from '../revision/stack-history.js';
+import { isMigrationService } from '../service/migration.js';
 import { isOneOffJob } from '../service/mode.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { isUpdatePaused } from '../service/update-state.js';
@@ -101,7 +102,10 @@ export function deployHalfAborted({ name, history, services }: StackState, facts
   if (last?.state !== 'failed' || last.cause !== 'deployed' || !target) return undefined;
   const aborted = services.find((service) => wasAborted(service, last, facts));
   const isLeft = ({ spec, stack_revision }: Service): boolean =>
-    stack_revision === last.number && !isOneOffJob(spec) && !hasTasks(target, spec);
+    stack_revision === last.number &&
+    !isOneOffJob(spec) &&
+    !isMigrationService(last.services, spec) &&
+    !hasTasks(target, spec);
   const left = services.filter(isLeft).map(({ spec }) => spec.name);
   if (!aborted || left.length === 0) return undefined;
   const title = `stack ${name} runs half a release`;

@@ -4,6 +4,7 @@ import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import type { CertificateReport } from '../../proto/gen/swarm/v1/CertificateReport.js';
 import { certificateReport } from '../route/certificate-report.js';
+import { servedRoutes } from '../route/hosts.js';
 import type { Facts, Finding } from './problem.js';
 import type { ServiceState } from './slots.js';
 
@@ -22,7 +23,7 @@ const WORDS: Record<Bad, (hosts: string, left: Millis) => [title: string, more: 
 export const siteCertificateRule =
   (state: Bad) =>
   ({ service }: ServiceState, { view, now }: Facts): Finding | undefined => {
-    const found = service.spec.routes.flatMap((route) => {
+    const found = servedRoutes(service).flatMap((route) => {
       const report = certificateReport(route, view, now);
       if (report?.state !== state) return [];
       const asked = parseTime(view.certificates.byHost(route.host)?.created_at ?? service.updated_at);

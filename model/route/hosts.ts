@@ -21,9 +21,13 @@ export const routeKey = ({ host, path }: Pick<Route, 'host' | 'path'>): string =
 /** Returns what visitors type: "https://shop.example.com/api". */
 export const routeUrl = (route: Route): string => `${route.tls === 'none' ? 'http' : 'https'}://${routeKey(route)}`;
 
-/** Returns the hosts of the service's present and previous specification. */
-export const claimedHosts = ({ spec, previous_spec: previous }: Service): string[] => [
-  ...new Set([...spec.routes, ...(previous?.routes ?? [])].map(({ host }) => host)),
+/** Returns the routes that the proxies have. Those of the specification may still wait for their release. */
+export const servedRoutes = ({ spec, former_routes: former }: Service): Route[] =>
+  (former?.are_served ? former : spec).routes;
+
+/** Returns the hosts of the service's present and previous specification, and of its former routes. */
+export const claimedHosts = ({ spec, previous_spec: previous, former_routes: former }: Service): string[] => [
+  ...new Set([...spec.routes, ...(previous?.routes ?? []), ...(former?.routes ?? [])].map(({ host }) => host)),
 ];
 
 const PRECEDENCE: readonly Route['tls'][] = ['secret', 'acme', 'internal', 'none'];
@@ -34,7 +38,7 @@ const PRECEDENCE: readonly Route['tls'][] = ['secret', 'acme', 'internal', 'none
  */
 export const routesAt = (host: string, services: { byRouteHost(host: string): Iterable<Service> }): Route[] =>
   [...services.byRouteHost(host)]
-    .flatMap(({ spec }) => spec.routes.filter((route) => route.host === host))
+    .flatMap((service) => servedRoutes(service).filter((route) => route.host === host))
     .sort(byPrecedence);
 
 const byPrecedence = (a: Route, b: Route): number =>

@@ -1,17 +1,19 @@
 /** Whether a service wants tasks at present. Its specification alone does not tell: a user may have stopped it. */
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
+import { isJob } from './mode.js';
 
-type Stoppable = Pick<Service, 'spec' | 'stopped'>;
+type Stoppable = Pick<Service, 'spec' | 'stopped'> & Partial<Pick<Service, 'run_skipped'>>;
 
 /** Returns how many slots of a replicated service should have a task. Undefined: the service has another mode. */
-export function wantedReplicas({ spec, stopped }: Stoppable): number | undefined {
+export function wantedReplicas({ spec, stopped, run_skipped }: Stoppable): number | undefined {
   const { replicated } = spec.mode;
-  return replicated ? (stopped ? 0 : replicated.replicas) : undefined;
+  return replicated ? (stopped || run_skipped ? 0 : replicated.replicas) : undefined;
 }
 
-/** Whether the service is stopped, or scaled to 0. */
-export const wantsNoTasks = (service: Stoppable): boolean => service.stopped || wantedReplicas(service) === 0;
+/** Whether the service is stopped, scaled to 0, or a migration that a rollback has skipped. */
+export const wantsNoTasks = (service: Stoppable): boolean =>
+  service.stopped || wantedReplicas(service) === 0 || (service.run_skipped === true && !isJob(service.spec));
 
 /**
  * Whether a new service begins as stopped, because all others of its stack are. Otherwise a deploy would run it, such as

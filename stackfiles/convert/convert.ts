@@ -41,7 +41,9 @@ export function convert(written: Project, stack: string): StackSpecs {
   const orders = chosenOrders(project, stack);
   const [secrets, configs] = [convertSecrets(project, stack), convertConfigs(project, stack)];
   const { gaps } = project.source.uses;
+  const retried = [...once].filter((key) => project.services[key]?.restart === undefined);
   return {
+    ...(retried.length > 0 && { retriedMigrations: retried.map((key) => `${stack}_${key}`) }),
     services: Object.entries(project.services).flatMap(([key, service]) => {
       const spec = convertService(service, { key, otherNames: names.get(key) }, project, stack);
       const whole = once.has(key) ? runningOnce(spec, service) : spec;
@@ -116,10 +118,7 @@ function convertAutoscale(wanted: Deploy['x-autoscale']): AutoscaleInput | null 
   return wanted ? { min: wanted.min, max: wanted.max, cpu_percent: wanted.cpu } : null;
 }
 
-/**
- * Restarts the task if it fails, because there may be nobody to do it by hand. `restart: "no"` in the file prevents
- * that.
- */
+/** Restarts the task if it fails. `restart: "no"` prevents that, and so do newer defaults (deploy/defaults.ts). */
 function runningOnce(spec: ServiceSpecInput, { restart }: ServiceConfig): ServiceSpecInput {
   const restart_policy = { condition: restart === 'no' ? 'none' : 'on_failure' } as const;
   return { ...spec, task_template: { ...spec.task_template, restart_policy } };

@@ -1,10 +1,11 @@
 /** Gathers the input of a plan from the cluster, and makes the plan. Changes nothing. */
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
-import { assessJob } from '../../model/convergence/job.js';
+import { assess } from '../../model/convergence/converge.js';
 import { emptyObserved } from '../../model/convergence/observed.js';
 import { isImageOf } from '../../model/image/reference.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
+import { isMigrationService } from '../../model/service/migration.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Config, Service, Task } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
@@ -71,7 +72,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     hasPayloads ? liveTasks(context, stack, services) : [],
     hasPayloads && history.unavailable === undefined ? payloadsOfRevisions(context) : undefined,
     resolveImages(context, request, services, report),
-    failedPreDeploys(context, stack, services),
+    failedMigrations(context, stack, services),
     otherClusterWarnings(context, request, services),
   ]);
   const input = {
@@ -154,18 +155,24 @@ async function liveTasks({ cluster, call }: Context, stack: string, services: re
   return collect((await cluster.listTasks({ filters }, call)).tasks);
 }
 
-async function failedPreDeploys(
+async function failedMigrations(
   { cluster, call }: Context,
   stack: string,
   services: readonly Service[],
 ): Promise<Set<string>> {
-  const jobs = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack && preDeployOf(spec) !== undefined);
+  const own = services.filter(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  const specs = own.map(({ spec }) => spec);
+  const jobs = own.filter(({ spec }) => preDeployOf(spec) !== undefined || isMigrationService(specs, spec));
   if (jobs.length === 0) return new Set();
-  const seen = { ...emptyObserved(), synced: true };
+  const seen = {
+    ...emptyObserved(),
+    synced: true,
+    services: new Map(jobs.map((job) => [job.id, { ...job, stopped: false }])),
+  };
   const { tasks } = await cluster.listTasks({ filters: { service: { values: jobs.map(({ id }) => id) } } }, call);
-  for (const [id, own] of groupBy(await collect(tasks), ({ service_id }) => service_id))
-    seen.tasks.set(id, new Map(own.map((task) => [task.id, task])));
-  return new Set(jobs.filter((job) => assessJob(seen, job).phase === 'failed').map(({ spec }) => spec.name));
+  for (const [id, its] of groupBy(await collect(tasks), ({ service_id }) => service_id))
+    seen.tasks.set(id, new Map(its.map((task) => [task.id, task])));
+  return new Set(jobs.filter(({ id }) => assess(seen, id).phase === 'failed').map(({ spec }) => spec.name));
 }
 
 /** Queries each image once. If a registry does not resolve one, reports that and leaves the image as it is. */

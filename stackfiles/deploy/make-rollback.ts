@@ -27,6 +27,12 @@ export async function makeRollbackPlan(
   // This is what a stack was before its first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
   const objects = await readObjects(context);
-  const plan = await withFileChanges(context, planRollback({ ...objects, target, revisions }), {}, foldersOf(target));
+  const { feature_level: level } = await context.cluster.getCluster({}, context.call);
+  const plan = await withFileChanges(
+    context,
+    planRollback({ ...objects, target, revisions, level }),
+    {},
+    foldersOf(target),
+  );
   return { plan, services: objects.services, history: { revisions }, credentials };
 }

@@ -1,7 +1,7 @@
 /** What a change would do to tasks, in words. */
 import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
-import { isJob, isOneOffJob } from '../../model/service/mode.js';
+import { isJob } from '../../model/service/mode.js';
 import { methodOf } from '../../model/volume/methods/table.js';
 import { STANDBY_EFFECTS, STANDBY_REMOVAL } from '../../model/volume/standby-words.js';
 import type { ServiceSpec } from '../../proto/types.js';
@@ -45,7 +45,7 @@ export function effectsOf(outlook: ServiceOutlook, most = Infinity): Effect[] {
 
 export function effectsOfOperation(
   operation: Operation,
-  { restores }: Plan,
+  { skipped = [] }: Plan,
   outlooks: ReadonlyMap<string, ServiceOutlook>,
   most = Infinity,
 ): Effect[] {
@@ -53,8 +53,10 @@ export function effectsOfOperation(
   const { action, name, spec, changes } = operation;
   const outlook = outlooks.get(name);
   const effects = outlook ? effectsOf(outlook, most) : [];
-  if (restores !== undefined && action !== 'unchanged' && spec && isOneOffJob(spec))
-    return [...effects, { kind: 'note', text: 'the job is not run again' }];
+  if (action !== 'unchanged' && spec && skipped.includes(name))
+    return isJob(spec)
+      ? [...effects, { kind: 'note', text: 'the job is not run again' }]
+      : [{ kind: 'note', text: 'the migration is not run again' }];
   if (spec && action !== 'create' && !isJob(spec)) effects.push(...podEffects(spec, outlooks));
   const isBesideTasks =
     action === 'update' && changes.every(({ field }) => /^(Volumes|Routes|StackBackup)/.test(field));

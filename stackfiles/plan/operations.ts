@@ -19,6 +19,8 @@ export interface Plan {
   operations: Operation[];
   /** Set for a rollback: the number of the revision that it returns to. */
   restores?: number;
+  /** Of a rollback: the names of the jobs and migrations that get their version without a run. */
+  skipped?: string[];
   /** As in DeployStackRequest. */
   lostFolders?: string[];
   /** What the nodes copy into volumes before the first service changes. */

@@ -28,7 +28,7 @@ export interface PlanInput {
   /** Ids of the secrets and configs that kept revisions have. Undefined if the cluster keeps no revisions. */
   ofRevisions?: readonly string[] | undefined;
   images: ResolvedImages;
-  /** Names of the jobs of `x-pre-deploy` whose last run has failed. */
+  /** Names of the migrations whose last run has failed. */
   failedJobs?: ReadonlySet<string>;
   prune: boolean;
 }

@@ -1,5 +1,6 @@
 /** Determines the operations that bring a stack back to one of its revisions. Pure. */
 import { swarmError } from '../../lib/errors.js';
+import { FEATURE_LEVEL } from '../../lib/version.js';
 import { convertedSince, staleOriginals } from '../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
@@ -8,6 +9,7 @@ import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
 import { hasProvedItself, hasVersion } from '../../model/revision/stack-history.js';
 import { restoredSpec } from '../../model/revision/version.js';
 import { secretsOf } from '../../model/route/secrets.js';
+import { isSkippable } from '../../model/service/migration.js';
 import { isOneOffJob, modeOf } from '../../model/service/mode.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import { valueNameOf } from '../../model/variables/names.js';
@@ -25,6 +27,8 @@ export interface RollbackInput {
   networks: readonly Network[];
   secrets: readonly Secret[];
   configs: readonly Config[];
+  /** The feature level of the cluster. */
+  level?: number;
 }
 
 /**
@@ -32,7 +36,7 @@ export interface RollbackInput {
  * REVISION_UNRESTORABLE with all reasons. Then nothing may be done.
  */
 export function planRollback(input: RollbackInput): Plan {
-  const { target, revisions, services, networks } = input;
+  const { target, revisions, services, networks, level = FEATURE_LEVEL } = input;
   const { stack, number } = target;
   const byName = new Map(services.map((service) => [service.spec.name, service]));
   const pairs = target.services.map((spec) => ({ current: byName.get(spec.name) ?? null, spec }));
@@ -55,6 +59,9 @@ export function planRollback(input: RollbackInput): Plan {
   return {
     stack,
     restores: number,
+    skipped: target.services
+      .filter((spec) => isSkippable(target.services, spec, level) && hasProvedItself(spec, target, revisions))
+      .map(({ name }) => name),
     warnings: [...rollbackWarnings(target, revisions), ...keptPolicyWarnings(target.services, live)],
     operations: operations.map((operation) => ({ ...operation, why: otherChange(operation, revisions) })),
   };

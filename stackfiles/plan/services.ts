@@ -54,7 +54,8 @@ export function planServices(input: Input): ServiceOperation[] {
   const serviceOf = (job: ServiceSpec): ServiceSpec | undefined => planned.get(preDeployOf(job) ?? '');
   const pairs = specs.map(({ current, spec }) => {
     const service = serviceOf(spec);
-    return { current, spec: service ? jobFor(service, spec, failedJobs.has(spec.name)) : spec };
+    const whole = service ? jobFor(service, spec) : spec;
+    return { current, spec: failedJobs.has(spec.name) ? forced(whole) : whole };
   });
   // The job of `x-pre-deploy` goes with its key, like any other setting of a service.
   const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
@@ -65,9 +66,15 @@ export function planServices(input: Input): ServiceOperation[] {
   return [...removal(surplus), ...changes.map(takingUpAgain)];
 }
 
+/** A failed migration runs again, since its dependents would otherwise wait for ever. */
+const forced = ({ task_template: task, ...spec }: ServiceSpec): ServiceSpec => ({
+  ...spec,
+  task_template: { ...task, force_update: task.force_update + 1 },
+});
+
 function whyOf(spec: ServiceSpec, failedJobs: ReadonlySet<string>): string {
   const service = preDeployOf(spec);
-  if (service === undefined) return '';
+  if (service === undefined) return failedJobs.has(spec.name) ? 'its last run has failed' : '';
   return `x-pre-deploy of ${service}${failedJobs.has(spec.name) ? ', whose last run has failed' : ''}`;
 }
 

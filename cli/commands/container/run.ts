@@ -98,11 +98,13 @@ function commandIn(words: string[], flags: readonly Option[]): string[] {
 
 async function create(app: App, request: PrepareRunRequestInput): Promise<Task> {
   // A task whose answer was lost never starts, so the call may be repeated.
-  const { task, read_only, writers } = await app.cluster
+  const { task, read_only, writers, is_earlier_version } = await app.cluster
     .prepareRun(request, { readsOnly: true })
     .catch((error: unknown) => {
       throw hasCode(error, 'UNIMPLEMENTED') ? swarmError('RUN_TOO_NEW', {}, { cause: error }) : error;
     });
+  if (is_earlier_version)
+    app.io.err(`Using the version of ${task.service_name} that serves. Its last update has not taken effect.\n`);
   if (read_only.length > 0)
     app.io.err(
       `Read-only, since ${writers.join(', ')} may write there: ${read_only.map(shellQuote).join(' ')}. ` +

@@ -12,7 +12,7 @@ import { coversStack, isStackPattern } from '../../../model/access/stack-pattern
 import { builtStackOf, grantedStackOf } from '../../../model/image/built.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { lastGood } from '../../../model/revision/service-history.js';
-import { hostsOverlap, isWildcard, routeKey, wildcardOf } from '../../../model/route/hosts.js';
+import { hostsOverlap, isWildcard, routeKey, servedRoutes, wildcardOf } from '../../../model/route/hosts.js';
 import { secretBase } from '../../../model/route/service-routes.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
 import { usesTarget } from '../../../model/stack/backup.js';
@@ -83,8 +83,8 @@ export class OwnStacks {
 
   /** All routes of the host must be the holder's. */
   checkSite(host: string): void {
-    const users = [...this.#view.services.byRouteHost(host)].filter(({ spec }) =>
-      spec.routes.some((route) => route.host === host),
+    const users = [...this.#view.services.byRouteHost(host)].filter((service) =>
+      servedRoutes(service).some((route) => route.host === host),
     );
     if (users.length === 0) throw this.#foreign(`the host ${host}`);
     for (const { spec } of users) this.checkOwn('service', spec);

@@ -10,6 +10,7 @@ import { HOUR, parseTime, type Millis } from '../../../lib/clock.js';
 import { Turns } from '../../../lib/turns.js';
 import { issuerAt } from '../../../model/route/certificate-report.js';
 import { formerSite } from '../../../model/route/former-certificate.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { makeIssuer, makeSiteCertificate } from '../../../proto/objects.js';
 import type { Issuer, Service, SiteCertificate } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -63,15 +64,15 @@ export class CertificateLoop extends KeyedLoop<Options> {
     },
     service: (event) => {
       if (event.action === 'update') {
-        if (isDeepStrictEqual(event.old.spec.routes, event.object.spec.routes)) return;
+        if (isDeepStrictEqual(servedRoutes(event.old), servedRoutes(event.object))) return;
         this.#enqueueHosts(event.old);
       }
       this.#enqueueHosts(event.object);
     },
   };
 
-  #enqueueHosts({ spec }: Service): void {
-    for (const { host } of spec.routes) this.enqueue(host);
+  #enqueueHosts(service: Service): void {
+    for (const { host } of servedRoutes(service)) this.enqueue(host);
   }
 
   protected async reconcile(host: string): Promise<void> {

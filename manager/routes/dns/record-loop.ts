@@ -11,6 +11,7 @@ import { MINUTE, parseTime, rfc3339, SECOND, type Millis } from '../../../lib/cl
 import { limits } from '../../../lib/limits.js';
 import { approvedHosts } from '../../../model/access/unapproved-hosts.js';
 import { offersOf, publishedIn, standingsOf } from '../../../model/dns/addresses.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone, Node, Service } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
@@ -38,7 +39,7 @@ interface Contact {
 }
 
 const offerOf = (node: Node) => offersOf([node]).map(({ addresses, obstacle }) => [addresses, obstacle]);
-const claimOf = (service: Service) => [service.spec.routes.map(({ host }) => host), approvedHosts(service)];
+const claimOf = (service: Service) => [servedRoutes(service).map(({ host }) => host), approvedHosts(service)];
 
 export class RecordLoop extends KeyedLoop<Options> {
   readonly name = 'dns';

@@ -1,5 +1,6 @@
 /** What the store wants of a zone. Pure. */
 import { isInZone, mayUseZone, zoneOf } from '../../../model/dns/names.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -15,8 +16,8 @@ export function wishesOf(view: Pick<StoreView, 'services' | 'dnsZones'>, zone: D
   const zones = [...view.dnsZones.values()].filter(({ spec }) => isInZone(spec.name, name));
   const isOwn = (host: string): boolean => zoneOf(host, zones)?.id === zone.id;
   const wishes = new Map<string, Wish>();
-  for (const { spec } of view.services.values())
-    for (const { host } of spec.routes) {
+  for (const service of view.services.values())
+    for (const { host } of servedRoutes(service)) {
       if (wishes.has(host) || !isInZone(host, name)) continue;
       if (keeps !== 'routes' || !isOwn(host)) wishes.set(host, 'unmanaged');
       else wishes.set(host, mayUseZone(host, zone, view.services) ? 'wanted' : 'forbidden');

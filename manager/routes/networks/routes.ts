@@ -7,7 +7,7 @@ import { nameAdvice } from '../../../model/dns/advice.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import { certificateReport } from '../../../model/route/certificate-report.js';
-import { routesAt } from '../../../model/route/hosts.js';
+import { routesAt, servedRoutes } from '../../../model/route/hosts.js';
 import { hostsInMaintenance, knowsRules, needsRules } from '../../../model/route/maintenance.js';
 import { byHostAndPath } from '../../../model/route/service-routes.js';
 import { isExcluded, PROXY_LABEL, runsProxy } from '../../../model/route/settings.js';
@@ -25,12 +25,12 @@ export function* listRoutes(view: StoreView, now: Millis): Steps<RouteList> {
   const tooOld = [...view.nodes.values()].filter((node) => runsProxy(node) && !knowsRules(node)).map(nodeName);
   const names = [...view.dnsZones.values()].flatMap(({ status }) => status.names);
   const advice = new Map(names.map((name) => [name.name, nameAdvice(name)]));
-  for (const service of [...view.services.values()].filter(({ spec }) => spec.routes.length > 0)) {
+  for (const service of [...view.services.values()].filter((one) => servedRoutes(one).length > 0)) {
     const { id: service_id, spec } = service;
     const { running_tasks: tasks_serving, desired_tasks: tasks_wanted } = taskCounts(view, service);
     const owner = { service_id, service_name: spec.name, stack: spec.labels[STACK_LABEL] ?? '' };
-    const closed_on = needsRules(spec.routes, inMaintenance) ? tooOld.sort(naturalOrder) : [];
-    yield* eachInSteps(spec.routes, (route) => {
+    const closed_on = needsRules(servedRoutes(service), inMaintenance) ? tooOld.sort(naturalOrder) : [];
+    yield* eachInSteps(servedRoutes(service), (route) => {
       const { host } = route;
       if (!certificates.has(host))
         certificates.set(host, certificateReport(routesAt(host, view.services)[0] ?? route, view, now));

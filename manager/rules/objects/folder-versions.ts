@@ -5,11 +5,12 @@ import { groupBy } from '../../../lib/group-by.js';
 import { foldersOf } from '../../../model/project/folder-versions.js';
 import { filesetStackOf, folderMountOf, folderMountsOf } from '../../../model/project/mounts.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
+import { isMigration } from '../../../model/service/migration.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isTerminal, isWanted } from '../../../model/task/state.js';
 import type { FolderVersion } from '../../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ProjectVersions } from '../../../proto/gen/swarm/v1/ProjectVersions.js';
-import type { Service, ServiceRevision, ServiceSpec, StackRevision, Task } from '../../../proto/types.js';
+import type { Service, ServiceRevision, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 
 export interface WantedFolder {
@@ -45,12 +46,6 @@ function wantedOf(view: StoreView, last: StackRevision, stored: FolderVersion): 
 
 export const hasRunWell = (view: StoreView, { id }: Service, { digest }: FolderVersion): boolean =>
   revisionsWith(view, id, digest).some(({ outcome }) => outcome === 'well');
-
-/** Whether other services wait for its end: the job of `x-pre-deploy`, or Compose's service for that. */
-export const isMigration = (specs: readonly ServiceSpec[], name: string): boolean =>
-  specs.some(({ depends_on }) =>
-    depends_on.some(({ service, condition }) => service === name && condition === 'completed'),
-  );
 
 /** Returns the tasks of migrations that run on this version of a folder, are about to, or have succeeded. */
 export function migrationsOn(view: StoreView, { services }: StackRevision, { volume, digest }: FolderVersion): Task[] {

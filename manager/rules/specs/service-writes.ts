@@ -8,8 +8,9 @@ import { isSameVersion, restoredSpec } from '../../../model/revision/version.js'
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { isJob, isNewRun } from '../../../model/service/mode.js';
 import { joinsStoppedStack } from '../../../model/service/stopped.js';
+import { meaningOf } from '../../../model/task/meaning.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import { makeService, makeServiceSpec } from '../../../proto/objects.js';
+import { makeService, makeServiceSpec, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreChange } from '../../store/types.js';
 import { noVersions } from '../objects/versions.js';
@@ -23,12 +24,13 @@ import { autoUpdateStatusAfter, changeOf, returnTo, rollbackOf } from './service
 import { withRevision, type Origin } from './service-history.js';
 
 const BLANK = makeService({});
+const SKIPPED = { run_skipped: true, update_status: null };
 
 /** Who asks for a change. */
 type Asker = Pick<Origin, 'author' | 'stack_revision' | 'confinement'>;
 
 /**
- * `skipsRun`: if the service is a job, it has done its work with this version before, and does not run.
+ * `skipsRun`: the service is a job or a migration that has done its work with this version before, and does not run.
  * `isAutomatic`: the leader goes back by itself.
  */
 type Returning = Asker & Pick<Origin, 'restores'> & { skipsRun?: boolean; isAutomatic?: boolean };
@@ -51,7 +53,7 @@ export function creation(
   checkCapabilityNames(spec.task_template.container_spec);
   const stopped =
     by.isStopped === true || joinsStoppedStack(spec, view.services.byStack(spec.labels[STACK_LABEL] ?? ''));
-  const service = { ...BLANK, id, stopped, spec: withStoredIds(view, spec), run_skipped: isSkipped(spec, by) };
+  const service = { ...BLANK, id, stopped, spec: withStoredIds(view, spec), run_skipped: by.skipsRun ?? false };
   // The name is checked last, as in Docker. Some web interfaces try to create a service that they could not update,
   // and show the reason of this second refusal.
   checkAgainstStored(view, { ...service, id: view.services.byName(spec.name)?.id ?? id });
@@ -75,7 +77,7 @@ export function rollback(moment: Moment, stored: Service, by: Asker): StoreChang
 export function restoration(moment: Moment, stored: Service, earlier: ServiceSpec, by: Returning): StoreChange[] {
   const spec = restoredSpec(earlier, stored.spec);
   if (isSameVersion(spec, stored.spec)) return [];
-  const change = { ...returnTo(moment, stored, spec, by.isAutomatic), run_skipped: isSkipped(spec, by) };
+  const change = { ...returnTo(moment, stored, spec, by.isAutomatic), run_skipped: false, ...(by.skipsRun && SKIPPED) };
   return write(moment, stored, change, { ...by, cause: 'rolled_back' });
 }
 
@@ -93,9 +95,15 @@ export function rollbackTo(moment: Moment, stored: Service, number: number, by: 
   }
 }
 
-/** A job with a schedule does not run for a change anyway. */
-const isSkipped = (spec: ServiceSpec, { skipsRun = false }: Returning): boolean =>
-  skipsRun && isJob(spec) && spec.schedule === '';
+/** Whether a service whose run was skipped runs with its next specification. */
+const runsAgain = (spec: ServiceSpec, before: ServiceSpec): boolean =>
+  isJob(spec) ? isNewRun(spec, before) : !sameMessage(meaningOf(spec.task_template), meaningOf(before.task_template));
+
+/** Only jobs count their runs. Otherwise, a task from before the rollback would pass for the new run. */
+function asNewRun(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
+  const force_update = Math.max(spec.task_template.force_update, before.task_template.force_update + 1);
+  return isJob(spec) ? spec : { ...spec, task_template: { ...spec.task_template, force_update } };
+}
 
 function write(
   moment: Moment,
@@ -104,8 +112,19 @@ function write(
   origin: Origin,
 ): StoreChange[] {
   const auto_update_status = autoUpdateStatusAfter(stored, change.spec);
-  const run_skipped = stored.run_skipped && !isNewRun(change.spec, stored.spec);
-  const next = makeService({ ...stored, auto_update_status, run_skipped, ...change, ...noVersions, reapplied: false });
+  const { run_skipped = stored.run_skipped && !runsAgain(change.spec, stored.spec) } = change;
+  const spec = stored.run_skipped && !run_skipped ? asNewRun(change.spec, stored.spec) : change.spec;
+  const former_routes = sameMessage(spec.routes, stored.spec.routes) ? stored.former_routes : null;
+  const next = makeService({
+    ...stored,
+    auto_update_status,
+    ...change,
+    spec,
+    run_skipped,
+    former_routes,
+    ...noVersions,
+    reapplied: false,
+  });
   checkAgainstStored(moment.view, next);
   return withRevision(moment, stored, next, origin);
 }

@@ -3,12 +3,15 @@
  * waits for other services or tries canaries, the earlier version continues: its lost tasks are replaced, and it can be
  * moved and scaled. Pure.
  */
+import { STACK_LABEL } from '../../../model/labels.js';
 import { portsOf } from '../../../model/network/needs.js';
 import { lastGood } from '../../../model/revision/service-history.js';
 import { isSameTask, withLoginOf } from '../../../model/revision/version.js';
 import { routePortsOf } from '../../../model/route/ports.js';
 import { keepsStable } from '../../../model/service/canary.js';
-import { isPutOff } from '../../../model/service/update-state.js';
+import { isMigrationService } from '../../../model/service/migration.js';
+import { isJob } from '../../../model/service/mode.js';
+import { isPutOff, isUpdatePaused } from '../../../model/service/update-state.js';
 import { isAfter, isWanted } from '../../../model/task/state.js';
 import { makeRoute } from '../../../proto/objects.js';
 import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
@@ -28,6 +31,7 @@ type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'co
  */
 export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
   if (tasks.at(-1)?.canary) return service;
+  if ((isUpdatePaused(service) || isPutOff(service)) && migrates(service, view)) return service;
   if (hasFailedToTakeOver(service, view) && !keepsStable(service)) {
     // A version that has failed is not tried beside the one that serves, nor in new slots.
     const last = lastToServe(tasks, view);
@@ -36,6 +40,21 @@ export function versionFor(tasks: readonly Task[], service: Service, view: Store
   if (!isPutOff(service) && !keepsStable(service)) return service;
   const serving = tasks.findLast((task) => serves(task, view));
   return serving ? versionOf(serving, service, view) : (stableVersion(service, view) ?? service);
+}
+
+/** An earlier version of a migration must never run by itself, since the schema may be newer. */
+export function migrates({ spec }: Service, view: StoreView): boolean {
+  const stack = Array.from(view.services.byStack(spec.labels[STACK_LABEL] ?? ''), (service) => service.spec);
+  return isMigrationService(stack, spec);
+}
+
+/** Returns the service in the version that these of its tasks serve: the present one, as soon as one task has that. */
+export function servingVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
+  if (isJob(service)) return service;
+  const ordinary = tasks.filter(({ canary }) => !canary);
+  const serving = ordinary.filter((task) => serves(task, view));
+  const guide = serving.find((task) => !isDirty(task, service, view)) ?? serving.at(-1);
+  return guide ? versionOf(guide, service, view) : versionFor(ordinary, service, view);
 }
 
 /** Whether the update is paused. A rollback to a version that has never run well counts as an update. */

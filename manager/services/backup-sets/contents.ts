@@ -7,13 +7,14 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { withFolderVersions } from '../../../model/project/mounts.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { secretsOf } from '../../../model/route/secrets.js';
+import { isMigration } from '../../../model/service/migration.js';
 import { isOneOffJob } from '../../../model/service/mode.js';
 import { stackPolicyOf } from '../../../model/stack/backup.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import { makeService } from '../../../proto/objects.js';
 import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { asPartOfSet, planBackup } from '../../data/backups/backup-plan.js';
-import { isMigration, wantedVersions } from '../../rules/objects/folder-versions.js';
+import { wantedVersions } from '../../rules/objects/folder-versions.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import type { StoreView, Table } from '../../store/types.js';
@@ -85,7 +86,8 @@ export function objectsOf(
   return {
     services: services.map((service) => {
       const { id, spec, stopped, confinement } = service;
-      const run_skipped = isOneOffJob(spec) && assessJob(observedOf(view, [id]), service).phase === 'converged';
+      const run_skipped =
+        service.run_skipped || (isOneOffJob(spec) && assessJob(observedOf(view, [id]), service).phase === 'converged');
       return makeService({ id, spec: withFolderVersions(spec, folders), stopped, confinement, run_skipped });
     }),
     networks: named(view.networks, (spec) => spec.task_template.networks.map(({ target }) => target)),

@@ -16,6 +16,7 @@ import { awaitedWatch, lateFailure } from './late-failure.js';
 import type { Finding } from './observer.js';
 import { ended, write, type End } from './revision.js';
 import { rollbackOf } from './rollback.js';
+import { routeMoves } from './route-moves.js';
 import { nextSteps, type Occasion } from './steps.js';
 import { watch } from './watch.js';
 
@@ -41,6 +42,8 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
   const { surplus, again } = surplusOf(occasion, history);
   if (surplus.length > 0) return { changes: surplus.map((revision) => write('remove', revision)) };
   if (!last) return { changes: [] };
+  const moves = routeMoves(occasion.view, last);
+  if (moves.length > 0) return { changes: [...moves], again: occasion.now };
   const late = lateFailure(occasion.view, history);
   if (late) return { changes: [late] };
   if (!isUnderWay(last)) {

@@ -6,7 +6,7 @@
  *   versions of services that fail or run well;
  *   by the clock, the tasks and answers of a release in its first minutes.
  * - Writes: services as a revision wants them, its progress and end, the revision of a rollback on failure, removals;
- *   the pause and the new volumes of a conversion.
+ *   the pause and the new volumes of a conversion; the former routes of services.
  * - Never: rolls back a rollback; undoes what a user has changed meanwhile; changes a volume, secret, config or network.
  */
 import { messageOf } from '../../../lib/errors.js';
@@ -25,6 +25,7 @@ import { decide, type Decision } from './decide.js';
 import { hasOtherCause, lacksService, type Excuses } from './faults.js';
 import { Observer, type Finding } from './observer.js';
 import type { AskProxies, LatestAnswers } from './proxies.js';
+import { servicesOf } from './stack.js';
 
 /** Each look goes through all tasks of the stack, and their events come in bursts. */
 const LOOK_MS = 200;
@@ -50,10 +51,14 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   readonly #latest = new WeakMap<Observer, LatestAnswers | undefined>();
   /** By stack. It is not stored, like the answers that it is about. */
   readonly #excuses = new Map<string, Excuses>();
+  /** The stacks with former routes. Their release may come to run after its deploy has failed. */
+  readonly #moving = new Set<string>();
 
   protected async reconcile(stack: string): Promise<void> {
     const { store, clock, random, answers } = this.options;
     const { index } = store.view;
+    if (servicesOf(store.view, stack).some(({ former_routes }) => former_routes)) this.#moving.add(stack);
+    else this.#moving.delete(stack);
     const finding = this.#look(stack);
     if (finding.againMs !== undefined) this.enqueueAfter(stack, finding.againMs);
     const observer = this.#observers.get(stack);
@@ -141,7 +146,7 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
   };
   #enqueueStack(labels: Record<string, string>, mayChangeHistory: boolean, isUrgent = false): void {
     const stack = labels[STACK_LABEL];
-    if (stack !== undefined && (mayChangeHistory || this.#observers.has(stack)))
+    if (stack !== undefined && (mayChangeHistory || this.#observers.has(stack) || this.#moving.has(stack)))
       this.enqueueAfter(stack, isUrgent ? 0 : LOOK_MS);
   }
 }

@@ -27,6 +27,7 @@ import { foundState } from './found.js';
 import { isRemoved } from './kept.js';
 import { contentOf, ended, revisionOf, write, type Work } from './revision.js';
 import { checkObjectsExist, loginsFor } from './rollback.js';
+import { awaitedByRoutes } from './route-moves.js';
 import { loginOf, servicesOf } from './stack.js';
 import { isChange } from './steps.js';
 
@@ -75,6 +76,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
     rollback_on_failure,
     timeout,
     rollback_within,
+    routes_await: restores === 0 ? awaitedByRoutes(view, work, history.at(-1)) : [],
     conversion: folders.length > 0 ? { folders, phase: 'copying', paused: [] } : null,
     logins: Object.fromEntries(
       work.changed.map(({ spec }) => [spec.name, loginOf(spec)] as const).filter(([, login]) => login),

@@ -8,11 +8,13 @@ import { isAutomaticRollback } from '../../../model/revision/automatic.js';
 import { hasProvedItself } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
 import { graceOf } from '../../../model/service/defaults.js';
+import { isSkippable } from '../../../model/service/migration.js';
 import { isJob, modeOf } from '../../../model/service/mode.js';
 import { meaningOf } from '../../../model/task/meaning.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Confinement, Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
 import { variablesRollback } from '../../rules/objects/variables.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import { withCredentials } from '../../rules/specs/registry-auth.js';
 import { changeOf } from '../../rules/specs/service-changes.js';
 import { withAuthority } from '../../rules/specs/service-history.js';
@@ -24,6 +26,7 @@ import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
 import { conversionCommit } from './conversion.js';
 import { write, type Step } from './revision.js';
+import { formerRoutesOf } from './route-moves.js';
 import { observedOf, serviceOf, withLogin } from './stack.js';
 
 export interface Occasion extends Moment {
@@ -97,10 +100,12 @@ export function changesOf(occasion: Occasion, revision: StackRevision, step: Ste
   if (step.removes) return live ? [{ action: 'remove', kind: 'service', object: live }] : [];
   const confinement = revision.confinements[step.service] ?? null;
   const changes = writesOf(occasion, revision, step, confinement);
-  if (changes.length > 0 || !live) return changes;
+  const former_routes = formerRoutesOf(revision, live, specOf(revision, step));
+  if (changes.length > 0 || !live)
+    return changes.map((one) => (one.kind === 'service' ? { ...one, object: { ...one.object, former_routes } } : one));
   // Who deploys a service answers for it, also if it stays as it is.
   const cause = revision.cause === 'rolled_back' ? 'rolled_back' : 'updated';
-  const object = withAuthority(occasion.view, live, live, { cause, confinement });
+  const object = withAuthority(occasion.view, live, { ...live, former_routes }, { cause, confinement });
   return sameMessage(live, object) ? [] : [{ action: 'update', kind: 'service', object }];
 }
 
@@ -117,7 +122,8 @@ function writesOf(
   const by = { author: revision.author, stack_revision: revision.number, confinement };
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
-  const skipsRun = step.run_skipped || (target !== undefined && hasProvedItself(spec, target, history));
+  const hasRun = step.run_skipped || (target !== undefined && hasProvedItself(spec, target, history));
+  const skipsRun = hasRun && isSkippable(revision.services, spec, clusterLevel(view));
   const returning = { ...by, skipsRun, isAutomatic: isAutomaticRollback(revision) };
   if (!live)
     return creation(occasion, occasion.newId(), withLogin(spec, login), { ...returning, isStopped: step.stopped });

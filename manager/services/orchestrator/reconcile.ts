@@ -30,6 +30,7 @@ import { endEarlierRuns, endTasksOfRemovedNodes, reconcileReplicatedJob } from '
 import { reconcileReplicated, removeAll } from './reconcile-replicated.js';
 import { relocateService } from './relocate.js';
 import { carryOver, endRun, followSchedule, isBetweenRuns } from './schedule.js';
+import { dismiss } from './slot.js';
 import { reconcileStopped } from './stopped.js';
 import { dateUpdate, forgetPreviousSpec, turnsTaken, updateService } from './update.js';
 import { noteZoneWarning, type ZoneWarning } from './zone-check.js';
@@ -48,6 +49,11 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   if (noteZoneWarning(plan, service, zoneWarning)) return plan;
   if (service.stopped) {
     reconcileStopped(plan, service);
+    return plan;
+  }
+  if (service.run_skipped && !isJob(service)) {
+    // The tasks stay stored, since their logs say why a release has failed.
+    for (const task of view.tasks.byService(serviceId)) if (isWanted(task) && !plan.full) dismiss(plan, task);
     return plan;
   }
   plan.isResuming = isResuming(service, view);

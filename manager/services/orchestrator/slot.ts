@@ -63,8 +63,10 @@ export function slotState(slot: readonly Task[], service: Service, now: Millis):
   if (isJob(service) && tasks.some((task) => isCompletion(task, service))) return 'finished';
   if (tasks.some(isWanted)) return 'occupied';
   const newest = tasks.findLast((task) => task.desired_state !== 'remove');
+  if (!newest || !endedByItself(newest)) return 'empty';
   // A rollback restarts every slot, even if its task of the earlier spec had finished (as in swarmkit).
-  if (!newest || !endedByItself(newest) || service.update_status?.state === 'rollback_started') return 'empty';
+  const isDoneSince = isDone(newest) && newest.spec_version.index === service.spec_version.index;
+  if (service.update_status?.state === 'rollback_started' && !isDoneSince) return 'empty';
   // The earlier attempts of a task that was carried over are in the run before.
   return shouldRestart(newest, slot, now) ? 'empty' : 'finished';
 }

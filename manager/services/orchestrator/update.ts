@@ -17,6 +17,7 @@ import { withLastLogin, withRevision } from '../../rules/specs/service-history.j
 import { headStartOf, lifeOf } from '../../rules/tasks/head-start.js';
 import type { Moment, Plan, Slot } from '../../rules/tasks/plan.js';
 import { statusToRetry, statusWithLeftImage, trialOf } from '../../rules/tasks/record.js';
+import { migrates } from '../../rules/tasks/slot-version.js';
 import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from '../../rules/tasks/task.js';
 import { rulesOf, type UpdateRules } from '../../rules/tasks/update-rules.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
@@ -276,7 +277,7 @@ export function failureOf(culprit: Task): Failure {
 
 export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because, reason_code }: Failure): void {
   const { previous_spec: previous } = service;
-  const mayRollBack = rulesOf(service).failureAction === 'rollback';
+  const mayRollBack = rulesOf(service).failureAction === 'rollback' && !migrates(service, plan.view);
   if (service.update_status?.state === 'rollback_started') {
     // A rollback is never rolled back. The messages are swarmkit's, which says "rollback" only if the failure action is
     // `rollback`.

@@ -2,6 +2,7 @@
 import { rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
+import { isSameTask } from '../../../model/revision/version.js';
 import { companionTemplate } from '../../../model/service/companion.js';
 import type { PrepareRunRequest } from '../../../proto/gen/swarm/v1/PrepareRunRequest.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
@@ -9,6 +10,7 @@ import type { Mount, ServiceSpec, Task } from '../../../proto/types.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import { joined, ownerTaskFor } from '../../rules/tasks/pods.js';
 import type { Origin } from '../../rules/tasks/run-origin.js';
+import { servingVersion } from '../../rules/tasks/slot-version.js';
 import { newTask } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 import { ANYWHERE, homeOf, isLasting, writersOf } from './data.js';
@@ -18,13 +20,18 @@ export interface NewRun {
   /** As in PrepareRunResponse. */
   read_only: string[];
   writers: string[];
+  is_earlier_version: boolean;
 }
 
 /** Throws RUN_WITHOUT_DATA and RUN_WITHOUT_NETWORK. */
 export function newRun(context: Context, origin: Origin, request: PrepareRunRequest): NewRun {
-  const { service } = origin;
   const { view, now } = context;
-  const home = request.volumes === 'volumes_none' ? ANYWHERE : homeOf(origin, view);
+  const service = servingVersion(
+    origin.task ? [origin.task] : [...view.tasks.byService(origin.service.id)],
+    origin.service,
+    view,
+  );
+  const home = request.volumes === 'volumes_none' ? ANYWHERE : homeOf({ ...origin, service }, view);
   const spec = specOf(service.spec, request);
   const made = newTask(context, { ...service, spec, job_status: null }, home, { desired_state: 'ready' });
 
@@ -45,6 +52,7 @@ export function newRun(context: Context, origin: Origin, request: PrepareRunRequ
     task: inPod(task, service.spec, view),
     read_only: guarded.map(({ target }) => target),
     writers: [...new Set(guarded.flatMap((mount) => writers.get(mount) ?? []))].sort(),
+    is_earlier_version: !isSameTask(service.spec.task_template, origin.service.spec.task_template),
   };
 }
 

@@ -1,6 +1,7 @@
 /** Reduces nodes, services and tasks to what every tab keeps of them. */
 import { cut } from '../../../lib/cut.js';
 import { familiarImage } from '../../../lib/human.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { hasPresentContainer } from '../../../model/task/up-to-date.js';
 import { waitsFor } from '../../../model/convergence/observed.js';
 import { STACK_LABEL } from '../../../model/labels.js';
@@ -48,7 +49,7 @@ export function serviceSummary(service: Service, state: State): ServiceSummary {
     wanted: isJob(spec) ? completions : desired,
     activity: activityOf(service),
     ports: (endpoint?.ports ?? []).map(portText),
-    hosts: [...new Set(spec.routes.map(({ host }) => host))],
+    hosts: [...new Set(servedRoutes(service).map(({ host }) => host))],
     canaryPercent: canaryPercent(service) ?? null,
     hasStackBackup: spec.stack_backup !== null,
   };

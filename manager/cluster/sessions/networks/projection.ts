@@ -4,7 +4,7 @@
  * change. Every manager derives the same records for an index.
  */
 import { encryptionOf, isBehindNat } from '../../../../model/network/encryption.js';
-import { claimedHosts } from '../../../../model/route/hosts.js';
+import { claimedHosts, servedRoutes } from '../../../../model/route/hosts.js';
 import { changedHosts } from '../../../../model/route/maintenance.js';
 import { runsProxy } from '../../../../model/route/settings.js';
 import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
@@ -165,7 +165,7 @@ export class NetworkProjection {
     secret: ({ object }) => {
       const users = [...this.#view.services.byPayload(object.id)];
       this.#putHosts(users.flatMap(claimedHosts));
-      for (const service of users) if (service.spec.routes.some((route) => route.users)) this.#putService(service);
+      for (const service of users) if (servedRoutes(service).some((route) => route.users)) this.#putService(service);
     },
   };
   #noteCluster(event: EventOf<'cluster'>): void {
@@ -190,7 +190,10 @@ export class NetworkProjection {
     const { object: service, action } = event;
     const old = action === 'update' ? event.old : undefined;
     const hosts = [...claimedHosts(service), ...(old ? claimedHosts(old) : [])];
-    const mayReroute = hosts.length > 0 && old?.spec_version.index !== service.spec_version.index;
+    const mayReroute =
+      hosts.length > 0 &&
+      (old?.spec_version.index !== service.spec_version.index ||
+        !sameMessage(old.former_routes, service.former_routes));
     if (mayReroute || (old && changesStandby(old, service))) this.#putTasks(this.#view.tasks.byService(service.id));
     if (mayReroute) this.#putHosts(hosts);
     if (action === 'remove') this.#put('service', service.id, []);

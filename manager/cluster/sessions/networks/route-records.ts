@@ -3,7 +3,7 @@ import { millisToNanos } from '../../../../lib/clock.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { drainOf } from '../../../../model/route/drain.js';
 import { formerSite, siteInSecret } from '../../../../model/route/former-certificate.js';
-import { isWildcard, routesAt } from '../../../../model/route/hosts.js';
+import { isWildcard, routesAt, servedRoutes } from '../../../../model/route/hosts.js';
 import { hostsInMaintenance, needsRules } from '../../../../model/route/maintenance.js';
 import { formerPort, leadsToTasks } from '../../../../model/route/ports.js';
 import { acmeAccountOf, proxyImageOf } from '../../../../model/route/settings.js';
@@ -30,7 +30,8 @@ export function proxyRecord(view: StoreView): ProjectedRecord {
 }
 
 export function routeRecords(service: Service, view: StoreView): ProjectedRecord[] {
-  const { name, labels, routes, sticky } = service.spec;
+  const { name, labels, sticky } = service.spec;
+  const routes = servedRoutes(service);
   if (routes.length === 0) return [];
   const percent = canaryPercent(service);
   const share = percent === undefined ? {} : { canary_percent: percent };
@@ -65,13 +66,14 @@ function userLists(routes: readonly Route[], view: StoreView): UserList[] {
 
 export function targetRecords(task: Task, view: StoreView): ProjectedRecord[] {
   if (isLost(task, view)) return [{ group: PROXY, kind: 'lost', value: { key: task.id } }];
-  const spec = view.services.get(task.service_id)?.spec;
-  if (!spec?.routes.some(leadsToTasks) || !isServing(task, view) || awaitsPort(task)) return [];
+  const service = view.services.get(task.service_id);
+  const routes = service ? servedRoutes(service) : [];
+  if (!routes.some(leadsToTasks) || !isServing(task, view) || awaitsPort(task)) return [];
   const [address] =
     task.networks.find(({ network_id }) => view.networks.get(network_id)?.spec.ingress)?.addresses ?? [];
   if (address === undefined) return [];
   const { id: key, service_id, canary } = task;
-  const value = { key, service_id, address: withoutPrefix(address), port: formerPort(task, spec) ?? 0, canary };
+  const value = { key, service_id, address: withoutPrefix(address), port: formerPort(task, { routes }) ?? 0, canary };
   return [{ group: PROXY, kind: 'targets', value }];
 }
 

@@ -6,10 +6,12 @@ export interface PrepareRunResponseInput {
   'task'?: (_swarm_v1_TaskInput | null);
   'read_only'?: (string)[];
   'writers'?: (string)[];
+  'is_earlier_version'?: (boolean);
 }
 
 export interface PrepareRunResponse {
   'task': (_swarm_v1_Task | null);
   'read_only': (string)[];
   'writers': (string)[];
+  'is_earlier_version': (boolean);
 }

@@ -10,6 +10,7 @@ import type { AutoUpdateStatusInput as _swarm_v1_AutoUpdateStatusInput, AutoUpda
 import type { AutoscaleStatusInput as _swarm_v1_AutoscaleStatusInput, AutoscaleStatus as _swarm_v1_AutoscaleStatus } from '../../swarm/v1/AutoscaleStatus.js';
 import type { ScaledVersionInput as _swarm_v1_ScaledVersionInput, ScaledVersion as _swarm_v1_ScaledVersion } from '../../swarm/v1/ScaledVersion.js';
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
+import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from '../../swarm/v1/FormerRoutes.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ServiceInput {
@@ -35,6 +36,7 @@ export interface ServiceInput {
   'stack_revision'?: (number | string | Long);
   'confinement'?: (_swarm_v1_ConfinementInput | null);
   'unapproved_hosts'?: (string)[];
+  'former_routes'?: (_swarm_v1_FormerRoutesInput | null);
 }
 
 export interface Service {
@@ -60,4 +62,5 @@ export interface Service {
   'stack_revision': (number);
   'confinement': (_swarm_v1_Confinement | null);
   'unapproved_hosts': (string)[];
+  'former_routes': (_swarm_v1_FormerRoutes | null);
 }

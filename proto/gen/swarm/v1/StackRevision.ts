@@ -155,6 +155,7 @@ export interface StackRevisionInput {
   'watched_services'?: (string)[];
   'folders'?: (_swarm_v1_FolderVersionInput)[];
   'conversion'?: (_swarm_v1_FolderConversionInput | null);
+  'routes_await'?: (string)[];
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
 }
 
@@ -190,5 +191,6 @@ export interface StackRevision {
   'watched_services': (string)[];
   'folders': (_swarm_v1_FolderVersion)[];
   'conversion': (_swarm_v1_FolderConversion | null);
+  'routes_await': (string)[];
   'sources': (_swarm_v1_DeploySources | null);
 }
