@@ -11,6 +11,7 @@ import { Orchestrator, type OrchestratorOptions } from './services/orchestrator/
 import { TaskReaper } from './services/orchestrator/task-reaper.js';
 import { RebalanceOnJoin } from './services/rebalance/on-join.js';
 import { RebootLoop } from './services/reboots/reboot-loop.js';
+import { RemovalExpirer } from './services/removals/expirer.js';
 import { RevisionRecorder } from './services/revisions/recorder.js';
 import { RunReconciler } from './services/runs/reconciler.js';
 import { Scheduler } from './services/scheduler/scheduler.js';
@@ -33,5 +34,6 @@ export const decidingLoops = (options: OrchestratorOptions & DeployerOptions): L
   new RebootLoop(options),
   new RevisionRecorder(options),
   new Deployer(options),
+  new RemovalExpirer(options),
   new LevelLoop(options),
 ];

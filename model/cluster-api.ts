@@ -9,6 +9,7 @@ import type { ControlCalls } from '../proto/gen/calls.js';
 import type { CreateServiceRequestInput } from '../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { DnsNodeReport } from '../proto/gen/swarm/v1/DnsNodeReport.js';
 import type { ListRoutesResponse } from '../proto/gen/swarm/v1/ListRoutesResponse.js';
+import type { ObjectName } from '../proto/gen/swarm/v1/ObjectName.js';
 import type { RouteReport } from '../proto/gen/swarm/v1/RouteReport.js';
 import type { GetUsageRequest } from '../proto/gen/swarm/v1/GetUsageRequest.js';
 import type { ServiceLogsResponseInput } from '../proto/gen/swarm/v1/ServiceLogsResponse.js';
@@ -168,7 +169,7 @@ interface Answers {
 
   AddCertificateResponse: { grant: Grant; certificate: Buffer; root: Buffer };
   AddGrantResponse: { grant: Grant; token: string };
-  PrepareRunResponse: { task: Task; read_only: string[]; writers: string[] };
+  PrepareRunResponse: { task: Task; read_only: string[]; writers: string[]; is_earlier_version: boolean };
   DeployStackResponse: { revision: StackRevision | null };
   Grants: { grants: Grant[] };
   ListAlertChannelsResponse: { channels: AlertChannel[]; waiting: Record<string, number> };
@@ -177,7 +178,7 @@ interface Answers {
   ListServiceRevisionsResponse: { revisions: ServiceRevision[] };
   ListSilencesResponse: { silences: Silence[] };
   ListStackBackupsResponse: { stacks: StackBackup[] };
-  ListStackRevisionsResponse: { revisions: StackRevision[] };
+  ListStackRevisionsResponse: { revisions: StackRevision[]; recoverable: ObjectName[] };
   ListVolumesResponse: { volumes: Volume[] };
 
   ServiceLogsResponse: ServiceLogsResponseInput;

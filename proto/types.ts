@@ -13,6 +13,7 @@ import type { Service as ServiceMessage } from './gen/swarm/v1/Service.js';
 import type { ServiceSpec as ServiceSpecMessage } from './gen/swarm/v1/ServiceSpec.js';
 import type { SetManifest as SetManifestMessage } from './gen/swarm/v1/SetManifest.js';
 import type { SetVolume as SetVolumeMessage } from './gen/swarm/v1/SetVolume.js';
+import type { RemovedObject as RemovedObjectMessage } from './gen/swarm/v1/RemovedObject.js';
 import type { StackBackup as StackBackupMessage } from './gen/swarm/v1/StackBackup.js';
 import type { StackOperation as StackOperationMessage } from './gen/swarm/v1/StackOperation.js';
 import type { VariableSet as VariableSetMessage } from './gen/swarm/v1/VariableSet.js';
@@ -65,6 +66,10 @@ export type Volume = Always<VolumeMessage, 'version' | 'policy' | 'backup_status
 export type BackupTarget = Always<BackupTargetMessage, 'version' | 'spec' | 'managers_status'>;
 export type ServiceRevision = With<Always<ServiceRevisionMessage, 'version' | 'spec_version'>, { spec: ServiceSpec }>;
 export type StackRevision = With<Always<StackRevisionMessage, 'version'>, { services: ServiceSpec[] }>;
+export type RemovedObject = With<
+  Always<RemovedObjectMessage, 'version'>,
+  { service: Service | null; secret: Secret | null; config: Config | null; network: Network | null }
+>;
 export type Incident = Always<IncidentMessage, 'version'>;
 export type Notice = Always<NoticeMessage, 'version'>;
 export type Silence = Always<SilenceMessage, 'version'>;

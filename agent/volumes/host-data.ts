@@ -4,6 +4,8 @@ import type { EngineClient } from '../../engine/client.js';
 import { filtersText } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import { isOfTask } from '../../engine/own-containers.js';
+import { BUILT_LABEL } from '../../model/image/built.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { isAnonymousName } from '../../model/volume/anonymous.js';
 import { mayHaveData } from '../../model/host-paths/binds.js';
 import type { HostData } from '../../model/warnings/leave.js';
@@ -37,7 +39,14 @@ export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: stri
   // The task of a global service is named after its node, and has no successor on another one.
   const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
   const folders = mountsOf(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
+  const built = await client.get<unknown[]>('/images/json', by('label', BUILT_LABEL));
+  const ofStacks = (listed.Volumes ?? []).filter((volume) => volume.Labels?.[STACK_LABEL] && !isShared(volume));
   return {
+    otherVolumes: ofStacks
+      .filter((volume) => !hasData(volume))
+      .map(({ Name }) => Name)
+      .sort(),
+    hasBuiltImages: built.length > 0,
     volumes: (listed.Volumes ?? [])
       .filter(hasData)
       .map(({ Name }) => Name)

@@ -1,5 +1,6 @@
 /** The list of `stack history`. */
 import { parseTime, type Millis } from '../../lib/clock.js';
+import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import { stateOf } from '../../model/revision/stack-history.js';
 import type { StackRevision } from '../../proto/types.js';
@@ -61,12 +62,15 @@ export function stackRevisionColumns(now: Millis, trunc: boolean): readonly Colu
   ];
 }
 
-const messageOf = ({ fault, message }: StackRevision): string => fault?.text ?? message;
+const messageOf = ({ fault, message, removal }: StackRevision): string =>
+  removal && !removal.is_undone
+    ? `a rollback can undo it for ${counted(removal.hours_left, 'hour')}`
+    : (fault?.text ?? message);
 
-function causeOf({ cause, restores }: StackRevision): string {
+function causeOf({ cause, restores, removal }: StackRevision): string {
   switch (cause) {
     case 'found':
-      return 'found';
+      return removal ? 'removal' : 'found';
     case 'deployed':
       return 'deploy';
     case 'rolled_back':

@@ -127,6 +127,6 @@ export class Stage {
     const services = all.filter((name) => this.#names.has(name));
     const stacks = [...this.#names].filter((stack) => all.some((name) => name.startsWith(`${stack}_`)));
     if (services.length > 0) await this.cluster.swarm('service', 'rm', ...services);
-    if (stacks.length > 0) await this.cluster.swarm('stack', 'rm', ...stacks);
+    if (stacks.length > 0) await this.cluster.swarm('stack', 'rm', '--purge', ...stacks);
   }
 }

@@ -157,7 +157,7 @@ export class Cluster extends ClusterState {
     this.dropListeners();
     await this.caughtUp();
     const stacks = new Set(this.services.flatMap(({ spec }) => spec.labels[STACK_LABEL] ?? []));
-    if (stacks.size > 0) await this.swarm('stack', 'rm', ...stacks);
+    if (stacks.size > 0) await this.swarm('stack', 'rm', '--purge', ...stacks);
     if (this.services.length > 0) await this.swarm('service', 'rm', ...this.services.map(({ id }) => id));
     for (const { name } of this.lab.hosts)
       await until(`${name} has no containers`, async () => (await this.containers(name)).length === 0);

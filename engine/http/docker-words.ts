@@ -35,7 +35,7 @@ const shared: Readonly<Record<string, string>> = {
     'build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within show-passwords timeout verbose',
   'stack ls': '',
   'stack ps': '',
-  'stack rm': '',
+  'stack rm': 'purge volumes yes',
   'stack services': '',
   ...Object.fromEntries(['secret', 'config'].flatMap((noun) => verbs(noun, 'create inspect ls rm'))),
   ...Object.fromEntries(verbs('network', 'connect create disconnect inspect ls')),

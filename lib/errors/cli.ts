@@ -21,6 +21,14 @@ export const cli = {
     'stack {stack} had no services in revision {number}: to remove it, run "swarm stack rm {stack}"',
     'FAILED_PRECONDITION',
   ),
+  STACK_REPLACED: row(
+    'stack {stack} was removed and deployed again, and has no earlier revision since. To replace it with the removed one, use "swarm stack rollback {stack} {number}"',
+    'FAILED_PRECONDITION',
+  ),
+  STACK_NOT_REMOVED: row(
+    'stack {stack} still has services, so it was not purged: run the command again',
+    'FAILED_PRECONDITION',
+  ),
   REVISION_UNRESTORABLE: row(
     'stack {stack} cannot return to revision {number}, and nothing was changed. Choose another revision, or deploy the files of this one:{reasons}',
     'FAILED_PRECONDITION',

@@ -53,11 +53,13 @@ import { listRoutes } from '../routes/networks/routes.js';
 import { whileAllowed, whyRefused, type Audience } from '../rules/objects/callers.js';
 import { findContainer, findNode, listContainers, whyVolumeClosed } from '../rules/objects/containers.js';
 import { onlyRoots, shownTask } from '../rules/objects/redact.js';
+import { recoverableOf } from '../rules/objects/removed.js';
 import { resolveNode } from '../rules/objects/resolve.js';
 import { BackupSetApi } from '../services/backup-sets/requests.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { resolveImage, type Registry } from '../services/images/digests.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
+import { purgeStack, recoverObjects } from '../services/removals/requests.js';
 import { configApi, secretApi } from '../services/requests/payload-api.js';
 import { previewOf } from '../services/requests/preview.js';
 import { ServiceApi } from '../services/requests/services.js';
@@ -189,7 +191,7 @@ function handlers(options: Options): Handlers {
     listServices: (request) => ({ services: services.list(request) }),
     getService: ({ ref }) => services.get(ref),
     updateService: (request, { author }) => services.update(request, author),
-    removeService: (request) => services.remove(request),
+    removeService: (request, { author }) => services.remove(request, author),
     promote: (request) => services.promote(request),
     setStopped: (request) => setStopped(options, request),
     getRevisionNeeds: () => revisionNeeds(store.view),
@@ -202,7 +204,12 @@ function handlers(options: Options): Handlers {
     listStackVariables: ({ stack }) => listVariables(store.view, stack),
     setStackVariables: (request, { author }) => setVariables(options, request, author),
 
-    listStackRevisions: (request) => ({ revisions: stacks.revisions(request) }),
+    listStackRevisions: (request) => ({
+      revisions: stacks.revisions(request),
+      recoverable: recoverableOf(store.view, request.stack),
+    }),
+    recoverObjects: (request) => recoverObjects(options, request),
+    purgeStack: (request) => purgeStack(options, request),
     deployStack: async (request, { author, caller }) => ({
       revision: await stacks.deploy(request, author, limitedHolder(caller)),
     }),

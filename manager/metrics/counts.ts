@@ -1,5 +1,6 @@
 /** The counters and histograms of what has happened in the cluster. */
 import { counter, Durations, histogram, printers, type Printer, type Reading, type Series } from '../../lib/metrics.js';
+import { deployedStacks, sinceRemoval } from '../../model/revision/stack-history.js';
 import { stackOfRepository } from '../../model/stack/backup.js';
 import type { Service } from '../../proto/types.js';
 import { isJob } from '../../model/service/job-runs.js';
@@ -19,7 +20,7 @@ const services = (view: StoreView, isMeant: (service: Service) => boolean = () =
 const jobs = (view: StoreView) => services(view, isJob);
 const lasting = (view: StoreView) => services(view, (service) => !isJob(service));
 const stacks = (view: StoreView) =>
-  [...new Set([...view.stackRevisions.values()].map(({ stack }) => stack))].map((id) => ({
+  deployedStacks(view.stackRevisions).map((id) => ({
     id,
     labels: { stack: id },
   }));
@@ -101,7 +102,8 @@ export class Counts {
 
   forgetRemoved({ services, volumes, backupTargets, stackRevisions, stackBackups }: StoreView): void {
     for (const id of this.#counts.keys()) {
-      const stored = services.get(id) ?? volumes.get(id) ?? backupTargets.get(id) ?? stackRevisions.byStack(id)[0];
+      const stored =
+        services.get(id) ?? volumes.get(id) ?? backupTargets.get(id) ?? sinceRemoval(stackRevisions.byStack(id))[0];
       if (!stored && !stackBackups.get(stackOfRepository(id) ?? '')) this.#counts.delete(id);
     }
   }

@@ -3,6 +3,7 @@ import type * as objects from '../../proto/types.js';
 import { NamedTable, ObjectTable, type Table } from './object-table.js';
 import {
   CertificateTable,
+  RemovedObjectTable,
   ServiceRevisionTable,
   ServiceTable,
   StackRevisionTable,
@@ -33,6 +34,7 @@ const DECLARED = {
   dns_zone: { table: 'dnsZones', Table: NamedTable<objects.DnsZone> },
   stack_backup: { table: 'stackBackups', Table: ObjectTable<objects.StackBackup> },
   variable_set: { table: 'variableSets', Table: ObjectTable<objects.VariableSet> },
+  removed_object: { table: 'removedObjects', Table: RemovedObjectTable },
 } as const;
 
 type Declared = typeof DECLARED;

@@ -2,7 +2,15 @@
 import { STACK_LABEL } from '../../model/labels.js';
 import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
-import type { Service, ServiceRevision, SiteCertificate, StackRevision, Task, Volume } from '../../proto/types.js';
+import type {
+  RemovedObject,
+  Service,
+  ServiceRevision,
+  SiteCertificate,
+  StackRevision,
+  Task,
+  Volume,
+} from '../../proto/types.js';
 import { NamedTable, ObjectTable } from './object-table.js';
 import { claimKeys } from './ports.js';
 import { namedIds } from './references.js';
@@ -104,5 +112,13 @@ export class StackRevisionTable extends ObjectTable<StackRevision> {
 
   byStack(stack: string): StackRevision[] {
     return inOrder(this.#byStack.get(stack));
+  }
+}
+
+export class RemovedObjectTable extends ObjectTable<RemovedObject> {
+  readonly #byStack = this.addIndex((object) => object.stack);
+
+  byStack(stack: string): RemovedObject[] {
+    return [...this.#byStack.get(stack)];
   }
 }

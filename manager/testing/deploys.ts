@@ -19,6 +19,7 @@ import { Deployer } from '../services/deploys/deployer.js';
 import type { AskProxies } from '../services/deploys/proxies.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { servicesOf } from '../services/deploys/stack.js';
+import { RemovalExpirer } from '../services/removals/expirer.js';
 import { ServiceApi } from '../services/requests/services.js';
 import { RevisionRecorder } from '../services/revisions/recorder.js';
 import type { LeaderLoop } from '../store/types.js';
@@ -85,7 +86,11 @@ export class DeployWorld extends World {
     const answers = { ofService: (id: string) => this.answersOf(id), knownUntil: () => this.knownUntil() };
     const askProxies: AskProxies = (...call) => this.askProxies(...call);
     const callNode: CallNode = (...call) => this.callNode(...call);
-    this.#loops = [new Deployer({ ...options, answers, askProxies, callNode }), new RevisionRecorder(options)];
+    this.#loops = [
+      new Deployer({ ...options, answers, askProxies, callNode }),
+      new RevisionRecorder(options),
+      new RemovalExpirer(options),
+    ];
     for (const loop of this.#loops) loop.start();
   }
 

@@ -40,6 +40,8 @@ export const CLUSTER_CALLS = {
 
   listStackRevisions: 'view',
   deployStack: 'deploy',
+  recoverObjects: 'deploy',
+  purgeStack: 'admin',
   commitFilesets: 'deploy',
   uploadFileset: 'deploy',
   previewFileset: 'deploy',

@@ -164,6 +164,7 @@ export const FEATURES: readonly Feature[] = [
       'SetStackVariablesRequest.stack',
     ],
   },
+  { name: 'the undo of stack rm', level: 17, indicators: ['Change.removed_object', 'StackRevision.removal'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -242,3 +243,5 @@ export const FOLDER_VERSIONS_LEVEL = 16;
 export const MIGRATION_SERVICES_LEVEL = 17;
 /** From this level on, the routes that a deploy moves wait for its tasks. */
 export const FORMER_ROUTES_LEVEL = 17;
+/** From this level on, the removal of a stack can be undone. */
+export const REMOVALS_LEVEL = 17;

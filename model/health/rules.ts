@@ -7,6 +7,7 @@ import { eachInSteps, mapInSteps, type Steps } from '../../lib/slices.js';
 import type { BackupTarget, DnsZone, Network, Node, Volume } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeName } from '../node/name.js';
+import { deployedStacks } from '../revision/stack-history.js';
 import { stackBackupProblems } from '../stack/backup-health.js';
 import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-health.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
@@ -163,10 +164,11 @@ export function* survey(facts: Facts): Steps<Survey> {
   });
   const services = states.filter((state) => state !== undefined);
   const members = groupBy(view.services.values(), ({ spec }) => spec.labels[STACK_LABEL]);
-  const stacks = yield* mapInSteps(
-    new Set(Array.from(view.stackRevisions.values(), ({ stack }) => stack)),
-    (name): StackState => ({ name, history: view.stackRevisions.byStack(name), services: members.get(name) ?? [] }),
-  );
+  const stacks = yield* mapInSteps(deployedStacks(view.stackRevisions), (name): StackState => ({
+    name,
+    history: view.stackRevisions.byStack(name),
+    services: members.get(name) ?? [],
+  }));
   const volumes = yield* mapInSteps(view.volumes.values(), (volume) => ({
     subject: { kind: 'volume', id: volume.id, name: volume.id } as const,
     of: `volume ${volume.id}`,

@@ -43,11 +43,32 @@ export const lastRequested = (history: History): StackRevision | undefined =>
 export const changedBy = ({ steps, steps_done }: StackRevision): string[] =>
   steps.slice(0, steps_done).flatMap(({ service, removes }) => (removes ? [] : [service]));
 
+/** Whether it records a removal of the stack that no rollback has undone. */
+export const isRemoval = ({ removal }: StackRevision): boolean => removal !== null && !removal.is_undone;
+
+/** Returns the names of the stacks with a history that does not end in a removal. */
+export const deployedStacks = (table: {
+  values(): Iterable<StackRevision>;
+  byStack(stack: string): History;
+}): string[] =>
+  [...new Set(Array.from(table.values(), ({ stack }) => stack))].filter(
+    (stack) => !table.byStack(stack).at(-1)?.removal,
+  );
+
+/** Leaves out the revisions of an earlier stack with this name, and the removals themselves. */
+export const sinceRemoval = (history: History): History =>
+  history.slice(history.findLastIndex(isRemoval) + 1).filter(({ removal }) => !removal);
+
+/** Returns the removal that a return to the revision with this number undoes. */
+export const removalAfter = (history: History, number: number): StackRevision | undefined =>
+  number === 0 ? undefined : history.find((revision) => revision.number > number && isRemoval(revision));
+
 /**
  * Returns the revision that a rollback of the last one goes to. After a success, that is the last other good
  * version. Otherwise it is the last good one, or else the state before.
  */
-export function rollbackTarget(history: History): StackRevision | undefined {
+export function rollbackTarget(all: History): StackRevision | undefined {
+  const history = sinceRemoval(all);
   const [present, earlier] = [history.at(-1), history.slice(0, -1)];
   if (present?.state !== 'succeeded') return lastGood(earlier) ?? earlier.at(-1);
   // Nobody wants to return to the time before the stack by accident.

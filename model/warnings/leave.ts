@@ -1,5 +1,6 @@
 /** Names the data that stays on a host that leaves its swarm. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
+import { BUILT_LABEL } from '../image/built.js';
 
 /** What a host can tell without the managers' records. */
 export interface HostData {
@@ -7,10 +8,16 @@ export interface HostData {
   volumes: readonly string[];
   /** Paths to which tasks write that can run on other nodes. */
   folders: readonly string[];
+  /** Names of the other volumes that stacks have created, such as those with only the files of a project. */
+  otherVolumes: readonly string[];
+  hasBuiltImages: boolean;
 }
 
 /** `isLast`: it is the only manager, so the swarm ends. */
-export function leaveWarnings({ volumes, folders }: HostData, { isLast }: { isLast: boolean }): string[] {
+export function leaveWarnings(
+  { volumes, folders, otherVolumes, hasBuiltImages }: HostData,
+  { isLast }: { isLast: boolean },
+): string[] {
   const [only, more] = volumes;
   const use = `swarm volume use ${only !== undefined && more === undefined ? shellQuote(only) : 'VOLUME'} NODE`;
   const outlook = isLast
@@ -26,5 +33,15 @@ export function leaveWarnings({ volumes, folders }: HostData, { isLast }: { isLa
       : [
           `the data in ${folders.join(', ')} stays on this host. Tasks that start on other nodes lack it, unless the nodes share it or you copy it`,
         ]),
+    ...(otherVolumes.length === 0
+      ? []
+      : [
+          `these volumes of stacks stay on this host, and may contain project files such as .env: ${otherVolumes.join(', ')}. "docker volume rm" deletes them`,
+        ]),
+    ...(hasBuiltImages
+      ? [
+          `the images of "stack deploy --build" stay on this host. To delete them: docker image prune --all --filter label=${BUILT_LABEL}`,
+        ]
+      : []),
   ];
 }

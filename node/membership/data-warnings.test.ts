@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'node:test';
+import { STACK_LABEL } from '../../model/labels.js';
 import { backup, Host, restore, unary, until } from '../testing/hosts.js';
 
 const WAIT = { timeoutMs: 300_000 };
@@ -21,6 +22,7 @@ test('leave: a worker names the volumes of running and stopped services, and the
   const { node_id } = await worker.joinAs('worker', manager);
   const anonymous = 'a'.repeat(64);
   const unmarked = ['replica', 'moved', 'foreign', anonymous].map((name) => volumeOn(worker, name));
+  const ofProject = volumeOn(worker, 'shop_app').then((one) => ({ ...one, Labels: { [STACK_LABEL]: 'shop' } }));
   const volume = (Name: string) => ({ Type: 'volume', Name, Source: '', RW: true });
   const folder = (Source: string, RW = true) => ({ Type: 'bind', Source, RW });
   const mounts = [volume('replica'), volume(anonymous), folder('/srv/db'), folder('/srv/ro', false), folder('/run')];
@@ -29,16 +31,18 @@ test('leave: a worker names the volumes of running and stopped services, and the
     Labels: { 'com.docker.swarm.task.id': id },
   });
   worker.engineAnswers = {
-    '/volumes': { Volumes: await Promise.all([volumeOn(worker, 'stopped', 'm1'), ...unmarked]) },
+    '/volumes': { Volumes: await Promise.all([volumeOn(worker, 'stopped', 'm1'), ...unmarked, ofProject]) },
+    'images/json': [{ Id: 'built' }],
     'containers/json?all=true': [
       { ...ofTask('web.1', 't1'), State: 'running', Mounts: mounts },
       { ...ofTask('db.1', 't2'), State: 'exited', Mounts: [volume('moved')] },
       { ...ofTask(`agent.${node_id}`, 't3'), State: 'running', Mounts: [folder('/srv/agent')] },
     ],
   };
-  const [ofVolumes = '', ofFolders = ''] = (await unary(worker.local, 'Leave', {})).warnings;
+  const [ofVolumes = '', ofFolders = '', ...rest] = (await unary(worker.local, 'Leave', {})).warnings;
   assert.match(ofVolumes, /stay on this host: replica, stopped\. Tasks .* wait.* joins again.*"swarm volume use /);
   assert.match(ofFolders, /^the data in \/srv\/db stays on this host/);
+  assert.match(rest.join(), /project files such as \.env: shop_app\..*docker image prune/);
 });
 
 test('leave: the last manager promises no wait, and an answer that makes no sense does not keep it', async (t) => {

@@ -258,6 +258,7 @@ import type { NodeVerdictInput as _swarm_v1_NodeVerdictInput, NodeVerdict as _sw
 import type { NoteVisitResponseInput as _swarm_v1_NoteVisitResponseInput, NoteVisitResponse as _swarm_v1_NoteVisitResponse } from './swarm/v1/NoteVisitResponse.js';
 import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInput, NoteVolumeCopyResponse as _swarm_v1_NoteVolumeCopyResponse } from './swarm/v1/NoteVolumeCopyResponse.js';
 import type { NoticeInput as _swarm_v1_NoticeInput, Notice as _swarm_v1_Notice } from './swarm/v1/Notice.js';
+import type { ObjectNameInput as _swarm_v1_ObjectNameInput, ObjectName as _swarm_v1_ObjectName } from './swarm/v1/ObjectName.js';
 import type { OpenRequestsInput as _swarm_v1_OpenRequestsInput, OpenRequests as _swarm_v1_OpenRequests } from './swarm/v1/OpenRequests.js';
 import type { OriginInput as _swarm_v1_OriginInput, Origin as _swarm_v1_Origin } from './swarm/v1/Origin.js';
 import type { OutagesClient as _swarm_v1_OutagesClient, OutagesDefinition as _swarm_v1_OutagesDefinition } from './swarm/v1/Outages.js';
@@ -296,6 +297,8 @@ import type { PublishedPortInput as _swarm_v1_PublishedPortInput, PublishedPort 
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from './swarm/v1/PullOptions.js';
 import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLogsRequest as _swarm_v1_PurgeLogsRequest } from './swarm/v1/PurgeLogsRequest.js';
 import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from './swarm/v1/PurgeLogsResponse.js';
+import type { PurgeStackRequestInput as _swarm_v1_PurgeStackRequestInput, PurgeStackRequest as _swarm_v1_PurgeStackRequest } from './swarm/v1/PurgeStackRequest.js';
+import type { PurgeStackResponseInput as _swarm_v1_PurgeStackResponseInput, PurgeStackResponse as _swarm_v1_PurgeStackResponse } from './swarm/v1/PurgeStackResponse.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
 import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from './swarm/v1/RateLimit.js';
 import type { ReadFilesetRequestInput as _swarm_v1_ReadFilesetRequestInput, ReadFilesetRequest as _swarm_v1_ReadFilesetRequest } from './swarm/v1/ReadFilesetRequest.js';
@@ -303,6 +306,8 @@ import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from './swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from './swarm/v1/RebalanceResponse.js';
 import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from './swarm/v1/Reboot.js';
+import type { RecoverObjectsRequestInput as _swarm_v1_RecoverObjectsRequestInput, RecoverObjectsRequest as _swarm_v1_RecoverObjectsRequest } from './swarm/v1/RecoverObjectsRequest.js';
+import type { RecoverObjectsResponseInput as _swarm_v1_RecoverObjectsResponseInput, RecoverObjectsResponse as _swarm_v1_RecoverObjectsResponse } from './swarm/v1/RecoverObjectsResponse.js';
 import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm_v1_Relocation } from './swarm/v1/Relocation.js';
 import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelResponseInput, RemoveAlertChannelResponse as _swarm_v1_RemoveAlertChannelResponse } from './swarm/v1/RemoveAlertChannelResponse.js';
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from './swarm/v1/RemoveBackupTargetResponse.js';
@@ -319,6 +324,7 @@ import type { RemoveServiceRequestInput as _swarm_v1_RemoveServiceRequestInput, 
 import type { RemoveServiceResponseInput as _swarm_v1_RemoveServiceResponseInput, RemoveServiceResponse as _swarm_v1_RemoveServiceResponse } from './swarm/v1/RemoveServiceResponse.js';
 import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from './swarm/v1/RemoveVolumeCopyRequest.js';
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from './swarm/v1/RemoveVolumeCopyResponse.js';
+import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from './swarm/v1/RemovedObject.js';
 import type { ReplicateFilesetResponseInput as _swarm_v1_ReplicateFilesetResponseInput, ReplicateFilesetResponse as _swarm_v1_ReplicateFilesetResponse } from './swarm/v1/ReplicateFilesetResponse.js';
 import type { ReplicatedJobInput as _swarm_v1_ReplicatedJobInput, ReplicatedJob as _swarm_v1_ReplicatedJob } from './swarm/v1/ReplicatedJob.js';
 import type { ReplicatedServiceInput as _swarm_v1_ReplicatedServiceInput, ReplicatedService as _swarm_v1_ReplicatedService } from './swarm/v1/ReplicatedService.js';
@@ -382,6 +388,7 @@ import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from './swarm/v1/StackBackup.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from './swarm/v1/StackBackupPolicy.js';
 import type { StackOperationInput as _swarm_v1_StackOperationInput, StackOperation as _swarm_v1_StackOperation } from './swarm/v1/StackOperation.js';
+import type { StackRemovalInput as _swarm_v1_StackRemovalInput, StackRemoval as _swarm_v1_StackRemoval } from './swarm/v1/StackRemoval.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
 import type { StackSelectorInput as _swarm_v1_StackSelectorInput, StackSelector as _swarm_v1_StackSelector } from './swarm/v1/StackSelector.js';
 import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as _swarm_v1_StandbyClone } from './swarm/v1/StandbyClone.js';
@@ -728,6 +735,7 @@ export interface ProtoGrpcType {
       NoteVisitResponse: MessageTypeDefinition<_swarm_v1_NoteVisitResponseInput, _swarm_v1_NoteVisitResponse>
       NoteVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_NoteVolumeCopyResponse>
       Notice: MessageTypeDefinition<_swarm_v1_NoticeInput, _swarm_v1_Notice>
+      ObjectName: MessageTypeDefinition<_swarm_v1_ObjectNameInput, _swarm_v1_ObjectName>
       OpenRequests: MessageTypeDefinition<_swarm_v1_OpenRequestsInput, _swarm_v1_OpenRequests>
       Origin: MessageTypeDefinition<_swarm_v1_OriginInput, _swarm_v1_Origin>
       Outages: SubtypeConstructor<typeof grpc.Client, _swarm_v1_OutagesClient> & { service: _swarm_v1_OutagesDefinition }
@@ -766,6 +774,8 @@ export interface ProtoGrpcType {
       PullOptions: MessageTypeDefinition<_swarm_v1_PullOptionsInput, _swarm_v1_PullOptions>
       PurgeLogsRequest: MessageTypeDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsRequest>
       PurgeLogsResponse: MessageTypeDefinition<_swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsResponse>
+      PurgeStackRequest: MessageTypeDefinition<_swarm_v1_PurgeStackRequestInput, _swarm_v1_PurgeStackRequest>
+      PurgeStackResponse: MessageTypeDefinition<_swarm_v1_PurgeStackResponseInput, _swarm_v1_PurgeStackResponse>
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
       RateLimit: MessageTypeDefinition<_swarm_v1_RateLimitInput, _swarm_v1_RateLimit>
       ReadFilesetRequest: MessageTypeDefinition<_swarm_v1_ReadFilesetRequestInput, _swarm_v1_ReadFilesetRequest>
@@ -774,6 +784,8 @@ export interface ProtoGrpcType {
       RebalanceRequest: MessageTypeDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceRequest>
       RebalanceResponse: MessageTypeDefinition<_swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceResponse>
       Reboot: MessageTypeDefinition<_swarm_v1_RebootInput, _swarm_v1_Reboot>
+      RecoverObjectsRequest: MessageTypeDefinition<_swarm_v1_RecoverObjectsRequestInput, _swarm_v1_RecoverObjectsRequest>
+      RecoverObjectsResponse: MessageTypeDefinition<_swarm_v1_RecoverObjectsResponseInput, _swarm_v1_RecoverObjectsResponse>
       Relocation: MessageTypeDefinition<_swarm_v1_RelocationInput, _swarm_v1_Relocation>
       RemoveAlertChannelResponse: MessageTypeDefinition<_swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_RemoveAlertChannelResponse>
       RemoveBackupTargetResponse: MessageTypeDefinition<_swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_RemoveBackupTargetResponse>
@@ -790,6 +802,7 @@ export interface ProtoGrpcType {
       RemoveServiceResponse: MessageTypeDefinition<_swarm_v1_RemoveServiceResponseInput, _swarm_v1_RemoveServiceResponse>
       RemoveVolumeCopyRequest: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyRequest>
       RemoveVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyResponse>
+      RemovedObject: MessageTypeDefinition<_swarm_v1_RemovedObjectInput, _swarm_v1_RemovedObject>
       ReplicateFilesetResponse: MessageTypeDefinition<_swarm_v1_ReplicateFilesetResponseInput, _swarm_v1_ReplicateFilesetResponse>
       ReplicatedJob: MessageTypeDefinition<_swarm_v1_ReplicatedJobInput, _swarm_v1_ReplicatedJob>
       ReplicatedService: MessageTypeDefinition<_swarm_v1_ReplicatedServiceInput, _swarm_v1_ReplicatedService>
@@ -854,6 +867,7 @@ export interface ProtoGrpcType {
       StackBackup: MessageTypeDefinition<_swarm_v1_StackBackupInput, _swarm_v1_StackBackup>
       StackBackupPolicy: MessageTypeDefinition<_swarm_v1_StackBackupPolicyInput, _swarm_v1_StackBackupPolicy>
       StackOperation: MessageTypeDefinition<_swarm_v1_StackOperationInput, _swarm_v1_StackOperation>
+      StackRemoval: MessageTypeDefinition<_swarm_v1_StackRemovalInput, _swarm_v1_StackRemoval>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
       StackSelector: MessageTypeDefinition<_swarm_v1_StackSelectorInput, _swarm_v1_StackSelector>
       StandbyClone: MessageTypeDefinition<_swarm_v1_StandbyCloneInput, _swarm_v1_StandbyClone>

@@ -121,6 +121,7 @@ import type { NodeNetworksInput as _swarm_v1_NodeNetworksInput, NodeNetworks as 
 import type { NodeSpecInput as _swarm_v1_NodeSpecInput, NodeSpec as _swarm_v1_NodeSpec } from './swarm/v1/NodeSpec.js';
 import type { NodeStatusInput as _swarm_v1_NodeStatusInput, NodeStatus as _swarm_v1_NodeStatus } from './swarm/v1/NodeStatus.js';
 import type { NoteVolumeCopyResponseInput as _swarm_v1_NoteVolumeCopyResponseInput, NoteVolumeCopyResponse as _swarm_v1_NoteVolumeCopyResponse } from './swarm/v1/NoteVolumeCopyResponse.js';
+import type { ObjectNameInput as _swarm_v1_ObjectNameInput, ObjectName as _swarm_v1_ObjectName } from './swarm/v1/ObjectName.js';
 import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _swarm_v1_OwnListener } from './swarm/v1/OwnListener.js';
 import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1_OwnerTask } from './swarm/v1/OwnerTask.js';
 import type { PathStatusInput as _swarm_v1_PathStatusInput, PathStatus as _swarm_v1_PathStatus } from './swarm/v1/PathStatus.js';
@@ -143,14 +144,19 @@ import type { ProxyReportInput as _swarm_v1_ProxyReportInput, ProxyReport as _sw
 import type { ProxySettingsInput as _swarm_v1_ProxySettingsInput, ProxySettings as _swarm_v1_ProxySettings } from './swarm/v1/ProxySettings.js';
 import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _swarm_v1_ProxyStatus } from './swarm/v1/ProxyStatus.js';
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from './swarm/v1/PullOptions.js';
+import type { PurgeStackRequestInput as _swarm_v1_PurgeStackRequestInput, PurgeStackRequest as _swarm_v1_PurgeStackRequest } from './swarm/v1/PurgeStackRequest.js';
+import type { PurgeStackResponseInput as _swarm_v1_PurgeStackResponseInput, PurgeStackResponse as _swarm_v1_PurgeStackResponse } from './swarm/v1/PurgeStackResponse.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
 import type { RateLimitInput as _swarm_v1_RateLimitInput, RateLimit as _swarm_v1_RateLimit } from './swarm/v1/RateLimit.js';
 import type { ReadFilesetRequestInput as _swarm_v1_ReadFilesetRequestInput, ReadFilesetRequest as _swarm_v1_ReadFilesetRequest } from './swarm/v1/ReadFilesetRequest.js';
 import type { ReadyCheckInput as _swarm_v1_ReadyCheckInput, ReadyCheck as _swarm_v1_ReadyCheck } from './swarm/v1/ReadyCheck.js';
 import type { RebootInput as _swarm_v1_RebootInput, Reboot as _swarm_v1_Reboot } from './swarm/v1/Reboot.js';
+import type { RecoverObjectsRequestInput as _swarm_v1_RecoverObjectsRequestInput, RecoverObjectsRequest as _swarm_v1_RecoverObjectsRequest } from './swarm/v1/RecoverObjectsRequest.js';
+import type { RecoverObjectsResponseInput as _swarm_v1_RecoverObjectsResponseInput, RecoverObjectsResponse as _swarm_v1_RecoverObjectsResponse } from './swarm/v1/RecoverObjectsResponse.js';
 import type { RelocationInput as _swarm_v1_RelocationInput, Relocation as _swarm_v1_Relocation } from './swarm/v1/Relocation.js';
 import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from './swarm/v1/RemoveVolumeCopyRequest.js';
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from './swarm/v1/RemoveVolumeCopyResponse.js';
+import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from './swarm/v1/RemovedObject.js';
 import type { ReplicateFilesetResponseInput as _swarm_v1_ReplicateFilesetResponseInput, ReplicateFilesetResponse as _swarm_v1_ReplicateFilesetResponse } from './swarm/v1/ReplicateFilesetResponse.js';
 import type { ReplicatedJobInput as _swarm_v1_ReplicatedJobInput, ReplicatedJob as _swarm_v1_ReplicatedJob } from './swarm/v1/ReplicatedJob.js';
 import type { ReplicatedServiceInput as _swarm_v1_ReplicatedServiceInput, ReplicatedService as _swarm_v1_ReplicatedService } from './swarm/v1/ReplicatedService.js';
@@ -190,6 +196,7 @@ import type { SiteCertificateInput as _swarm_v1_SiteCertificateInput, SiteCertif
 import type { SiteUserInput as _swarm_v1_SiteUserInput, SiteUser as _swarm_v1_SiteUser } from './swarm/v1/SiteUser.js';
 import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm_v1_SpreadOver } from './swarm/v1/SpreadOver.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from './swarm/v1/StackBackupPolicy.js';
+import type { StackRemovalInput as _swarm_v1_StackRemovalInput, StackRemoval as _swarm_v1_StackRemoval } from './swarm/v1/StackRemoval.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
 import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as _swarm_v1_StandbyClone } from './swarm/v1/StandbyClone.js';
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from './swarm/v1/StandbyStatus.js';
@@ -354,6 +361,7 @@ export interface ProtoGrpcType {
       NodeSpec: MessageTypeDefinition<_swarm_v1_NodeSpecInput, _swarm_v1_NodeSpec>
       NodeStatus: MessageTypeDefinition<_swarm_v1_NodeStatusInput, _swarm_v1_NodeStatus>
       NoteVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_NoteVolumeCopyResponseInput, _swarm_v1_NoteVolumeCopyResponse>
+      ObjectName: MessageTypeDefinition<_swarm_v1_ObjectNameInput, _swarm_v1_ObjectName>
       OwnListener: MessageTypeDefinition<_swarm_v1_OwnListenerInput, _swarm_v1_OwnListener>
       OwnerTask: MessageTypeDefinition<_swarm_v1_OwnerTaskInput, _swarm_v1_OwnerTask>
       PathStatus: MessageTypeDefinition<_swarm_v1_PathStatusInput, _swarm_v1_PathStatus>
@@ -376,15 +384,20 @@ export interface ProtoGrpcType {
       ProxySettings: MessageTypeDefinition<_swarm_v1_ProxySettingsInput, _swarm_v1_ProxySettings>
       ProxyStatus: MessageTypeDefinition<_swarm_v1_ProxyStatusInput, _swarm_v1_ProxyStatus>
       PullOptions: MessageTypeDefinition<_swarm_v1_PullOptionsInput, _swarm_v1_PullOptions>
+      PurgeStackRequest: MessageTypeDefinition<_swarm_v1_PurgeStackRequestInput, _swarm_v1_PurgeStackRequest>
+      PurgeStackResponse: MessageTypeDefinition<_swarm_v1_PurgeStackResponseInput, _swarm_v1_PurgeStackResponse>
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>
       RateLimit: MessageTypeDefinition<_swarm_v1_RateLimitInput, _swarm_v1_RateLimit>
       ReadFilesetRequest: MessageTypeDefinition<_swarm_v1_ReadFilesetRequestInput, _swarm_v1_ReadFilesetRequest>
       ReadyCheck: MessageTypeDefinition<_swarm_v1_ReadyCheckInput, _swarm_v1_ReadyCheck>
       Rebalance: EnumTypeDefinition
       Reboot: MessageTypeDefinition<_swarm_v1_RebootInput, _swarm_v1_Reboot>
+      RecoverObjectsRequest: MessageTypeDefinition<_swarm_v1_RecoverObjectsRequestInput, _swarm_v1_RecoverObjectsRequest>
+      RecoverObjectsResponse: MessageTypeDefinition<_swarm_v1_RecoverObjectsResponseInput, _swarm_v1_RecoverObjectsResponse>
       Relocation: MessageTypeDefinition<_swarm_v1_RelocationInput, _swarm_v1_Relocation>
       RemoveVolumeCopyRequest: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyRequest>
       RemoveVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyResponse>
+      RemovedObject: MessageTypeDefinition<_swarm_v1_RemovedObjectInput, _swarm_v1_RemovedObject>
       ReplicateFilesetResponse: MessageTypeDefinition<_swarm_v1_ReplicateFilesetResponseInput, _swarm_v1_ReplicateFilesetResponse>
       ReplicatedJob: MessageTypeDefinition<_swarm_v1_ReplicatedJobInput, _swarm_v1_ReplicatedJob>
       ReplicatedService: MessageTypeDefinition<_swarm_v1_ReplicatedServiceInput, _swarm_v1_ReplicatedService>
@@ -424,6 +437,7 @@ export interface ProtoGrpcType {
       SiteUser: MessageTypeDefinition<_swarm_v1_SiteUserInput, _swarm_v1_SiteUser>
       SpreadOver: MessageTypeDefinition<_swarm_v1_SpreadOverInput, _swarm_v1_SpreadOver>
       StackBackupPolicy: MessageTypeDefinition<_swarm_v1_StackBackupPolicyInput, _swarm_v1_StackBackupPolicy>
+      StackRemoval: MessageTypeDefinition<_swarm_v1_StackRemovalInput, _swarm_v1_StackRemoval>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
       StandbyClone: MessageTypeDefinition<_swarm_v1_StandbyCloneInput, _swarm_v1_StandbyClone>
       StandbyStatus: MessageTypeDefinition<_swarm_v1_StandbyStatusInput, _swarm_v1_StandbyStatus>

@@ -183,6 +183,7 @@ import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelRes
 import type { RemoveDnsZoneResponseInput as _swarm_v1_RemoveDnsZoneResponseInput, RemoveDnsZoneResponse as _swarm_v1_RemoveDnsZoneResponse } from './swarm/v1/RemoveDnsZoneResponse.js';
 import type { RemoveVolumeCopyRequestInput as _swarm_v1_RemoveVolumeCopyRequestInput, RemoveVolumeCopyRequest as _swarm_v1_RemoveVolumeCopyRequest } from './swarm/v1/RemoveVolumeCopyRequest.js';
 import type { RemoveVolumeCopyResponseInput as _swarm_v1_RemoveVolumeCopyResponseInput, RemoveVolumeCopyResponse as _swarm_v1_RemoveVolumeCopyResponse } from './swarm/v1/RemoveVolumeCopyResponse.js';
+import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from './swarm/v1/RemovedObject.js';
 import type { ReplicateFilesetResponseInput as _swarm_v1_ReplicateFilesetResponseInput, ReplicateFilesetResponse as _swarm_v1_ReplicateFilesetResponse } from './swarm/v1/ReplicateFilesetResponse.js';
 import type { ReplicatedJobInput as _swarm_v1_ReplicatedJobInput, ReplicatedJob as _swarm_v1_ReplicatedJob } from './swarm/v1/ReplicatedJob.js';
 import type { ReplicatedServiceInput as _swarm_v1_ReplicatedServiceInput, ReplicatedService as _swarm_v1_ReplicatedService } from './swarm/v1/ReplicatedService.js';
@@ -227,6 +228,7 @@ import type { SpreadOverInput as _swarm_v1_SpreadOverInput, SpreadOver as _swarm
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from './swarm/v1/StackBackup.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from './swarm/v1/StackBackupPolicy.js';
 import type { StackOperationInput as _swarm_v1_StackOperationInput, StackOperation as _swarm_v1_StackOperation } from './swarm/v1/StackOperation.js';
+import type { StackRemovalInput as _swarm_v1_StackRemovalInput, StackRemoval as _swarm_v1_StackRemoval } from './swarm/v1/StackRemoval.js';
 import type { StackRevisionInput as _swarm_v1_StackRevisionInput, StackRevision as _swarm_v1_StackRevision } from './swarm/v1/StackRevision.js';
 import type { StandbyCloneInput as _swarm_v1_StandbyCloneInput, StandbyClone as _swarm_v1_StandbyClone } from './swarm/v1/StandbyClone.js';
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from './swarm/v1/StandbyStatus.js';
@@ -468,6 +470,7 @@ export interface ProtoGrpcType {
       RemoveDnsZoneResponse: MessageTypeDefinition<_swarm_v1_RemoveDnsZoneResponseInput, _swarm_v1_RemoveDnsZoneResponse>
       RemoveVolumeCopyRequest: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyRequestInput, _swarm_v1_RemoveVolumeCopyRequest>
       RemoveVolumeCopyResponse: MessageTypeDefinition<_swarm_v1_RemoveVolumeCopyResponseInput, _swarm_v1_RemoveVolumeCopyResponse>
+      RemovedObject: MessageTypeDefinition<_swarm_v1_RemovedObjectInput, _swarm_v1_RemovedObject>
       ReplicateFilesetResponse: MessageTypeDefinition<_swarm_v1_ReplicateFilesetResponseInput, _swarm_v1_ReplicateFilesetResponse>
       ReplicatedJob: MessageTypeDefinition<_swarm_v1_ReplicatedJobInput, _swarm_v1_ReplicatedJob>
       ReplicatedService: MessageTypeDefinition<_swarm_v1_ReplicatedServiceInput, _swarm_v1_ReplicatedService>
@@ -513,6 +516,7 @@ export interface ProtoGrpcType {
       StackBackup: MessageTypeDefinition<_swarm_v1_StackBackupInput, _swarm_v1_StackBackup>
       StackBackupPolicy: MessageTypeDefinition<_swarm_v1_StackBackupPolicyInput, _swarm_v1_StackBackupPolicy>
       StackOperation: MessageTypeDefinition<_swarm_v1_StackOperationInput, _swarm_v1_StackOperation>
+      StackRemoval: MessageTypeDefinition<_swarm_v1_StackRemovalInput, _swarm_v1_StackRemoval>
       StackRevision: MessageTypeDefinition<_swarm_v1_StackRevisionInput, _swarm_v1_StackRevision>
       StandbyClone: MessageTypeDefinition<_swarm_v1_StandbyCloneInput, _swarm_v1_StandbyClone>
       StandbyStatus: MessageTypeDefinition<_swarm_v1_StandbyStatusInput, _swarm_v1_StandbyStatus>

@@ -68,6 +68,8 @@ const table: Record<string, Record<string, Row>> = {
     SetStackVariables: acts(USERS),
     ListStackRevisions: reads(USERS),
     DeployStack: acts(USERS),
+    RecoverObjects: acts(USERS),
+    PurgeStack: acts(USERS),
     CommitFilesets: acts(USERS),
     UploadFileset: acts(USERS),
     PreviewFileset: reads(USERS),

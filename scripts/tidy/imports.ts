@@ -47,6 +47,7 @@ const MANAGER_LAYERS: Record<string, readonly string[]> = {
     'cleanup',
     'requests',
     'backup-sets',
+    'removals',
   ],
   metrics: [],
   control: [],

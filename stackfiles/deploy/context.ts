@@ -16,6 +16,7 @@ export type DeployMethod =
   | 'countDisruptions'
   | 'createNetwork'
   | 'deployStack'
+  | 'recoverObjects'
   | 'commitFilesets'
   | 'uploadFileset'
   | 'previewFileset'

@@ -7,18 +7,24 @@ import type { Context, Report } from './context.js';
 const GONE_MS = 300_000;
 const RETRY_MS = 500;
 
-/**
- * Creates a network and returns its id. If a removed network of this name still has tasks, this reports it and waits:
- * `docker stack rm` does not wait for them.
- */
+/** Returns the id of the new network. */
 export async function createNetwork(
-  { cluster, call, clock }: Context<'createNetwork'>,
+  context: Context<'createNetwork'>,
   spec: NetworkSpec,
   report: Report,
 ): Promise<string> {
+  return (await afterRemovedNetworks(context, report, () => context.cluster.createNetwork({ spec }, context.call))).id;
+}
+
+/** If a removed network in the way still has tasks, this reports it and waits: `docker stack rm` does not wait for them. */
+export async function afterRemovedNetworks<Answer>(
+  { call, clock }: Pick<Context, 'call' | 'clock'>,
+  report: Report,
+  create: () => Promise<Answer>,
+): Promise<Answer> {
   for (let tries = 0; ; tries++) {
     try {
-      return (await cluster.createNetwork({ spec }, call)).id;
+      return await create();
     } catch (error) {
       if (tries === GONE_MS / RETRY_MS || !hasCode(error, 'NETWORK_GOING')) throw error;
       if (tries === 0) report({ type: 'waiting-for-network', why: messageOf(error) });

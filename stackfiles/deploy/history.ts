@@ -1,4 +1,5 @@
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import type { RevisionNeeds } from '../../proto/gen/swarm/v1/RevisionNeeds.js';
 import type { StackRevision } from '../../proto/types.js';
 import type { Context } from './context.js';
@@ -6,6 +7,8 @@ import type { Context } from './context.js';
 export interface History {
   /** The oldest first. */
   revisions: StackRevision[];
+  /** What was removed with the stack, and a rollback can create again. */
+  recoverable?: ObjectName[];
   /** Set if the cluster keeps no revisions: the reason, and what to do. */
   unavailable?: string;
 }
@@ -29,8 +32,11 @@ export async function readHistory(
 
 /** Returns the revisions of a stack that has some. Otherwise throws NO_HISTORY. */
 export async function keptRevisions(context: Context<'listStackRevisions'>, stack: string): Promise<StackRevision[]> {
-  const { revisions, unavailable = 'it begins with the next "swarm stack deploy" that changes something' } =
-    await readHistory(context, stack);
+  return existingRevisions(await readHistory(context, stack), stack);
+}
+
+export function existingRevisions(history: History, stack: string): StackRevision[] {
+  const { revisions, unavailable = 'it begins with the next "swarm stack deploy" that changes something' } = history;
   if (revisions.length === 0) throw swarmError('NO_HISTORY', { stack, why: unavailable });
   return revisions;
 }

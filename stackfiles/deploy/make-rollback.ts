@@ -1,16 +1,17 @@
 /** Gathers the input of a rollback's plan from the cluster, and makes the plan. Changes nothing. */
 import { swarmError } from '../../lib/errors.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { foldersOf } from '../../model/project/folder-versions.js';
-import { hasFailed, rollbackTarget } from '../../model/revision/stack-history.js';
+import { hasFailed, isRemoval, rollbackTarget } from '../../model/revision/stack-history.js';
 import { planRollback } from '../plan/rollback.js';
 import type { Context } from './context.js';
 import { withFileChanges } from './filesets.js';
-import { keptRevisions, revisionNumbered } from './history.js';
+import { existingRevisions, readHistory, revisionNumbered } from './history.js';
 import { readObjects, type Credentials, type Planned } from './make-plan.js';
 
 export interface RollbackRequest {
   stack: string;
-  /** The number of the revision. Undefined: the last other good one. */
+  /** The number of the revision. Undefined: the last other good one, or the one that served until the stack's removal. */
   to?: number | undefined;
   credentials: Credentials;
 }
@@ -19,18 +20,23 @@ export async function makeRollbackPlan(
   context: Context,
   { stack, to, credentials }: RollbackRequest,
 ): Promise<Planned> {
-  const revisions = await keptRevisions(context, stack);
-  const target = to === undefined ? rollbackTarget(revisions) : revisionNumbered(revisions, stack, to);
+  const history = await readHistory(context, stack);
+  const revisions = existingRevisions(history, stack);
+  const objects = await readObjects(context);
+  const exists = objects.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
+  const removed = revisions.findLast(exists ? isRemoval : ({ removal }) => removal)?.removal?.target;
+  const number = to ?? (exists ? undefined : removed);
+  const target = number === undefined ? rollbackTarget(revisions) : revisionNumbered(revisions, stack, number);
+  if (!target && removed) throw swarmError('STACK_REPLACED', { stack, number: removed });
   if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });
-  if (to === undefined && hasFailed(target))
+  if (number === undefined && hasFailed(target))
     throw swarmError('EARLIER_REVISION_FAILED', { stack, number: target.number });
   // This is what a stack was before its first deploy.
   if (target.services.length === 0) throw swarmError('REVISION_EMPTY', { stack, number: target.number });
-  const objects = await readObjects(context);
   const { feature_level: level } = await context.cluster.getCluster({}, context.call);
   const plan = await withFileChanges(
     context,
-    planRollback({ ...objects, target, revisions, level }),
+    planRollback({ ...objects, ...history, target, level }),
     {},
     foldersOf(target),
   );

@@ -1,10 +1,12 @@
 /** Carries out the operations on networks, secrets and configs. They do no harm if the rest of the plan never follows. */
 import { hasCode, messageOf } from '../../lib/errors.js';
+import { withSuccessors } from '../../model/revision/successors.js';
+import type { RecoverObjectsResponse } from '../../proto/gen/swarm/v1/RecoverObjectsResponse.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { stepOf, type ObjectOperation, type Plan, type ServiceOperation } from '../plan/operations.js';
+import { noChanges, stepOf, type ObjectOperation, type Plan, type ServiceOperation } from '../plan/operations.js';
 import { withIds } from '../plan/plan.js';
 import type { Context, Report } from './context.js';
-import { createNetwork } from './create-network.js';
+import { afterRemovedNetworks, createNetwork } from './create-network.js';
 import { readRevisionNeeds } from './history.js';
 import type { Credentials, Planned } from './make-plan.js';
 
@@ -26,6 +28,7 @@ export async function prepareObjects(
         : await performOnPayload(context, operation, report);
     ids.set(`${operation.kind} ${operation.name}`, id);
   }
+  const successors = await recover(context, plan, report);
   const services: ServiceOperation[] = [];
   for (const operation of plan.operations.filter((one) => one.kind === 'service')) {
     if (operation.action === 'remove') services.push(operation);
@@ -33,10 +36,26 @@ export async function prepareObjects(
       const spec = withIds(await withCredentials(operation.spec, credentials), (kind, name) =>
         ids.get(`${kind} ${name}`),
       );
-      services.push({ ...operation, spec });
+      services.push({ ...operation, spec: withSuccessors(spec, (id) => successors[id]) });
     }
   }
   return services;
+}
+
+/** Has the managers create what was removed with the stack, since only they have the secrets. */
+async function recover(
+  context: Context,
+  { stack, restores: revision = 0, recovered }: Plan,
+  report: Report,
+): Promise<RecoverObjectsResponse['successors']> {
+  if (!recovered) return {};
+  const { cluster, call } = context;
+  const { successors } = await afterRemovedNetworks(context, report, () =>
+    cluster.recoverObjects({ stack, revision }, call),
+  );
+  for (const object of Object.values(successors))
+    report({ type: 'step', step: { action: 'create', ...object, ...noChanges() } });
+  return successors;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** A plan is data. The same operations are printed and carried out. */
 import type { ConvertedFolder } from '../../proto/gen/swarm/v1/ConvertedFolder.js';
+import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import type {
   Config,
   ConfigSpec,
@@ -21,6 +22,8 @@ export interface Plan {
   restores?: number;
   /** Of a rollback: the names of the jobs and migrations that get their version without a run. */
   skipped?: string[];
+  /** Of a rollback: what was removed with the stack, and is created again first. */
+  recovered?: ObjectName[];
   /** As in DeployStackRequest. */
   lostFolders?: string[];
   /** What the nodes copy into volumes before the first service changes. */

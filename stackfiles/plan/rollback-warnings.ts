@@ -1,14 +1,24 @@
 /** What users should know about the target of a rollback. Pure. Each history has the oldest revision first. */
 import { missingMigrations } from '../../model/revision/missing-migrations.js';
-import { lastGood, titleOf, undoingOf } from '../../model/revision/stack-history.js';
+import { lastGood, removalAfter, titleOf, undoingOf } from '../../model/revision/stack-history.js';
 import type { StackRevision } from '../../proto/types.js';
 
 type History = readonly StackRevision[];
 
 export const rollbackWarnings = (target: StackRevision, history: History): string[] => [
-  ...[failureOf(target) ?? undoneWarning(target, history)].filter((text) => text !== undefined),
+  ...[failureOf(target) ?? undoneWarning(target, history), passedOver(target, history)].filter(
+    (text) => text !== undefined,
+  ),
   ...missingMigrations(target, history),
 ];
+
+function passedOver(target: StackRevision, history: History): string | undefined {
+  const record = removalAfter(history, target.number);
+  const last = record && history[history.indexOf(record) - 1];
+  if (!last || record.removal?.target !== target.number || last.state === 'succeeded' || last === target)
+    return undefined;
+  return `the last release before the removal, ${titleOf(last)}, had not succeeded. So the stack returns to ${titleOf(target)}`;
+}
 
 function failureOf(target: StackRevision): string | undefined {
   const why = target.fault?.text ?? (target.state === 'failed' ? target.message : undefined);

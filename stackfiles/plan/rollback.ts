@@ -6,13 +6,16 @@ import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
 import { staleFolders } from '../../model/project/mounts.js';
 import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
-import { hasProvedItself, hasVersion } from '../../model/revision/stack-history.js';
+import { hasProvedItself, hasVersion, removalAfter } from '../../model/revision/stack-history.js';
+import { objectIdsOf } from '../../model/revision/successors.js';
 import { restoredSpec } from '../../model/revision/version.js';
 import { secretsOf } from '../../model/route/secrets.js';
 import { isSkippable } from '../../model/service/migration.js';
 import { isOneOffJob, modeOf } from '../../model/service/mode.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import { valueNameOf } from '../../model/variables/names.js';
+import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
+import { makeNetwork } from '../../proto/objects.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { Plan, ServiceOperation } from './operations.js';
 import { rollbackWarnings } from './rollback-warnings.js';
@@ -27,6 +30,8 @@ export interface RollbackInput {
   networks: readonly Network[];
   secrets: readonly Secret[];
   configs: readonly Config[];
+  /** As in ListStackRevisionsResponse. */
+  recoverable?: readonly ObjectName[];
   /** The feature level of the cluster. */
   level?: number;
 }
@@ -36,8 +41,15 @@ export interface RollbackInput {
  * REVISION_UNRESTORABLE with all reasons. Then nothing may be done.
  */
 export function planRollback(input: RollbackInput): Plan {
-  const { target, revisions, services, networks, level = FEATURE_LEVEL } = input;
+  const { target, revisions, services, recoverable = [], level = FEATURE_LEVEL } = input;
   const { stack, number } = target;
+  const needed = objectIdsOf(target.services);
+  const recovered = recoverable.filter(({ id }) => needed.has(id));
+  const networks = [
+    ...input.networks,
+    ...recovered.flatMap(({ kind, id, name }) => (kind === 'network' ? makeNetwork({ id, spec: { name } }) : [])),
+  ];
+  const { replicas = {} } = removalAfter(revisions, number)?.removal ?? {};
   const byName = new Map(services.map((service) => [service.spec.name, service]));
   const pairs = target.services.map((spec) => ({ current: byName.get(spec.name) ?? null, spec }));
   const reasons = pairs.flatMap(({ current, spec }) =>
@@ -49,7 +61,7 @@ export function planRollback(input: RollbackInput): Plan {
   );
   const restored = pairs.map(({ current, spec }) => ({
     current,
-    spec: current ? restoredSpec(spec, current.spec) : spec,
+    spec: current ? restoredSpec(spec, current.spec) : scaled(spec, replicas[spec.name]),
   }));
   const operations = [
     ...removal(added),
@@ -59,6 +71,7 @@ export function planRollback(input: RollbackInput): Plan {
   return {
     stack,
     restores: number,
+    ...(recovered.length > 0 && { recovered }),
     skipped: target.services
       .filter((spec) => isSkippable(target.services, spec, level) && hasProvedItself(spec, target, revisions))
       .map(({ name }) => name),
@@ -66,6 +79,9 @@ export function planRollback(input: RollbackInput): Plan {
     operations: operations.map((operation) => ({ ...operation, why: otherChange(operation, revisions) })),
   };
 }
+
+const scaled = (spec: ServiceSpec, replicas: number | undefined): ServiceSpec =>
+  spec.mode.replicated && replicas !== undefined ? { ...spec, mode: { ...spec.mode, replicated: { replicas } } } : spec;
 
 function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackInput): string[] {
   if (current && current.spec.labels[STACK_LABEL] !== input.target.stack)
@@ -82,9 +98,10 @@ function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackIn
 }
 
 /** Another object with the same name does not count, since it may have other content. */
-function missingObjects(spec: ServiceSpec, { secrets, configs, networks }: RollbackInput): string[] {
+function missingObjects(spec: ServiceSpec, { secrets, configs, networks, recoverable = [] }: RollbackInput): string[] {
   const { task_template: task } = spec;
-  const lacks = (stored: readonly { id: string }[], wanted: string): boolean => !stored.some(({ id }) => id === wanted);
+  const lacks = (stored: readonly { id: string }[], wanted: string): boolean =>
+    ![...stored, ...recoverable].some(({ id }) => id === wanted);
   const usable = networks.filter(({ pending_delete }) => !pending_delete);
   return [
     // No list has the values of variables, and they stay as long as the revision.
@@ -100,6 +117,8 @@ const UNFINISHED_JOB = 'no deploy has succeeded with this version of the job, an
 
 /** Otherwise, a "rollback" to a failed deploy would ship its code without its migration. */
 function mayNeverHaveRun(spec: ServiceSpec, { target, revisions }: RollbackInput): boolean {
+  // A removed stack may have no better revision. The job then runs.
+  if (removalAfter(revisions, target.number)?.removal?.target === target.number) return false;
   return isOneOffJob(spec) && !hasProvedItself(spec, target, revisions);
 }
 

@@ -18,7 +18,8 @@ export interface Member {
   configs: string[];
 }
 
-export interface Revision extends Pick<StackRevision, 'number' | 'name' | 'cause' | 'restores' | 'author'> {
+export interface Revision extends Pick<StackRevision, 'number' | 'name' | 'restores' | 'author'> {
+  cause: StackRevision['cause'] | 'removed';
   /** `faulty`: it had succeeded, and then went wrong. */
   state: StackRevision['state'] | 'faulty';
   /** Why it has failed or is faulty, or what has superseded it. */

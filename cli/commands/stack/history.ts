@@ -18,7 +18,7 @@ export const addCommand: AddCommand = (command, app) => {
     .addHelpText(
       'after',
       `
-Each deploy or rollback that changes something is a revision. The newest is at the end.
+Each deploy, rollback or removal that changes something is a revision. The newest is at the end.
 CHANGES names the services that differ from the revision above: + is new, - is removed.
 A "faulty" revision has started, but then crashed or answered with errors. Rollbacks skip it.
 

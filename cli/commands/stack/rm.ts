@@ -1,24 +1,33 @@
 import { Option } from 'commander';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf } from '../../../lib/errors.js';
+import { counted } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
 import type { Service } from '../../../proto/types.js';
 import { waitForDependents } from '../../../stackfiles/deploy/dependents.js';
+import { readHistory } from '../../../stackfiles/deploy/history.js';
 import { waitForEnd } from '../../../stackfiles/deploy/wait.js';
 import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { forEach, listRequest, type AddCommand } from '../shared.js';
+import { asLines } from '../../render/visible.js';
+import { confirm, forEach, listRequest, type AddCommand } from '../shared.js';
 import { graceOf } from '../../../model/service/defaults.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import { stackServices, stackSuggestion } from './load.js';
+import { findStackVolumes, removeCopies } from './rm-volumes.js';
 
 interface Removal {
   kind: 'service' | 'secret' | 'config' | 'network';
   id: string;
   name: string;
+}
+interface Objects {
+  services: Service[];
+  rest: Removal[];
 }
 const METHODS = {
   service: 'removeService',
@@ -30,53 +39,129 @@ const METHODS = {
 /** How often to retry the removal of a network. Tasks are in it until they have stopped. */
 const RETRY_MS = 500;
 
+interface Options {
+  detach?: boolean;
+  purge?: boolean;
+  volumes?: boolean;
+  yes?: boolean;
+}
+
 export const addCommand: AddCommand = (command, app) => {
   command.argument('<stack...>').addHelpText(
     'after',
     `
 Removes a stack's services, secrets, configs and networks. Volumes stay. Each service stops before the services that it depends on.
+For ${limits.removal_kept_hours} hours, "swarm stack rollback" brings the stack back. --purge and --volumes need the role admin, ask on a
+terminal, and also work for a stack that is removed already. External volumes, those of other stacks, and backups always stay.
 
-Example: remove a stack and wait until its containers have stopped:
-  swarm stack rm --detach=false shop`,
+Examples:
+  swarm stack rm --detach=false shop
+  swarm stack rm --volumes pr-42`,
   );
-  command.addOption(new Option('-d, --detach', 'Do not wait for stack removal (default true)'));
+  command
+    .addOption(new Option('-d, --detach', 'Do not wait for stack removal (default true)'))
+    .option('--purge', 'Delete the history and the secrets at once, so that no rollback is possible')
+    .addOption(
+      new Option('-v, --volumes', 'Purge the stack, and delete its volumes with their data').implies({ purge: true }),
+    )
+    .option('-y, --yes', 'Do not ask for confirmation');
   command.action(
-    app.action<{ detach?: boolean }>(async (stacks, { detach }) => {
+    app.action<Options>(async (stacks, options) => {
       stacks.forEach(checkStackName);
       const removed: Service[] = [];
-      let failed = false;
-      let interrupted = false;
+      const codes: ExitCode[] = [];
       const code = await forEach(app, stacks, async (stack) => {
-        if (interrupted) return;
-        const { services, rest } = await everythingOf(app, stack);
-        if (services.length + rest.length === 0)
-          app.io.err(`Nothing found in stack: ${stack}${await stackSuggestion(app, stack)}\n`);
-        let isLeft = false;
-        for (const service of services) {
-          ({ interrupted } = await waitForDependents(contextOf(app), removed, service));
-          if (interrupted) return app.io.err(`Stack ${stack} is not completely removed: run the command again.\n`);
-          const { id, spec } = service;
-          if (await remove(app, { kind: 'service', id, name: spec.name }, 0)) removed.push(service);
-          else isLeft = failed = true;
-        }
-        if (isLeft) return; // a service that stays needs the rest
-        const grace = graceOf(services.map(({ spec }) => spec.task_template));
-        for (const removal of rest) if (!(await remove(app, removal, grace))) failed = true;
+        if (!codes.includes(exitCodes.interrupted))
+          codes.push(
+            await (options.purge ? removeForGood(app, stack, removed, options) : removeStack(app, stack, removed)),
+          );
       });
-      if (interrupted) return exitCodes.interrupted;
-      const result: ExitCode = failed ? exitCodes.failed : code;
-      if (detach !== false || removed.length === 0) return result;
-      const serviceIds = removed.map(({ id }) => id);
-      return (await waitForEnd(contextOf(app), { serviceIds })).interrupted ? exitCodes.interrupted : result;
+      if (codes.includes(exitCodes.interrupted)) return exitCodes.interrupted;
+      if (options.detach === false && !(await haveEnded(app, removed))) return exitCodes.interrupted;
+      return codes.includes(exitCodes.failed) ? exitCodes.failed : code;
     }),
   );
 };
+
+async function removeStack(app: App, stack: string, removed: Service[]): Promise<ExitCode> {
+  const objects = await everythingOf(app, stack);
+  if (objects.services.length + objects.rest.length === 0) return nothingFound(app, stack);
+  const code = await removeAll(app, stack, objects, removed);
+  if (code !== exitCodes.done) return code;
+  const removal = (await readHistory(contextOf(app), stack, { withServices: false })).revisions.at(-1)?.removal;
+  if (removal)
+    app.io.err(
+      `Volumes stay. To undo this within ${counted(removal.hours_left, 'hour')}: swarm stack rollback ${shellQuote(stack)}\n`,
+    );
+  return code;
+}
+
+async function removeForGood(
+  app: App,
+  stack: string,
+  removed: Service[],
+  { volumes, yes }: Options,
+): Promise<ExitCode> {
+  const { cluster, io } = app;
+  await cluster.purgeStack({ stack, dry_run: true }, { readsOnly: true });
+  const [objects, { revisions }] = await Promise.all([everythingOf(app, stack), readHistory(contextOf(app), stack)]);
+  const specs = [...revisions.flatMap(({ services }) => services), ...objects.services.map(({ spec }) => spec)];
+  const { copies = [], kept = [] } = volumes ? await findStackVolumes(app, stack, specs) : {};
+  const names = [...new Set(copies.map(({ name }) => name))];
+  io.err(asLines(kept));
+  if (specs.length + objects.rest.length + names.length === 0) await nothingFound(app, stack);
+  else if (io.terminalSize && !yes) {
+    const data = names.length > 0 ? ` and the data in ${names.join(', ')}` : '';
+    if (!(await confirm(app, `Delete stack ${stack}${data}? This cannot be undone.`))) {
+      io.err(`Stack ${stack} was not changed.\n`);
+      return exitCodes.failed;
+    }
+  }
+  let code = await removeAll(app, stack, objects, removed);
+  if (code === exitCodes.done && volumes) {
+    if (!(await haveEnded(app, objects.services))) return exitCodes.interrupted;
+    // A task may have started on another node meanwhile.
+    code = await removeCopies(app, (await findStackVolumes(app, stack, specs)).copies);
+  }
+  // After a failure, the next attempt needs the history to find the volumes.
+  if (code === exitCodes.done) await cluster.purgeStack({ stack });
+  else io.err(`Stack ${stack} is not purged yet.\n`);
+  return code;
+}
+
+async function nothingFound(app: App, stack: string): Promise<ExitCode> {
+  app.io.err(`Nothing found in stack: ${stack}${await stackSuggestion(app, stack)}\n`);
+  return exitCodes.done;
+}
+
+/** Waits for their tasks. Returns false if the user has interrupted that. */
+const haveEnded = async (app: App, services: readonly Service[]): Promise<boolean> =>
+  services.length === 0 ||
+  !(await waitForEnd(contextOf(app), { serviceIds: services.map(({ id }) => id) })).interrupted;
+
+/** `removed`: the services that the command has removed so far. This adds to them. */
+async function removeAll(app: App, stack: string, { services, rest }: Objects, removed: Service[]): Promise<ExitCode> {
+  let code: ExitCode = exitCodes.done;
+  for (const service of services) {
+    if ((await waitForDependents(contextOf(app), removed, service)).interrupted) {
+      app.io.err(`Stack ${stack} is not completely removed: run the command again.\n`);
+      return exitCodes.interrupted;
+    }
+    const { id, spec } = service;
+    if (await remove(app, { kind: 'service', id, name: spec.name }, 0)) removed.push(service);
+    else code = exitCodes.failed;
+  }
+  if (code !== exitCodes.done) return code; // a service that stays needs the rest
+  const grace = graceOf(services.map(({ spec }) => spec.task_template));
+  for (const removal of rest) if (!(await remove(app, removal, grace))) code = exitCodes.failed;
+  return code;
+}
 
 /**
  * Returns all objects of a stack. Services come first, because they use the rest. Each comes after those that depend on
  * it.
  */
-async function everythingOf(app: App, stack: string): Promise<{ services: Service[]; rest: Removal[] }> {
+async function everythingOf(app: App, stack: string): Promise<Objects> {
   const request = listRequest({}, { label: [`${STACK_LABEL}=${stack}`] });
   const [services, { secrets }, { configs }, { networks }] = await Promise.all([
     stackServices(app, stack),

@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { limits } from '../../../lib/limits.js';
 import type { Planned } from '../../../stackfiles/deploy/make-plan.js';
 import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
 import { outlookOf } from '../../../stackfiles/deploy/outlook.js';
@@ -33,7 +34,7 @@ export const addCommand: AddCommand = (command, app) => {
 Prints its plan, and gives every service the version that it had in the revision. Services that were added since are
 removed, and removed ones return. Numbers of replicas, volumes and their data stay as they are. Jobs do not run again.
 Without a revision, it skips those that have failed. If it would bring back one that was rolled back, it warns, and asks
-on a terminal.
+on a terminal. For ${limits.removal_kept_hours} hours, it also brings back a removed stack.
 
 Examples:
   swarm stack rollback shop

@@ -87,6 +87,6 @@ test('deploys: a stack goes back as a whole, although the command and the leader
   assert.match(stderr, /revision 4 of stack shop has failed: service shop_web: [^]*is back at revision 3/);
   assert.equal(code, 1);
 
-  await cluster.swarm('stack', 'rm', 'shop');
+  await cluster.swarm('stack', 'rm', '--purge', 'shop');
   await until('the history has ended', async () => (await history()) === '');
 });

@@ -21,7 +21,8 @@ const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisi
   listAlertChannels getAlertChannel getHealth listSilences listBackups listVolumes getVolume measureVolumes watch
   serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes
   listStackBackups listBackupSets countDisruptions`.split(/\s+/);
-const FOR_DEPLOY = `createService updateService removeService promote setStopped deployStack preview resolveImage
+const FOR_DEPLOY =
+  `createService updateService removeService promote setStopped deployStack recoverObjects preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
   findListeners setMaintenance prepareRun followRun endRun findImageVolumes
   commitFilesets uploadFileset previewFileset findProjectVolumes`.split(/\s+/);

@@ -32,7 +32,13 @@ export function limitedTo(holder: Holder, store: Store): Store {
       store.update((view) => {
         const changes = decide(view);
         const own = new OwnStacks(view, holder);
-        for (const change of changes) checkChange(own, view, change);
+        // The record of a removal starts nothing. The rollback that would is checked like any other.
+        const isRemoval = changes.some(
+          (one) => one.kind === 'stack_revision' && one.action === 'create' && one.object.removal,
+        );
+        for (const change of changes)
+          if (isRemoval && change.kind === 'stack_revision') own.checkStack(change.object.stack);
+          else checkChange(own, view, change);
         return changes.map((change) => confined(view, change, holder));
       }, options),
   };
@@ -44,6 +50,7 @@ function checkChange(own: OwnStacks, view: StoreView, change: StoreChange): void
   if (kind === 'variable_set') return checkOpenStack(own, object.id);
   if (kind === 'secret' && isVariableValue(object)) return checkOpenStack(own, nameOfValue(object).stack);
   if (kind === 'stack_revision') return checkRevision(own, view, object, action);
+  if (kind === 'removed_object' && action === 'create') return own.checkStack(object.stack);
   if (kind === 'task' && object.run) return own.checkTask(object);
   if (kind === 'cluster' && changesOnlyMaintenance(view.cluster(), object))
     return changedHosts(view.cluster(), object).forEach((host) => own.checkSite(host));
@@ -116,6 +123,7 @@ export const REQUEST_CHECKS: { readonly [Name in CallsOf<'deploy'> | 'listBackup
       for (const { spec } of services) own.checkService(ofService(spec?.name ?? '', () => asStored(view, spec)));
     },
     setStackVariables: ({ stack }, own) => checkOpenStack(own, stack),
+    recoverObjects: ({ stack }, own) => own.checkStack(stack),
     commitFilesets: ({ stack }, own) => own.checkStack(stack),
     uploadFileset: ({ fileset }, own) => own.checkStack(fileset?.stack ?? ''),
     previewFileset: ({ fileset, volume }, own) => {

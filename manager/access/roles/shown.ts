@@ -66,11 +66,12 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   }),
   setStackVariables: asItIs,
 
-  listStackRevisions: ({ revisions }, own, view) => {
+  listStackRevisions: ({ revisions, recoverable }, own, view) => {
     const hide = hiderOn(view);
-    return { revisions: revisions.map((one) => stackRevision(one, own, hide)) };
+    return { revisions: revisions.map((one) => stackRevision(one, own, hide)), recoverable };
   },
   deployStack: asItIs,
+  recoverObjects: asItIs,
   commitFilesets: asItIs,
   uploadFileset: asItIs,
   previewFileset: asItIs,

@@ -16,6 +16,7 @@ import {
   tasksLeftIn,
 } from '../../rules/networks/network-users.js';
 import { filterNetworks } from '../../rules/objects/filters.js';
+import { keeping } from '../../rules/objects/removed.js';
 import { resolveNetwork } from '../../rules/objects/resolve.js';
 import { checkNetworkFree, validateNetworkSpec } from '../../rules/validate/network-spec.js';
 import type { Store, StoreView } from '../../store/types.js';
@@ -88,8 +89,9 @@ export class NetworkApi {
       const stored = resolveNetwork(view, id);
       const left = tasksLeftIn(view, stored);
       checkNetworkUnused(view, stored, request.when_unused || stored.spec.extension ? [] : left);
-      if (left.length === 0) return [{ action: 'remove', kind: 'network', object: stored }];
-      return [{ action: 'update', kind: 'network', object: { ...stored, pending_delete: true } }];
+      const kept = keeping(view, { network: stored });
+      if (left.length === 0) return [{ action: 'remove', kind: 'network', object: stored }, ...kept];
+      return [{ action: 'update', kind: 'network', object: { ...stored, pending_delete: true } }, ...kept];
     });
   }
 }

@@ -50,7 +50,7 @@ export function migrates({ spec }: Service, view: StoreView): boolean {
 
 /** Returns the service in the version that these of its tasks serve: the present one, as soon as one task has that. */
 export function servingVersion(tasks: readonly Task[], service: Service, view: StoreView): Service {
-  if (isJob(service)) return service;
+  if (isJob(service.spec)) return service;
   const ordinary = tasks.filter(({ canary }) => !canary);
   const serving = ordinary.filter((task) => serves(task, view));
   const guide = serving.find((task) => !isDirty(task, service, view)) ?? serving.at(-1);

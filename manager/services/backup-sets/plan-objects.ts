@@ -3,10 +3,10 @@ import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
-import { mapTargets } from '../../../model/network/targets.js';
-import { mapSecrets } from '../../../model/route/secrets.js';
+import { withSuccessors } from '../../../model/revision/successors.js';
 import { BASE_LABEL, isVersionOf, VERSION_LABEL, versionName } from '../../../model/stack/payload-versions.js';
 import { isVariableValue } from '../../../model/variables/names.js';
+import type { ObjectName } from '../../../proto/gen/swarm/v1/ObjectName.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import { makeConfig, makeNetwork, makeSecret, sameMessage } from '../../../proto/objects.js';
 import type { Config, Network, Secret, ServiceSpec, SetManifest } from '../../../proto/types.js';
@@ -20,6 +20,7 @@ import type { PayloadKind } from '../../store/references.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 export type RestoreStep = RestoreStackResponse['steps'][number];
+type Objects = Pick<SetManifest, 'networks' | 'secrets' | 'configs' | 'variables'>;
 type Payload = Secret | Config;
 
 export class ObjectPlan {
@@ -33,10 +34,10 @@ export class ObjectPlan {
   readonly #stack: string;
   readonly #tables = emptyTables();
   /** By the ids in the set. */
-  readonly #present = new Map<string, { id: string; name: string }>();
+  readonly successors = new Map<string, ObjectName>();
 
   /** Throws the refusals of these objects, and STACK_RESTORE_IMPOSSIBLE. */
-  constructor(context: Context, stack: string, manifest: SetManifest) {
+  constructor(context: Context, stack: string, manifest: Objects) {
     const { view } = context;
     const { networks, secrets, configs } = this.#tables;
     this.#context = context;
@@ -54,21 +55,7 @@ export class ObjectPlan {
 
   /** Returns a specification of the set with the ids and names of this cluster. */
   resolve(spec: ServiceSpec): ServiceSpec {
-    const present = (id: string) => must(this.#present.get(id), 'an object that a service of the set names');
-    const { container_spec: container } = spec.task_template;
-    const configs = container.configs.map((ref) => ({
-      ...ref,
-      config_id: present(ref.config_id).id,
-      config_name: present(ref.config_id).name,
-    }));
-    const task_template = { ...spec.task_template, container_spec: { ...container, configs } };
-    return mapTargets(
-      mapSecrets({ ...spec, task_template }, ({ secret_id: id }) => ({
-        secret_id: present(id).id,
-        secret_name: present(id).name,
-      })),
-      (id) => present(id).id,
-    );
+    return withSuccessors(spec, (id) => must(this.successors.get(id), 'an object that a service of the set names'));
   }
 
   #note(kind: PayloadKind | 'network', wanted: Payload | Network, object: Payload | Network): void {
@@ -83,11 +70,11 @@ export class ObjectPlan {
     const detail =
       name !== wanted.spec.name ? `the former content of ${wanted.spec.name}` : isInternal ? 'internal' : '';
     this.steps.push({ kind, name, action: isNew ? 'create' : 'keep', detail });
-    this.#present.set(wanted.id, { id: object.id, name });
+    this.successors.set(wanted.id, { kind, id: object.id, name });
   }
 
   /** A copy gets values of its own, since no service may name those of another stack. */
-  #variables({ secrets, variables }: SetManifest): SetManifest['variables'] {
+  #variables({ secrets, variables }: Objects): SetManifest['variables'] {
     const stack = this.#stack;
     const kept = keptValuesOf(this.view, stack);
     const { values: present } = storedVariablesOf(this.view, stack);
@@ -101,12 +88,12 @@ export class ObjectPlan {
         this.#tables.secrets.put(object);
         this.creations.push({ action: 'create', kind: 'secret', object });
       }
-      this.#present.set(wanted.id, { id: object.id, name: object.spec.name });
+      this.successors.set(wanted.id, { kind: 'secret', id: object.id, name: object.spec.name });
       if (object !== now && variables?.secret_ids.includes(wanted.id))
         this.steps.push({ kind: 'variable', name: value.name, action: now ? 'replace' : 'create', detail: '' });
     }
     return (
-      variables && { ...variables, secret_ids: variables.secret_ids.flatMap((id) => this.#present.get(id)?.id ?? []) }
+      variables && { ...variables, secret_ids: variables.secret_ids.flatMap((id) => this.successors.get(id)?.id ?? []) }
     );
   }
 

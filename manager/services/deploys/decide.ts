@@ -14,6 +14,7 @@ import { withRevertedFolders } from './folders.js';
 import { surplusOf } from './kept.js';
 import { awaitedWatch, lateFailure } from './late-failure.js';
 import type { Finding } from './observer.js';
+import { missingRecord } from './removal.js';
 import { ended, write, type End } from './revision.js';
 import { rollbackOf } from './rollback.js';
 import { routeMoves } from './route-moves.js';
@@ -39,6 +40,8 @@ export function decide(occasion: Occasion & Evidence, stack: string, finding: Fi
   const last = history.at(-1);
   const resumed = history.map((revision) => resuming(occasion.view, revision)).find(({ length }) => length > 0);
   if (resumed) return { changes: resumed };
+  const record = missingRecord(occasion, stack);
+  if (record.length > 0) return { changes: record };
   const { surplus, again } = surplusOf(occasion, history);
   if (surplus.length > 0) return { changes: surplus.map((revision) => write('remove', revision)) };
   if (!last) return { changes: [] };

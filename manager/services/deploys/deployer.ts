@@ -131,11 +131,13 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
 
   protected enqueueAll(): void {
     this.#observers.clear();
-    for (const { stack } of this.options.store.view.stackRevisions.values()) this.enqueue(stack);
+    const { stackRevisions, removedObjects } = this.options.store.view;
+    for (const { stack } of [...stackRevisions.values(), ...removedObjects.values()]) this.enqueue(stack);
   }
 
   protected readonly watches: Watches = {
     stack_revision: ({ object }) => this.enqueue(object.stack),
+    removed_object: ({ object }) => this.enqueue(object.stack),
     node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, LOOK_MS)),
     task: ({ object }) => this.#enqueueStack(object.service_labels, false),
     service: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove', endsUpdate(object)),

@@ -18,12 +18,13 @@ export function foundState(
   moment: Moment,
   history: readonly StackRevision[],
   live: readonly Service[],
+  isWell = (service: Service): boolean => runsWell(moment, service),
 ): Partial<StackRevision> | undefined {
   const services = live.map(({ spec }) => withLogin(spec, ''));
   const [last, good] = [history.at(-1), lastGood(history)];
   if ((!last && live.length === 0) || (good && isSameStack(good.services, services))) return undefined;
   const unproven = live
-    .filter((service) => !hasVersion(good?.services ?? [], service.spec) && !runsWell(moment, service))
+    .filter((service) => !hasVersion(good?.services ?? [], service.spec) && !isWell(service))
     .map(({ spec }) => spec.name);
   const [unwell] = unproven;
   if (last && isSameStack(last.services, services)) {

@@ -6,7 +6,13 @@ import { FAULTS_LEVEL, SOURCES_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
 import { boundedSources, sourcesOf } from '../../../model/revision/sources.js';
-import { isSameStack, isUnderWay, lastRequested, rollbackTarget } from '../../../model/revision/stack-history.js';
+import {
+  isSameStack,
+  isUnderWay,
+  lastRequested,
+  rollbackTarget,
+  sinceRemoval,
+} from '../../../model/revision/stack-history.js';
 import { checkStackSize } from '../../../model/revision/stack-size.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { Holder } from '../../../proto/rpc/caller.js';
@@ -24,7 +30,8 @@ import type { StoreChange, StoreView } from '../../store/types.js';
 import { checkConversion } from './conversion.js';
 import { changedFolders, withFolders } from './folders.js';
 import { foundState } from './found.js';
-import { isRemoved } from './kept.js';
+import { forgottenOf } from './kept.js';
+import { undoing } from './removal.js';
 import { contentOf, ended, revisionOf, write, type Work } from './revision.js';
 import { checkObjectsExist, loginsFor } from './rollback.js';
 import { awaitedByRoutes } from './route-moves.js';
@@ -49,12 +56,13 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   const { view } = moment;
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
   const stored = view.stackRevisions.byStack(stack);
-  const history = isRemoved(view, stored) ? [] : stored;
+  const forgotten = forgottenOf(view, stored);
+  const history = stored.filter((revision) => !forgotten.includes(revision));
   checkRequest(request, history);
   const live = servicesOf(view, stack);
   const work = workOf(view, request, live);
   checkSites(view, { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services }, moment.now);
-  const state = foundState(moment, history, live);
+  const state = foundState(moment, sinceRemoval(history), live);
   const next = (stored.at(-1)?.number ?? 0) + 1;
   const found = state ? [withFolders(moment, revisionOf(stack, next, state))] : [];
   const content = contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back');
@@ -90,13 +98,16 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   const target = rollback_on_failure ? rollbackTarget([...history, ...found, plain]) : undefined;
   // A deploy that this one supersedes may have removed a service already.
   const inherited = target && target === rollbackTarget(history) ? last?.former_logins : {};
-  const asked = { ...plain, former_logins: { ...loginsFor(target, live), ...inherited } };
+  const { asked, changes: undone } = undoing(history, {
+    ...plain,
+    former_logins: { ...loginsFor(target, live), ...inherited },
+  });
   [...found, asked].forEach(checkStackSize);
   const message = `revision ${asked.number} has taken over`;
   const before =
     last && isUnderWay(last) ? [write('update', ended(moment, last, { state: 'superseded', message }))] : [];
-  const forgotten = history === stored ? [] : stored.map((revision) => write('remove', revision));
-  return { changes: [...forgotten, ...before, ...[...found, asked].map((one) => write('create', one))], asked };
+  const created = [...found, asked].map((one) => write('create', one));
+  return { changes: [...forgotten.map((one) => write('remove', one)), ...before, ...undone, ...created], asked };
 }
 
 function checkRequest(request: DeployStackRequest, history: readonly StackRevision[]): void {

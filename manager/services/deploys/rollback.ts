@@ -76,7 +76,10 @@ export function checkObjectsExist(moment: Moment, revision: StackRevision): void
 }
 
 /** Returns the logins of `live` that fit the images of `target`. A deploy may remove or replace them. */
-export function loginsFor(target: StackRevision | undefined, live: readonly Service[]): Record<string, string> {
+export function loginsFor(
+  target: StackRevision | undefined,
+  live: readonly Pick<Service, 'spec'>[],
+): Record<string, string> {
   const entries = (target?.services ?? []).flatMap(({ name, task_template: earlier }) => {
     const present = live.find(({ spec }) => spec.name === name)?.spec.task_template;
     const login = present && loginOf({ task_template: withLoginOf(present, earlier) });

@@ -9,6 +9,7 @@ import { makeConfig, makeSecret, sameMessage } from '../../../proto/objects.js';
 import type { Config, Secret } from '../../../proto/types.js';
 import { filterPayloads } from '../../rules/objects/filters.js';
 import { withoutData } from '../../rules/objects/redact.js';
+import { keeping } from '../../rules/objects/removed.js';
 import { resolveConfig, resolveSecret } from '../../rules/objects/resolve.js';
 import { assertVersion } from '../../rules/objects/versions.js';
 import {
@@ -20,6 +21,7 @@ import {
   sameData,
 } from '../../rules/specs/payloads.js';
 import { isListed, type PayloadKind } from '../../store/references.js';
+import { fitTransaction } from '../../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 
 /** The differences between secrets and configs. */
@@ -108,10 +110,11 @@ class PayloadApi<T extends Secret | Config> {
     const { id } = this.#stored(ref);
     await this.#store.update((view) => {
       const stored = this.#payload.resolve(view, id);
+      const kept = keeping(view, { [kind]: stored });
       if (when_unused && isLeftOver(view, kind, id))
-        return [this.#change('update', { ...stored, spec: { ...stored.spec, name: '' } })];
+        return fitTransaction([this.#change('update', { ...stored, spec: { ...stored.spec, name: '' } }), ...kept]);
       checkUnused(view, kind, stored);
-      return [this.#change('remove', stored)];
+      return [this.#change('remove', stored), ...kept];
     });
   }
 

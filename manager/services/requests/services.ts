@@ -24,6 +24,7 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import { checkSites } from '../../rules/validate/routes.js';
 import { checkClusterForStandby } from '../../rules/validate/standby.js';
 import type { Store, StoreChange } from '../../store/types.js';
+import { serviceRemoval } from '../deploys/removal.js';
 import { promotion } from './promotion.js';
 
 /**
@@ -89,12 +90,12 @@ export class ServiceApi {
     return view.serviceRevisions.byService(id).map(shownServiceRevision);
   }
 
-  async remove(request: RemoveServiceRequest): Promise<void> {
+  async remove(request: RemoveServiceRequest, author = ''): Promise<void> {
     const { id } = this.get(request.ref);
     await this.#store.update((view) => {
       const object = resolveService(view, id);
       checkStackAdmits(view.stackBackups.get(object.spec.labels[STACK_LABEL] ?? ''), 'removal of a service');
-      return [{ action: 'remove', kind: 'service', object }];
+      return serviceRemoval({ view, now: this.#clock.now() }, object, author);
     });
   }
 

@@ -48,7 +48,11 @@ export function standingOfRevision({ state, cause }: Revision): Standing {
 /** Returns "Deploy by ana". */
 export function originText({ cause, restores, author }: Revision): string {
   if (cause === 'found') return 'The state before a deploy';
-  const what = cause === 'deployed' ? 'Deploy' : restores === 0 ? 'Rollback' : `Rollback to ${restores}`;
+  const what = {
+    deployed: 'Deploy',
+    removed: 'Removal',
+    rolled_back: restores === 0 ? 'Rollback' : `Rollback to ${restores}`,
+  }[cause];
   return author === '' ? what : `${what} by ${author}`;
 }
 

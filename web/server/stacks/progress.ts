@@ -24,7 +24,7 @@ export function revisionOf(revision: StackRevision): Revision {
   return {
     number,
     name,
-    cause,
+    cause: revision.removal ? 'removed' : cause,
     restores,
     state,
     author,

@@ -85,6 +85,7 @@ function toldBy(event: StoreEvent, context: Context): Told[] {
     case 'variable_set':
       return ofVariables(event, context.view);
     case 'service_revision':
+    case 'removed_object':
     case 'notice':
       return [];
   }

@@ -21,6 +21,7 @@ import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer }
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
+import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from '../../swarm/v1/RemovedObject.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/store.proto
@@ -66,7 +67,8 @@ export interface ChangeInput {
   'dns_zone'?: (_swarm_v1_DnsZoneInput | null);
   'stack_backup'?: (_swarm_v1_StackBackupInput | null);
   'variable_set'?: (_swarm_v1_VariableSetInput | null);
-  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set";
+  'removed_object'?: (_swarm_v1_RemovedObjectInput | null);
+  'object'?: "cluster"|"node"|"service"|"task"|"secret"|"config"|"abridged_task"|"network"|"volume"|"backup_target"|"service_revision"|"stack_revision"|"incident"|"notice"|"silence"|"alert_channel"|"grant"|"certificate"|"issuer"|"dns_zone"|"stack_backup"|"variable_set"|"removed_object";
 }
 
 export interface Change {
@@ -94,4 +96,5 @@ export interface Change {
   'dns_zone'?: (_swarm_v1_DnsZone | null);
   'stack_backup'?: (_swarm_v1_StackBackup | null);
   'variable_set'?: (_swarm_v1_VariableSet | null);
+  'removed_object'?: (_swarm_v1_RemovedObject | null);
 }

@@ -113,8 +113,12 @@ import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteReque
 import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from '../../swarm/v1/PromoteResponse.js';
 import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLogsRequest as _swarm_v1_PurgeLogsRequest } from '../../swarm/v1/PurgeLogsRequest.js';
 import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from '../../swarm/v1/PurgeLogsResponse.js';
+import type { PurgeStackRequestInput as _swarm_v1_PurgeStackRequestInput, PurgeStackRequest as _swarm_v1_PurgeStackRequest } from '../../swarm/v1/PurgeStackRequest.js';
+import type { PurgeStackResponseInput as _swarm_v1_PurgeStackResponseInput, PurgeStackResponse as _swarm_v1_PurgeStackResponse } from '../../swarm/v1/PurgeStackResponse.js';
 import type { RebalanceRequestInput as _swarm_v1_RebalanceRequestInput, RebalanceRequest as _swarm_v1_RebalanceRequest } from '../../swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponseInput as _swarm_v1_RebalanceResponseInput, RebalanceResponse as _swarm_v1_RebalanceResponse } from '../../swarm/v1/RebalanceResponse.js';
+import type { RecoverObjectsRequestInput as _swarm_v1_RecoverObjectsRequestInput, RecoverObjectsRequest as _swarm_v1_RecoverObjectsRequest } from '../../swarm/v1/RecoverObjectsRequest.js';
+import type { RecoverObjectsResponseInput as _swarm_v1_RecoverObjectsResponseInput, RecoverObjectsResponse as _swarm_v1_RecoverObjectsResponse } from '../../swarm/v1/RecoverObjectsResponse.js';
 import type { RemoveAlertChannelResponseInput as _swarm_v1_RemoveAlertChannelResponseInput, RemoveAlertChannelResponse as _swarm_v1_RemoveAlertChannelResponse } from '../../swarm/v1/RemoveAlertChannelResponse.js';
 import type { RemoveBackupTargetResponseInput as _swarm_v1_RemoveBackupTargetResponseInput, RemoveBackupTargetResponse as _swarm_v1_RemoveBackupTargetResponse } from '../../swarm/v1/RemoveBackupTargetResponse.js';
 import type { RemoveConfigRequestInput as _swarm_v1_RemoveConfigRequestInput, RemoveConfigRequest as _swarm_v1_RemoveConfigRequest } from '../../swarm/v1/RemoveConfigRequest.js';
@@ -890,6 +894,15 @@ export interface ControlClient extends grpc.Client {
   purgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
   purgeLogs(argument: _swarm_v1_PurgeLogsRequestInput, callback: grpc.requestCallback<_swarm_v1_PurgeLogsResponse>): grpc.ClientUnaryCall;
   
+  PurgeStack(argument: _swarm_v1_PurgeStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  PurgeStack(argument: _swarm_v1_PurgeStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  PurgeStack(argument: _swarm_v1_PurgeStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  PurgeStack(argument: _swarm_v1_PurgeStackRequestInput, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  purgeStack(argument: _swarm_v1_PurgeStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  purgeStack(argument: _swarm_v1_PurgeStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  purgeStack(argument: _swarm_v1_PurgeStackRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  purgeStack(argument: _swarm_v1_PurgeStackRequestInput, callback: grpc.requestCallback<_swarm_v1_PurgeStackResponse>): grpc.ClientUnaryCall;
+  
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   Rebalance(argument: _swarm_v1_RebalanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
@@ -898,6 +911,15 @@ export interface ControlClient extends grpc.Client {
   rebalance(argument: _swarm_v1_RebalanceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   rebalance(argument: _swarm_v1_RebalanceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
   rebalance(argument: _swarm_v1_RebalanceRequestInput, callback: grpc.requestCallback<_swarm_v1_RebalanceResponse>): grpc.ClientUnaryCall;
+  
+  RecoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
+  RecoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
+  RecoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
+  RecoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
+  recoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
+  recoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
+  recoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
+  recoverObjects(argument: _swarm_v1_RecoverObjectsRequestInput, callback: grpc.requestCallback<_swarm_v1_RecoverObjectsResponse>): grpc.ClientUnaryCall;
   
   RemoveAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
   RemoveAlertChannel(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_RemoveAlertChannelResponse>): grpc.ClientUnaryCall;
@@ -1380,7 +1402,11 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   PurgeLogs: grpc.handleUnaryCall<_swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponseInput>;
   
+  PurgeStack: grpc.handleUnaryCall<_swarm_v1_PurgeStackRequest, _swarm_v1_PurgeStackResponseInput>;
+  
   Rebalance: grpc.handleUnaryCall<_swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponseInput>;
+  
+  RecoverObjects: grpc.handleUnaryCall<_swarm_v1_RecoverObjectsRequest, _swarm_v1_RecoverObjectsResponseInput>;
   
   RemoveAlertChannel: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponseInput>;
   
@@ -1544,7 +1570,9 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   Promote: MethodDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteResponseInput, _swarm_v1_PromoteRequest, _swarm_v1_PromoteResponse>
   PromoteStandby: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_VolumeInput, _swarm_v1_GetRequest, _swarm_v1_Volume>
   PurgeLogs: MethodDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsRequest, _swarm_v1_PurgeLogsResponse>
+  PurgeStack: MethodDefinition<_swarm_v1_PurgeStackRequestInput, _swarm_v1_PurgeStackResponseInput, _swarm_v1_PurgeStackRequest, _swarm_v1_PurgeStackResponse>
   Rebalance: MethodDefinition<_swarm_v1_RebalanceRequestInput, _swarm_v1_RebalanceResponseInput, _swarm_v1_RebalanceRequest, _swarm_v1_RebalanceResponse>
+  RecoverObjects: MethodDefinition<_swarm_v1_RecoverObjectsRequestInput, _swarm_v1_RecoverObjectsResponseInput, _swarm_v1_RecoverObjectsRequest, _swarm_v1_RecoverObjectsResponse>
   RemoveAlertChannel: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveAlertChannelResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveAlertChannelResponse>
   RemoveBackupTarget: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_RemoveBackupTargetResponseInput, _swarm_v1_GetRequest, _swarm_v1_RemoveBackupTargetResponse>
   RemoveConfig: MethodDefinition<_swarm_v1_RemoveConfigRequestInput, _swarm_v1_RemoveConfigResponseInput, _swarm_v1_RemoveConfigRequest, _swarm_v1_RemoveConfigResponse>

@@ -5,6 +5,7 @@ import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _sw
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion as _swarm_v1_FolderVersion } from '../../swarm/v1/FolderVersion.js';
 import type { FolderConversionInput as _swarm_v1_FolderConversionInput, FolderConversion as _swarm_v1_FolderConversion } from '../../swarm/v1/FolderConversion.js';
+import type { StackRemovalInput as _swarm_v1_StackRemovalInput, StackRemoval as _swarm_v1_StackRemoval } from '../../swarm/v1/StackRemoval.js';
 import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
 import type { Long } from '@grpc/proto-loader';
 
@@ -156,6 +157,7 @@ export interface StackRevisionInput {
   'folders'?: (_swarm_v1_FolderVersionInput)[];
   'conversion'?: (_swarm_v1_FolderConversionInput | null);
   'routes_await'?: (string)[];
+  'removal'?: (_swarm_v1_StackRemovalInput | null);
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
 }
 
@@ -192,5 +194,6 @@ export interface StackRevision {
   'folders': (_swarm_v1_FolderVersion)[];
   'conversion': (_swarm_v1_FolderConversion | null);
   'routes_await': (string)[];
+  'removal': (_swarm_v1_StackRemoval | null);
   'sources': (_swarm_v1_DeploySources | null);
 }

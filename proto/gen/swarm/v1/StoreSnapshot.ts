@@ -21,6 +21,7 @@ import type { IssuerInput as _swarm_v1_IssuerInput, Issuer as _swarm_v1_Issuer }
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
 import type { StackBackupInput as _swarm_v1_StackBackupInput, StackBackup as _swarm_v1_StackBackup } from '../../swarm/v1/StackBackup.js';
 import type { VariableSetInput as _swarm_v1_VariableSetInput, VariableSet as _swarm_v1_VariableSet } from '../../swarm/v1/VariableSet.js';
+import type { RemovedObjectInput as _swarm_v1_RemovedObjectInput, RemovedObject as _swarm_v1_RemovedObject } from '../../swarm/v1/RemovedObject.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StoreSnapshotInput {
@@ -46,6 +47,7 @@ export interface StoreSnapshotInput {
   'dns_zones'?: (_swarm_v1_DnsZoneInput)[];
   'stack_backups'?: (_swarm_v1_StackBackupInput)[];
   'variable_sets'?: (_swarm_v1_VariableSetInput)[];
+  'removed_objects'?: (_swarm_v1_RemovedObjectInput)[];
 }
 
 export interface StoreSnapshot {
@@ -71,4 +73,5 @@ export interface StoreSnapshot {
   'dns_zones': (_swarm_v1_DnsZone)[];
   'stack_backups': (_swarm_v1_StackBackup)[];
   'variable_sets': (_swarm_v1_VariableSet)[];
+  'removed_objects': (_swarm_v1_RemovedObject)[];
 }

@@ -1,0 +1,124 @@
+// Tier: promises
+/** A release of a Compose project with a migration service, from the command to the tasks. */
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { routeRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
+import { prepareRun } from '../../../manager/services/runs/requests.js';
+import { serviceOf, whole } from '../../../manager/testing/roles.js';
+import { liveSwarm } from '../../testing/live-swarm.js';
+
+const file = (migration: string, web: string, host = 'shop'): string => `services:
+  migrate: { image: "migrate:${migration}" }
+  web:
+    image: web:${web}
+    depends_on: { migrate: { condition: service_completed_successfully } }
+    deploy: { x-route: { host: ${host}.example.com, port: 80, tls: none } }`;
+
+async function start(t: TestContext, defaults = '0.18') {
+  const swarm = await liveSwarm(t);
+  const { world } = swarm;
+  const { view } = world.store;
+  const cluster = view.cluster()!;
+  await world.write({ action: 'update', kind: 'cluster', object: { ...cluster, spec: { ...cluster.spec, defaults } } });
+  /** The tag of each migration that got a task. */
+  const runs: string[] = [];
+  world.store.watch(({ events }) => {
+    for (const { kind, action, object } of events)
+      if (kind === 'task' && action === 'create' && object.service_name === 'shop_migrate')
+        runs.push(object.spec.container_spec.image.replace('migrate:', ''));
+  });
+  const tick = world.tick.bind(world);
+  world.tick = async (ms) => {
+    for (const task of [...view.tasks.values()])
+      if (task.status.state === 'running' && task.service_name === 'shop_migrate') await world.report(task, 'complete');
+    await tick(ms);
+  };
+  const hosts = (): string[] =>
+    [...view.services.values()]
+      .flatMap((service) => routeRecords(service, view))
+      .flatMap((record) =>
+        record.kind === 'routes'
+          ? record.value.routes.map(({ host }) => `${host.split('.')[0]} ${record.value.name}`)
+          : [],
+      );
+  return { ...swarm, runs, hosts };
+}
+
+for (const defaults of ['0.16', '0.18'])
+  test(`a migration runs once for each release, and in no rollback (defaults of ${defaults})`, async (t) => {
+    const { world, run, deploy, runs } = await start(t, defaults);
+    for (const tag of ['1', '2']) await deploy(file(tag, tag));
+    const { code, out } = await run('swarm stack rollback shop');
+    await world.pass(60_000);
+    assert.deepEqual([code, runs, world.serving], [0, ['1', '2'], ['web:1']]);
+    assert.match(out, /the migration is not run again/);
+    assert.doesNotMatch((await run('swarm status')).out, /shop_migrate/);
+    for (const tag of ['1', '2']) assert.equal((await deploy(file(tag, tag))).code, 0);
+    await run('swarm stack rm shop');
+    assert.equal((await run('swarm stack rollback shop')).code, 0);
+    assert.deepEqual([runs, world.serving], [['1', '2', '2'], ['web:2']]);
+    assert.equal((await deploy(file('bad', '3'), '--rollback-on-failure')).code, 1);
+    assert.match(world.history.at(-1)!, /rolled_back .* succeeded/);
+    assert.deepEqual([...new Set(runs.slice(3))], ['bad']);
+  });
+
+test('a migration that fails gets one try in each deploy', async (t) => {
+  const { world, deploy, runs } = await start(t);
+  for (const [at, tag] of ['bad', 'bad', '1', 'bad', 'bad'].entries()) {
+    const { code } = await deploy(file(tag, `v${tag}`));
+    await world.pass(30_000);
+    assert.deepEqual([code, runs.slice(at)], [Number(tag === 'bad'), [tag]]);
+  }
+});
+
+test('the rollback of a service that ends runs it once', async (t) => {
+  const { world, run, deploy, runs } = await start(t);
+  for (const tag of ['1', '2']) await deploy(`services: { migrate: { image: "migrate:${tag}", restart: "no" } }`);
+  await run('swarm stack rollback shop');
+  await world.pass(30_000);
+  assert.deepEqual(runs, ['1', '2', '1']);
+});
+
+test('after a failed release, routes and runs stay with the version that serves', async (t) => {
+  const { world, run, deploy, hosts } = await start(t);
+  await deploy(file('1', '1'));
+  for (const [migration, web] of [
+    ['bad', '1'],
+    ['bad', '2'],
+    ['2', 'bad'],
+  ] as const) {
+    assert.equal((await deploy(file(migration, web, 'staging'))).code, 1);
+    await world.changeLeader();
+    await world.pass(10_000);
+    assert.deepEqual(hosts(), ['shop shop_web'], `${migration} ${web}`);
+    const made = await prepareRun(world, whole('prepareRun', { ref: 'shop_web', args: ['sh'] }));
+    assert.deepEqual([made.task.spec.container_spec.image, made.is_earlier_version], ['web:1', web !== '1']);
+  }
+  assert.match((await run('swarm route ls')).out, /shop\.example/);
+  const rival = serviceOf('bank', 'web', {
+    routes: world.revisions[0]!.services.flatMap(({ routes }) => routes),
+    task_template: { networks: [] },
+  });
+  await assert.rejects(world.services.create({ spec: rival }), { code: 'ROUTE_IN_USE' });
+  assert.equal((await run('swarm stack rollback shop')).code, 0);
+  assert.deepEqual([hosts(), world.named('shop_web').former_routes], [['shop shop_web'], null]);
+  assert.equal((await deploy(file('3', '3', 'staging'))).code, 0);
+  assert.deepEqual([hosts(), world.named('shop_web').former_routes], [['staging shop_web'], null]);
+});
+
+test('a route passes to another service in one step, also if that recovers after its deploy', async (t) => {
+  const { world, run, deploy, hosts } = await start(t);
+  await deploy(file('1', '1'));
+  const seen = new Set<string>();
+  world.store.watch(() => seen.add(hosts().join()));
+  await deploy(`${file('bad', '1', 'old')}
+  next:
+    image: next:1
+    depends_on: { migrate: { condition: service_completed_successfully } }
+    deploy: { x-route: { host: shop.example.com, port: 80, tls: none } }`);
+  assert.equal(seen.size, 1);
+  world.fails = () => false;
+  await run('swarm service update -d --force shop_migrate');
+  await world.pass(30_000);
+  assert.deepEqual([...seen], ['shop shop_web', 'old shop_web,shop shop_next']);
+});

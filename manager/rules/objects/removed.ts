@@ -1,0 +1,65 @@
+/** Decides which objects are kept when a user removes them, so that a rollback can bring their stack back. Pure. */
+import { must } from '../../../lib/assert.js';
+import { REMOVALS_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { objectIdsOf } from '../../../model/revision/successors.js';
+import type { ObjectName } from '../../../proto/gen/swarm/v1/ObjectName.js';
+import type { RemovedObjectInput } from '../../../proto/gen/swarm/v1/RemovedObject.js';
+import { codec } from '../../../proto/messages.js';
+import type { RemovedObject, Service, ServiceSpec } from '../../../proto/types.js';
+import type { StoreView } from '../../store/kinds.js';
+import type { StoreChange } from '../../store/types.js';
+import { clusterLevel } from './levels.js';
+
+type Content = Partial<Pick<RemovedObject, 'service' | 'secret' | 'config' | 'network' | 'ran_well'>>;
+
+/** Returns the write that must accompany the removal, if any. */
+export function keeping(view: StoreView, content: Content): StoreChange[] {
+  const { id, spec } = must(content.service ?? content.secret ?? content.config ?? content.network, 'a removed object');
+  const stack = spec.labels[STACK_LABEL];
+  if (!stack || clusterLevel(view) < REMOVALS_LEVEL || view.removedObjects.get(id)) return [];
+  // A secret that is removed from a running stack may have leaked, so no earlier revision holds it.
+  const needed = (): Set<string> =>
+    hasStack(view, stack) ? objectIdsOf(removedSpecs(view, stack)) : idsToKeep(view, stack);
+  if (!content.service && !needed().has(id)) return [];
+  const object = codec<RemovedObjectInput, RemovedObject>('RemovedObject').canonical({
+    id,
+    version: {},
+    stack,
+    ...content,
+  });
+  return [{ action: 'create', kind: 'removed_object', object }];
+}
+
+export const hasStack = (view: StoreView, stack: string): boolean => [...view.services.byStack(stack)].length > 0;
+
+/** Returns the removed services that no revision accounts for yet. */
+export function unrecordedServices(view: StoreView, stack: string): (RemovedObject & { service: Service })[] {
+  const since = view.stackRevisions.byStack(stack).findLast(({ removal }) => removal)?.removal?.index ?? 0;
+  return view.removedObjects
+    .byStack(stack)
+    .flatMap(({ service, ...rest }) => (service && rest.version.index > since ? { ...rest, service } : []));
+}
+
+const removedSpecs = (view: StoreView, stack: string): ServiceSpec[] =>
+  unrecordedServices(view, stack).map(({ service }) => service.spec);
+
+/** Returns the ids of the networks, secrets and configs that the undo of a removal may need. */
+export function idsToKeep(view: StoreView, stack: string): Set<string> {
+  const [history, specs] = [view.stackRevisions.byStack(stack), removedSpecs(view, stack)];
+  const revisions = specs.length > 0 ? history : history.slice(0, history.findLastIndex(({ removal }) => removal) + 1);
+  return objectIdsOf([...specs, ...revisions.flatMap(({ services }) => services)]);
+}
+
+export const recoverableOf = (view: StoreView, stack: string): ObjectName[] =>
+  (['network', 'secret', 'config'] as const).flatMap((kind) =>
+    view.removedObjects
+      .byStack(stack)
+      .flatMap(({ id, [kind]: object }) => (object ? { kind, id, name: object.spec.name } : [])),
+  );
+
+export const discarding = (object: RemovedObject): StoreChange => ({
+  action: 'remove',
+  kind: 'removed_object',
+  object,
+});

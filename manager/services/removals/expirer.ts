@@ -1,0 +1,73 @@
+/**
+ * Deletes what is kept of removed stacks when its time is over. Its keys are names of stacks.
+ *
+ * - Owns: `hours_left` of removals.
+ * - Watches: revisions of stacks, and removed objects.
+ * - Writes: the count of hours; deletions of removed objects, and of the revisions up to a removal.
+ * - Never: reads the time of day. A new leader begins the present hour again, which only delays a deletion.
+ */
+import { HOUR, type Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import type { RemovedObject, StackRevision } from '../../../proto/types.js';
+import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { discarding, idsToKeep, unrecordedServices } from '../../rules/objects/removed.js';
+import type { StoreView } from '../../store/kinds.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { StoreChange } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import { write } from '../deploys/revision.js';
+
+export class RemovalExpirer extends KeyedLoop {
+  readonly name = 'removal-expirer';
+  /** By stack: when this leader first saw each version of an object, in monotonic time. */
+  readonly #seen = new Map<string, ReadonlyMap<string, Millis>>();
+
+  protected async reconcile(stack: string): Promise<void> {
+    const { store, clock } = this.options;
+    const [before, seen] = [this.#seen.get(stack), new Map<string, Millis>()];
+    const hasLasted: HasLasted = ({ id, version }, ms) => {
+      const [key, now] = [`${id} ${version.index}`, clock.monotonic()];
+      const since = before?.get(key) ?? now;
+      seen.set(key, since);
+      if (now < since + ms) this.enqueueAfter(stack, since + ms - now);
+      return now >= since + ms;
+    };
+    await store.update((view) =>
+      fitTransaction([...expiredObjects(view, stack, hasLasted), ...countDown(view, stack, hasLasted)]),
+    );
+    if (seen.size > 0) this.#seen.set(stack, seen);
+    else this.#seen.delete(stack);
+  }
+  protected enqueueAll(): void {
+    const { stackRevisions, removedObjects } = this.options.store.view;
+    for (const { stack, removal } of stackRevisions.values()) if (removal) this.enqueue(stack);
+    for (const { stack } of removedObjects.values()) this.enqueue(stack);
+  }
+  protected readonly watches: Watches = {
+    stack_revision: ({ object: { stack, removal } }) =>
+      (removal !== null || this.#seen.has(stack)) && this.enqueue(stack),
+    removed_object: ({ object }) => this.enqueue(object.stack),
+  };
+}
+
+/** Whether the object has been unchanged for this long. */
+type HasLasted = (object: RemovedObject | StackRevision, ms: Millis) => boolean;
+
+function expiredObjects(view: StoreView, stack: string, hasLasted: HasLasted): StoreChange[] {
+  const kept = idsToKeep(view, stack);
+  for (const one of unrecordedServices(view, stack)) if (!hasLasted(one, limits.removal_span_ms)) kept.add(one.id);
+  return view.removedObjects
+    .byStack(stack)
+    .filter(({ id }) => !kept.has(id))
+    .map(discarding);
+}
+
+function countDown(view: StoreView, stack: string, hasLasted: HasLasted): StoreChange[] {
+  const history = view.stackRevisions.byStack(stack);
+  const [due] = history.filter((revision) => revision.removal && hasLasted(revision, HOUR));
+  if (!due?.removal) return [];
+  const hours_left = due.removal.hours_left - 1;
+  if (hours_left > 0) return [write('update', { ...due, removal: { ...due.removal, hours_left } })];
+  const expired = due.removal.is_undone ? [due] : history.filter(({ number }) => number <= due.number);
+  return expired.map((revision) => write('remove', revision));
+}

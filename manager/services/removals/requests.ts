@@ -1,0 +1,85 @@
+/** Serves the users' requests about removed stacks. */
+import type { Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import type { Random } from '../../../lib/random.js';
+import { objectIdsOf, withSuccessors } from '../../../model/revision/successors.js';
+import { checkStackAdmits } from '../../../model/volume/arbiter.js';
+import type { ObjectName } from '../../../proto/gen/swarm/v1/ObjectName.js';
+import type { PurgeStackRequest } from '../../../proto/gen/swarm/v1/PurgeStackRequest.js';
+import type { RecoverObjectsRequest } from '../../../proto/gen/swarm/v1/RecoverObjectsRequest.js';
+import type { RecoverObjectsResponse } from '../../../proto/gen/swarm/v1/RecoverObjectsResponse.js';
+import { sameMessage } from '../../../proto/objects.js';
+import { discarding, hasStack } from '../../rules/objects/removed.js';
+import { invalid } from '../../rules/validate/problem.js';
+import type { StoreView } from '../../store/kinds.js';
+import { fitTransaction } from '../../store/transaction.js';
+import type { Store, StoreChange } from '../../store/types.js';
+import { ObjectPlan } from '../backup-sets/plan-objects.js';
+import { write } from '../deploys/revision.js';
+
+interface Options {
+  store: Store;
+  clock: Clock;
+  random: Random;
+}
+
+/**
+ * Creates the removed objects that a revision needs, and writes their new ids into the stack's history. It changes no
+ * object that has one of their names by now, and can be repeated. Throws NETWORK_GOING, and the refusals of the objects.
+ */
+export async function recoverObjects(
+  { store, clock, random }: Options,
+  { stack, revision }: RecoverObjectsRequest,
+): Promise<RecoverObjectsResponse> {
+  const target = store.view.stackRevisions.byStack(stack).find(({ number }) => number === revision);
+  if (!target) throw invalid('revision', revision, 'a revision that is kept');
+  const ids = objectIdsOf(target.services);
+  const removed = store.view.removedObjects.byStack(stack).filter(({ id }) => ids.has(id));
+  const objects = {
+    networks: removed.flatMap(({ network }) => network ?? []),
+    secrets: removed.flatMap(({ secret }) => secret ?? []),
+    configs: removed.flatMap(({ config }) => config ?? []),
+    variables: null,
+  };
+  let successors = new Map<string, ObjectName>();
+  await writeAll(store, (view) => {
+    checkStackAdmits(view.stackBackups.get(stack), 'deploy');
+    const plan = new ObjectPlan({ view, now: clock.now(), newId: () => newId(random) }, stack, objects);
+    ({ successors } = plan);
+    const renewed = view.stackRevisions.byStack(stack).flatMap((stored) => {
+      const next = {
+        ...stored,
+        services: stored.services.map((spec) => withSuccessors(spec, (id) => successors.get(id))),
+      };
+      return sameMessage(stored, next) ? [] : write('update', next);
+    });
+    return [...plan.creations, ...renewed];
+  });
+  return { successors: Object.fromEntries(successors) };
+}
+
+/** Throws STACK_NOT_REMOVED. */
+export async function purgeStack({ store }: Options, { stack, dry_run }: PurgeStackRequest): Promise<void> {
+  if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
+  if (dry_run) return;
+  await writeAll(store, (view) => {
+    if (hasStack(view, stack)) throw swarmError('STACK_NOT_REMOVED', { stack });
+    checkStackAdmits(view.stackBackups.get(stack), 'deploy');
+    return [
+      ...view.removedObjects.byStack(stack).map(discarding),
+      ...view.stackRevisions.byStack(stack).map((revision) => write('remove', revision)),
+    ];
+  });
+}
+
+/** Uses as many transactions as it takes. `rest` returns the changes that are still missing. */
+async function writeAll(store: Store, rest: (view: StoreView) => StoreChange[]): Promise<void> {
+  for (let left = Infinity; left > 0;)
+    await store.update((view) => {
+      const all = rest(view);
+      const changes = fitTransaction(all);
+      left = all.length - changes.length;
+      return changes;
+    });
+}

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { makeServiceSpec, makeVolume } from '../../proto/objects.js';
+import { STACK_LABEL } from '../labels.js';
+import { ownVolumes } from './own-volumes.js';
+
+const user = (stack: string, source: string, isExternal = false) => {
+  const labels = { [STACK_LABEL]: stack };
+  const mounts = [{ type: 'volume', source, target: '/data', volume_options: isExternal ? null : { labels } } as const];
+  return makeServiceSpec({ name: `${stack}_db`, labels, task_template: { container_spec: { mounts } } });
+};
+
+test('a stack takes all copies of its volumes along, but none that is external or that another stack has', () => {
+  const { copies, kept } = ownVolumes('pr', {
+    specs: [...['db', 'used', 'theirs', 'guarded'].map((name) => user('pr', name)), user('pr', 'guarded', true)],
+    live: [user('shop', 'used', true)],
+    found: [
+      ...['db', 'old', 'used', 'guarded'].map((name) => ({ nodeId: 'n1', name, stack: 'pr' })),
+      { nodeId: 'n1', name: 'theirs', stack: 'shop' },
+      { nodeId: 'n1', name: 'pr_manual', stack: undefined },
+    ],
+    records: [makeVolume({ name: 'db', node_id: 'n1', copies: [{ node_id: 'n2' }] })],
+  });
+  assert.deepEqual(
+    copies.map(({ nodeId, name }) => `${nodeId}:${name}`),
+    ['n2:db', 'n1:db', 'n1:old'],
+  );
+  assert.match(kept.join(), /theirs stays, since stack shop .*used stays, since service shop_db/);
+});

@@ -1,0 +1,63 @@
+/** Decides which volumes go with a stack. In doubt, a volume stays. Pure. */
+import type { ServiceSpec, Volume } from '../../proto/types.js';
+import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
+import { lastingName } from '../volume/names.js';
+import { firstTaskOf } from '../volume/policy.js';
+import { copiesOf } from '../volume/refs.js';
+
+export interface VolumeAt {
+  nodeId: string;
+  name: string;
+}
+
+export interface VolumeEvidence {
+  /** The services that the stack has or had, the newest last. */
+  specs: readonly ServiceSpec[];
+  /** All services of the cluster. */
+  live: readonly ServiceSpec[];
+  /** The volumes of the nodes' engines, with the stacks that have created them. */
+  found: readonly (VolumeAt & { stack: string | undefined })[];
+  records: readonly Volume[];
+}
+
+export interface OwnVolumes {
+  /** True copies come last, so that no other copy takes their place. */
+  copies: VolumeAt[];
+  /** Sentences about the volumes that the stack shares. */
+  kept: string[];
+}
+
+export function ownVolumes(stack: string, { specs, live, found, records }: VolumeEvidence): OwnVolumes {
+  const owners = new Map([
+    ...found.filter((one) => one.stack === stack).map(({ name }) => [name, stack] as const),
+    // A volume that has become external keeps its label.
+    ...specs.flatMap(mountedVolumes),
+  ]);
+  const others = live.filter(({ labels }) => (labels[STACK_LABEL] ?? labels[STANDBY_STACK_LABEL]) !== stack);
+  const users = new Map(others.flatMap((spec) => mountedVolumes(spec).map(([name]) => [name, spec.name])));
+  const result: OwnVolumes = { copies: [], kept: [] };
+  for (const name of [...owners.keys()].filter((one) => owners.get(one) === stack).sort()) {
+    const places = found.filter((one) => one.name === name);
+    const [user, creator] = [users.get(name), places.find((one) => one.stack && one.stack !== stack)?.stack];
+    const why = user ? `service ${user} uses it` : creator && `stack ${creator} has created it`;
+    const known = records
+      .filter((record) => record.name === name)
+      .flatMap(copiesOf)
+      .reverse();
+    const unknown = places.filter(({ nodeId }) => !known.some((copy) => copy.nodeId === nodeId && copy.name === name));
+    if (why) result.kept.push(`Volume ${name} stays, since ${why}.`);
+    else result.copies.push(...[...unknown, ...known].map((one) => ({ nodeId: one.nodeId, name: one.name })));
+  }
+  return result;
+}
+
+/** Returns each name with the stack whose file defines the volume. An external one has none. */
+function mountedVolumes(spec: ServiceSpec): (readonly [name: string, stack: string | undefined])[] {
+  const first = firstTaskOf(spec);
+  const tasks = Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => ({ ...first, slot: at + 1 }));
+  return spec.task_template.container_spec.mounts
+    .filter(({ type, source }) => type === 'volume' && source !== '')
+    .flatMap(({ source, volume_options: options }) =>
+      tasks.map((task) => [lastingName(source, task) ?? source, options?.labels[STACK_LABEL]] as const),
+    );
+}

@@ -1,0 +1,8 @@
+// Original file: proto/release.proto
+
+
+export interface PurgeStackResponseInput {
+}
+
+export interface PurgeStackResponse {
+}
