@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v7
         # Scenarios build earlier releases.
         with: { fetch-depth: 0, persist-credentials: false }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
       # Nodes load modules such as br_netfilter.
       - run: apt-get update && apt-get install --yes kmod

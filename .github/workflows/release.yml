@@ -3,6 +3,8 @@ name: Release
 on:
   push:
     tags: ['v*']
+  # A rehearsal, which tests and builds, and publishes nothing.
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -30,13 +32,16 @@ jobs:
         with: { node-version-file: .node-version }
       - run: npm ci --ignore-scripts
       - run: npm run release:pin -- --keyring .nodejs-keys/gpg/pubring.kbx
-      - run: npm run release -- --repository "$REPOSITORY" --tag "$GITHUB_REF_NAME"
+      - run: npm run release -- --repository "$REPOSITORY" ${TAG:+--tag "$TAG"}
+        env:
+          TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
       - run: npm run release:reproduce -- --repository "$REPOSITORY"
       - uses: actions/upload-artifact@v7
         with: { name: release, path: dist/release }
 
   # The only job that may write or sign runs no code of the repository or of its packages.
   publish:
+    if: github.event_name == 'push'
     needs: [test, build]
     runs-on: ubuntu-24.04
     permissions: { contents: write, id-token: write, attestations: write, artifact-metadata: write }
