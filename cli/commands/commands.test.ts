@@ -342,3 +342,10 @@ test('init starts the daemon, and shows the end of its log when it dies', async 
   );
   assert.match((await start()).err, /^Error: Cannot connect to swarmd/);
 });
+
+test('init warns of a 1:1 NAT, unless the user has chosen the address', async () => {
+  const env = { SSH_CONNECTION: '198.51.100.1 50000 10.0.0.1 22' };
+  const init = async (...flags: string[]) => (await fake.swarm(['init', '--host', fake.host, ...flags], { env })).err;
+  assert.match(await init(), /^Warning: this host is behind NAT/);
+  assert.doesNotMatch(await init('--advertise-addr', '10.0.0.1'), /NAT/);
+});

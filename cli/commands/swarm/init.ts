@@ -9,6 +9,7 @@ import type { App } from '../../app.js';
 import { unary } from '../../call.js';
 import { socketPath } from '../../connect.js';
 import { addFlags, applyFlags } from '../../flags/define.js';
+import { natWarnings } from '../../hosts/cloud-nat.js';
 import { formerManagers } from '../../render/backup.js';
 import type { AddCommand } from '../shared.js';
 import {
@@ -84,7 +85,9 @@ export const addCommand: AddCommand = (command, app) => {
       if (response.unlock_key) app.io.out(unlockInstructions(response.unlock_key));
       if (ssh) await (await import('../../hosts/label.js')).rememberAddress(app, node_id, ssh.address.text);
       app.io.err(formerManagers(former_managers, former_managers.length + 1));
-      for (const warning of response.warnings) app.io.err(`Warning: ${warning}\n`);
+      const isChosen = force || request.advertise_addr !== '';
+      const ofNat = isChosen ? [] : await natWarnings({ advertised: advertise_addr, ssh, env: app.io.env });
+      for (const warning of [...response.warnings, ...ofNat]) app.io.err(`Warning: ${warning}\n`);
       if (ssh)
         app.io.err(`To prepare and add a host by SSH: swarm -H ${shellQuote(app.host)} node add ssh://USER@HOST\n`);
       app.io.err(`${ssh ? contextAdvice(app) : await dockerAdvice(socket, node_id)}\n`);

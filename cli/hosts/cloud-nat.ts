@@ -1,0 +1,44 @@
+/** Notices a 1:1 NAT in front of a host, as at EC2, Google Cloud and Azure, from the user's own SSH connection. */
+import { isIP } from 'node:net';
+import { SwarmError } from '../../lib/errors.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { isPrivateAddress } from '../../model/dns/addresses.js';
+import { parseAddr } from '../../proto/rpc/address.js';
+import type { SshHost } from '../remote/ssh.js';
+
+const isPublic = (address: string): boolean => isIP(address) !== 0 && !isPrivateAddress(address);
+
+interface FirstManager {
+  /** HOST:PORT. */
+  advertised: string;
+  /** Undefined: the command runs on that host. */
+  ssh: Pick<SshHost, 'address' | 'run'> | undefined;
+  env: Readonly<Record<string, string | undefined>>;
+}
+
+export async function natWarnings({ advertised, ssh, env }: FirstManager): Promise<string[]> {
+  const { host, port } = parseAddr(advertised);
+  if (!isPrivateAddress(host)) return [];
+  const connection = ssh ? await connectionOf(ssh) : (env['SSH_CONNECTION'] ?? '');
+  const [client = '', , arrivedAt = ''] = connection.split(' ');
+  const dialed = ssh?.address.host ?? '';
+  // A name does not tell its address. But a public client cannot have dialed a private address.
+  if (!isPrivateAddress(arrivedAt) || !isPublic(isIP(dialed) ? dialed : client)) return [];
+  const swarm = ssh ? `swarm -H ${shellQuote(ssh.address.text)}` : 'swarm';
+  const address = isIP(dialed) ? dialed : 'PUBLIC_ADDRESS';
+  return [
+    `this host is behind NAT, and advertises its private address ${host}, so only hosts in its own network can join. ` +
+      `For hosts elsewhere, run "${swarm} leave --force", repeat this command with "--advertise-addr ${address}", ` +
+      `and open TCP ${port} and UDP 4790 in the provider's firewall. The public address must be static`,
+  ];
+}
+
+/** The swarm exists by now, so a broken connection must not make the command fail. */
+async function connectionOf(ssh: Pick<SshHost, 'run'>): Promise<string> {
+  try {
+    return (await ssh.run('echo "$SSH_CONNECTION"')).stdout;
+  } catch (error) {
+    if (error instanceof SwarmError) return '';
+    throw error;
+  }
+}
