@@ -39,7 +39,7 @@ import { Sessions, type Reply } from './session.js';
 import { AgentState } from './state.js';
 import { Preparer } from './task/prepare.js';
 import type { Transport } from './transport.js';
-import { keepRoomForImages } from './disk/room-for-images.js';
+import { RoomForImages } from './disk/room-for-images.js';
 import { Shortcomings } from './shortcomings.js';
 import type { Measured } from './usage/measured.js';
 import type { Meter } from './usage/meter.js';
@@ -132,6 +132,7 @@ export class Agent {
   #state: AgentState | undefined;
   #worker: Worker | undefined;
   #networks: Networks | undefined;
+  readonly #room: RoomForImages;
   #proxy: Proxy | undefined;
   #sessions: Sessions | undefined;
   #withdrawal: Withdrawal | undefined;
@@ -146,8 +147,9 @@ export class Agent {
     const { nodeId, engine, allowed, logHost, clock, log } = options;
     this.#hostname = nodeId;
     this.#kept = logHost && new KeptLogs({ ...logHost, nodeId, hostname: () => this.#hostname, engine, clock, log });
-    const host = { nodeId, engine, allowed, taskFiles: this.#folder };
-    const calls = { ...this.#kept?.calls, ...proxyCalls(() => this.#proxy) };
+    this.#room = new RoomForImages({ ...options, isNeeded: (digest) => this.#worker?.needsImage(digest) ?? true });
+    const host = { nodeId, engine, puller: this.#room, allowed, taskFiles: this.#folder };
+    const calls = { ...this.#kept?.calls, ...this.#room.calls, ...proxyCalls(() => this.#proxy) };
     this.#tunnels = options.tunnels?.((id) => this.#worker?.hasContainer(id) ?? false, host, calls);
   }
 
@@ -157,7 +159,7 @@ export class Agent {
    */
   async start(): Promise<void> {
     const { nodeId, engine, clock, random, log, stateDir, transport, managers, bootId } = this.#options;
-    const { allowed, apiAt = '', pageAt = '', listeners = [], commands, databases, disk, meter, owner } = this.#options;
+    const { allowed, apiAt = '', pageAt = '', listeners = [], commands, databases, meter, owner } = this.#options;
     const { state, tasks } = await AgentState.open({ stateDir, nodeId, clock, log, databases });
     const live = new Set(tasks.flatMap((task) => (isTerminal(task.status.state) ? [] : [task.id])));
     await this.#tidy('cannot remove the files of tasks that have ended', async () => {
@@ -224,6 +226,7 @@ export class Agent {
     const worker: Worker = new Worker(
       {
         engine,
+        puller: this.#room,
         store,
         preparer,
         probes: this.#options.probes,
@@ -328,14 +331,9 @@ export class Agent {
       );
     };
     const onInfo = (told: EngineInfo): void => {
-      const isFirst = facts === undefined;
       facts = told;
       this.#hostname = told.hostname;
-      if (isFirst && disk) {
-        const space = () => disk(info().imagesDir);
-        const isNeeded = (digest: string) => worker.needsImage(digest);
-        void keepRoomForImages({ engine, space, isNeeded, clock, log }, signal);
-      }
+      void this.#room.watch(told.imagesDir, signal);
       isUp = true;
       this.#describe();
     };

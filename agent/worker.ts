@@ -28,7 +28,7 @@ import type { TaskLogs } from './kept-logs/kept-logs.js';
 import type { Probes } from './ready/checker.js';
 import type { AgentState } from './state.js';
 import { Gate } from './task/gate.js';
-import { Images } from './task/images.js';
+import { Images, type Puller } from './task/images.js';
 import { Pods } from './task/pod.js';
 import type { Preparer } from './task/prepare.js';
 import { removeEnded, type RemovalHooks } from './task/removal.js';
@@ -38,6 +38,8 @@ import type { RunningTask } from './usage/sampler.js';
 
 export interface WorkerOptions extends RemovalHooks {
   engine: Engine;
+  /** Default: the engine. */
+  puller?: Puller;
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
   preparer: Preparer;
@@ -87,7 +89,7 @@ export class Worker {
   /** `tasks`: as recorded before a restart. They continue from there, with or without a manager. */
   constructor(options: WorkerOptions, tasks: readonly Task[]) {
     this.#options = options;
-    this.#images = new Images(options.engine, options.clock);
+    this.#images = new Images(options.puller ?? options.engine, options.clock);
     this.#checkGate = new Gate(limits.quick_checks_concurrent_max, options.clock);
     this.#gate = new Gate(limits.task_starts_concurrent_max, options.clock);
     for (const task of tasks) {

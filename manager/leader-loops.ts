@@ -37,6 +37,11 @@ import { ImageDistributor } from './services/images/distributor.js';
 import { imageEngines } from './services/images/engines.js';
 import type { Images } from './services/images/images.js';
 import { RevisionCopier } from './services/images/revision-copier.js';
+import { pullEngines } from './services/pulls/engines.js';
+import { PullRecorder } from './services/pulls/recorder.js';
+import { PullRelay } from './services/pulls/relay.js';
+import { ImageSources } from './services/pulls/sources.js';
+import { SpareImages } from './services/pulls/spares.js';
 import type { LeaderLoop } from './store/types.js';
 import { volumeLoops } from './volume-loops.js';
 
@@ -63,6 +68,13 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
   const { nodeId } = transport.identity.current;
   const cpuUse = new CpuUse({ recent: recentUse, view: store.view, dial, clock, log });
   const engines = imageEngines(images.cache, (load) => agents.visits.noteLoad(load));
+  const pulls = {
+    ...asLeader,
+    callNode,
+    engines: pullEngines(images.cache.supply, (load) => agents.visits.noteLoad(load)),
+  };
+  const sources = new ImageSources(pulls);
+  const pullOrCopy = sources.pullOrCopy.bind(sources);
   return [
     recentUse,
     ...decidingLoops({
@@ -76,8 +88,11 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new ImageDistributor({ ...asLeader, engines }),
     new RevisionCopier({ ...asLeader, engines, measured: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),
+    new PullRecorder({ ...asLeader, registry: images.registry }),
+    new SpareImages({ ...pulls, sources }),
+    new PullRelay({ ...asLeader, sources }),
     new HostPathSurveyor({ ...asLeader, callNode }),
-    ...volumeLoops({ ...asLeader, callNode, dial, lines, measured: recentUse, own: { nodeId, backup } }),
+    ...volumeLoops({ ...asLeader, callNode, pullOrCopy, dial, lines, measured: recentUse, own: { nodeId, backup } }),
     new BackupSetLoop({ ...asLeader, callNode, cache: images.cache, filesets, nodeId }),
     new CertificateLoop({
       ...asLeader,

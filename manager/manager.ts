@@ -140,7 +140,7 @@ export class Manager {
     const seen = new Sightings();
     const backup = (): Promise<Pieces> => this.backup();
     const { nodeId } = identity.current;
-    const images = new Images({ disk, store, dial, callNode, pacer, nodeId, clock, random, log, onFatal });
+    const images = new Images({ disk, registry, store, dial, callNode, pacer, nodeId, clock, random, log, onFatal });
     const filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     const parts = { foundation, agents, asLeader, term, callNode, images, filesets, contact, seen, backup };
     const loops = leaderLoops(options, parts);
@@ -160,7 +160,7 @@ export class Manager {
 
     const ca = { identity, store, clock, random, log, barrier };
     this.api = clusterApi({
-      ...{ ...ca, registry, dialer, dial, callNode, visits, leaderAddr, questions },
+      ...{ ...ca, registry: images.registry, dialer, dial, callNode, visits, leaderAddr, questions },
       logs: this.#logs,
       uploads: new LayerUploads({ supply: images.cache.supply, holders: () => this.api.holders, clock, random }),
       filesets: () => this.#filesets,

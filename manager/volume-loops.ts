@@ -18,10 +18,12 @@ import { moveProcedure } from './data/volumes/move.js';
 import { NodeSurveyor } from './data/volumes/node-surveyor.js';
 import { VolumeOperations, type Procedures } from './data/volumes/operations.js';
 import { VolumeSurveyor } from './data/volumes/surveyor.js';
+import type { PullOrCopy } from './rules/tasks/pulled-image.js';
 import type { LeaderLoop } from './store/types.js';
 
 export interface VolumeLoopOptions extends ManagersBackupOptions, ObserverOptions {
   callNode: CallNode;
+  pullOrCopy?: PullOrCopy;
   dial: TaskContainers['dial'];
 }
 
@@ -36,7 +38,7 @@ export function volumeLoops(options: VolumeLoopOptions): LeaderLoop[] {
     test: testProcedure({ ...options, callNode }),
     'set backup': setBackupProcedure(callNode),
     'set restore': setRestoreProcedure({ ...options, callNode }),
-    move: moveProcedure(callNode),
+    move: moveProcedure(callNode, options.pullOrCopy),
   };
   const ask = askNode(options);
   const nodes = new NodeSurveyor({ ...options, ask });

@@ -28,6 +28,9 @@ const TASK_REASONS = [
   'stopped_first', // it is stopped before its successor starts, although the update's order is start-first
   'service_stopped', // it is stopped, since a user has stopped its service. This reason has no message
   'answered_worse', // it is stopped, since the canaries answer requests worse than the stable tasks
+  'awaits_image', // its pull has failed, and it waits for a copy from another node
+  'login_refused', // it is rejected, since the registry refuses its stored login
+  'no_room_for_image', // it is rejected, since its image does not fit on the node's disk
   'start_failed', // its container never ran
   'not_ready', // it starts or runs, and fails its readiness check
   'never_ready', // it is stopped or has failed, since it has not passed that check within its start period

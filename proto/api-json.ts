@@ -110,6 +110,7 @@ const NEVER_SHOWN = new Set([
   'environment_recipe',
   'confinement',
   'unapproved_hosts',
+  'pulled_images',
   'driver_volumes',
   'written_volumes',
   'extra_start_time',

@@ -66,14 +66,17 @@ async function preparerFor(deps: BackupDeps, { secrets, configs }: Loader): Prom
 }
 
 async function create(
-  { engine, clock }: BackupDeps,
+  { engine, puller = engine, clock }: BackupDeps,
   task: Task,
   config: ContainerConfig,
   signal: AbortSignal,
 ): Promise<string> {
   const whileWanted = (work: Promise<void>): Promise<boolean> => unlessAborted(work, signal).then(() => true);
-  const helpers = { engine, images: new Images(engine, clock), gate: new Gate(1, clock), whileWanted };
-  const made = await makeContainer({ ...helpers, spec: task.spec.container_spec }, config);
+  const helpers = { engine, images: new Images(puller, clock), gate: new Gate(1, clock), whileWanted };
+  const made = await makeContainer(
+    { ...helpers, spec: task.spec.container_spec, expectsImage: task.expects_image },
+    config,
+  );
   if (!made) throw signal.reason;
   return made.container.id;
 }

@@ -4,7 +4,7 @@ import { SimClock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { silentLog } from '../../lib/log.js';
 import { FakeEngine } from '../testing/fake-engine.js';
-import { keepRoomForImages } from './room-for-images.js';
+import { RoomForImages } from './room-for-images.js';
 
 const GB = 1e9;
 const TEN_MINUTES = 600_000;
@@ -16,13 +16,14 @@ async function setUp({ size, free, images }: { size: number; free: number; image
   const stop = new AbortController();
   const space = () => ({ size, free: free + 2 * GB * (images.length - engine.images.size) });
   const isNeeded = (digest: string): boolean => digest === 'sha256:needed';
-  const running = keepRoomForImages({ engine, space, isNeeded, clock, log: silentLog }, stop.signal);
+  const room = new RoomForImages({ engine, disk: space, isNeeded, clock, log: silentLog });
+  const running = room.watch('/images', stop.signal);
   await clock.advance(0);
   const end = (): Promise<void> => {
     stop.abort();
     return running;
   };
-  return { clock, engine, left: () => [...engine.images.keys()], end };
+  return { clock, engine, room, space, left: () => [...engine.images.keys()], end };
 }
 
 test('room for images: on a disk that is nearly full, removes as many images of earlier versions as necessary', async () => {
@@ -64,5 +65,22 @@ test('room for images: retries when the engine does not answer; images of contai
   assert.deepEqual(left(), images);
   await clock.advance(TEN_MINUTES);
   assert.deepEqual(left(), ['web@sha256:1']);
+  await end();
+});
+
+test('room for images: a pull that lacks room removes old images until it fits, or none is left', async () => {
+  const images = ['web@sha256:needed', 'mine:1', ...[1, 2, 3, 4, 5, 6].map((n) => `web@sha256:${n}`)];
+  const { engine, room, space, left, end } = await setUp({ size: 20 * GB, free: 4 * GB, images });
+  const pull = (bytes: number, detail = 'write /layer: no space left on device'): Promise<void> => {
+    engine.pullImage = (image) =>
+      space().free < bytes ? Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail })) : Promise.resolve();
+    return room.pullImage('new', '');
+  };
+  await assert.rejects(pull(Infinity, 'unauthorized'));
+  assert.deepEqual(left(), images);
+  await pull(5 * GB);
+  assert.deepEqual(left(), images.toSpliced(2, 2));
+  await assert.rejects(pull(Infinity), /no space left/);
+  assert.deepEqual(left(), ['web@sha256:needed', 'mine:1']);
   await end();
 });

@@ -4,6 +4,7 @@ import type { ContainerInfo, ContainerInspectInfo, HealthConfig, ImageInfo, Netw
 import { isOfTask } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
+import { HUB } from '../../model/image/reference.js';
 import {
   DEFAULT_START_INTERVAL,
   type Container,
@@ -31,6 +32,9 @@ export interface InfoAnswer extends EngineStorage {
   SecurityOptions?: string[] | null;
   LiveRestoreEnabled?: boolean;
   DefaultRuntime?: string;
+  IndexServerAddress?: string;
+  HttpsProxy?: string;
+  RegistryConfig?: { Mirrors?: string[] | null } | null;
   FirewallBackend?: { Driver?: string } | null;
   GenericResources?:
     | (
@@ -75,6 +79,8 @@ export function readInfo(answer: InfoAnswer, apiVersion: string): EngineInfo {
     firewall: answer.FirewallBackend?.Driver ?? 'iptables',
     rootDir: answer.DockerRootDir ?? '',
     imagesDir: imagesFolder(answer),
+    reachesHubDirectly:
+      answer.IndexServerAddress === HUB && !answer.HttpsProxy && !answer.RegistryConfig?.Mirrors?.length,
     containerRoot: readContainerRoot(answer),
     labels: Object.fromEntries(labels),
     plugins,

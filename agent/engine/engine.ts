@@ -42,6 +42,8 @@ export interface EngineInfo {
   rootDir: string;
   /** The folder with its images, perhaps on another disk. */
   imagesDir: string;
+  /** It takes names without a registry to Docker Hub, and has neither a mirror nor a proxy. */
+  reachesHubDirectly: boolean;
   /**
    * The user on this host that is root in the containers. Differs from root if the engine remaps users
    * (`userns-remap`).

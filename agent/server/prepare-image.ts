@@ -2,15 +2,11 @@
 import type { EngineClient } from '../../engine/client.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { commandToSupply } from '../../model/image/built.js';
-import type { Engine } from '../engine/engine.js';
-import { isFixed, isUnanswered, withoutDigest } from '../task/images.js';
+import { isFixed, isUnanswered, withoutDigest, type Puller } from '../task/images.js';
 import type { CallHandlers } from './calls.js';
 
 /** Succeeds in the cases in which task/create.ts would find an image. */
-export function imageCalls(
-  engine: Pick<EngineClient, 'find'>,
-  pull: Engine['pullImage'],
-): CallHandlers<'image-prepare'> {
+export function imageCalls(engine: Pick<EngineClient, 'find'>, puller: Puller): CallHandlers<'image-prepare'> {
   const has = async (image: string | undefined): Promise<boolean> =>
     image !== undefined && (await engine.find(`/images/${image}/json`)) !== undefined;
   return {
@@ -23,7 +19,7 @@ export function imageCalls(
           detail: `try again in five minutes if it was pruned there, or copy it there with "${commandToSupply(image)}"`,
         });
       try {
-        await pull(image, login);
+        await puller.pullImage(image, login);
       } catch (error) {
         if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
         if (!isHere && !(isUnanswered(error) && (await has(withoutDigest(image))))) throw error;

@@ -8,7 +8,6 @@ import { directWay, EngineProxy } from '../../engine/proxy/proxy.js';
 import { Backups } from '../backups/backups.js';
 import type { TaskHost } from '../backups/deps.js';
 import { BuiltImages } from '../disk/built-images.js';
-import type { Engine } from '../engine/engine.js';
 import { AnonymousSurvey } from '../volumes/anonymous-survey.js';
 import { HostFolders } from '../volumes/host-folders.js';
 import { KeptVolumes } from '../volumes/kept-volumes.js';
@@ -44,7 +43,6 @@ export interface NodeTunnelsOptions {
   /** Address of the container engine. */
   engine: string;
   guard?: EngineGuard | undefined;
-  pullImage: Engine['pullImage'];
   /** Whether the container is one of this node's tasks. */
   isTasks: (containerId: string) => boolean;
   host: TaskHost;
@@ -105,7 +103,7 @@ export class NodeTunnels {
       ...this.#sender.calls,
       ...receiverCalls(this.#staging, work.engine, options.clock),
       ...new HostFolders(this.#staging, work.engine, clock).calls,
-      ...imageCalls(this.#engine.client, options.pullImage),
+      ...imageCalls(this.#engine.client, options.host.puller ?? options.host.engine),
       ...layerCalls(this.#engine.client, builtImages),
       ...hostPathCalls(this.#engine.client, clock),
       ...this.#backups.calls,

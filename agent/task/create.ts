@@ -1,9 +1,10 @@
 /**
  * Creates a task's container. A digest always means the same image, so the node pulls it only if it does not have it.
  * The image behind a tag may change, so the node pulls it each time, as Docker does. If that fails, or if the registry
- * does not answer (images.ts), it uses the image it has.
+ * does not answer (images.ts), it uses the image it has. A copy from another node stands in for a digest.
  */
 import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { copyName } from '../../model/image/pulled.js';
 import type { Container, ContainerConfig, Engine } from '../engine/engine.js';
 import { commandToSupply } from '../../model/image/built.js';
 import { loginFor } from '../../model/image/registry-login.js';
@@ -13,7 +14,7 @@ import { isFixed, isSilent, isUnanswered, withoutDigest, type Images } from './i
 
 export interface CreateDeps {
   engine: Engine;
-  images: Images;
+  images: Pick<Images, 'pull' | 'pullUnlessSilent'>;
   gate: Gate;
   /** Whether to pull the image, and the credentials for that. */
   spec: Pick<ContainerSpec, 'image' | 'never_pull' | 'pull_options'>;
@@ -59,7 +60,7 @@ async function makeWith(deps: CreateDeps, config: ContainerConfig, pull: Pull): 
       : await pullTag(deps, config.Image, pull);
   if (pulled === 'called off') return undefined;
   try {
-    return await create(deps, config);
+    return await createFromPresent(deps, config);
   } catch (error) {
     const found = hasCode(error, 'ENGINE_REFUSED') ? await madeBefore(deps.engine, config.name) : undefined;
     if (found) return { container: found, note: '', warning: '' };
@@ -104,6 +105,17 @@ async function create({ engine, gate }: CreateDeps, config: ContainerConfig): Pr
   } as const;
   const container = { id, labels: config.Labels, ...fresh, ports: [], addresses: [], tty: config.Tty ?? false };
   return { container, note: '', warning: warnings.join(' ') };
+}
+
+/** Uses the image itself, or else its copy if the task may. */
+async function createFromPresent(deps: CreateDeps, config: ContainerConfig): Promise<Made> {
+  try {
+    return await create(deps, config);
+  } catch (error) {
+    if (!hasCode(error, 'IMAGE_NOT_FOUND') || !deps.expectsImage || deps.spec.never_pull) throw error;
+    const made = await create(deps, { ...config, Image: copyName(config.Image) });
+    return { ...made, note: ', with a copy of its image from another node' };
+  }
 }
 
 async function pullAndCreate(deps: CreateDeps, config: ContainerConfig, pull: Pull): Promise<Made | undefined> {

@@ -12,7 +12,8 @@ import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import { returnsWithin, type ContainerWatch, type Fact } from './container-watch.js';
-import { makeContainer, type Made } from './create.js';
+import { CopyWait } from './copy-wait.js';
+import type { Made } from './create.js';
 import type { Gate } from './gate.js';
 import type { Images } from './images.js';
 import type { Preparer } from './prepare.js';
@@ -54,6 +55,7 @@ export class Effects {
   readonly #deps: EffectDeps;
   readonly #runner: Runner;
   readonly #wakeup: Wakeup;
+  readonly #copyWait = new CopyWait();
   #hasAskedVolumes = false;
 
   constructor(deps: EffectDeps, runner: Runner, wakeup: Wakeup) {
@@ -108,7 +110,7 @@ export class Effects {
     const task = this.#runner.task();
     const config = await preparer.config(task, this.#runner.ownerContainerId());
     const whileWanted = (work: Promise<void>): Promise<boolean> => this.#whileWanted(work);
-    const made = await makeContainer(
+    const made = await this.#copyWait.makeContainer(
       { engine, gate, images, spec: task.spec.container_spec, expectsImage: task.expects_image, whileWanted },
       config,
     );

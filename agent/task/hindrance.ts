@@ -11,6 +11,7 @@ const PATIENCE: Partial<Record<SwarmError['code'], Millis>> = {
   ADDRESS_STILL_USED: limits.address_release_ms,
   NAME_STILL_USED: limits.engine_act_ms,
   IMAGE_AWAITED: limits.image_regain_ms,
+  IMAGE_COPY_AWAITED: limits.image_copy_ms,
 };
 
 /** A temporary error that keeps a task from its next step. It is logged once as a warning, however often it occurs. */

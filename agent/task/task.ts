@@ -10,12 +10,14 @@
 import type { Backoff } from '../../lib/backoff.js';
 import { rfc3339 } from '../../lib/clock.js';
 import { hasCode, SwarmError } from '../../lib/errors.js';
+import { pullFailureIn, type PullFailure } from '../../model/image/pull-failure.js';
+import { loginFor } from '../../model/image/registry-login.js';
 import { assertForward, isAtLeast, isTerminal } from '../../model/task/state.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import { needsFiles } from '../dependencies/task-files.js';
 import type { Container, EngineEvent } from '../engine/engine.js';
-import { taskReason } from '../../model/reasons.js';
+import { taskReason, type TaskReason } from '../../model/reasons.js';
 import { WriteWatch } from '../project/write-watch.js';
 import { Checker } from '../ready/checker.js';
 import { FirstHealth } from '../ready/first-health.js';
@@ -88,6 +90,7 @@ export class TaskRunner implements PodTask {
   /** The manager needs the status again. */
   #isAwaited: boolean;
   #isHalted = false;
+  #pullFailure: PullFailure | undefined;
 
   constructor(deps: TaskDeps, { task, status, containerId, isConfirmed, isAwaited }: TaskStart) {
     this.#deps = deps;
@@ -346,12 +349,15 @@ export class TaskRunner implements PodTask {
       const isStarting = effect === 'create' || effect === 'start';
       if (hasCode(error, 'CONTAINER_NOT_FOUND')) this.#learn({ is: 'not-found' });
       else if (isStarting && (!error.retryable || this.#hindrance.isStuck(error))) {
+        const { container_spec: spec } = this.#task.spec;
         this.#past.cause = error.message;
+        this.#pullFailure = pullFailureIn(error, loginFor(spec.image, spec));
         if (effect === 'start') this.#learn({ is: 'outdated' }); // the container has the exit code
         log.info({ task: this.#task.id, err: error.message }, `${effect} refused`);
       } else {
         const lasts = this.#hindrance.met(effect, error.message);
-        if (lasts && isStarting) this.#explain(error.message);
+        if (hasCode(error, 'IMAGE_COPY_AWAITED')) this.#explain(error.message, 'awaits_image');
+        else if (lasts && isStarting) this.#explain(error.message);
         this.#learn({ is: 'outdated' });
         if (hasCode(error, 'ADDRESS_STILL_USED')) backoff.reset(); // this passes quickly, and the service waits for it
         await this.#wakeup.pause(backoff.next());
@@ -377,7 +383,7 @@ export class TaskRunner implements PodTask {
       state,
       message,
       err,
-      reason_code,
+      reason_code: (state === 'rejected' && this.#pullFailure) || reason_code,
       awaited_services: [],
       ...containerStatus(this.#watch.id, lastSeen(this.#watch)),
       withdrawn,
@@ -396,8 +402,8 @@ export class TaskRunner implements PodTask {
     this.#wakeup.wake();
   }
   /** Reports why the task makes no progress. "": nothing blocks it any more. */
-  #explain(err: string): void {
-    if (err !== this.#status.err) this.#report({ ...this.#status, err, reason_code: '' });
+  #explain(err: string, reason_code: TaskReason | '' = ''): void {
+    if (err !== this.#status.err) this.#report({ ...this.#status, err, reason_code });
   }
   #send(): void {
     this.#isAwaited = false;

@@ -95,6 +95,7 @@ export class FakeEngine implements Engine {
     firewall: 'iptables',
     rootDir: '/nonexistent',
     imagesDir: '/nonexistent',
+    reachesHubDirectly: false,
     containerRoot: { uid: 0, gid: 0 },
     labels: {},
     plugins: [{ type: 'Volume', name: 'local' }],

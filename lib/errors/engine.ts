@@ -9,6 +9,7 @@ export const engine = {
     'UNAVAILABLE',
     true,
   ),
+  IMAGE_COPY_AWAITED: row('waiting for a copy of the image from another node: {detail}', 'UNAVAILABLE', true),
   IMAGE_NOT_RUNNABLE: row(
     'cannot run {image}: {why}. Build it for that platform too, install an emulator there, or name the other nodes with --node',
     'FAILED_PRECONDITION',

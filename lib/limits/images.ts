@@ -23,6 +23,10 @@ export const images = {
   built_image_look_ms: 21_600_000,
   /** Milliseconds that Docker Hub gets to answer swarmd. A firewall may let only the engine's proxy through. */
   hub_answer_ms: 10_000,
+  /** The same while a command waits, which must also leave time for the engine's request. */
+  hub_lookup_ms: 5_000,
+  /** Nodes that are asked for a pulled image, the most likely first. Each takes a tunnel. */
+  image_sources_max: 24,
   /**
    * Milliseconds without checks for newer images after a registry has reported too many requests. The pause doubles
    * while that continues, up to the six hours over which Docker Hub counts.

@@ -13,7 +13,7 @@ import { isOnTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { apparentState, runsReady } from '../task/readiness.js';
 import { assessCanaries } from './canaries.js';
-import { nextSteps } from './paused.js';
+import { nextSteps, stepsAfterPull } from './paused.js';
 import { assessJob } from './job.js';
 import { awaitedVolumes, isLost, loopOf, slotOf, waitsFor, type Observed, type Verdict } from './observed.js';
 import { pauseOf } from './pause.js';
@@ -40,7 +40,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false, ends
   const surplus = reachable.some(
     (task) => task.status.state === 'running' && !(counted.has(task.id) && slots.includes(slotOf(task))),
   );
-  const update = judgeUpdate(endsEarly && isOnlyWatched(service) ? { ...service, update_status: null } : service);
+  const update = judgeUpdate(endsEarly && isOnlyWatched(service) ? { ...service, update_status: null } : service, all);
   const replicas = service.spec.mode.replicated?.replicas;
   const verdict: Verdict = {
     phase: 'waiting',
@@ -189,7 +189,8 @@ interface UpdateJudgement {
   message: string;
 }
 
-function judgeUpdate(service: Service): UpdateJudgement {
+function judgeUpdate(service: Service, tasks: readonly Task[]): UpdateJudgement {
+  const steps = (): string => stepsAfterPull(service, tasks) ?? nextSteps(service) ?? '';
   const { update_status: status } = service;
   const idle = { busy: false, failed: false, rollingBack: false, rolledBack: false, message: status?.message ?? '' };
   switch (status?.state) {
@@ -200,14 +201,14 @@ function judgeUpdate(service: Service): UpdateJudgement {
     case 'updating':
       return { ...idle, busy: true };
     case 'paused':
-      return { ...idle, failed: true, message: `service update paused: ${idle.message}. ${nextSteps(service) ?? ''}` };
+      return { ...idle, failed: true, message: `service update paused: ${idle.message}. ${steps()}` };
     case 'rollback_started':
       return { ...idle, busy: true, rollingBack: true };
     case 'rollback_paused':
       return {
         ...idle,
         failed: true,
-        message: `service rollback paused: ${idle.message}. ${nextSteps(service) ?? ''}`,
+        message: `service rollback paused: ${idle.message}. ${steps()}`,
       };
     case 'rollback_completed':
       return { ...idle, rolledBack: true, rollingBack: true, message: `service rolled back: ${idle.message}` };

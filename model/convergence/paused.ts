@@ -1,6 +1,7 @@
 /** Tells users what they can do about a paused update. */
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Service } from '../../proto/types.js';
+import type { Service, Task } from '../../proto/types.js';
+import { pullRemedy } from '../image/pull-failure.js';
 import { STACK_LABEL } from '../labels.js';
 import { updateReason } from '../reasons.js';
 import { isOneOffJob } from '../service/mode.js';
@@ -45,6 +46,15 @@ export function nextSteps(service: Service, to?: number): string | undefined {
     return back ? `${way}, or use ${back}` : way;
   }
   return `${why}, and ${back ?? `"swarm service update ${name}" to try again`}`;
+}
+
+/** Returns the remedy if a failed pull has paused the update. The specification then needs no correction. */
+export function stepsAfterPull(service: Service, tasks: Iterable<Task>): string | undefined {
+  const since = service.update_status?.started_at ?? '';
+  const [remedy] = [...tasks].flatMap((task) => (task.created_at >= since && pullRemedy(task)) || []);
+  if (remedy === undefined) return undefined;
+  const back = service.update_status?.state === 'paused' ? wayBack(service) : undefined;
+  return `${remedy}. Then try again${back ? `, or use ${back}` : ''}`;
 }
 
 /** Returns a line for each service whose update is paused, or waits for other services. */

@@ -165,6 +165,7 @@ export const FEATURES: readonly Feature[] = [
     ],
   },
   { name: 'the undo of stack rm', level: 17, indicators: ['Change.removed_object', 'StackRevision.removal'] },
+  { name: 'the records of pulled images', level: 17, indicators: ['Service.pulled_images'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -195,6 +196,8 @@ export const PASSWORDS_LEVEL = 9;
 export const KEPT_LOGS_LEVEL = 9;
 /** Nodes remove the builds that are no longer needed. */
 export const CLEANING_LEVEL = 9;
+/** From this level on, a node that cannot pull an image gets a copy from another node. */
+export const PULLS_LEVEL = 17;
 /** From this level on, a node reports its boot id, and the leader prepares reboots. */
 export const REBOOT_LEVEL = 10;
 /** From this level on, a restore can go back to a moment. */

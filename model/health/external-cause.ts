@@ -20,7 +20,7 @@ export type ExternalCause =
   | { kind: 'unavailable'; node: Node; volume: Volume | undefined }
   /** That node met this constraint, and no longer does. */
   | { kind: 'unfit'; node: Node; constraint: string }
-  | { kind: 'cannot_start'; node: Node }
+  | { kind: 'cannot_start'; node: Node; task: Task }
   | { kind: 'killed'; node: Node }
   /** A user has stopped another service, which it may need. */
   | { kind: 'stopped'; service: Service };
@@ -86,7 +86,7 @@ function whyFailed({ state, task, tasks }: Slot, service: Service, { view }: Fac
   if (isKilled && reason === undefined) return { kind: 'killed', node };
   if (reason !== 'start_failed' && task.status.state !== 'rejected') return undefined;
   const hasRun = task.ran_well || tasks.some((one) => one.running_since !== '' && hasPresentContainer(one, service));
-  return hasRun && hasPresentContainer(task, service) ? { kind: 'cannot_start', node } : undefined;
+  return hasRun && hasPresentContainer(task, service) ? { kind: 'cannot_start', node, task } : undefined;
 }
 
 const constraintsOf = ({ spec }: Task): readonly string[] => spec.placement?.constraints ?? [];

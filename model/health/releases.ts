@@ -3,7 +3,7 @@ import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
-import { nextSteps } from '../convergence/paused.js';
+import { nextSteps, stepsAfterPull } from '../convergence/paused.js';
 import { taskReason } from '../reasons.js';
 import { isAutomaticRollback } from '../revision/automatic.js';
 import { hasTasks, isUnderWay, rollbackTarget, titleOf } from '../revision/stack-history.js';
@@ -28,7 +28,10 @@ export function updatePaused({ service }: ServiceState, facts: Facts): Finding |
     text: withFailure(title, [service], status.started_at, facts),
     detail: status.message,
     since: parseTime(service.updated_at),
-    advice: nextSteps(service, fartherBack(service, facts)) ?? seeWhy(service),
+    advice:
+      stepsAfterPull(service, facts.view.tasks.byService(service.id)) ??
+      nextSteps(service, fartherBack(service, facts)) ??
+      seeWhy(service),
   };
 }
 

@@ -2,8 +2,10 @@
 import { capital } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Node, Service, Volume } from '../../proto/types.js';
+import { pullRemedy } from '../image/pull-failure.js';
 import { STACK_LABEL } from '../labels.js';
 import { nodeArgument, nodeName } from '../node/name.js';
+import { taskReason } from '../reasons.js';
 import { factOf, matches, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
 import { isBeingRestored, isPromoting } from '../volume/activity.js';
@@ -33,6 +35,7 @@ export function causeText(cause: ExternalCause, { view }: Facts): string {
         : `node ${nodeName(cause.node)} no longer meets ${cause.constraint}`;
     }
     case 'cannot_start':
+      if (taskReason(cause.task.status) === 'login_refused') return 'the registry refuses the stored login';
       return `node ${nodeName(cause.node)} cannot start a version that has worked`;
     case 'killed':
       return `a container was killed on node ${nodeName(cause.node)}`;
@@ -64,7 +67,10 @@ export function remedyFor(cause: ExternalCause, service: Service, facts: Facts):
     case 'unfit':
       return [refit(cause.node, cause.constraint, service, view)];
     case 'cannot_start':
-      return [`Use "swarm service ps --no-trunc ${name}" to see the error, and correct it on that host`];
+      return [
+        pullRemedy(cause.task) ??
+          `Use "swarm service ps --no-trunc ${name}" to see the error, and correct it on that host`,
+      ];
     case 'killed':
       return [
         'Look in the system log of that host for what sent the signal',

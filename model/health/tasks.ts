@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { counted } from '../../lib/format.js';
 import type { Service, Task } from '../../proto/types.js';
+import { pullRemedy } from '../image/pull-failure.js';
 import { awaitsPort } from '../task/readiness.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
 import { nodeName } from '../node/name.js';
@@ -66,7 +67,7 @@ export function crashLoop(state: ServiceState, facts: Facts): Finding | undefine
     text: `${runs(state)}, and fails again and again: ${failureOf(last)}`,
     detail: last.status.err,
     since,
-    advice: switchover ? `${seeWhy(service)}. ${switchover}` : seeWhy(service),
+    advice: switchover ? `${seeWhy(service)}. ${switchover}` : (pullRemedy(last) ?? seeWhy(service)),
     ...(switchover ? { clearsChange: true } : { suspectsChange: true }),
   };
 }
@@ -121,7 +122,7 @@ export function jobFailed({ service, slots }: ServiceState): Finding | undefined
     text: `${title}: ${failureOf(last)}`,
     detail: last.status.err,
     since: earliest(failed.map(endOf)),
-    advice: `${seeWhy(service)}, and "swarm service update --force ${spec.name}" to run it again`,
+    advice: pullRemedy(last) ?? `${seeWhy(service)}, and "swarm service update --force ${spec.name}" to run it again`,
   };
 }
 
@@ -154,7 +155,7 @@ function shortOf(state: ServiceState, hurt: readonly Slot[], words: string, fact
   if (!slot) return undefined;
   const { service } = state;
   const since = earliest(hurt.map(({ task }) => parseTime(task.not_ready_since || task.updated_at)));
-  const advice = slot.state === 'no_place' ? seeWhyNowhere(slot.task) : seeWhy(service);
+  const advice = slot.state === 'no_place' ? seeWhyNowhere(slot.task) : (pullRemedy(slot.task) ?? seeWhy(service));
   return {
     title: `${service.spec.name} ${words}`,
     text: `${runs(state)}: ${whyHurt(slot, facts)}`,

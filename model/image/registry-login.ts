@@ -26,8 +26,13 @@ export function loginFor(image: string, container: Pick<ContainerSpec, 'image' |
   return owner === hostOfImage(image) ? login : '';
 }
 
+const SECRETS = ['password', 'auth', 'identitytoken', 'registrytoken'] as const;
+
+/** Docker's clients also send a login for a registry to which nobody has logged in. */
+export const hasSecret = (login: string): boolean => SECRETS.some((field) => loginField(login, field) !== '');
+
 /** Returns "" if the login has no such field. Engines read the names of its fields in any letter case. */
-export function loginField(login: string, field: 'serveraddress' | 'username' | 'password'): string {
+export function loginField(login: string, field: 'serveraddress' | 'username' | (typeof SECRETS)[number]): string {
   let fields: unknown;
   try {
     fields = JSON.parse(Buffer.from(login, 'base64url').toString());

@@ -164,12 +164,10 @@ function tunnelsOf(options: Options): CreateTunnels | undefined {
   if (engineAddr === undefined) return undefined;
   const reachedAt = (addr: string): string =>
     addr === file.state.advertiseAddr ? ownAddress(file.state.listenAddr) : addr;
-  const pullImage = (image: string, login: string): Promise<void> => engine.pullImage(image, login);
   return nodeTunnels({
     identity,
     engine: engineAddr,
     guard: engine.unit?.guard,
-    pullImage,
     reachedAt,
     projectFiles: {
       folder: projectFilesFolder(stateDir),

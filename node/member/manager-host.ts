@@ -142,7 +142,10 @@ export class ManagerHost implements Part {
       onRemoved,
       onRoots,
       start,
-      registry: engine,
+      registry: {
+        distribution: (image, login) => engine.distribution(image, login),
+        reachesHubDirectly: async () => (await engine.info()).reachesHubDirectly,
+      },
       signal: this.#cancelled.signal,
     });
     this.#options.onManager(this.#manager);

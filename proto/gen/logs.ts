@@ -172,6 +172,7 @@ import type { ProxyStatusInput as _swarm_v1_ProxyStatusInput, ProxyStatus as _sw
 import type { PublishLogsResponseInput as _swarm_v1_PublishLogsResponseInput, PublishLogsResponse as _swarm_v1_PublishLogsResponse } from './swarm/v1/PublishLogsResponse.js';
 import type { PublishedPortInput as _swarm_v1_PublishedPortInput, PublishedPort as _swarm_v1_PublishedPort } from './swarm/v1/PublishedPort.js';
 import type { PullOptionsInput as _swarm_v1_PullOptionsInput, PullOptions as _swarm_v1_PullOptions } from './swarm/v1/PullOptions.js';
+import type { PulledImageInput as _swarm_v1_PulledImageInput, PulledImage as _swarm_v1_PulledImage } from './swarm/v1/PulledImage.js';
 import type { PurgeLogsRequestInput as _swarm_v1_PurgeLogsRequestInput, PurgeLogsRequest as _swarm_v1_PurgeLogsRequest } from './swarm/v1/PurgeLogsRequest.js';
 import type { PurgeLogsResponseInput as _swarm_v1_PurgeLogsResponseInput, PurgeLogsResponse as _swarm_v1_PurgeLogsResponse } from './swarm/v1/PurgeLogsResponse.js';
 import type { RaftConfigInput as _swarm_v1_RaftConfigInput, RaftConfig as _swarm_v1_RaftConfig } from './swarm/v1/RaftConfig.js';
@@ -447,6 +448,7 @@ export interface ProtoGrpcType {
       PublishLogsResponse: MessageTypeDefinition<_swarm_v1_PublishLogsResponseInput, _swarm_v1_PublishLogsResponse>
       PublishedPort: MessageTypeDefinition<_swarm_v1_PublishedPortInput, _swarm_v1_PublishedPort>
       PullOptions: MessageTypeDefinition<_swarm_v1_PullOptionsInput, _swarm_v1_PullOptions>
+      PulledImage: MessageTypeDefinition<_swarm_v1_PulledImageInput, _swarm_v1_PulledImage>
       PurgeLogsRequest: MessageTypeDefinition<_swarm_v1_PurgeLogsRequestInput, _swarm_v1_PurgeLogsRequest>
       PurgeLogsResponse: MessageTypeDefinition<_swarm_v1_PurgeLogsResponseInput, _swarm_v1_PurgeLogsResponse>
       RaftConfig: MessageTypeDefinition<_swarm_v1_RaftConfigInput, _swarm_v1_RaftConfig>

@@ -42,6 +42,7 @@ const MANAGER_LAYERS: Record<string, readonly string[]> = {
     'images',
     'autoscale',
     'auto-update',
+    'pulls',
     'deploys',
     'runs',
     'cleanup',

@@ -36,6 +36,8 @@ export interface DeployRequest {
   prune: boolean;
   /** For which services the registry is asked for a digest. */
   resolveImage: 'always' | 'changed' | 'never';
+  /** The plan is only shown. A new image of Docker Hub is then assumed to have the platforms of the present one. */
+  isDryRun?: boolean;
   credentials: Credentials;
   /** Those of the project that `wanted` mounts. */
   files?: Omit<ProjectFiles, 'convert'>;
@@ -178,7 +180,7 @@ async function failedMigrations(
 /** Queries each image once. If a registry does not resolve one, reports that and leaves the image as it is. */
 async function resolveImages(
   { cluster, call }: Context,
-  { wanted, resolveImage: when, credentials }: DeployRequest,
+  { wanted, resolveImage: when, credentials, isDryRun = false }: DeployRequest,
   services: readonly Service[],
   report: Report,
 ): Promise<ResolvedImages> {
@@ -193,14 +195,16 @@ async function resolveImages(
     [...new Set(pinned.map(imageOf))].map(async (asked) => {
       const specs = pinned.filter((spec) => imageOf(spec) === asked);
       const registry_auth = await credentials(asked);
-      const request = { image: asked, registry_auth, services: specs.map(({ name = '' }) => name) };
+      const request = { image: asked, registry_auth, services: specs.map(({ name = '' }) => name), dry_run: isDryRun };
       const answer = await cluster.resolveImage(request, call);
       const hasDigest = ({ name = '' }: ServiceSpecInput): boolean => {
         const { image = '' } = current.get(name)?.task_template.container_spec ?? {};
         return image.includes('@') && isImageOf(image, asked);
       };
       const isKept = specs.every((spec) => isSame(spec) && hasDigest(spec));
-      return { asked, withAuth: registry_auth !== '', isKept, ...answer };
+      const isAssumed = isDryRun && answer.warning === '' && answer.platforms.length === 0;
+      const present = isAssumed ? current.get(specs[0]?.name ?? '')?.task_template.placement : undefined;
+      return { asked, withAuth: registry_auth !== '', isKept, ...answer, platforms: (present ?? answer).platforms };
     }),
   );
   const images = answers

@@ -15,7 +15,7 @@ export async function pinImage(
   const { container_spec: container } = spec.task_template;
   if (container.never_pull) return [];
   const { image } = container;
-  const found = await cluster.resolveImage({ image, registry_auth: auth, services: [spec.name] }, call);
+  const found = await cluster.resolveImage({ image, registry_auth: auth, services: [spec.name], dry_run: false }, call);
   container.image = found.image || image;
   if (found.platforms.length > 0 || spec.task_template.placement) {
     (spec.task_template.placement ??= makePlacement()).platforms = found.platforms;

@@ -41,6 +41,7 @@ export async function readRequest(
     prune: options.prune === true,
     // No rollback undoes a conversion, so it must not bring a new image by the way.
     resolveImage: options.resolveImage ?? (convertFolders ? 'changed' : 'always'),
+    isDryRun: options.dryRun === true,
     credentials,
   });
   if (builds.length === 0) return requestWith([]);

@@ -7,6 +7,7 @@ import type { Service, Volume } from '../../../proto/types.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { withoutData } from '../../rules/objects/redact.js';
 import type { Context } from '../../rules/tasks/plan.js';
+import { pullRecordFor } from '../../rules/tasks/pulled-image.js';
 import { newTask } from '../../rules/tasks/task.js';
 import { boundServices } from '../../rules/volumes/find.js';
 import { originOf, withPolicyFor, type Wish } from './choice.js';
@@ -56,7 +57,7 @@ function likeTaskOf(context: Context, service: Service, { name }: Volume, nodeId
   const { secrets, variables, configs } = task.spec.container_spec;
   const base64 = ({ data }: { data: Uint8Array }): string => Buffer.from(data).toString('base64');
   return {
-    task,
+    task: { ...task, expects_image: pullRecordFor(view, task) !== undefined },
     volume: name,
     secrets: [...secrets, ...variables]
       .flatMap(({ secret_id }) => view.secrets.get(secret_id) ?? [])

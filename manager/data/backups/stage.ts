@@ -15,6 +15,7 @@ import { shortSnapshot } from '../../../model/volume/suspect.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
 import type { BackupChoice, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { PullOrCopy } from '../../rules/tasks/pulled-image.js';
 import { progressOf, type VolumeRun } from '../volumes/run.js';
 import type { Wish } from './choice.js';
 import { completenessOf, type Completeness } from './completeness.js';
@@ -26,6 +27,7 @@ import { searchBackup, type Found } from './search.js';
 export interface StageOptions {
   callNode: CallNode;
   random: Random;
+  pullOrCopy?: PullOrCopy;
 }
 
 export interface Staged extends Found, Completeness {
@@ -50,7 +52,7 @@ export const stage = (run: VolumeRun, options: StageOptions): Promise<Staged> =>
   withPool({ ...options, clock: run.clock }, run.operation.id, (pooled) => stageInPool(run, pooled));
 
 /** For several volumes, whose caller has one pool for all of them. */
-export function stageInPool(run: VolumeRun, { callNode, random }: StageOptions): Promise<Staged> {
+export function stageInPool(run: VolumeRun, { callNode, random, pullOrCopy }: StageOptions): Promise<Staged> {
   const { volume, operation, view, clock } = run;
   const wish = { ...operation, backup: operation.backup ?? makeBackupChoice() };
   return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {
@@ -61,6 +63,7 @@ export function stageInPool(run: VolumeRun, { callNode, random }: StageOptions):
     const loader = loaderOf?.({ view, now: clock.now(), newId: () => newId(random) }, volume, wish);
     const staging = stagingName(volume.name, operation);
     run.report({ step });
+    if (loader) await pullOrCopy?.(loader.task, wish.node_id, signal);
     const request = {
       repository,
       backup,

@@ -9,6 +9,7 @@ import type { Changes } from '../../../model/volume/calls/transfer.js';
 import { copyOn, stale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
 import type { Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { PullOrCopy } from '../../rules/tasks/pulled-image.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { withSameChain } from '../../rules/volumes/archive-status.js';
 import { shownNode, tasksOn } from '../../rules/volumes/find.js';
@@ -20,8 +21,8 @@ import { onNode, VolumeTransfer, type Adopted } from './transfer.js';
 /** Without --max-pause, the tasks may be stopped for this many times the expected pause. */
 const LEEWAY = 4;
 
-export const moveProcedure = (callNode: CallNode): Procedure => ({
-  run: (run) => new Move(run, callNode).carryOut(),
+export const moveProcedure = (callNode: CallNode, pullOrCopy?: PullOrCopy): Procedure => ({
+  run: (run) => new Move(run, callNode, pullOrCopy).carryOut(),
   cleanUp: async (run, signal) => {
     await Promise.all(run.volumes.map((volume) => new VolumeTransfer(volume, run, callNode).close(signal)));
   },
@@ -30,13 +31,15 @@ export const moveProcedure = (callNode: CallNode): Procedure => ({
 class Move {
   readonly #run: Run;
   readonly #callNode: CallNode;
+  readonly #pullOrCopy: PullOrCopy | undefined;
   readonly #transfers: VolumeTransfer[];
   readonly #nodeId: string;
   readonly #node: string;
   /** The images that the new node has. */
   readonly #images = new Set<string>();
 
-  constructor(run: Run, callNode: CallNode) {
+  constructor(run: Run, callNode: CallNode, pullOrCopy: PullOrCopy | undefined) {
+    this.#pullOrCopy = pullOrCopy;
     this.#run = run;
     this.#callNode = callNode;
     this.#transfers = run.volumes.map((volume) => new VolumeTransfer(volume, run, callNode));
@@ -118,7 +121,9 @@ class Move {
       if (this.#images.has(spec.image)) continue;
       this.#run.report({ step: `getting the image of ${task.service_name} on ${this.#node}` });
       const request = { image: spec.image, login: loginFor(spec.image, spec), neverPull: spec.never_pull };
-      await onNode(this.#node, this.#callNode(this.#nodeId, 'image-prepare', request, { signal: this.#run.signal }));
+      const { signal } = this.#run;
+      if (!(await this.#pullOrCopy?.(task, this.#nodeId, signal)))
+        await onNode(this.#node, this.#callNode(this.#nodeId, 'image-prepare', request, { signal }));
       this.#images.add(spec.image);
     }
   }

@@ -16,3 +16,20 @@ for (const [image, isSuspect] of [
     assert.deepEqual(world.messages, ['firing: the image of web is missing']);
     assert.equal(world.notices[0]?.text.includes(' before, '), isSuspect);
   });
+
+for (const [reason_code, advice] of [
+  ['login_refused', /"docker login shop\.example", and then "swarm service update --with-registry-auth web"/],
+  ['no_room_for_image', /"swarm image prune --all"/],
+] as const)
+  test(`the alert about a task with the reason ${reason_code} names the remedy`, async () => {
+    const world = await AlertWorld.start();
+    const task_template = {
+      container_spec: { image: 'shop.example/web' },
+      restart_policy: { condition: 'none' },
+    } as const;
+    await world.addService('web', { task_template });
+    await world.pass(MINUTE);
+    for (const task of [...world.store.view.tasks.values()]) await world.fail(task, { state: 'rejected', reason_code });
+    await world.pass(5 * MINUTE);
+    assert.match(world.notices[0]?.text ?? '', advice);
+  });

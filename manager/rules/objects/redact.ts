@@ -51,18 +51,19 @@ export function onlyRoots({ id, root_ca: { certificate, rotation } }: Cluster): 
   return makeCluster({ id, root_ca: { certificate, rotation: rotation && { certificate: rotation.certificate } } });
 }
 
-/** Removes the registry credentials, and the versions that only managers need. */
+/** Removes the registry credentials, and the versions and records that only managers need. */
 export function shownService(service: Service): Service {
   const { spec, previous_spec: previous } = service;
   const isSecret = hasCredentials(spec.task_template) || (previous && hasCredentials(previous.task_template));
   const { versions_before_runs: runs, versions_before_scaling: scaled } = service;
-  if (!isSecret && runs.length + scaled.length === 0) return service;
+  if (!isSecret && runs.length + scaled.length + service.pulled_images.length === 0) return service;
   return {
     ...service,
     spec: shownSpec(spec),
     previous_spec: previous && shownSpec(previous),
     versions_before_runs: [],
     versions_before_scaling: [],
+    pulled_images: [],
   };
 }
 

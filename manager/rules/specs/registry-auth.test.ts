@@ -39,7 +39,12 @@ async function setUp(image: string, auth: string) {
         return Promise.resolve({ digest: `sha256:${'a'.repeat(64)}`, platforms: [] });
       },
     };
-    await resolveImage({ registry, log: silentLog }, store.view, { image, registry_auth: '', services: ['web'] });
+    await resolveImage({ registry, log: silentLog }, store.view, {
+      image,
+      registry_auth: '',
+      services: ['web'],
+      dry_run: false,
+    });
     return sent;
   };
   return { services, update, lookUp };

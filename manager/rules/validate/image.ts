@@ -1,3 +1,4 @@
+import { isCopyName } from '../../../model/image/pulled.js';
 import { problem } from './problem.js';
 
 // distribution/reference: [domain[:port]/]path[:tag][@digest]
@@ -8,4 +9,5 @@ const IMAGE =
 export function checkImage(image: string): void {
   if (image === '') throw problem('ContainerSpec: image reference must be provided');
   if (!IMAGE.test(image)) throw problem(`ContainerSpec: "${image}" is not a valid repository/tag`);
+  if (isCopyName(image)) throw problem(`ContainerSpec: "${image}" is a node's copy. Name the image in its registry`);
 }

@@ -11,7 +11,8 @@ import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { limits } from '../../../lib/limits.js';
 import { unlessAborted } from '../../../lib/within.js';
-import { digestOf, HUB, registryOf, withoutDigest } from '../../../model/image/reference.js';
+import { loginSteps } from '../../../model/image/pull-failure.js';
+import { digestOf, withoutDigest } from '../../../model/image/reference.js';
 import { loginFor } from '../../../model/image/registry-login.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isUpdating } from '../../../model/service/update-state.js';
@@ -41,8 +42,7 @@ const tooManyRequests = (until: Millis, reason: string): string =>
 
 function loginRefused({ image, login }: Tag, name: string, reason: string): string {
   const what = login === '' ? 'asks for a login' : 'refuses the stored login, which may have expired';
-  const logIn = registryOf(image) === HUB ? 'docker login' : `docker login ${registryOf(image)}`;
-  return `the registry ${what}. Use "${logIn}", and then "swarm service update --with-registry-auth ${name}" (${reason})`;
+  return `the registry ${what}. Use ${loginSteps(image, name)} (${reason})`;
 }
 
 type Newer = Extract<TagCheck, { kind: 'new' }>;

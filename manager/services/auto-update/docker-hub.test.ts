@@ -54,3 +54,9 @@ test('docker hub: the signal ends a request without an answer', async (t) => {
   server.on('request', () => stop.abort());
   assert.equal(await ask('nginx'), undefined);
 });
+
+test('docker hub: an image with a digest is asked for by that digest', async (t) => {
+  const { requests, ask } = await setUp(t);
+  await ask(`nginx:1@${DIGEST}`);
+  assert.equal(requests[1], `HEAD /v2/library/nginx/manifests/${DIGEST} Bearer t`);
+});

@@ -4,7 +4,7 @@
  */
 import { messageOf } from '../../../lib/errors.js';
 import type { Log } from '../../../lib/log.js';
-import { HUB, registryOf, withTag } from '../../../model/image/reference.js';
+import { digestOf, withoutDigest, HUB, registryOf, withTag } from '../../../model/image/reference.js';
 import { loginField } from '../../../model/image/registry-login.js';
 
 /** These are fixed, and no redirect is followed, so that no answer can send a login to another host. */
@@ -20,14 +20,14 @@ const MANIFESTS = [
 
 /**
  * Returns undefined for an image of another registry, and if the Hub does not tell. Then the engine may still find out:
- * it knows proxies, mirrors and more kinds of logins. `image` has no digest.
+ * it knows proxies, mirrors and more kinds of logins.
  */
 export async function digestOnHub(
   { image, login }: { image: string; login: string },
   { log, signal, hub = DOCKER_HUB }: { log: Log; signal: AbortSignal; hub?: typeof DOCKER_HUB },
 ): Promise<string | undefined> {
   if (registryOf(image) !== HUB) return undefined;
-  const [name = '', tag = ''] = withTag(image.replace(/^(?:index\.)?docker\.io\//, '')).split(':');
+  const [name = '', tag = ''] = withTag(withoutDigest(image).replace(/^(?:index\.)?docker\.io\//, '')).split(':');
   const repository = name.includes('/') ? name : `library/${name}`;
   const ask = async (method: string, url: string, headers: Record<string, string>): Promise<Response> => {
     const response = await fetch(url, { method, headers, redirect: 'error', signal });
@@ -40,7 +40,7 @@ export async function digestOnHub(
     const granted = await ask('GET', `${hub.tokens}?${scope.toString()}`, basicAuth(login));
     const { token = '' } = (await granted.json()) as { token?: string };
     const headers = { Accept: MANIFESTS, Authorization: `Bearer ${token}` };
-    const manifest = await ask('HEAD', `${hub.registry}/v2/${repository}/manifests/${tag}`, headers);
+    const manifest = await ask('HEAD', `${hub.registry}/v2/${repository}/manifests/${digestOf(image) || tag}`, headers);
     return manifest.headers.get('Docker-Content-Digest') ?? undefined;
   } catch (error) {
     log.info({ image, reason: messageOf(error) }, 'cannot ask Docker Hub directly; asking through the engine');

@@ -10,6 +10,7 @@ import { hasCode, messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { CLEANING_LEVEL } from '../../../model/features/table.js';
 import { builtStackOf } from '../../../model/image/built.js';
+import { copyName } from '../../../model/image/pulled.js';
 import { withoutDigest } from '../../../model/image/reference.js';
 import { isTerminal } from '../../../model/task/state.js';
 import type { ServiceSpec, TaskSpec } from '../../../proto/types.js';
@@ -27,7 +28,7 @@ const LATER: Millis = 600_000;
 const imageOf = ({ container_spec }: TaskSpec): string => withoutDigest(container_spec.image);
 const isBuilt = (spec: TaskSpec): boolean => builtStackOf(imageOf(spec)) !== undefined;
 
-/** Returns the built images that a task has, or can get without another build. Any node may come to need them. */
+/** Returns the builds and the copies of pulled images that a task has or can get. Any node may come to need them. */
 export function neededBuilds(view: StoreView): string[] {
   const services = [
     ...[...view.services.values()].flatMap(({ spec, previous_spec }) => [spec, previous_spec ?? spec]),
@@ -36,6 +37,8 @@ export function neededBuilds(view: StoreView): string[] {
   ];
   const images = new Set(services.map(({ task_template }) => imageOf(task_template)));
   for (const { spec, status } of view.tasks.values()) if (!isTerminal(status.state)) images.add(imageOf(spec));
+  for (const { pulled_images } of view.services.values())
+    for (const { name } of pulled_images) images.add(copyName(name));
   return [...images].filter((image) => builtStackOf(image) !== undefined);
 }
 
@@ -57,9 +60,8 @@ export class ImageCleaner extends KeyedLoop<LoopOptions & { callNode: CallNode }
     task: ({ object }) => isBuilt(object.spec) && (this.#needed = undefined),
   };
   #changed(specs: readonly ServiceSpec[]): void {
-    if (!specs.some(({ task_template }) => isBuilt(task_template))) return;
     this.#needed = undefined;
-    this.#enqueueNodes(AFTER_CHANGE);
+    if (specs.some(({ task_template }) => isBuilt(task_template))) this.#enqueueNodes(AFTER_CHANGE);
   }
   #enqueueNodes(after: Millis): void {
     this.enqueueEach(this.options.store.view.nodes.values(), ({ id }) => this.enqueueAfter(id, after));

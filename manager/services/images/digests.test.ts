@@ -23,6 +23,7 @@ const resolve = (image: string, registry = answering) =>
     image,
     registry_auth: '',
     services: [],
+    dry_run: false,
   });
 
 test('an image is pinned to the present digest of its tag, in short form', async () => {
@@ -72,7 +73,7 @@ test('without given credentials, those of a service are used, but only for the s
     },
   };
   const ask = (image: string, registry_auth = '', services = ['new', 'web']) =>
-    resolveImage({ registry, log: silentLog }, view, { image, registry_auth, services });
+    resolveImage({ registry, log: silentLog }, view, { image, registry_auth, services, dry_run: false });
   await ask('reg:5000/other:2');
   await ask('reg:5000/app:2', 'given');
   await ask('elsewhere:5000/app:1');

@@ -15,10 +15,10 @@ import type { StoreView } from '../../store/types.js';
 export async function resolveImage(
   options: { registry: Registry; log: Log },
   view: StoreView,
-  { image, registry_auth, services }: ResolveImageRequest,
+  { image, registry_auth, services, dry_run }: ResolveImageRequest,
 ): Promise<ResolveImageResponse> {
   checkImage(image);
-  return askRegistry(options, image, registry_auth || storedAuth(view, image, services));
+  return askRegistry(options, image, registry_auth || storedAuth(view, image, services), { isDryRun: dry_run });
 }
 
 /** Like `resolveImage`, for a valid image and with exactly this login. */
@@ -26,9 +26,10 @@ export async function askRegistry(
   { registry, log }: { registry: Registry; log: Log },
   image: string,
   auth: string,
+  purpose = { isDryRun: false },
 ): Promise<ResolveImageResponse> {
   try {
-    const { digest, platforms } = await registry.distribution(image, auth);
+    const { digest, platforms } = await registry.distribution(image, auth, purpose);
     return { image: withDigest(image, digest), platforms: platforms.map(askedFor), warning: '', reason: '' };
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
@@ -70,7 +71,13 @@ export interface Registry {
   /**
    * Returns what the registry reports about the image, without pulling it. `registryAuth`: base64url of the engine's
    * AuthConfig, "" for none. Rejects with a SwarmError if the registry refuses, does not know the image or does not
-   * answer.
+   * answer. For a dry run, the platforms may be left out.
    */
-  distribution(image: string, registryAuth: string): Promise<{ digest: string; platforms: Platform[] }>;
+  distribution(
+    image: string,
+    registryAuth: string,
+    purpose?: { isDryRun: boolean },
+  ): Promise<{ digest: string; platforms: Platform[] }>;
+  /** Whether the engine asks Docker Hub without a mirror or a proxy, so that the manager may do so too. */
+  reachesHubDirectly?(): Promise<boolean>;
 }

@@ -202,8 +202,8 @@ function imagesOf(node: Node, verdicts: Verdicts): NodeImage[] {
   });
 }
 
-const mayAwaitImage = ({ expects_image, status: { state } }: Task): boolean =>
-  expects_image && (state === 'preparing' || state === 'ready');
+const mayAwaitImage = ({ expects_image, spec, status: { state } }: Task): boolean =>
+  expects_image && spec.container_spec.never_pull && (state === 'preparing' || state === 'ready');
 
 const hasLocalImage = ({ spec, previous_spec: previous }: Service): boolean =>
   [spec, previous].some((each) => each?.task_template.container_spec.never_pull);

@@ -16,7 +16,9 @@ import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog as log } from '../../../lib/log.js';
 import { builtRepository, contentTag } from '../../../model/image/built.js';
+import { copyName } from '../../../model/image/pulled.js';
 import { Pacer } from '../../access/tunnels/pacer.js';
+import { pullEngines } from '../pulls/engines.js';
 import { ImageCache } from './cache.js';
 import { ImageCatalog } from './catalog.js';
 import { imageEngines } from './engines.js';
@@ -70,7 +72,8 @@ async function setUp(t: TestContext, { free = 1e11, loads = [] as string[] } = {
       callNode: () => Promise.resolve({ present: 1, image: 'older' }),
       ...{ layers, catalog, nodeId: 'm', log, pacer: new Pacer(clock) },
     });
-    return imageEngines(new ImageCache(supply), ({ images }) => noted.push(...images));
+    const pulled = pullEngines(supply, () => undefined);
+    return { ...imageEngines(new ImageCache(supply), ({ images }) => noted.push(...images)), pulled };
   };
   const hadBase = (): boolean[] => uploads.map(({ length }) => length > BASE_BYTES);
   return { engines: start(), start, layersFolder, layers, inspected, answers, archive, uploads, hadBase, noted };
@@ -145,4 +148,53 @@ test('image engines: a worker supplies a build only if its content matches its n
   answers[`/images/${image}/get`] = archive;
   await fromWorker();
   assert.equal(uploads.length, 1);
+});
+
+const PULLED = `web@sha256:${'1'.repeat(64)}`;
+
+test('image engines: under a digest, a worker supplies only what a manager has pulled', async (t) => {
+  const {
+    engines: { pulled },
+    answers,
+    archive,
+    layers,
+    inspected,
+    uploads,
+  } = await setUp(t);
+  answers[`/images/${copyName(PULLED)}/json`] = inspected;
+  const from = await pulled.find('w', PULLED, t.signal);
+  assert.ok(from);
+  const accepted = await pulled.configsOf({ ...from, isIdOfConfig: false }, t.signal);
+  const copyOf = (sent: Buffer): Promise<void> => {
+    answers['/images/one/get'] = sent;
+    return pulled.copy({ image: PULLED, from, build, accepted, to: 'w2' }, t.signal);
+  };
+  const otherLayer = Buffer.from(archive);
+  otherLayer.write('planted', BASE_BYTES / 2);
+  await assert.rejects(copyOf(otherLayer), { code: 'LAYER_MISSING' });
+  await assert.rejects(copyOf(await imageArchive('web', { Cmd: ['planted'] }, layers)), { code: 'IMAGE_NOT_AS_NAMED' });
+  await copyOf(await imageArchive('planted:1', {}, layers));
+  assert.deepEqual(
+    uploads.map((upload) => upload.includes('planted')),
+    [false],
+  );
+});
+
+test('image engines: without room for layers, a pulled image travels whole, but never from a worker', async (t) => {
+  const {
+    engines: { pulled },
+    answers,
+    inspected,
+    uploads,
+  } = await setUp(t, { free: 0 });
+  answers[`/images/${copyName(PULLED)}/json`] = inspected;
+  const from = await pulled.find('m', PULLED, t.signal);
+  assert.ok(from);
+  const copy = { image: PULLED, from, build, to: 'w' };
+  await assert.rejects(pulled.copy({ ...copy, accepted: ['one'] }, t.signal), { code: 'LAYERS_NO_ROOM' });
+  await pulled.copy({ ...copy, accepted: 'any' }, t.signal);
+  assert.deepEqual(
+    uploads.map((upload) => upload.includes(copyName(PULLED))),
+    [true],
+  );
 });

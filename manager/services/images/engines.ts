@@ -16,6 +16,7 @@ export interface ImageEngines {
 
 /** The store has no room, or cannot take a layer, such as one in zstd. */
 const ONLY_WHOLE = ['LAYERS_NO_ROOM', 'LAYER_MISSING', 'ARCHIVE_UNREADABLE'] as const;
+export const travelsOnlyWhole = (error: unknown): boolean => ONLY_WHOLE.some((code) => hasCode(error, code));
 
 export function imageEngines(cache: ImageCache, onCopied: TaskContainers['noteLoad']): ImageEngines {
   const { supply } = cache;
@@ -27,7 +28,7 @@ export function imageEngines(cache: ImageCache, onCopied: TaskContainers['noteLo
       // A worker's archive is never passed on, since it could set any tag.
       if (kind === 'worker') return supply.load(to, await cache.fromWorker(source, name, build), signal);
       const layered = await cache.fromManager(source, name, signal).catch((error: unknown) => {
-        if (!ONLY_WHOLE.some((code) => hasCode(error, code))) throw error;
+        if (!travelsOnlyWhole(error)) throw error;
         return void supply.options.log.info({ image, reason: messageOf(error) }, 'an image is copied whole');
       });
       if (layered) await supply.load(to, layered, signal);

@@ -1,4 +1,7 @@
 /** The parts for images that every manager has, whether it leads or not. */
+import { digestOnHub } from '../auto-update/docker-hub.js';
+import { RegistryLookup } from '../pulls/lookup.js';
+import type { Registry } from './digests.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { ImageCache } from './cache.js';
 import { ImageCatalog } from './catalog.js';
@@ -9,16 +12,24 @@ import { LayerSupply } from './supply.js';
 
 interface Options extends LoopOptions, Reach, Pick<LayerStoreOptions, 'space'> {
   nodeId: string;
+  registry: Registry;
   disk: { layersFolder: string; catalogFolder: string };
 }
 
 export class Images {
   readonly cache: ImageCache;
+  readonly registry: Registry;
   readonly #layers: LayerStore;
   readonly #catalog: ImageCatalog;
   readonly #keeper: ImageKeeper;
 
-  constructor({ disk, ...options }: Options) {
+  constructor({ disk, registry, ...options }: Options) {
+    const { log } = options;
+    this.registry = new RegistryLookup({
+      ...options,
+      engine: registry,
+      peekDigest: (tag, signal) => digestOnHub(tag, { log, signal }),
+    });
     this.#layers = new LayerStore({ ...options, folder: disk.layersFolder });
     this.#catalog = new ImageCatalog({ ...options, folder: disk.catalogFolder });
     this.cache = new ImageCache(new LayerSupply({ ...options, layers: this.#layers, catalog: this.#catalog }));

@@ -17,7 +17,7 @@ export interface Reach {
   pacer: Pacer;
 }
 
-type NodeImage = InspectedImage & { Id?: string };
+type NodeImage = InspectedImage & { Id?: string; Size?: number };
 
 /** All methods reject with any error of the node or of the way to it, and when the signal is aborted. */
 export class NodeImages {

@@ -1,4 +1,5 @@
 /** Moves layers between this manager's store and the engines of nodes. Uploads and the distributor share it. */
+import type { Query } from '../../../engine/client.js';
 import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import { EngineFailure } from '../../../engine/client.js';
@@ -65,9 +66,15 @@ export class LayerSupply {
   }
 
   /** The same from any node. Layers are stored under their true digests. Returns the configuration, unchecked. */
-  async read(source: NodeImages, image: string, stack: string, wanted: readonly string[]): Promise<string | undefined> {
+  async read(
+    source: NodeImages,
+    image: string,
+    stack: string,
+    wanted: readonly string[],
+    query: Query = {},
+  ): Promise<string | undefined> {
     const readOther = contentReader();
-    const [saved] = await readImageArchive(await source.save(image), async (file) => {
+    const [saved] = await readImageArchive(await source.save(image, query), async (file) => {
       const [kind, content] = await kindOf(file);
       if (kind === 'other') return readOther({ ...file, content });
       const [, hex] = /^blobs\/sha256\/(.*)/.exec(file.name) ?? [];

@@ -12,6 +12,7 @@ import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import { podDemand } from '../../rules/placement/pod-demand.js';
 import { VolumeTerms, type VolumeWrite } from '../../rules/placement/volume-terms.js';
+import { pullRecordFor } from '../../rules/tasks/pulled-image.js';
 import { hasUncheckedPaths, pathTermsOf } from '../../rules/volumes/host-path-terms.js';
 import { pathError } from '../../rules/volumes/host-path-waits.js';
 import { draftOf, type Draft } from '../../store/draft.js';
@@ -330,7 +331,7 @@ class Pass {
     const terms = localVolumes(task.spec).length > 0 ? this.#termsOf(task) : undefined;
     const writes = terms?.writes(info.id, this.#timestamp);
     const expected = writes && terms?.expectedOn(info.id, writes);
-    const expects_image = hasImage(info.node, task);
+    const expects_image = hasImage(info.node, task) || pullRecordFor(this.#state.view, task) !== undefined;
     const to = { ...task, node_id: info.id, assigned_generic_resources, expects_image, ...expected, status };
     this.#state.reserve(to);
     if (terms || bindsOf(task).length > 0) this.#draft.tasks.put(to);

@@ -6,4 +6,6 @@ export interface DiskCalls {
    * need them. `again`: when the next of the latter can go. Missing if none waits.
    */
   'image-clean': { request: { needed: string[] }; result: { again?: Millis } };
+  /** Whether an image of this size, as an engine reports it, would leave enough free space. */
+  'image-room': { request: { bytes: number }; result: { fits: boolean } };
 }

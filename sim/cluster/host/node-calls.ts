@@ -55,6 +55,7 @@ export class NodeCalls {
       ...logCalls,
       ...previewCalls,
       'image-clean': () => ({}),
+      'image-room': () => ({ fits: true }),
       'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
       'host-sockets': () => ({ withSockets: [], without: [] }),
       'folder-measure': noHostFolder,

@@ -6,11 +6,15 @@ import {
   faceOfService,
   type DockerEvent,
 } from '../../../../model/timeline/docker-events.js';
+import { sameMessage } from '../../../../proto/objects.js';
 import type { StoreEvent } from '../../../store/types.js';
 import { asUsersSee } from './resources.js';
 
 export function dockerEventOf(write: StoreEvent): DockerEvent | undefined {
   const { kind, action, object } = write;
+  // Such a write changes nothing that clients can see.
+  if (kind === 'service' && action === 'update' && !sameMessage(write.old.pulled_images, object.pulled_images))
+    return undefined;
   if (kind === 'service')
     return dockerEvent(action, faceOfService(object), action === 'update' ? faceOfService(write.old) : undefined);
   if (kind === 'node')

@@ -5,10 +5,12 @@ export interface ResolveImageRequestInput {
   'image'?: (string);
   'registry_auth'?: (string);
   'services'?: (string)[];
+  'dry_run'?: (boolean);
 }
 
 export interface ResolveImageRequest {
   'image': (string);
   'registry_auth': (string);
   'services': (string)[];
+  'dry_run': (boolean);
 }

@@ -11,6 +11,7 @@ import type { AutoscaleStatusInput as _swarm_v1_AutoscaleStatusInput, AutoscaleS
 import type { ScaledVersionInput as _swarm_v1_ScaledVersionInput, ScaledVersion as _swarm_v1_ScaledVersion } from '../../swarm/v1/ScaledVersion.js';
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { FormerRoutesInput as _swarm_v1_FormerRoutesInput, FormerRoutes as _swarm_v1_FormerRoutes } from '../../swarm/v1/FormerRoutes.js';
+import type { PulledImageInput as _swarm_v1_PulledImageInput, PulledImage as _swarm_v1_PulledImage } from '../../swarm/v1/PulledImage.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ServiceInput {
@@ -37,6 +38,7 @@ export interface ServiceInput {
   'confinement'?: (_swarm_v1_ConfinementInput | null);
   'unapproved_hosts'?: (string)[];
   'former_routes'?: (_swarm_v1_FormerRoutesInput | null);
+  'pulled_images'?: (_swarm_v1_PulledImageInput)[];
 }
 
 export interface Service {
@@ -63,4 +65,5 @@ export interface Service {
   'confinement': (_swarm_v1_Confinement | null);
   'unapproved_hosts': (string)[];
   'former_routes': (_swarm_v1_FormerRoutes | null);
+  'pulled_images': (_swarm_v1_PulledImage)[];
 }

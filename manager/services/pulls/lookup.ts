@@ -1,0 +1,59 @@
+/** Asks registries about images, with as few of Docker Hub's counted pulls as possible. */
+import type { Clock, Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { canonicalName } from '../../../model/image/pulled.js';
+import { HUB, registryOf, withDigest } from '../../../model/image/reference.js';
+import type { Platform } from '../../../proto/types.js';
+import type { Store } from '../../store/types.js';
+import type { Registry } from '../images/digests.js';
+import type { Tag } from '../auto-update/tag-checks.js';
+
+interface Options {
+  engine: Registry;
+  /** Returns the digest, if Docker Hub shows it to this login. That does not count as a pull. */
+  peekDigest: (tag: Tag, signal: AbortSignal) => Promise<string | undefined>;
+  store: Pick<Store, 'view'>;
+  clock: Clock;
+}
+
+export class RegistryLookup implements Registry {
+  readonly #options: Options;
+  /** By canonical name. The platforms behind a digest never change. */
+  readonly #platforms = new Map<string, Platform[]>();
+  /** A firewall that drops the requests would otherwise delay each deploy. Monotonic. */
+  #silentUntil: Millis = 0;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  async distribution(image: string, login: string, { isDryRun = false } = {}): ReturnType<Registry['distribution']> {
+    const { engine } = this.#options;
+    const digest = await this.#peek(image, login);
+    if (digest === undefined) return engine.distribution(image, login);
+    const known = this.#platformsOf(canonicalName(withDigest(image, digest)));
+    if (known || isDryRun) return { digest, platforms: known ?? [] };
+    const found = await engine.distribution(image, login);
+    if (this.#platforms.size >= limits.image_contents_max) this.#platforms.clear();
+    this.#platforms.set(canonicalName(withDigest(image, found.digest)), found.platforms);
+    return found;
+  }
+
+  async #peek(image: string, login: string): Promise<string | undefined> {
+    const { engine, peekDigest, clock } = this.#options;
+    if (registryOf(image) !== HUB || clock.monotonic() < this.#silentUntil) return undefined;
+    if (!(await engine.reachesHubDirectly?.())) return undefined;
+    const silence = new AbortController();
+    const cancel = clock.after(limits.hub_lookup_ms, () => {
+      this.#silentUntil = clock.monotonic() + limits.registry_pause_ms_first;
+      silence.abort();
+    });
+    return peekDigest({ image, login }, silence.signal).finally(cancel);
+  }
+
+  #platformsOf(image: string): Platform[] | undefined {
+    for (const { pulled_images } of this.#options.store.view.services.values())
+      for (const { name, platforms } of pulled_images) if (name === image) return platforms;
+    return this.#platforms.get(image);
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * The loop that records which images the registries show to each service. It does so at once, since the login of a CI
+ * job ends with that job. Its keys are ids of services.
+ *
+ * - Watches: services with a digest, and the feature level.
+ * - Writes: `Service.pulled_images`.
+ */
+import { delayAfter } from '../../../lib/backoff.js';
+import { limits } from '../../../lib/limits.js';
+import { unlessAborted } from '../../../lib/within.js';
+import { PULLS_LEVEL } from '../../../model/features/table.js';
+import { canonicalName, isPulledByDigest, pullRecordOf } from '../../../model/image/pulled.js';
+import { hasSecret, loginFor } from '../../../model/image/registry-login.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { wantsNoTasks } from '../../../model/service/stopped.js';
+import type { PulledImage } from '../../../proto/gen/swarm/v1/PulledImage.js';
+import type { Service, TaskSpec } from '../../../proto/types.js';
+import { CONCURRENT_KEYS, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import type { StoreView } from '../../store/kinds.js';
+import type { StoreChange } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import { askRegistry, type Registry } from '../images/digests.js';
+
+export const loginOf = ({ container_spec }: TaskSpec): string => loginFor(container_spec.image, container_spec);
+const pullOf = ({ spec: { task_template } }: Service): string =>
+  `${task_template.container_spec.image} ${loginOf(task_template)}`;
+
+const lacksRecord = (service: Service): boolean =>
+  isPulledByDigest(service.spec.task_template) &&
+  !wantsNoTasks(service) &&
+  !pullRecordOf(service, service.spec.task_template);
+
+export class PullRecorder extends KeyedLoop<LoopOptions & { registry: Registry }> {
+  readonly name = 'pull-recorder';
+  protected override readonly concurrency = CONCURRENT_KEYS;
+  /** By service. Registries lock accounts after many wrong logins. */
+  readonly #failures = new Map<string, number>();
+
+  protected enqueueAll(): void {
+    this.#failures.clear();
+    this.enqueueEach(this.options.store.view.services.values(), (one) => lacksRecord(one) && this.enqueue(one.id));
+  }
+  protected readonly watches: Watches = {
+    cluster: (event) =>
+      event.action === 'update' && event.old.feature_level !== event.object.feature_level && this.enqueueAll(),
+    service: (event) => {
+      if (event.action === 'update' && lacksRecord(event.old) && pullOf(event.old) === pullOf(event.object)) return;
+      this.#failures.delete(event.object.id);
+      if (lacksRecord(event.object)) this.enqueue(event.object.id);
+    },
+  };
+
+  protected async reconcile(id: string): Promise<void> {
+    const { store } = this.options;
+    const service = store.view.services.get(id);
+    if (!service || !lacksRecord(service) || clusterLevel(store.view) < PULLS_LEVEL) return;
+    const record = sharedRecord(store.view, service) ?? (await this.#ask(service.spec.task_template));
+    if (record) return store.update((view) => recording(view, id, record));
+    const failures = (this.#failures.get(id) ?? 0) + 1;
+    this.#failures.set(id, failures);
+    this.enqueueAfter(id, delayAfter(failures, limits.image_retry_ms_first, limits.registry_pause_ms_max));
+  }
+
+  async #ask(spec: TaskSpec): Promise<PulledImage | undefined> {
+    const { image } = spec.container_spec;
+    const { warning, platforms } = await this.jobs.run((signal) =>
+      unlessAborted(askRegistry(this.options, image, loginOf(spec)), signal),
+    );
+    return warning === '' ? { name: canonicalName(image), platforms, configs: [] } : undefined;
+  }
+}
+
+/** Returns the record of a service of the same stack or with the same login, such as the primary of a standby. */
+function sharedRecord(view: StoreView, { spec: { labels, task_template } }: Service): PulledImage | undefined {
+  const [stack, login] = [labels[STACK_LABEL], loginOf(task_template)];
+  for (const other of view.services.values()) {
+    const record = pullRecordOf(other, task_template);
+    if (!record) continue;
+    if (stack && stack === other.spec.labels[STACK_LABEL]) return record;
+    if (hasSecret(login) && login === loginOf(other.spec.task_template)) return record;
+  }
+  return undefined;
+}
+
+/** Stores the record, and drops those that no version or task of the service has any more. */
+export function recording(view: StoreView, serviceId: string, record: PulledImage): StoreChange[] {
+  const service = view.services.get(serviceId);
+  if (!service) return [];
+  const specs = [
+    service.spec.task_template,
+    (service.previous_spec ?? service.spec).task_template,
+    ...Array.from(view.tasks.byService(serviceId), ({ spec }) => spec),
+  ];
+  const images = new Set(specs.map(({ container_spec }) => container_spec.image));
+  const used = new Set([...images].map(canonicalName));
+  const kept = service.pulled_images.filter(({ name }) => name !== record.name && used.has(name));
+  return [{ action: 'update', kind: 'service', object: { ...service, pulled_images: [...kept, record] } }];
+}

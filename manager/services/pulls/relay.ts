@@ -1,0 +1,56 @@
+/**
+ * The loop that copies images to the nodes whose pulls have failed. Its keys are ids of nodes.
+ *
+ * - Watches: tasks with the reason `awaits_image`.
+ * - Writes: `Task.expects_image`, if no copy will come.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { limits } from '../../../lib/limits.js';
+import { taskReason } from '../../../model/reasons.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Task } from '../../../proto/types.js';
+import { commitBatches } from '../../loops/commit-batches.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
+import type { StoreChange } from '../../store/types.js';
+import type { Watches } from '../../store/watches.js';
+import type { ImageSources } from './sources.js';
+
+/** A prune may remove the copy before the task has a container. */
+const CHECK_AGAIN: Millis = 30_000;
+
+const isWaiting = (task: Task | undefined): task is Task =>
+  task !== undefined && task.expects_image && isWanted(task) && taskReason(task.status) === 'awaits_image';
+
+export class PullRelay extends KeyedLoop<LoopOptions & { sources: ImageSources }> {
+  readonly name = 'pull-relay';
+  protected override readonly concurrency = limits.image_copies_max;
+
+  protected enqueueAll(): void {
+    this.enqueueEach(this.options.store.view.tasks.values(), (task) => isWaiting(task) && this.enqueue(task.node_id));
+  }
+  protected readonly watches: Watches = {
+    task: ({ object }) => isWaiting(object) && this.enqueue(object.node_id),
+  };
+
+  protected async reconcile(nodeId: string): Promise<void> {
+    const { store, sources } = this.options;
+    const waiting = [...store.view.tasks.byNode(nodeId)].filter(isWaiting);
+    const versions = groupBy(waiting, ({ service_id, spec }) => `${service_id} ${spec.container_spec.image}`);
+    for (const tasks of versions.values()) {
+      const task = tasks.map(({ id }) => store.view.tasks.get(id)).find(isWaiting);
+      if (!task) continue;
+      if (await this.jobs.run((signal) => sources.copy(task, nodeId, signal))) this.enqueueAfter(nodeId, CHECK_AGAIN);
+      else await this.#endWaits(tasks);
+    }
+  }
+
+  #endWaits(tasks: readonly Task[]): Promise<void> {
+    return commitBatches(this.options.store, tasks, (view, batch) =>
+      batch
+        .map(({ id }) => view.tasks.get(id))
+        .filter(isWaiting)
+        .map((task): StoreChange => ({ action: 'update', kind: 'task', object: { ...task, expects_image: false } })),
+    );
+  }
+}
