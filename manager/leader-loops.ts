@@ -27,7 +27,7 @@ import { NetworkProbe } from './routes/certificates/probe.js';
 import { connectDns } from './routes/dns/connect.js';
 import { RecordLoop } from './routes/dns/record-loop.js';
 import { AutoUpdater } from './services/auto-update/auto-update.js';
-import { digestOnHub } from './services/auto-update/docker-hub.js';
+import { digestOnHub } from './services/images/docker-hub.js';
 import { Autoscaler } from './services/autoscale/autoscaler.js';
 import { CpuUse } from './services/autoscale/cpu-use.js';
 import { BackupSetLoop } from './services/backup-sets/set-loop.js';

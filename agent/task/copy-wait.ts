@@ -1,5 +1,5 @@
 import { isDiskFull } from '../../lib/disk.js';
-import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { hasCode, messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { ContainerConfig } from '../engine/engine.js';
 import { makeContainer, type CreateDeps, type Made } from './create.js';
 

@@ -122,7 +122,7 @@ export function jobFailed({ service, slots }: ServiceState): Finding | undefined
     text: `${title}: ${failureOf(last)}`,
     detail: last.status.err,
     since: earliest(failed.map(endOf)),
-    advice: pullRemedy(last) ?? `${seeWhy(service)}, and "swarm service update --force ${spec.name}" to run it again`,
+    advice: `${pullRemedy(last) ?? seeWhy(service)}, and "swarm service update --force ${spec.name}" to run it again`,
   };
 }
 

@@ -1,6 +1,6 @@
 /** The failures of a pull that have a known remedy. */
 import { isDiskFull } from '../../lib/disk.js';
-import { SwarmError } from '../../lib/errors.js';
+import type { SwarmError } from '../../lib/errors.js';
 import { wantsLogin } from '../../lib/registry-refusal.js';
 import type { Task } from '../../proto/types.js';
 import { taskReason } from '../reasons.js';
@@ -27,5 +27,5 @@ export function pullRemedy({ status, spec, service_name }: Task): string | undef
   if (reason === 'login_refused')
     return `The stored login may have expired: use ${loginSteps(spec.container_spec.image, service_name)}`;
   if (reason !== 'no_room_for_image') return undefined;
-  return 'Make room for the image with "swarm image prune --all", or enlarge the disk of that node';
+  return 'That node needs a larger disk or more room: use "swarm image prune --all"';
 }

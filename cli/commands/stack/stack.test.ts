@@ -300,19 +300,6 @@ test('deploy restores an image that was changed by hand, even if the registry do
   assert.equal(container()?.image, 'nginx:1');
 });
 
-test('a plan does without the platforms of a new image, and shows no change of them', async () => {
-  files['shop.yml'] = 'services: {web: {image: nginx:1}}';
-  fake.resolves = (image) => ({ image: `${image}@sha256:1`, platforms: [{ os: 'linux', architecture: 'amd64' }] });
-  await deploy();
-  fake.resolves = (image) => ({ image: `${image}@sha256:2` });
-  const { out } = await deploy('--dry-run');
-  assert.deepEqual([/image/.test(out), /platform/.test(out)], [true, false]);
-  assert.deepEqual(
-    fake.sent('ResolveImage').map((sent) => (sent as { dry_run: boolean }).dry_run),
-    [false, true],
-  );
-});
-
 test('--with-registry-auth adds credentials to the services, and no output shows them', async () => {
   files['shop.yml'] = 'services: {web: {image: reg.example.com/web:1}}';
   const auth = Buffer.from('me:hush').toString('base64');

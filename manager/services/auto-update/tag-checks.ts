@@ -15,6 +15,7 @@ import { isTooLate } from '../../rules/tasks/turns.js';
 import { askRegistry, type Registry } from '../images/digests.js';
 
 export interface Tag {
+  /** Without a digest. */
   image: string;
   /** "": none. */
   login: string;

@@ -1,6 +1,6 @@
 /** The parts for images that every manager has, whether it leads or not. */
-import { digestOnHub } from '../auto-update/docker-hub.js';
-import { RegistryLookup } from '../pulls/lookup.js';
+import { digestOnHub } from './docker-hub.js';
+import { RegistryLookup } from './lookup.js';
 import type { Registry } from './digests.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { ImageCache } from './cache.js';

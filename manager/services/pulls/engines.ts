@@ -10,7 +10,7 @@ import type { TaskContainers } from '../../../model/cluster-api.js';
 import { copyName } from '../../../model/image/pulled.js';
 import { digestOf } from '../../../model/image/reference.js';
 import { travelsOnlyWhole } from '../images/engines.js';
-import { NodeImages } from '../images/node-images.js';
+import type { NodeImages } from '../images/node-images.js';
 import { stackOf, type LayerSupply, type StoredImage } from '../images/supply.js';
 
 /** What a node says of an image that it has pulled, or has a copy of. */

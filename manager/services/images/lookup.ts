@@ -5,13 +5,12 @@ import { canonicalName } from '../../../model/image/pulled.js';
 import { HUB, registryOf, withDigest } from '../../../model/image/reference.js';
 import type { Platform } from '../../../proto/types.js';
 import type { Store } from '../../store/types.js';
-import type { Registry } from '../images/digests.js';
-import type { Tag } from '../auto-update/tag-checks.js';
+import type { Registry } from './digests.js';
 
 interface Options {
   engine: Registry;
   /** Returns the digest, if Docker Hub shows it to this login. That does not count as a pull. */
-  peekDigest: (tag: Tag, signal: AbortSignal) => Promise<string | undefined>;
+  peekDigest: (tag: { image: string; login: string }, signal: AbortSignal) => Promise<string | undefined>;
   store: Pick<Store, 'view'>;
   clock: Clock;
 }

@@ -7,7 +7,7 @@ import { silentLog } from '../../../lib/log.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { makeCluster, makeService } from '../../../proto/objects.js';
 import { storeWith } from '../../testing/store.js';
-import { resolveImage } from '../images/digests.js';
+import { resolveImage } from './digests.js';
 import { RegistryLookup } from './lookup.js';
 
 const [OLD, NEW] = [`sha256:${'1'.repeat(64)}`, `sha256:${'2'.repeat(64)}`];
