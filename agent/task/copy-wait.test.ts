@@ -35,3 +35,17 @@ for (const [detail, code] of [
     const { state, err, reason_code } = statuses.last('t1') ?? {};
     assert.deepEqual([state, err, reason_code], ['rejected', `No such image: ${image}: ${detail}`, code]);
   });
+
+test("without a registry, a task takes its node's own image of that tag only if no copy comes", async () => {
+  const { clock, engine, statuses, run } = setUp({});
+  const detail = 'dial tcp 192.0.2.1:443: connect: connection refused';
+  engine.pullImage = () => Promise.reject(swarmError('IMAGE_NOT_FOUND', { image, detail }));
+  engine.images.set('shop.example/web:1', {});
+  const runner = run({ expects_image: true, spec });
+  await clock.advance(MINUTE);
+  assert.equal(statuses.last('t1')?.reason_code, 'awaits_image');
+  runner.update({ ...runner.task, expects_image: false });
+  await clock.advance(MINUTE);
+  const { state, err, reason_code } = statuses.last('t1') ?? {};
+  assert.deepEqual([state, err, reason_code], ['running', '', '']);
+});

@@ -8,16 +8,20 @@ export class CopyWait {
   #awaited: SwarmError | undefined;
 
   /** Like `makeContainer`, and also throws IMAGE_COPY_AWAITED. */
-  async makeContainer(deps: CreateDeps, config: ContainerConfig): Promise<Made | undefined> {
+  makeContainer(deps: CreateDeps, config: ContainerConfig): Promise<Made | undefined> {
     if (!deps.expectsImage || deps.spec.never_pull) return makeContainer(deps, config);
-    const awaited = this.#awaited;
-    if (awaited) {
-      // Registries lock accounts after many wrong logins.
-      const pull = (): Promise<void> => Promise.reject(awaited);
-      return makeContainer({ ...deps, images: { pull, pullUnlessSilent: pull } }, config);
-    }
+    const pull = (image: string, login: string): Promise<void> => this.#pullOnce(deps, image, login);
+    return makeContainer({ ...deps, images: { pull, pullUnlessSilent: pull } }, config);
+  }
+
+  /**
+   * Registries lock accounts after many wrong logins. A copy goes before the node's own image with the same tag, which
+   * may be another version.
+   */
+  async #pullOnce({ images }: CreateDeps, image: string, login: string): Promise<void> {
+    if (this.#awaited) throw this.#awaited;
     try {
-      return await makeContainer(deps, config);
+      await images.pullUnlessSilent(image, login);
     } catch (error) {
       if (!hasCode(error, 'IMAGE_NOT_FOUND') || isDiskFull(error)) throw error;
       this.#awaited = swarmError('IMAGE_COPY_AWAITED', { detail: messageOf(error) });
