@@ -116,7 +116,7 @@ async function setUp(t: TestContext, full: string[] = []) {
     assert.equal(store.view.tasks.get(id)?.expects_image, held.has(node_id), 'no task waits in vain');
     return held.get(node_id);
   };
-  return { clock, store, held, registry, deploy, failPull, holders: () => [...held.keys()].sort() };
+  return { clock, store, write, engines, held, registry, deploy, failPull, holders: () => [...held.keys()].sort() };
 }
 
 test('pulls: a manager pulls a private image too, and supplies it when the login has expired', async (t) => {
@@ -161,4 +161,58 @@ test('pulls: another stack gets no copy, even if its own registry has shown the 
   registry.isOn = false;
   await deploy('shop_job', { login: '' });
   assert.equal(await failPull('shop_job', 'w2'), 'true');
+});
+
+test('pulls: a refused login is not tried again within the hour, but a new login is tried at once', async (t) => {
+  const { clock, registry, deploy, holders } = await setUp(t);
+  const { mock } = t.mock.method(registry, 'distribution');
+  await deploy('shop_web', { login: Buffer.from('{"password":"expired"}').toString('base64url') });
+  await clock.advance(HOUR / 2);
+  assert.equal(mock.callCount(), 1);
+  await deploy('shop_web');
+  assert.deepEqual(holders(), ['m1', 'w1']);
+});
+
+test("pulls: a manager's failed pull is repeated before a CI job's login ends", async (t) => {
+  const { registry, deploy, held } = await setUp(t);
+  const { mock } = t.mock.method(registry, 'distribution');
+  mock.mockImplementationOnce(() => Promise.reject(new Error('502 Bad Gateway')), 1);
+  await deploy('shop_web');
+  assert.ok(held.has('m1'));
+});
+
+test('pulls: an image gets its spare although the manager cannot export it', async (t) => {
+  const { engines, held, deploy, holders } = await setUp(t);
+  held.set('m1', 'true').delete('w1');
+  engines.configsOf = () => Promise.reject(new Error('content digest not found'));
+  await deploy('shop_web');
+  assert.deepEqual(holders(), ['m1', 'w1']);
+});
+
+test('pulls: no node is asked about a public image until a manager runs it', async (t) => {
+  const { store, write, engines, held, registry, deploy } = await setUp(t);
+  registry.distribution = () => Promise.resolve({ digest: DIGEST, platforms: [] });
+  const { mock } = t.mock.method(engines, 'find');
+  const runOn = async (id: string): Promise<void> => {
+    const task = makeTask({ id, node_id: id, service_id: 'shop_web', spec: { container_spec: { image: IMAGE } } });
+    await write({ action: 'create', kind: 'task', object: task });
+    held.set(id, 'true');
+    const status = { state: 'running', container_status: {} } as const;
+    await write({ action: 'update', kind: 'task', object: makeTask({ ...store.view.tasks.get(id), status }) });
+  };
+  await deploy('shop_web', { login: '' });
+  await runOn('w1');
+  assert.equal(mock.callCount(), 0);
+  await runOn('m1');
+  assert.deepEqual(store.view.services.get('shop_web')?.pulled_images[0]?.configs, ['true']);
+});
+
+test('pulls: a node that cannot load the image does not get it from every holder in turn', async (t) => {
+  const { store, write, engines, held, deploy, failPull } = await setUp(t);
+  await deploy('shop_web');
+  await write({ action: 'create', kind: 'node', object: makeNode({ ...store.view.nodes.get('w3'), id: 'w4' }) });
+  held.set('w2', 'true').set('w3', 'true');
+  const { mock } = t.mock.method(engines, 'copy', () => Promise.reject(new Error('no space left on device')));
+  await failPull('shop_web', 'w4');
+  assert.equal(mock.callCount(), 3);
 });

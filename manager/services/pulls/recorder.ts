@@ -7,6 +7,7 @@
  */
 import { delayAfter } from '../../../lib/backoff.js';
 import { limits } from '../../../lib/limits.js';
+import { isRateLimited, wantsLogin } from '../../../lib/registry-refusal.js';
 import { unlessAborted } from '../../../lib/within.js';
 import { PULLS_LEVEL } from '../../../model/features/table.js';
 import { canonicalName, isPulledByDigest, pullRecordOf } from '../../../model/image/pulled.js';
@@ -34,7 +35,7 @@ const lacksRecord = (service: Service): boolean =>
 export class PullRecorder extends KeyedLoop<LoopOptions & { registry: Registry }> {
   readonly name = 'pull-recorder';
   protected override readonly concurrency = CONCURRENT_KEYS;
-  /** By service. Registries lock accounts after many wrong logins. */
+  /** By service. */
   readonly #failures = new Map<string, number>();
 
   protected enqueueAll(): void {
@@ -55,19 +56,24 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: Registry }
     const { store } = this.options;
     const service = store.view.services.get(id);
     if (!service || !lacksRecord(service) || clusterLevel(store.view) < PULLS_LEVEL) return;
-    const record = sharedRecord(store.view, service) ?? (await this.#ask(service.spec.task_template));
-    if (record) return store.update((view) => recording(view, id, record));
-    const failures = (this.#failures.get(id) ?? 0) + 1;
-    this.#failures.set(id, failures);
-    this.enqueueAfter(id, delayAfter(failures, limits.image_retry_ms_first, limits.registry_pause_ms_max));
-  }
-
-  async #ask(spec: TaskSpec): Promise<PulledImage | undefined> {
+    const shared = sharedRecord(store.view, service);
+    if (shared) return store.update((view) => recording(view, id, shared));
+    const spec = service.spec.task_template;
     const { image } = spec.container_spec;
-    const { warning, platforms } = await this.jobs.run((signal) =>
+    const { warning, reason, platforms } = await this.jobs.run((signal) =>
       unlessAborted(askRegistry(this.options, image, loginOf(spec)), signal),
     );
-    return warning === '' ? { name: canonicalName(image), platforms, configs: [] } : undefined;
+    if (warning !== '') return this.#retry(id, reason);
+    await store.update((view) => recording(view, id, { name: canonicalName(image), platforms, configs: [] }));
+  }
+
+  /** A refusal lasts, and registries lock accounts after many wrong logins. A new login is tried at once. */
+  #retry(id: string, reason: string): void {
+    const failures = (this.#failures.get(id) ?? 0) + 1;
+    this.#failures.set(id, failures);
+    const isRefusal = wantsLogin(reason) || isRateLimited(reason);
+    const first = isRefusal ? limits.registry_pause_ms_first : limits.image_retry_ms_first;
+    this.enqueueAfter(id, delayAfter(failures, first, limits.registry_pause_ms_max));
   }
 }
 

@@ -22,6 +22,9 @@ interface Options extends Pick<LoopOptions, 'store' | 'clock' | 'log'> {
   callNode: CallNode;
 }
 
+/** Each try moves the whole image, and after so many the cause is most likely on the target, such as its disk. */
+const FAILED_COPIES_MAX = 3;
+
 /** A version of a service. */
 type Version = Pick<Task, 'service_id' | 'spec' | 'run'>;
 
@@ -75,6 +78,7 @@ export class ImageSources {
     // An older node would not look for the copy.
     if (!service || !record || !target || nodeLevel(target) < PULLS_LEVEL) return false;
     if (await this.find(to, version.spec, signal)) return true;
+    let failures = 0;
     for (const node of likelyHolders(view, service)) {
       if (node.id === to || (!isTrusted(node) && record.configs.length === 0)) continue;
       const from = await this.find(node.id, version.spec, signal);
@@ -86,6 +90,7 @@ export class ImageSources {
         (limited) => engines.copy({ image, from, build: choice.build, accepted, to }, limited).then(() => true),
       );
       if (isCopied) return true;
+      if (++failures === FAILED_COPIES_MAX) break;
     }
     return false;
   }

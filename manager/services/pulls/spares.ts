@@ -29,6 +29,9 @@ const HOLDERS = 2;
 const AFTER_NODE_CHANGE: Millis = 10_000;
 /** No event reports a prune. */
 const CHECK_AGAIN: Millis = 600_000;
+/** The first retry comes while a CI job's login lasts. Few follow, since that login may have expired. */
+const retryAfter = (failures: number): Millis =>
+  delayAfter(failures, limits.image_retry_ms_first, limits.registry_pause_ms_max, 10);
 
 interface Options extends LoopOptions {
   sources: ImageSources;
@@ -77,8 +80,11 @@ export class SpareImages extends KeyedLoop<Options> {
     },
     task: (event) => {
       if (event.action !== 'update' || event.old.status.container_status) return;
-      const { service_id, spec, status } = event.object;
-      if (status.container_status && isPulledByDigest(spec) && !this.#settled.has(service_id)) this.enqueue(service_id);
+      const { service_id, node_id, spec, status } = event.object;
+      if (!status.container_status || !isPulledByDigest(spec) || this.#settled.has(service_id)) return;
+      const { services, nodes } = this.options.store.view;
+      const [service, node] = [services.get(service_id), nodes.get(node_id)];
+      if (service && node && (isPrivate(service) || isTrusted(node))) this.enqueue(service_id);
     },
   };
 
@@ -90,7 +96,9 @@ export class SpareImages extends KeyedLoop<Options> {
     const nodes = likelyHolders(store.view, service);
     if (nodes.length < HOLDERS) return;
     const hasWorked = await this.jobs
-      .inTime(limits.image_copy_ms, (signal) => this.#tend(service, nodes, signal))
+      .inTime(limits.image_copy_ms, (signal) =>
+        isPrivate(service) ? this.#tend(service, nodes, signal) : this.#learnPublic(service, nodes, signal),
+      )
       .catch((error: unknown) => {
         this.jobs.signal.throwIfAborted();
         log.warn({ service: service.spec.name, reason: messageOf(error) }, 'cannot keep a spare copy of an image');
@@ -98,23 +106,38 @@ export class SpareImages extends KeyedLoop<Options> {
       });
     const failures = hasWorked ? 0 : (this.#failures.get(id) ?? 0) + 1;
     this.#failures.set(id, failures);
-    if (isPrivate(service)) this.enqueueAfter(id, delayAfter(failures + 1, CHECK_AGAIN, limits.registry_pause_ms_max));
+    if (isPrivate(service)) this.enqueueAfter(id, hasWorked ? CHECK_AGAIN : retryAfter(failures));
   }
 
-  /** Returns false if a node has failed to get the image. */
+  /** Asks only managers that have run the image, and only if there are workers whose copies need a check. */
+  async #learnPublic(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
+    const { store, sources } = this.options;
+    if (nodes.every(isTrusted)) return true;
+    const withTasks = new Set(Array.from(store.view.tasks.byService(service.id), ({ node_id }) => node_id));
+    for (const { id } of nodes.filter((node) => isTrusted(node) && withTasks.has(node.id))) {
+      const holding = await sources.find(id, service.spec.task_template, signal);
+      if (!holding) continue;
+      this.#settled.add(service.id);
+      return this.#learn(service, holding, signal);
+    }
+    return true;
+  }
+
+  /** Returns false if a node has failed to get or to export the image. */
   async #tend(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { sources } = this.options;
     const spec = service.spec.task_template;
     const holdings = new Map<Node, Holding>();
+    let isLearned = true;
     const ask = async (node: Node): Promise<void> => {
       const holding = await sources.find(node.id, spec, signal);
       if (holding) holdings.set(node, holding);
-      if (holding && isTrusted(node)) await this.#learn(service, holding, signal);
+      if (holding && isTrusted(node)) isLearned = await this.#learn(service, holding, signal);
     };
-    for (const node of nodes) if (holdings.size < HOLDERS && (isPrivate(service) || isTrusted(node))) await ask(node);
+    for (const node of nodes) if (holdings.size < HOLDERS) await ask(node);
     // Only a node that has the image can tell how much room it takes.
     const [model] = holdings.values();
-    if (!model || !isPrivate(service)) return true;
+    if (!model) return true;
     this.#settled.add(service.id);
 
     let failures = 0;
@@ -125,7 +148,7 @@ export class SpareImages extends KeyedLoop<Options> {
       if (await sources.pullOrCopy({ service_id: service.id, spec, run: null }, node.id, signal)) await ask(node);
       else if (++failures === HOLDERS) break; // the cause is hardly on the nodes
     }
-    return failures === 0;
+    return failures === 0 && isLearned;
   }
 
   async #hasRoom({ id }: Node, { bytes }: Holding, signal: AbortSignal): Promise<boolean> {
@@ -143,14 +166,21 @@ export class SpareImages extends KeyedLoop<Options> {
     return Boolean(pullRecordOf(this.options.store.view.services.get(id), spec.task_template)?.configs.length);
   }
 
-  async #learn(service: Service, ofManager: Holding, signal: AbortSignal): Promise<void> {
-    const { store, engines } = this.options;
-    if (this.#isVerifiable(service)) return;
-    const configs = await engines.configsOf(ofManager, signal);
+  /** Returns false if the manager cannot tell. With containerd, that takes an export of the whole image. */
+  async #learn(service: Service, ofManager: Holding, signal: AbortSignal): Promise<boolean> {
+    const { store, engines, log } = this.options;
+    if (this.#isVerifiable(service)) return true;
+    const configs = await engines.configsOf(ofManager, signal).catch((error: unknown) => {
+      signal.throwIfAborted();
+      log.warn({ service: service.spec.name, reason: messageOf(error) }, 'cannot read the configuration of an image');
+      return [];
+    });
+    if (configs.length === 0) return false;
     await store.update((view) => {
       const record = pullRecordOf(view.services.get(service.id), service.spec.task_template);
       return record ? recording(view, service.id, { ...record, configs }) : [];
     });
+    return true;
   }
 }
 
