@@ -2,6 +2,8 @@ import { Option } from 'commander';
 import type { Spot } from '../../../engine/places.js';
 import { swarmError } from '../../../lib/errors.js';
 import { BUILT_LABEL } from '../../../model/image/built.js';
+import { copyName } from '../../../model/image/pulled.js';
+import { digestOf } from '../../../model/image/reference.js';
 import type { App } from '../../app.js';
 import { readRevisionNeeds } from '../../../stackfiles/deploy/history.js';
 import { contextOf } from '../../cluster-client.js';
@@ -58,9 +60,10 @@ Example: remove images without a container that were created more than a week ag
       const given = Object.entries(parseFilters(filter)).map(([key, { values }]) => [key, values] as const);
       const passes = passesOf(all, Object.fromEntries(given), await unpulled(app));
       const { images } = revisions ? { images: [] } : await readRevisionNeeds(contextOf(app));
+      const copies = images.filter((image) => digestOf(image) !== '').map(copyName);
       let reclaimed = 0;
       const code = await onEach(app, await findNodes(app, names), async (node) => {
-        const ofRevisions = await idsOn(engine, node, images);
+        const ofRevisions = await idsOn(engine, node, [...images, ...copies]);
         const before = reclaimed;
         for (const { filters, keep } of passes) {
           const query = new URLSearchParams({ filters: JSON.stringify(filters) });
