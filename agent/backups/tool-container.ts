@@ -74,13 +74,13 @@ export abstract class ToolContainer {
 
   /** Throws RESTIC_IMAGE. */
   protected async create(settings: ToolSettings): Promise<void> {
-    const { engine, used } = this.deps;
+    const { engine, puller = engine, used } = this.deps;
     const config = this.#config(settings);
     used.add(this.name);
     try {
       const created = await engine.createContainer(config).catch(async (error: unknown) => {
         if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
-        await unlessAborted(engine.pullImage(this.#image, ''), this.signal);
+        await unlessAborted(puller.pullImage(this.#image, ''), this.signal);
         return engine.createContainer(config);
       });
       this.#id = created.id;
