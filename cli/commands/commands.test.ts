@@ -347,5 +347,6 @@ test('init warns of a 1:1 NAT, unless the user has chosen the address', async ()
   const env = { SSH_CONNECTION: '198.51.100.1 50000 10.0.0.1 22' };
   const init = async (...flags: string[]) => (await fake.swarm(['init', '--host', fake.host, ...flags], { env })).err;
   assert.match(await init(), /^Warning: this host is behind NAT/);
+  assert.match(await init('--data-path-port', '7000'), /UDP 7001 /);
   assert.doesNotMatch(await init('--advertise-addr', '10.0.0.1'), /NAT/);
 });

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { SwarmError } from '../../lib/errors.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isPrivateAddress } from '../../model/dns/addresses.js';
+import { DATA_PATH_PORT_DEFAULT, wireguardPortOf } from '../../model/network/encryption.js';
 import { parseAddr } from '../../proto/rpc/address.js';
 import type { SshHost } from '../remote/ssh.js';
 
@@ -11,12 +12,14 @@ const isPublic = (address: string): boolean => isIP(address) !== 0 && !isPrivate
 interface FirstManager {
   /** HOST:PORT. */
   advertised: string;
+  /** 0: the default. */
+  dataPathPort: number;
   /** Undefined: the command runs on that host. */
   ssh: Pick<SshHost, 'address' | 'run'> | undefined;
   env: Readonly<Record<string, string | undefined>>;
 }
 
-export async function natWarnings({ advertised, ssh, env }: FirstManager): Promise<string[]> {
+export async function natWarnings({ advertised, dataPathPort, ssh, env }: FirstManager): Promise<string[]> {
   const { host, port } = parseAddr(advertised);
   if (!isPrivateAddress(host)) return [];
   const connection = ssh ? await connectionOf(ssh) : (env['SSH_CONNECTION'] ?? '');
@@ -26,10 +29,11 @@ export async function natWarnings({ advertised, ssh, env }: FirstManager): Promi
   if (!isPrivateAddress(arrivedAt) || !isPublic(isIP(dialed) ? dialed : client)) return [];
   const swarm = ssh ? `swarm -H ${shellQuote(ssh.address.text)}` : 'swarm';
   const address = isIP(dialed) ? dialed : 'PUBLIC_ADDRESS';
+  const udp = wireguardPortOf(dataPathPort || DATA_PATH_PORT_DEFAULT);
   return [
     `this host is behind NAT, and advertises its private address ${host}, so only hosts in its own network can join. ` +
       `For hosts elsewhere, run "${swarm} leave --force", repeat this command with "--advertise-addr ${address}", ` +
-      `and open TCP ${port} and UDP 4790 in the provider's firewall. The public address must be static`,
+      `and open TCP ${port} and UDP ${udp} in the provider's firewall. The public address must be static`,
   ];
 }
 

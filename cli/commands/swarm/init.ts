@@ -86,7 +86,8 @@ export const addCommand: AddCommand = (command, app) => {
       if (ssh) await (await import('../../hosts/label.js')).rememberAddress(app, node_id, ssh.address.text);
       app.io.err(formerManagers(former_managers, former_managers.length + 1));
       const isChosen = force || request.advertise_addr !== '';
-      const ofNat = isChosen ? [] : await natWarnings({ advertised: advertise_addr, ssh, env: app.io.env });
+      const manager = { advertised: advertise_addr, dataPathPort: request.data_path_port, ssh, env: app.io.env };
+      const ofNat = isChosen ? [] : await natWarnings(manager);
       for (const warning of [...response.warnings, ...ofNat]) app.io.err(`Warning: ${warning}\n`);
       if (ssh)
         app.io.err(`To prepare and add a host by SSH: swarm -H ${shellQuote(app.host)} node add ssh://USER@HOST\n`);
