@@ -195,7 +195,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "ObjectName": () => ({ kind: "network", id: "", name: "" }),
   "RecoverObjectsRequest": () => ({ stack: "", revision: 0 }),
   "RecoverObjectsResponse": () => ({ successors: {} }),
-  "PurgeStackRequest": () => ({ stack: "", dry_run: false }),
+  "PurgeStackRequest": () => ({ stack: "", dry_run: false, with_variables: false }),
   "PurgeStackResponse": () => ({  }),
   "DeployStackRequest": () => ({ remove_services: [], services: [], lost_folders: [], convert_folders: [], stack: "", id: "", follows: "", restores: 0, rollback_on_failure: false, timeout: 0, name: "", rollback_within: 0, sources: null }),
   "DeployedService": () => ({ spec: null, version: 0, keeps_replicas: false, forces: false }),

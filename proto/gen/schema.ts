@@ -196,7 +196,7 @@ export const schema: Readonly<Record<string, string>> = {
   ObjectName: `{"fields":{"kind":{"type":"Kind","id":1},"id":{"type":"string","id":2},"name":{"type":"string","id":3}},"nested":{"Kind":{"values":{"network":0,"secret":1,"config":2}}}}`,
   RecoverObjectsRequest: `{"fields":{"stack":{"type":"string","id":1},"revision":{"type":"uint64","id":2}}}`,
   RecoverObjectsResponse: `{"fields":{"successors":{"keyType":"string","type":"ObjectName","id":1}}}`,
-  PurgeStackRequest: `{"fields":{"stack":{"type":"string","id":1},"dry_run":{"type":"bool","id":2}}}`,
+  PurgeStackRequest: `{"fields":{"stack":{"type":"string","id":1},"dry_run":{"type":"bool","id":2},"with_variables":{"type":"bool","id":3}}}`,
   PurgeStackResponse: `{"fields":{}}`,
   DeployStackRequest: `{"fields":{"stack":{"type":"string","id":1},"id":{"type":"string","id":2},"follows":{"type":"string","id":3},"remove_services":{"rule":"repeated","type":"string","id":4},"services":{"rule":"repeated","type":"DeployedService","id":5},"restores":{"type":"uint64","id":6},"rollback_on_failure":{"type":"bool","id":7},"timeout":{"type":"int64","id":8},"name":{"type":"string","id":9},"rollback_within":{"type":"int64","id":10},"lost_folders":{"rule":"repeated","type":"string","id":11},"convert_folders":{"rule":"repeated","type":"ConvertedFolder","id":15},"sources":{"type":"DeploySources","id":65}}}`,
   DeployedService: `{"fields":{"spec":{"type":"ServiceSpec","id":1},"version":{"type":"uint64","id":2},"keeps_replicas":{"type":"bool","id":3},"forces":{"type":"bool","id":4}}}`,

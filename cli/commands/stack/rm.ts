@@ -9,6 +9,7 @@ import { waitForDependents } from '../../../stackfiles/deploy/dependents.js';
 import { readHistory } from '../../../stackfiles/deploy/history.js';
 import { waitForEnd } from '../../../stackfiles/deploy/wait.js';
 import { dependentsFirst } from '../../../model/stack/dependency-order.js';
+import { NO_VARIABLES } from '../../../stackfiles/variables/stored.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
@@ -62,7 +63,9 @@ Examples:
     .addOption(new Option('-d, --detach', 'Do not wait for stack removal (default true)'))
     .option('--purge', 'Delete the history and the secrets at once, so that no rollback is possible')
     .addOption(
-      new Option('-v, --volumes', 'Purge the stack, and delete its volumes with their data').implies({ purge: true }),
+      new Option('-v, --volumes', 'Purge the stack, and delete its volumes and its stored variables').implies({
+        purge: true,
+      }),
     )
     .option('-y, --yes', 'Do not ask for confirmation');
   command.action(
@@ -91,7 +94,7 @@ async function removeStack(app: App, stack: string, removed: Service[]): Promise
   const removal = (await readHistory(contextOf(app), stack, { withServices: false })).revisions.at(-1)?.removal;
   if (removal)
     app.io.err(
-      `Volumes stay. To undo this within ${counted(removal.hours_left, 'hour')}: swarm stack rollback ${shellQuote(stack)}\n`,
+      `Volumes and stored variables stay. To undo this within ${counted(removal.hours_left, 'hour')}: swarm stack rollback ${shellQuote(stack)}\n`,
     );
   return code;
 }
@@ -109,7 +112,8 @@ async function removeForGood(
   const { copies = [], kept = [] } = volumes ? await findStackVolumes(app, stack, specs) : {};
   const names = [...new Set(copies.map(({ name }) => name))];
   io.err(asLines(kept));
-  if (specs.length + objects.rest.length + names.length === 0) await nothingFound(app, stack);
+  const { variables } = volumes ? await cluster.listStackVariables({ stack }) : NO_VARIABLES;
+  if (specs.length + objects.rest.length + names.length + variables.length === 0) await nothingFound(app, stack);
   else if (io.terminalSize && !yes) {
     const data = names.length > 0 ? ` and the data in ${names.join(', ')}` : '';
     if (!(await confirm(app, `Delete stack ${stack}${data}? This cannot be undone.`))) {
@@ -124,7 +128,7 @@ async function removeForGood(
     code = await removeCopies(app, (await findStackVolumes(app, stack, specs)).copies);
   }
   // After a failure, the next attempt needs the history to find the volumes.
-  if (code === exitCodes.done) await cluster.purgeStack({ stack });
+  if (code === exitCodes.done) await cluster.purgeStack({ stack, with_variables: volumes === true });
   else io.err(`Stack ${stack} is not purged yet.\n`);
   return code;
 }

@@ -37,6 +37,8 @@ export class ValueRemover extends KeyedLoop {
       action === 'remove' && object.services.forEach(({ task_template }) => this.#enqueueUsed(task_template)),
     service_revision: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec.task_template),
     service: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec.task_template),
+    removed_object: ({ action, object }) =>
+      action === 'remove' && object.service && this.#enqueueUsed(object.service.spec.task_template),
     task: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec),
   };
 
@@ -55,6 +57,7 @@ function unusedValues(view: StoreView, stack: string): Secret[] {
   const services = [...view.services.byStack(stack)];
   const specs = [
     ...view.stackRevisions.byStack(stack).flatMap((revision) => revision.services),
+    ...view.removedObjects.byStack(stack).flatMap(({ service }) => service?.spec ?? []),
     ...services.flatMap(({ id }) => view.serviceRevisions.byService(id).map(({ spec }) => spec)),
     ...services.flatMap(({ id }) =>
       [...view.tasks.byService(id)]

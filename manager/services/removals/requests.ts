@@ -11,6 +11,7 @@ import type { RecoverObjectsRequest } from '../../../proto/gen/swarm/v1/RecoverO
 import type { RecoverObjectsResponse } from '../../../proto/gen/swarm/v1/RecoverObjectsResponse.js';
 import { sameMessage } from '../../../proto/objects.js';
 import { discarding, hasStack } from '../../rules/objects/removed.js';
+import { variablesRemoval } from '../../rules/objects/variables.js';
 import { invalid } from '../../rules/validate/problem.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
@@ -60,7 +61,10 @@ export async function recoverObjects(
 }
 
 /** Throws STACK_NOT_REMOVED. */
-export async function purgeStack({ store }: Options, { stack, dry_run }: PurgeStackRequest): Promise<void> {
+export async function purgeStack(
+  { store }: Options,
+  { stack, dry_run, with_variables }: PurgeStackRequest,
+): Promise<void> {
   if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
   if (dry_run) return;
   await writeAll(store, (view) => {
@@ -69,6 +73,7 @@ export async function purgeStack({ store }: Options, { stack, dry_run }: PurgeSt
     return [
       ...view.removedObjects.byStack(stack).map(discarding),
       ...view.stackRevisions.byStack(stack).map((revision) => write('remove', revision)),
+      ...(with_variables ? variablesRemoval(view, stack) : []),
     ];
   });
 }

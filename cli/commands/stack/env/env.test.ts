@@ -117,6 +117,8 @@ test('a password is generated once, reaches secrets and configs, and outlives th
   assert.match(await ci('env ls shop'), /KEY +\(sealed\) +1 /);
   await folder({})('env set shop KEY=new');
   assert.deepEqual(containerOf('shop_web').files, ['new', 'key=new']);
+  await ci('rm --purge shop');
+  assert.match(await ci('env ls shop'), /KEY/);
 });
 
 test('a sealed variable in another key is refused with its place', async (t) => {
