@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { must } from '../lib/assert.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
-import { SwarmError } from '../lib/errors.js';
+import type { SwarmError } from '../lib/errors.js';
 import type { Random } from '../lib/random.js';
 import type { LocalNodeClient } from '../proto/gen/swarm/v1/LocalNode.js';
 import type * as Clients from './cluster-client.js';

@@ -1,7 +1,7 @@
 /** The flags on which scripts rely. They have the same names in all commands. */
 import { Option, type Command } from 'commander';
 import { swarmError } from '../../lib/errors.js';
-import { App } from '../app.js';
+import type { App } from '../app.js';
 
 /** `usual`: the name of the default format. */
 export const formatOption = (says: string, usual = 'text'): Option =>

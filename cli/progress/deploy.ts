@@ -1,6 +1,6 @@
 import type { Progress, Report } from '../../stackfiles/deploy/context.js';
 import { linesOf, type Line } from '../../stackfiles/deploy/progress-lines.js';
-import { App } from '../app.js';
+import type { App } from '../app.js';
 
 /** Prints the progress of a deploy: its changes on stdout, and the rest on stderr. `isBrief`: only changes, without ids. */
 export function printProgress({ io, result }: App, { isBrief = false } = {}): Report {

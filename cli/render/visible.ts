@@ -3,7 +3,6 @@
  * executed. Everything that a command prints as a string passes through here. Data for programs is printed as bytes,
  * and stays unchanged.
  */
-import type { Io } from '../app.js';
 
 const hex = (control: string): string => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`;
 
@@ -19,7 +18,7 @@ export const exact = (text: string): Uint8Array => Buffer.from(text);
 /** Output with a `--format` is for programs. */
 export const asAsked = (text: string, format: string | undefined): string | Uint8Array => (format ? exact(text) : text);
 
-export function legible(io: Io): Io {
+export function legible<Io extends Record<'out' | 'err', (data: string | Uint8Array) => void>>(io: Io): Io {
   const shown = (data: string | Uint8Array): string | Uint8Array => (typeof data === 'string' ? visible(data) : data);
   return { ...io, out: (data) => io.out(shown(data)), err: (data) => io.err(shown(data)) };
 }

@@ -5,7 +5,7 @@ import { checkStackName } from '../../../model/stack/name.js';
 import { examineStack } from '../../../stackfiles/load.js';
 import { variable } from '../../../stackfiles/origin.js';
 import { StackFileError } from '../../../stackfiles/problems.js';
-import { App, type Io } from '../../app.js';
+import type { App, Io } from '../../app.js';
 import { findFiles } from './find-files.js';
 import { defaultNameIn, envFilesOf, fileExists, stackServices } from './load.js';
 

@@ -3,7 +3,7 @@ import { shellQuote } from '../../../lib/shell-quote.js';
 import type { DeploySources } from '../../../proto/gen/swarm/v1/DeploySources.js';
 import { readHistory } from '../../../stackfiles/deploy/history.js';
 import type { LoadedStack } from '../../../stackfiles/load.js';
-import { App, type Io } from '../../app.js';
+import type { App, Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { DEFAULT_HOST } from '../../connect.js';
 import { LOCAL_CONTEXT } from '../../endpoint/contexts.js';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { must } from '../../../lib/assert.js';
 import { nanosToMillis } from '../../../lib/clock.js';
-import { swarmError, SwarmError } from '../../../lib/errors.js';
+import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { exactRef } from '../../../model/volume/names.js';
 import { suspectAdvice } from '../../../model/volume/suspect.js';
