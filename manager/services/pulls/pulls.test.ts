@@ -174,7 +174,8 @@ test('pulls: a refused login is not tried again within the hour, but a new login
 });
 
 test("pulls: a manager's failed pull is repeated before a CI job's login ends", async (t) => {
-  const { registry, deploy, held } = await setUp(t);
+  const { clock, registry, deploy, held } = await setUp(t);
+  await clock.advance(MINUTE); // the survey of a new leader would also repeat the pull
   const { mock } = t.mock.method(registry, 'distribution');
   mock.mockImplementationOnce(() => Promise.reject(new Error('502 Bad Gateway')), 1);
   await deploy('shop_web');
