@@ -298,6 +298,9 @@ const CHAINS: Record<string, string[]> = {
     // if it left that network. A translation to the same address prevents all others.
     'oifname @ingress ip saddr @nodes snat ip to ip saddr',
     'oifname @ingress ip6 saddr @nodes6 snat ip6 to ip6 saddr',
+    // Tailscale masquerades all that it forwards. A client would get the gateway's address, which every node has.
+    'oifname @ingress ct status dnat snat ip to ip saddr',
+    'oifname @ingress ct status dnat snat ip6 to ip6 saddr',
     // Engines up to 26 do this for IPv4 only. Containers with published ports can send over IPv6, but would get no
     // answer.
     'oifname != @bridges ip6 saddr fd00::/8 ip6 saddr @nets6 masquerade',
