@@ -40,7 +40,7 @@ import { AgentState } from './state.js';
 import { Preparer } from './task/prepare.js';
 import type { Transport } from './transport.js';
 import { RoomForImages } from './disk/room-for-images.js';
-import { Shortcomings } from './shortcomings.js';
+import { Shortcomings, type FindShortcomings } from './shortcomings.js';
 import type { Measured } from './usage/measured.js';
 import type { Meter } from './usage/meter.js';
 import { SampleOutbox } from './usage/outbox.js';
@@ -83,8 +83,8 @@ export interface AgentOptions {
   listeners?: readonly OwnListener[];
   /** What tasks may do beyond a plain container. See model/service/opt-ins.ts. */
   allowed: readonly string[];
-  /** Returns what this host lacks to be a node, one line for each. */
-  shortcomings?: (() => Promise<readonly string[]>) | undefined;
+  /** Returns what this host lacks to be a node. */
+  shortcomings?: FindShortcomings | undefined;
   /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
   disk?: (folder: string) => DiskSpace;
   /** Reads what the host and its containers use. Undefined: the node takes no samples. */
@@ -199,6 +199,7 @@ export class Agent {
       onEncryption: () => this.#describe(),
       onAttached: (containers) => talk.attached(containers),
       onLeft: (containerId) => worker.containerLeft(containerId),
+      onFaults: () => this.#describe(),
       onHostSubnets: () => this.#describe(),
       onAbility: () => {
         this.#describe();
@@ -313,7 +314,7 @@ export class Agent {
     const shortcomings = look && new Shortcomings({ look, onChange: () => this.#describe(), clock, log });
     this.#describe = () => {
       if (!isUp) return;
-      const { tlsInfo, notice = '' } = owner?.describe() ?? {};
+      const { tlsInfo, notice = '', faults = [] } = owner?.describe() ?? {};
       const dataPathAddr = dataPath.known.announced;
       const { wireguardKey, problems, encryption } = networks;
       const own = { allowed, dataPathAddr, wireguardKey, problems, tlsInfo, apiAt, pageAt, listeners, notice };
@@ -324,6 +325,7 @@ export class Agent {
           bootId,
           hostSubnets: networks.hostSubnets.known,
           shortcomings: shortcomings?.known ?? [],
+          faults: [...networks.faults, ...(shortcomings?.faults ?? []), ...faults],
           proxy: proxy?.status,
           paths: networks.paths.status,
           dataPathMtu: networks.paths.mtu,

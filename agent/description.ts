@@ -1,4 +1,5 @@
 import type { HostSubnet } from '../proto/gen/swarm/v1/HostSubnet.js';
+import type { NodeFault } from '../proto/gen/swarm/v1/NodeFault.js';
 import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
 import type { PathStatus } from '../proto/gen/swarm/v1/PathStatus.js';
 import type { ProxyStatus } from '../proto/gen/swarm/v1/ProxyStatus.js';
@@ -11,7 +12,7 @@ import type { NodeDescription } from '../proto/types.js';
 import type { EngineInfo } from './engine/engine.js';
 import type { EncryptionStatus } from '../proto/gen/swarm/v1/EncryptionStatus.js';
 
-/** Maximum length of a shortcoming. Managers refuse longer ones. */
+/** Maximum length of a shortcoming, and of each text of a fault. Managers refuse longer ones. */
 const SHORTCOMING_BYTES = 1024;
 
 /** A node's facts about itself, in addition to those of its engine. */
@@ -22,6 +23,7 @@ export interface OwnFacts {
   hostSubnets?: readonly HostSubnet[];
   /** What the host lacks, one line for each. */
   shortcomings: readonly string[];
+  faults?: readonly NodeFault[];
   /** What administrators should know; "" for nothing. */
   notice: string;
   /** See NodeDescription. */
@@ -64,6 +66,7 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     data_path_addr: own.dataPathAddr,
     host_subnets: [...(own.hostSubnets ?? [])],
     shortcomings: [...own.shortcomings, ...lost].map((each) => cut(each, SHORTCOMING_BYTES)),
+    faults: (own.faults ?? []).slice(0, limits.node_faults_max).map(shortened),
     tls_info: own.tlsInfo ?? null,
     notice: cut(own.notice, limits.status_text_bytes_max),
     tunnels: true,
@@ -83,4 +86,9 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     data_path_mtu: own.dataPathMtu ?? 0,
     paths: own.paths ?? null,
   });
+}
+
+function shortened({ code, text, detail, advice }: NodeFault): NodeFault {
+  const short = (words: string): string => cut(words, SHORTCOMING_BYTES);
+  return { code, text: short(text), detail: short(detail), advice: short(advice) };
 }

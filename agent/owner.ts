@@ -1,5 +1,6 @@
 /** What an agent exchanges with the node that runs it: what managers say about the node, and what they should know. */
 import type { Millis } from '../lib/clock.js';
+import type { NodeFault } from '../proto/gen/swarm/v1/NodeFault.js';
 import type { TlsInfoInput } from '../proto/gen/swarm/v1/TlsInfo.js';
 import type { NodeRole } from '../proto/types.js';
 
@@ -26,7 +27,7 @@ export interface NodeUpdate extends SessionFacts {
 
 export interface AgentOwner {
   /** Facts about this node's certificate, and what administrators should know or "". Called for each description. */
-  describe(): { tlsInfo: TlsInfoInput; notice: string };
+  describe(): { tlsInfo: TlsInfoInput; notice: string; faults?: readonly NodeFault[] | undefined };
   /** Called at the beginning of each session, and on each change. */
   onUpdate(update: NodeUpdate): void;
   /** Called when a session or an attempt ends. */

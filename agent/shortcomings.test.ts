@@ -13,7 +13,7 @@ function watched(looks: (string[] | Error)[], { isConnected = true } = {}) {
   const told: unknown[] = [];
   const look = () => {
     const found = looks.shift() ?? [];
-    return found instanceof Error ? Promise.reject(found) : Promise.resolve(found);
+    return found instanceof Error ? Promise.reject(found) : Promise.resolve(found.map((line) => ({ line })));
   };
   const onChange = () => told.push(shortcomings.known);
   const shortcomings: Shortcomings = new Shortcomings({ look, onChange, clock, log: silentLog });
@@ -63,4 +63,22 @@ test('shortcomings: the first check waits for a session, but only for two second
     assert.equal(looks.length, 1);
     await end();
   }
+});
+
+test('shortcomings: a fault counts after a second check, and ends within a minute of its cure', async () => {
+  const [clock, stop] = [new SimClock(), new AbortController()];
+  const fault = { code: 'engine_rules_missing', text: 'flushed', detail: '', advice: '' } as const;
+  let found = [{ line: 'flushed', fault }];
+  const look = () => Promise.resolve(found);
+  const shortcomings = new Shortcomings({ look, onChange: () => undefined, clock, log: silentLog });
+  const running = shortcomings.watch(stop.signal);
+  await clock.advance(5_000);
+  assert.deepEqual([shortcomings.known, shortcomings.faults], [['flushed'], []]);
+  await clock.advance(10_000);
+  assert.deepEqual(shortcomings.faults, [fault]);
+  found = [];
+  await clock.advance(60_000);
+  assert.deepEqual(shortcomings.faults, []);
+  stop.abort();
+  await running;
 });

@@ -1,23 +1,34 @@
 /**
- * Finds out what this host lacks to be a node, for `swarm node inspect`. The check starts programs, and hosts seldom
- * change. So it runs after the start, each hour, and when another part of the agent notices a change.
+ * Finds out what this host lacks to be a node, for `swarm node inspect` and `swarm status`. The check starts programs,
+ * and hosts seldom change. So it runs after the start, each hour, and when another part of the agent notices a change.
  */
 import { HOUR, type Clock, type Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
+import type { Fault } from '../model/node/faults.js';
+import { Faults } from './faults.js';
 import { pause } from './pause.js';
 
 const PERIOD: Millis = HOUR;
+/** Whoever has fixed a fault waits for its alert to end. */
+const PERIOD_WITH_FAULTS: Millis = 60_000;
 /**
  * Longest time that the first check waits for a session. After a crash of the daemon, the node is down unless it has
  * one within seconds, and the check's programs would delay it.
  */
 const SESSION_FIRST: Millis = 2_000;
 
+export interface Shortcoming {
+  /** What is missing, and how to fix it. */
+  line: string;
+  /** Undefined: no reason for an alert. */
+  fault?: Fault | undefined;
+}
+export type FindShortcomings = () => Promise<readonly Shortcoming[]>;
+
 export interface ShortcomingsOptions {
-  /** Returns one line for each problem: what is missing, and how to fix it. */
-  look: () => Promise<readonly string[]>;
-  /** Called when `known` has changed. It is empty at first. */
+  look: FindShortcomings;
+  /** Called when `known` or `faults` have changed. Both are empty at first. */
   onChange: () => void;
   clock: Clock;
   log: Log;
@@ -25,16 +36,21 @@ export interface ShortcomingsOptions {
 
 export class Shortcomings {
   readonly #options: ShortcomingsOptions;
+  readonly #faults: Faults;
   #known: readonly string[] = [];
   #next = new AbortController();
   readonly #connected = new AbortController();
 
   constructor(options: ShortcomingsOptions) {
     this.#options = options;
+    this.#faults = new Faults({ ...options, recheck: () => this.lookAgain() });
   }
 
   get known(): readonly string[] {
     return this.#known;
+  }
+  get faults(): readonly Fault[] {
+    return this.#faults.lasting;
   }
 
   /** Checks again at once, because the host may have changed. */
@@ -54,15 +70,20 @@ export class Shortcomings {
       this.#next = new AbortController();
       const next = AbortSignal.any([signal, this.#next.signal]);
       await this.#look(signal);
-      await pause(this.#options.clock, PERIOD, next);
+      await pause(this.#options.clock, this.faults.length > 0 ? PERIOD_WITH_FAULTS : PERIOD, next);
     }
+    this.#faults.stop();
   }
 
   async #look(signal: AbortSignal): Promise<void> {
     const { look, onChange, log } = this.#options;
     try {
-      const found = await look();
-      if (signal.aborted || found.join('\n') === this.#known.join('\n')) return;
+      const all = await look();
+      if (signal.aborted) return;
+      const faults = all.flatMap(({ fault }) => fault ?? []);
+      this.#faults.note('host', faults);
+      const found = all.map(({ line }) => line);
+      if (found.join('\n') === this.#known.join('\n')) return;
       this.#known = found;
       if (found.length > 0) log.warn({ found }, 'the check of this host has found problems');
       onChange();

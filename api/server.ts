@@ -150,14 +150,14 @@ export class DockerApi {
   }
 
   /** Serves clients on the network that have a certificate for this API. */
-  listenNetwork(at: HostPort, names: () => readonly string[]): void {
+  listenNetwork(at: HostPort, names: () => readonly string[], onOutcome?: (err: string) => void): void {
     const { cluster, clock, log } = this.#backend;
     const callerOf = async (socket: Duplex): Promise<Caller> => ({
       kind: 'user',
       holder: await listener.holderOf(socket as TLSSocket),
     });
     const equip = (server: TlsServer): void => this.#equip(server, { ...FULL, callerOf });
-    const listener = new TlsListener({ at, cluster, names, clock, log, server: optionsFor(FULL) }, equip);
+    const listener = new TlsListener({ at, cluster, names, onOutcome, clock, log, server: optionsFor(FULL) }, equip);
     this.#tlsListener = listener;
     listener.start();
   }

@@ -43,6 +43,8 @@ export interface TlsListenerOptions {
   cluster: () => ClusterApi;
   /** Names and addresses at which clients may reach this host now, the most reliable first. */
   names: () => readonly string[];
+  /** Called after each attempt to listen, with its error or "". */
+  onOutcome?: ((err: string) => void) | undefined;
   clock: Clock;
   log: Log;
   /** Options of the server, besides those for TLS. */
@@ -138,16 +140,20 @@ export class TlsListener {
     this.#cancel();
     this.#cancel = clock.after(delay, () => {
       this.#isLooking = true;
-      const done = (): void => {
+      const done = (err: string): void => {
+        this.#options.onOutcome?.(err);
         this.#isLooking = false;
         if (!this.#isClosed) this.#schedule(this.#pause);
       };
-      this.#look().then(done, (error: unknown) => {
-        const why = messageOf(error);
-        if (why !== this.#complaint) log.warn({ reason: why }, 'the Docker API is not served over the network');
-        this.#complaint = why;
-        done();
-      });
+      this.#look().then(
+        () => done(''),
+        (error: unknown) => {
+          const why = messageOf(error);
+          if (why !== this.#complaint) log.warn({ reason: why }, 'the Docker API is not served over the network');
+          this.#complaint = why;
+          done(why);
+        },
+      );
     });
   }
 

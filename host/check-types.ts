@@ -8,6 +8,8 @@ export interface Finding {
   found: string;
   /** A command that fixes the problem, if there is one. */
   fix?: string;
+  /** Of a disk: its problem is no lack of room. */
+  isDamaged?: true;
 }
 
 /** The Node.js that runs this program, and swarmd. */

@@ -31,6 +31,8 @@ interface EngineNetwork {
   Options?: Record<string, string> | null;
 }
 
+/** The subject of the check for a flushed firewall. */
+export const ENGINE_RULES = 'engine: rules';
 const ENGINE_SETTINGS = '/etc/docker/daemon.json';
 
 export async function checkHost(view: HostView, stateDir: string): Promise<Finding[]> {
@@ -126,15 +128,20 @@ function startOf(view: HostView): string {
  * For example, a restart of the service "nftables" flushes them.
  */
 async function checkEngineRules(view: HostView, firewall: string): Promise<Finding[]> {
-  if (/"iptables"\s*:\s*false/.test(view.read(ENGINE_SETTINGS) ?? '')) return [];
+  if (writesNoRules(view)) return [];
   const inNftables = firewall.startsWith('nftables');
-  const subject = 'engine: rules';
+  const subject = ENGINE_RULES;
   const isComplete = await (inNftables ? hasNftablesRules(view) : hasIptablesRules(view));
   if (isComplete === undefined) return [unchecked(subject)];
   if (isComplete) return [];
   const more = inNftables ? '' : ', and networks cannot be created';
   const found = `its firewall rules are missing: containers cannot reach hosts outside the swarm${more}`;
   return [{ subject, level: 'poor', found, fix: 'systemctl restart docker' }];
+}
+
+function writesNoRules(view: HostView): boolean {
+  const flags = view.read(`/proc/${Number(view.read('/run/docker.pid'))}/cmdline`) ?? '';
+  return /--iptables=(false|0)/.test(flags) || /"iptables"\s*:\s*false/.test(view.read(ENGINE_SETTINGS) ?? '');
 }
 
 /** Returns undefined if this user may not list the rules. */
@@ -307,7 +314,7 @@ function checkDisk(view: HostView, what: string, folder: string): Finding {
   const subject = `disk: ${what}`;
   if (view.isReadOnly(folder)) {
     const found = `the file system of ${folder} is read-only. The kernel does that when it finds errors on the disk: see "dmesg"`;
-    return { subject, level: 'bad', found };
+    return { subject, level: 'bad', found, isDamaged: true };
   }
   const free = view.freeBytes(folder);
   const found = `${(free / 1e9).toFixed(1)} GB free for ${folder}`;

@@ -7,6 +7,7 @@
 import type { StopReason } from '../agent/agent.js';
 import { publicAddress } from '../model/access/page-flags.js';
 import { listenersAt } from '../model/node/listeners.js';
+import { Faults } from '../agent/faults.js';
 import { AddressFollower } from './daemon/address-follower.js';
 import { ControlSocket } from './daemon/control-socket.js';
 import { dockerApiServer, dockerSocketFolders } from './daemon/docker-api.js';
@@ -33,9 +34,11 @@ export class Daemon {
   }
 
   private constructor(options: DaemonOptions) {
-    const { dockerApi, page, version } = options;
-    const membership = new Membership({
+    const { dockerApi, page, version, clock } = options;
+    const faults = new Faults({ clock, onChange: () => membership.member?.describe() });
+    const membership: Membership = new Membership({
       ...options,
+      faults,
       engineAddr: dockerApi?.engine,
       dockerSocket: dockerApi?.socket,
       apiAt: dockerApi?.at,
@@ -56,9 +59,9 @@ export class Daemon {
       { stop: () => control.close() }, // after the member, so that open streams end with a reason
       membership,
       { start: () => control.listen() }, // after the member, so that no command finds the host inactive
-      dockerApiServer(options, membership, host, control),
-      metricsServer(options, membership),
-      pageServer(options, membership),
+      dockerApiServer(options, membership, host, control, faults),
+      metricsServer(options, membership, faults),
+      pageServer(options, membership, faults),
       address,
     ]);
   }

@@ -9,7 +9,7 @@ import { SystemCommands } from '../agent/network/commands.js';
 import { KernelMeter } from '../agent/usage/kernel-meter.js';
 import { DockerEngine } from '../agent/engine/docker.js';
 import { SystemdUnit } from '../agent/engine/systemd-unit.js';
-import { checkHost, inWords, isProblem } from '../host/check.js';
+import { checkHost } from '../host/check.js';
 import { hostView } from '../host/view.js';
 import { runHelper } from '../host/run-program.js';
 import { SystemClock, type Clock } from '../lib/clock.js';
@@ -30,6 +30,7 @@ import { ALLOW_HELP, parseAllow, type OptIn } from '../model/service/opt-ins.js'
 import { checkApiName, parseListenAddr, parseNames, type HostPort } from '../proto/rpc/address.js';
 import { interfaceAddresses } from './address/interfaces.js';
 import { Daemon } from './daemon.js';
+import { shortcomingsOf } from './host-faults.js';
 import { LOG_NAME, ownLog } from './own-log.js';
 import { resolvesWithin } from '../lib/within.js';
 import { PRIORITY, setOwnPriority } from './priority.js';
@@ -126,7 +127,7 @@ async function run(flags: Flags): Promise<void> {
         return view.askEngine(path);
       };
       const findings = await checkHost({ ...view, askEngine }, flags.stateDir);
-      return findings.filter(isProblem).map(inWords);
+      return shortcomingsOf(findings);
     },
     interfaces: interfaceAddresses,
     version: BUILD,

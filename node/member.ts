@@ -109,7 +109,7 @@ export class Member {
       log,
     });
     const acts = roleActs({ identity, identities, renewal, file, manager, copy });
-    const roles = new RoleReconciler({ acts, clock, random, log });
+    const roles = new RoleReconciler({ acts, faults: dependencies.faults, clock, random, log });
     const roots = new RootReconciler({
       identity,
       renew: () => renewal.now(),
@@ -190,6 +190,10 @@ export class Member {
   /** What this node and its tasks used at the last measurement. */
   get measured(): Measured | undefined {
     return this.#agentHost.agent.measured;
+  }
+  /** Tells the managers that `faults` have changed. */
+  describe(): void {
+    this.#agentHost.agent.describe();
   }
   isPublished(at: PublishedAt): boolean {
     return this.#agentHost.agent.isPublished(at);

@@ -4,6 +4,7 @@ import { must } from '../../lib/assert.js';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog } from '../../lib/log.js';
+import { Faults } from '../faults.js';
 import { FakeEngine } from '../testing/fake-engine.js';
 import { assignedTask } from '../testing/agent.js';
 import { Applier } from './apply.js';
@@ -227,6 +228,7 @@ test('networks: a run that cannot read the kernel leaves its changes to the next
   const host = new FakeHost(new FakeEngine({ clock, images: {} }));
   const records = new Records();
   const applier = new Applier({
+    faults: new Faults({ clock, onChange: () => undefined }),
     selfAddr: () => '192.168.0.100',
     tunnels: { reconcile: () => Promise.resolve(), noteChange() {}, noteOwnEnd() {}, stop() {} },
     ...{ nodeId: 'self', ownPorts: () => new Map(), clock, log: silentLog, commands: host, records },

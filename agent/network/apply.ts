@@ -4,22 +4,24 @@
  * the devices (devices.ts), `followUp` also updates the host's firewall and the name servers.
  */
 import type { Clock } from '../../lib/clock.js';
-import { messageOf, SwarmError } from '../../lib/errors.js';
+import { messageOf, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { usesTunnel } from '../../model/network/encryption.js';
+import type { Fault } from '../../model/node/faults.js';
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
+import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { EngineNetwork } from '../engine/engine.js';
 import { canonicalSubnet, overlaps, subnetOf } from '../../lib/ip.js';
+import { retried, type Faults } from '../faults.js';
 import { Claims } from './claims.js';
-import { output, type Commands } from './commands.js';
-import { Complaint } from './complaint.js';
+import { attempt, output, type Commands } from './commands.js';
 import { Forgetting, StaleFlows } from './conntrack.js';
 import type { Devices, DevicesState } from './devices.js';
+import { findDiversions } from './diversions.js';
 import { Fallback } from './dns/fallback.js';
 import { gatewaysOf } from './dns/rules.js';
 import type { NameServer } from './dns/server.js';
-import { keepInputChains, keepRules, openings, probeOpenings, tunnelRules, wantedRules } from './firewall.js';
 import { Gone, type Claimant } from './gone.js';
+import { HostFirewall } from './host-firewall.js';
 import { forgetInside, unforeseen } from './neighbours-inside.js';
 import type { Kernel } from './kernel.js';
 import { line } from './line.js';
@@ -44,6 +46,7 @@ export interface ApplyOptions {
   records: Records;
   devices: Pick<Devices, 'look'>;
   kernel: Kernel;
+  faults: Faults;
   tunnels: Pick<Tunnels, 'reconcile' | 'noteChange' | 'noteOwnEnd' | 'stop'>;
   selfAddr: () => string;
   nameServer: Pick<NameServer, 'update' | 'listen'>;
@@ -60,6 +63,10 @@ export interface Due {
   everything: boolean;
 }
 
+const DEVICES_FAIL = retried('network_failed', 'a network is missing there');
+const ENTRIES_FAIL = retried('network_failed', 'its addresses and published ports are outdated');
+const NAMES_FAIL = retried('network_failed', 'containers there cannot look up names');
+
 export class Applier {
   readonly #options: ApplyOptions;
   readonly #want = new Claims<Claimant>();
@@ -67,7 +74,7 @@ export class Applier {
   readonly #staleFlows: StaleFlows;
   readonly #forgetting: Forgetting;
   readonly #resets: Resets | undefined;
-  readonly #refused: Complaint;
+  readonly #firewall: HostFirewall;
   readonly #fallback: Fallback;
   #dirty: Dirty = nothingDirty();
   /** Keys of entries that the last run could not write. */
@@ -80,8 +87,6 @@ export class Applier {
   readonly #rebuilt = new Set<string>();
   #failures = new Map<string, SwarmError>();
   #problems: string[] = [];
-  /** Whether ip6tables may have rules of ours, for example from an earlier process. */
-  #mayHaveRules6 = true;
   /** Why the kernel has not accepted our table yet. Undefined once it has, since this process started. */
   #refusal: string | undefined = '';
 
@@ -89,9 +94,9 @@ export class Applier {
     this.#options = options;
     const { clock, records, commands, sendSyn, log } = options;
     this.#gone = new Gone(clock, records);
-    this.#fallback = new Fallback({ commands, log });
+    this.#fallback = new Fallback(options);
     this.#staleFlows = new StaleFlows(commands, records);
-    this.#refused = new Complaint(log, 'a firewall on this host may block the name server for containers');
+    this.#firewall = new HostFirewall(options);
     const isEnded = (address: string): boolean => this.#gone.has(address);
     this.#forgetting = new Forgetting({ commands, log, isEnded });
     this.#resets = sendSyn && new Resets({ commands, sendSyn, isEnded, clock, log });
@@ -195,31 +200,24 @@ export class Applier {
     const isForGood = errors.length === 0;
     await attempt(errors, () => this.#staleFlows.forget(this.#devices, { isForGood }));
     void this.#endConnections(ended);
+    this.#options.faults.noteError(ENTRIES_FAIL, records.networks.size > 0 ? errors.join('; ') : '');
     return errors;
   }
   /** Updates the firewall and the name servers. Call it after the run that got `devices`. */
   async followUp({ left, failures, ownEnd }: DevicesState): Promise<void> {
-    const problems = [...left, ...[...failures.values()].map(messageOf)];
-    const { commands, records } = this.#options;
-    const { mesh, networks } = records;
-    const rules = wantedRules(
-      mesh.map(({ vni }) => bridgeOf(vni)),
-      networks.size > 0,
-    );
-    await attempt(problems, () => keepRules(commands, 'iptables', rules));
-    const port = [...networks.values()].find(usesTunnel)?.data_path_port;
-    const mesh6 = mesh.flatMap(({ vni, ipam }) =>
-      ipam.some(({ subnet }) => subnet.includes(':')) ? bridgeOf(vni) : [],
-    );
-    const rules6 = [...wantedRules(mesh6, false), ...tunnelRules(port)];
-    if (rules6.length > 0 || this.#mayHaveRules6)
-      await attempt(problems, () => keepRules(commands, 'ip6tables', rules6));
-    this.#mayHaveRules6 = rules6.length > 0;
-    const opened = [...openings(networks.size > 0, port), ...probeOpenings(networks.size > 0, port)];
-    await attempt(problems, () => keepInputChains(commands, opened, this.#refused));
-    if (ownEnd) this.#options.tunnels.noteOwnEnd(ownEnd);
+    const { tunnels, faults } = this.#options;
+    const unusable = [...failures.values()].map(messageOf);
+    const problems = [...left, ...unusable, ...(await this.#firewall.keep(this.#devices))];
+    if (ownEnd) tunnels.noteOwnEnd(ownEnd);
     const unheard = await this.#listen();
+    await attempt(problems, async () => faults.note('routes', await this.diversions()));
     this.#problems = unheard === '' ? problems : [...problems, unheard];
+    // What is `left` waits for its containers to end, and harms nothing.
+    faults.noteError(DEVICES_FAIL, unusable.join('; '));
+    faults.noteError(NAMES_FAIL, unheard);
+  }
+  diversions(): Promise<Fault[]> {
+    return findDiversions(this.#options.commands, this.#present());
   }
 
   /**
@@ -309,21 +307,15 @@ export class Applier {
     );
     this.#options.onRepaired?.();
   }
+  #present(): NodeNetwork[] {
+    return [...this.#options.records.networks.values()].filter(({ vni }) => this.isThere(vni));
+  }
   async #listen(): Promise<string> {
-    const { nameServer, records } = this.#options;
-    const gateways = gatewaysOf([...records.networks.values()].filter(({ vni }) => this.isThere(vni)));
+    const { nameServer } = this.#options;
+    const gateways = gatewaysOf(this.#present());
     const unheard = await nameServer.listen(gateways);
     await this.#fallback.keep(gateways);
     return unheard;
-  }
-}
-
-async function attempt(errors: string[], effect: () => Promise<void>): Promise<void> {
-  try {
-    await effect();
-  } catch (error) {
-    if (!(error instanceof SwarmError)) throw error;
-    errors.push(messageOf(error));
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Runs the system's programs that configure networks: ip, bridge, nft, conntrack, iptables, sysctl, modprobe, ss. They
- * are behind an interface, so that tests can replace them and the lab can run them in a host's namespaces.
+ * Runs the system's programs that configure networks: ip, bridge, tc, nft, conntrack, iptables, sysctl, modprobe, ss.
+ * They are behind an interface, so that tests can replace them and the lab can run them in a host's namespaces.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Clock } from '../../lib/clock.js';
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { messageOf, swarmError, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { Launcher, type Outcome } from './launcher.js';
 import { ProgramFiles } from './program-files.js';
@@ -44,6 +44,16 @@ export async function outputIfAny(commands: Commands, argv: readonly string[]): 
   if (code === 0) return stdout;
   if (NOT_RUN.includes(code)) return undefined;
   throw commandFailed(argv, stderr.trim() || `exit code ${String(code)}`);
+}
+
+/** Adds a failure to `errors`, so that other work can continue. */
+export async function attempt(errors: string[], effect: () => Promise<unknown>): Promise<void> {
+  try {
+    await effect();
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    errors.push(messageOf(error));
+  }
 }
 
 /** Whether the program exists and runs. Undefined if the host could not try it at present. */

@@ -11,6 +11,7 @@ import type { Log } from '../../lib/log.js';
 import { usesTunnel, wireguardPortOf } from '../../model/network/encryption.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { Engine, EngineInfo, EngineNetwork, EngineNetworkConfig } from '../engine/engine.js';
+import type { Faults } from '../faults.js';
 import { output, type Commands } from './commands.js';
 import { line } from './line.js';
 import { MtuErrors } from './mtu-errors.js';
@@ -53,6 +54,7 @@ export interface DevicesOptions {
   log: Log;
   selfAddr: () => string;
   wireguard: Wireguard;
+  faults: Faults;
 }
 
 export interface ReconcileOptions {
@@ -140,6 +142,7 @@ export class Devices {
       state.networks = isQuiet ? networks : await engine.listNetworks();
       if (!isQuiet) state.devices = await this.look();
       state.ownEnd = ownEndOf(wanted, state.devices, here);
+      if (options.signal?.aborted) return state;
       await this.#mtuErrors.keep(state.devices, isQuiet ? routes : await this.#routes('-4'));
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;

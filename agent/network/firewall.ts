@@ -3,10 +3,11 @@
  * drops forwarded packets by default. They also allow containers to reach our name server, packets of encrypted
  * networks to leave their tunnel, and answers to probes (paths/), because a firewall may drop all incoming packets. Our
  * own table decides which container may ask which gateway. Each rule has a comment by which we find it again.
+ *
+ * Users save their firewall with `nft list ruleset`, and one rule that does not load again costs them all others. So no
+ * rule may need a device, or a match that nft cannot translate, such as an ICMP code.
  */
-import type { Complaint } from './complaint.js';
-import { messageOf } from '../../lib/errors.js';
-import { output, outputIfAny, type Commands } from './commands.js';
+import { attempt, output, outputIfAny, type Commands } from './commands.js';
 import { FALLBACK_TABLE } from './dns/fallback.js';
 import { NAME_SERVER_PORT, REDIRECTED_QUERY } from './dns/rules.js';
 import { WIREGUARD } from './names-of-devices.js';
@@ -17,7 +18,7 @@ const COMMENT = 'swarm-ts';
 /** The chain for users' rules about forwarded packets. If the engine has not created it, FORWARD decides. */
 const CROSSING = ['DOCKER-USER', 'FORWARD'] as const;
 /** Prefix of all our bridges: see names-of-devices.ts. */
-const BRIDGES = 'sw-';
+export const BRIDGES = 'sw-';
 
 /** Whether a chain of another program is one in which we put rules, as far as its name tells. */
 export const mayHaveOurRules = (chain: string): boolean =>
@@ -47,7 +48,7 @@ export function wantedRules(meshBridges: readonly string[], hasNetworks: boolean
       `-i ${bridge} -m conntrack --ctstate DNAT --ctdir REPLY ${comment} -j ACCEPT`,
     ])
     .map((text): Rule => ({ where: 'crossing', text }));
-  const answers: Rule = { where: 'INPUT', text: `-i ${BRIDGES}+ -p icmp -m icmp --icmp-type 3/3 ${comment} -j ACCEPT` };
+  const answers: Rule = { where: 'INPUT', text: `-i ${BRIDGES}+ -p icmp -m icmp --icmp-type 3 ${comment} -j ACCEPT` };
   return [...crossing, ...(hasNetworks ? [...questions, answers] : [])];
 }
 
@@ -84,7 +85,7 @@ export const tunnelRules = (port: number | undefined): Rule[] =>
         },
         {
           where: 'INPUT',
-          text: `-i ${WIREGUARD} -p ipv6-icmp -m icmp6 --icmpv6-type 1/4 -m comment --comment ${COMMENT} -j ACCEPT`,
+          text: `-i ${WIREGUARD} -p ipv6-icmp -m icmp6 --icmpv6-type 1 -m comment --comment ${COMMENT} -j ACCEPT`,
         },
       ];
 
@@ -99,7 +100,7 @@ export async function keepRules(
   for (const argv of planRules(listing, wanted)) await output(commands, [program, '-w', '10', ...argv]);
 }
 
-interface Chain {
+export interface Chain {
   family: string;
   table: string;
   name: string;
@@ -189,23 +190,21 @@ export function planChain(chain: Chain, json: string, wanted: readonly Opening[]
 }
 
 /**
- * Adds the openings to the tables of other programs, because one table may drop what another accepts. `refused` reports
- * chains that accept no rule, such as those of a program that owns its table.
+ * Adds the openings to the tables of other programs, because one table may drop what another accepts. Returns the
+ * errors of chains that accept no rule, such as those of a program that owns its table.
  */
 export async function keepInputChains(
   commands: Commands,
+  chains: readonly Chain[],
   wanted: readonly Opening[],
-  refused: Complaint,
-): Promise<void> {
-  const problems: string[] = [];
-  for (const chain of inputChains(await output(commands, [...NFT_LIST, 'chains']))) {
+): Promise<string[]> {
+  const errors: string[] = [];
+  for (const chain of chains) {
     const { family, table, name } = chain;
-    try {
+    await attempt(errors, async () => {
       const plan = planChain(chain, await output(commands, [...NFT_LIST, 'chain', family, table, name]), wanted);
       if (plan.length > 0) await output(commands, ['nft', '-f', '-'], `${plan.join('\n')}\n`);
-    } catch (error) {
-      problems.push(messageOf(error));
-    }
+    });
   }
-  refused.about(problems.join('; '));
+  return errors;
 }

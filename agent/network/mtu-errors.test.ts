@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { changesOf, node, WEB } from '../testing/network.js';
 
-const CHAINS = new Map(['1000', '1001'].map((vni) => [`vx-${vni}`, [`icmpin-${vni}`, `icmpin-${vni}`]]));
+const FILTERS = new Map(['1000', '1001'].map((vni) => [`vx-${vni}`, [`icmpin-${vni}`, `icmpin-${vni}`]]));
 
 test('MTU errors: each network has its way for them, which is repaired, and removed with the network', async (t) => {
   const { host, open } = node(t);
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
   await networks.settled();
-  const state = () => [host.errorsTable.chains, host.devices.get('icmp-1001')?.master];
-  assert.deepEqual(state(), [CHAINS, 'sw-1001']);
+  const state = () => [host.filters.targets, host.devices.get('icmp-1001')?.master];
+  assert.deepEqual(state(), [FILTERS, 'sw-1001']);
 
   host.ran('');
   await networks.check();
@@ -21,14 +21,14 @@ test('MTU errors: each network has its way for them, which is repaired, and remo
 
   for (const damage of ['link delete dev icmp-1001', 'link set dev icmp-1001 master other']) {
     await host.run(['ip', '-batch', '-'], damage);
-    host.errorsTable.chains?.set('vx-1000', []);
+    host.filters.targets.set('vx-1000', []);
     await networks.check();
-    assert.deepEqual(state(), [CHAINS, 'sw-1001'], damage);
+    assert.deepEqual(state(), [FILTERS, 'sw-1001'], damage);
   }
 
   networks.update(changesOf({}), 'full');
   await networks.settled();
-  assert.deepEqual([host.errorsTable.chains, [...host.devices.keys()]], [undefined, ['eth0']]);
+  assert.deepEqual([host.filters.targets, [...host.devices.keys()]], [new Map(), ['eth0']]);
   await networks.close();
 });
 
@@ -43,7 +43,7 @@ test('MTU errors: only the routes of our bridges get a locked MTU, and only once
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
   await networks.settled();
-  const lines = host.ran('ip').flatMap((run) => run.split('\n').filter((line) => line.startsWith('route')));
+  const lines = host.ran('ip').flatMap((run) => run.split('\n').filter((line) => line.startsWith('route change')));
   const locked = 'route change 10.0.1.0/24 dev sw-1001 proto kernel scope link src 10.0.1.1 mtu lock 1500';
   assert.deepEqual([...new Set(lines)], [locked]);
   await networks.close();
@@ -55,6 +55,6 @@ test('MTU errors: networks work on a host that cannot create the way', async (t)
   const networks = await open();
   networks.update(changesOf(WEB), 'full');
   assert.deepEqual(await networks.settled(), { err: '' });
-  assert.equal(host.errorsTable.chains, undefined);
+  assert.equal(host.filters.targets.size, 0);
   await networks.close();
 });

@@ -14,6 +14,7 @@ import { messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { usesTunnel } from '../../model/network/encryption.js';
+import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { noNetworkChanges } from '../../proto/network-changes.js';
 import { facts } from '../../model/network/facts.js';
@@ -24,6 +25,7 @@ import type { Databases } from '../database.js';
 import type { TaskNetworking } from '../engine/config/networking.js';
 import type { Engine, EngineNetwork, NetworkEvent } from '../engine/engine.js';
 import { SingleFlight } from '../../lib/single-flight.js';
+import { Faults } from '../faults.js';
 import { Ability } from './ability.js';
 import { Applier, prepareHost } from './apply.js';
 import { Attached } from './attached.js';
@@ -85,7 +87,8 @@ export interface NetworksOptions extends PathHost {
   /** Called when `encryption` has changed. */
   onEncryption?: () => void;
   onHostSubnets?: () => void;
-  /** Called after a repair. Somebody had changed our settings, and may have changed more on this host. */
+  onFaults?: () => void;
+  /** Called after a repair, or a loss of rules that needs none. Somebody may have changed more on this host. */
   onRepaired?: (() => void) | undefined;
   clock: Clock;
   random: Random;
@@ -102,6 +105,7 @@ export class Networks {
   readonly hostSubnets: HostSubnets;
   readonly #options: NetworksOptions;
   readonly #records = new Records();
+  readonly #faults: Faults;
   readonly #filter: RecordFilter;
   readonly #store: RecordStore;
   readonly #devices: Devices;
@@ -128,10 +132,12 @@ export class Networks {
   constructor(options: NetworksOptions) {
     const { nodeId, engine, commands, selfAddr, clock, random, log } = options;
     this.#options = options;
+    const faults = new Faults({ clock, onChange: () => options.onFaults?.(), recheck: () => void this.check() });
+    this.#faults = faults;
     this.#filter = new RecordFilter(log);
     this.#store = new RecordStore({ ...options, records: this.#records });
     this.#wireguard = new Wireguard(commands);
-    this.#devices = new Devices({ nodeId, engine, commands, log, selfAddr, wireguard: this.#wireguard });
+    this.#devices = new Devices({ nodeId, engine, commands, log, selfAddr, faults, wireguard: this.#wireguard });
     this.#kernel = new Kernel({ commands, log });
     this.#tunnels = new Tunnels({
       ...{ records: this.#records, wireguard: this.#wireguard, clock, log },
@@ -151,6 +157,7 @@ export class Networks {
       records: this.#records,
       devices: this.#devices,
       kernel: this.#kernel,
+      faults,
       tunnels: this.#tunnels,
       selfAddr,
       nameServer: options.nameServer,
@@ -201,7 +208,9 @@ export class Networks {
     this.paths = new Paths({ ...options, records: this.#records, applier: this.#applier, networks: this });
     this.hostSubnets = new HostSubnets({ commands, clock, log, onChange: options.onHostSubnets });
     const onRoute = (): void => this.hostSubnets.noticed();
-    this.#notices = new Notices({ commands, clock, random, log, onRoute, onLoss: () => this.#repairs.noticed() });
+    // Without networks, no repair would show that the engine's rules were flushed.
+    const onLoss = (): void => (this.#records.networks.size > 0 ? this.#repairs.noticed() : options.onRepaired?.());
+    this.#notices = new Notices({ commands, clock, random, log, onRoute, onLoss });
     this.#repairs = new Repairs({
       clock,
       random,
@@ -262,6 +271,9 @@ export class Networks {
   /** Why no task in an overlay network, and why none in an encrypted one, can start here. "" if tasks can. */
   get problems(): { networks: string; encryption: string } {
     return { networks: this.#ability.problem || this.#tunnels.problem, encryption: this.#wireguard.problem };
+  }
+  get faults(): readonly NodeFault[] {
+    return this.#faults.lasting;
   }
 
   update(told: NetworkChanges, kind: 'full' | 'increment'): void {
@@ -353,7 +365,8 @@ export class Networks {
     const unreached = await misaddressed(engine, networks, this.#records, nodeId);
     const inForce = factsInForce({ networks, devices, entries, tunnel }, this.#records);
     const altered = isAltered ? [facts.altered(TABLE)] : [];
-    return [...inForce, ...altered, ...unreached, ...this.#filter.facts].sort();
+    const diverted = (await this.#applier.diversions()).map(({ text, advice }) => `host: ${text}. ${advice}`);
+    return [...inForce, ...altered, ...diverted, ...unreached, ...this.#filter.facts].sort();
   }
   /** Whether a service receives this node's connections to the port. `address`: "" for all addresses. */
   isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {
@@ -383,6 +396,7 @@ export class Networks {
     this.#repairs.stop();
     this.paths.stop();
     this.#retry.stop();
+    this.#faults.stop();
     this.#cancelLook();
     await Promise.all(this.#watching);
     await this.#enforcement.stop();

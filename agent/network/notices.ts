@@ -31,7 +31,7 @@ const MONITORS: readonly Monitor[] = [
     complaint: 'cannot watch the firewall: only the regular checks find deleted rules',
   },
   {
-    argv: ['ip', '-oneline', 'monitor', 'label', 'link', 'address', 'route', 'neigh', 'netconf'],
+    argv: ['ip', '-oneline', 'monitor', 'label', 'link', 'address', 'route', 'rule', 'neigh', 'netconf'],
     meaningOf: (line) => (isOthersNeighbour(line) ? 'nothing' : 'change'),
     complaint: 'cannot watch the devices: checking them more often',
   },

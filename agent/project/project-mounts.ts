@@ -17,6 +17,7 @@ import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import type { FileMount } from '../engine/config/mounts.js';
 import type { EngineInfo } from '../engine/engine.js';
+import type { Faults } from '../faults.js';
 import type { VolumeEngine } from '../volumes/engine.js';
 import { userOf } from './container-user.js';
 import { FilesetCache, type FetchFileset } from './fileset-cache.js';
@@ -37,6 +38,7 @@ interface Options {
   fetch: FetchFileset;
   engine: VolumeEngine;
   volumes: SeededVolumes;
+  faults?: Faults | undefined;
   clock: Clock;
   random: Random;
   log: Log;

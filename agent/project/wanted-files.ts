@@ -12,6 +12,7 @@ import type { Assignments } from '../../proto/gen/swarm/v1/Assignments.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVersions } from '../../proto/gen/swarm/v1/ProjectVersions.js';
 import type { Task } from '../../proto/types.js';
+import { retried, type Faults } from '../faults.js';
 import type { VolumeEngine } from '../volumes/engine.js';
 import type { FilesetCache } from './fileset-cache.js';
 import { isReachable } from './seed-record.js';
@@ -24,10 +25,12 @@ interface Options {
   folderOf: (task: Task) => string;
   engine: Pick<VolumeEngine, 'named'>;
   volumes: SeededVolumes;
+  faults?: Faults | undefined;
   clock: Clock;
   log: Log;
 }
 
+const STALE = retried('daemon_failing', 'running tasks there keep outdated project files');
 const NONE: ProjectVersions = { folders: [], copies: [] };
 
 export class WantedFiles {
@@ -58,6 +61,7 @@ export class WantedFiles {
     this.#running.delete(taskId);
   }
   close(): void {
+    this.#options.faults?.noteError(STALE, '');
     this.#running.clear();
     this.#cancelRetry?.();
   }
@@ -96,8 +100,13 @@ export class WantedFiles {
       const users = [...this.#running.values()].flatMap((task) =>
         folderMountsOf(task.spec).map((mount) => [mount.volume, { task, mount }] as const),
       );
+      const errors: string[] = [];
       for (const { task, mount } of new Map(users).values())
-        await this.#merge(task, mount).catch((error: unknown) => this.#retry(mount, error));
+        await this.#merge(task, mount).catch((error: unknown) => {
+          errors.push(`${mount.volume}: ${messageOf(error)}`);
+          this.#retry(mount, error);
+        });
+      this.#options.faults?.noteError(STALE, this.#running.size > 0 ? errors.join('; ') : '');
     });
   }
   async #merge(task: Task, mount: ProjectMount): Promise<void> {

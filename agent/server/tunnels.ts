@@ -12,6 +12,7 @@ import { AnonymousSurvey } from '../volumes/anonymous-survey.js';
 import { HostFolders } from '../volumes/host-folders.js';
 import { KeptVolumes } from '../volumes/kept-volumes.js';
 import { hostPathCalls } from '../host-paths/calls.js';
+import type { Faults } from '../faults.js';
 import type { FetchFileset } from '../project/fileset-cache.js';
 import { ProjectMounts } from '../project/project-mounts.js';
 import { SeededVolumes } from '../project/seeded-volumes.js';
@@ -47,7 +48,7 @@ export interface NodeTunnelsOptions {
   isTasks: (containerId: string) => boolean;
   host: TaskHost;
   /** Where this node keeps the project files of its tasks, and how it gets them. */
-  projectFiles: { folder: string; fetch: FetchFileset };
+  projectFiles: { folder: string; fetch: FetchFileset; faults?: Faults | undefined };
   /** Calls that other parts of the agent serve. */
   calls?: Partial<CallHandlers>;
   /** Returns the address at which this host reaches a manager. Its own may have another address for others. */

@@ -20,11 +20,10 @@ import { FakeEngine } from './fake-engine.js';
 import type { AttachedContainer } from '../../proto/types.js';
 import type { Commands, Outcome } from '../network/commands.js';
 import { NameTable } from '../network/dns/names.js';
-import { ERRORS_TABLE } from '../network/mtu-errors.js';
 import { Networks } from '../network/networks.js';
 import { FALLBACK_TABLE } from '../network/dns/fallback.js';
 import { BRIDGE_OPTION, ERROR_INLETS, WIREGUARD } from '../network/names-of-devices.js';
-import { FakeErrorsTable } from './fake-mtu-errors.js';
+import { FakeFilters } from './fake-mtu-errors.js';
 import { FakeTable } from './fake-table.js';
 import { FakeTunnel } from './fake-tunnel.js';
 import type { PathHost } from '../network/paths/paths.js';
@@ -163,7 +162,7 @@ export class FakeHost implements Commands {
   /** Text of the table of agent/network/dns/fallback.ts, if it exists. */
   fallback: string | undefined;
   readonly devices = new Map<string, Device>();
-  readonly errorsTable = new FakeErrorsTable(this.devices);
+  readonly filters = new FakeFilters(this.devices);
   /** Forwarding entries: "dev mac" to the VTEP. `ports` are those of bridges. */
   readonly forwards = new Map<string, string>();
   readonly ports = new Set<string>();
@@ -255,7 +254,7 @@ export class FakeHost implements Commands {
     }
     if (line === `nft list table ${FALLBACK_TABLE}`)
       return this.fallback === undefined ? outcome('Error: No such file or directory') : said(this.fallback);
-    if (`${line} ${input}`.includes(ERRORS_TABLE)) return this.errorsTable.run(input);
+    if (argv[0] === 'tc') return this.filters.run(input);
     if (line === 'nft -f -')
       return outcome(input === trialText() ? '' : this.table.load(input.replace(RESETS_REMOVAL, '')));
     if (line === 'nft -j -s -n list chains') return said('{"nftables":[]}');
@@ -430,6 +429,7 @@ export class FakeHost implements Commands {
   }
   #forget(name: string): void {
     this.devices.delete(name);
+    this.filters.targets.delete(name);
     this.devices.delete(name.replace(/^icmp-/, ERROR_INLETS)); // the other end of a veth pair
     for (const { name: other, vxlan } of [...this.devices.values()]) if (vxlan?.link === name) this.#forget(other);
     const isOf = (key: string): boolean => key.startsWith(`${name} `);

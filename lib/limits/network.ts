@@ -28,6 +28,8 @@ export const network = {
   tunnel_pairs_max: 10_000,
   /** Peers on plain VXLAN that a node names. All descriptions are stored, so they must not grow with the swarm. */
   plain_peers_reported_max: 8,
+  /** The same for tunnels that have left the data path. */
+  tunnel_detours_reported_max: 8,
   /** Milliseconds that a system program may take. A large batch takes some hundreds. */
   network_command_ms: 30_000,
   /** Output of such a program. A table of 10,000 services with 10 backends each has about 20 MB. */

@@ -70,6 +70,10 @@ export const sessions = {
   node_allowed_max: 64,
   /** Problems that a host can report. `swarm check` tests about ten things. */
   node_shortcomings_max: 64,
+  /** Lasting faults that a node reports. More than a few have a common cause. */
+  node_faults_max: 12,
+  /** A node reports a fault that it finds again after this time. The reload of a firewall is shorter. */
+  node_fault_confirm_ms: 10_000,
   /** Subnets that a host reports as its own. Most have fewer than ten, and a VPN adds one for each site or peer. */
   node_subnets_max: 256,
   /** Those of them that it knows only from connections. Each new one is a write to the store. */

@@ -4,6 +4,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { mapInSteps, type Steps } from '../../lib/slices.js';
 import type { Incident, Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
+import { FAULT_CODES } from '../node/faults.js';
 import { isUnderWay } from '../revision/stack-history.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { volumeNamesOf } from '../volume/names.js';
@@ -24,6 +25,14 @@ const AFTER_DEPLOY: Millis = 15 * 60_000;
 const NOTICED: Millis = 15_000;
 /** A service that lacks tasks, and whose tasks fail, has one failure in two stages. */
 const STAGES = ['tasks', 'failures'];
+/** The problems of a node that keep tasks from starting there, and those that break its paths. */
+const STOP_STARTS = ['disk_exhausted', 'engine_rules_missing'];
+const BREAK_PATHS = ['route_diverted', 'firewall_refused'];
+/** For a fault of a node, its other problems that explain the fault. */
+const BEHIND_FAULT: Record<string, readonly string[]> = {
+  network_failed: STOP_STARTS,
+  daemon_failing: ['manager_unreachable', 'disk_exhausted'],
+};
 
 export interface Traced extends Problem {
   /** The problem that explains it, and the one that explains that, and so on. */
@@ -162,7 +171,7 @@ class Tracer {
 
   #explanationOf(problem: Problem): Problem | undefined {
     const { kind, id } = problem.subject;
-    const disk = problem.rule.code === 'manager_unreachable' ? this.#fullDiskOf(id) : undefined;
+    const disk = problem.rule.code === 'manager_unreachable' ? this.#ofNode(id, ['disk_exhausted']) : undefined;
     if (disk) return disk;
     if (isLoss(problem)) {
       const clock = this.#clockAgainst(id);
@@ -176,7 +185,8 @@ class Tracer {
     // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
     if (problem.rule.topic === 'proxy') return this.#firstWith(problem);
     // One firewall or router breaks the paths of many nodes.
-    if (problem.rule.topic === 'paths') return this.#firstWith(problem);
+    if (problem.rule.topic === 'paths') return this.#obstacleToPathsOf(id) ?? this.#firstWith(problem);
+    if (isHostFault(problem)) return this.#behindFault(problem);
     // An authority that is down hurts all sites in the same way.
     if (isOfCertificate(problem)) return this.#firstCertificateWith(problem);
     // The same nodes are missing for all volumes. Any other doubt has its own remedy, which must not be hidden.
@@ -194,7 +204,7 @@ class Tracer {
     if (direct) return direct;
     const external = this.#externalCauseOf(problem);
     if (external?.kind === 'gone') return this.#lossOf(external.nodeId);
-    if (external?.kind === 'cannot_start') return this.#fullDiskOf(external.node.id);
+    if (external?.kind === 'cannot_start') return this.#ofNode(external.node.id, STOP_STARTS);
     if (external) return undefined;
     return (
       this.#failedDependency(state.service) ?? this.#lossBefore(problem, state.service) ?? this.#strandedBefore(problem)
@@ -211,8 +221,22 @@ class Tracer {
     return clock && node && isLockedOut(node, this.#facts) ? clock : undefined;
   }
 
-  #fullDiskOf(id: string): Problem | undefined {
-    return this.#bySubject.get(keyOf({ kind: 'node', id }))?.find(({ rule }) => rule.code === 'disk_exhausted');
+  #ofNode(id: string, codes: readonly string[]): Problem | undefined {
+    return this.#bySubject.get(keyOf({ kind: 'node', id }))?.find(({ rule }) => codes.includes(rule.code));
+  }
+
+  /** Probes can only guess at a cause. A node at either end may know it. */
+  #obstacleToPathsOf(id: string): Problem | undefined {
+    const broken = this.#facts.view.nodes.get(id)?.description?.paths?.broken ?? [];
+    return [id, ...broken.map(({ node_id }) => node_id)].flatMap((end) => this.#ofNode(end, BREAK_PATHS) ?? [])[0];
+  }
+
+  /** Hosts are usually set up alike, so one mistake shows on many. */
+  #behindFault(problem: Problem): Problem | undefined {
+    const cause = this.#ofNode(problem.subject.id, BEHIND_FAULT[problem.rule.code] ?? []);
+    if (cause) return cause;
+    const first = this.#found.problems.find(({ rule, advice }) => rule === problem.rule && advice === problem.advice);
+    return first === problem ? undefined : first;
   }
 
   #firstWith(problem: Problem): Problem | undefined {
@@ -337,6 +361,7 @@ class Tracer {
 
 const isDoubt = ({ rule }: Problem): boolean => rule.topic === 'data' || rule.topic === 'split';
 const isBlockedFailover = ({ rule }: Problem): boolean => rule.code === 'failover_blocked';
+const isHostFault = ({ rule }: Problem): boolean => FAULT_CODES.some((code) => code === rule.code);
 const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
 /** Such a problem may last for weeks, and says nothing about the tasks of its service. */
 const isOfCertificate = ({ rule }: Problem): boolean => rule.topic === 'https';

@@ -1,6 +1,6 @@
 /**
- * Says where traffic between nodes is not encrypted. These are notes, and no alerts: the traffic flows, and the swarm's
- * setting allows it.
+ * Says where traffic between nodes is not encrypted, or takes another way than users have chosen. These are notes, and
+ * no alerts: the traffic flows, and the swarm's setting allows it.
  */
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
@@ -13,8 +13,12 @@ import { nodeName } from '../node/name.js';
 export function encryptionNotes(cluster: Cluster | undefined, nodes: readonly Node[]): string[] {
   if (!cluster || nodes.length < 2) return [];
   const mode = encryptionOf(cluster);
-  if (mode === 'off') return exposure(cluster, nodes);
-  return [...unableNodes(cluster, nodes), ...(mode === 'on' ? plainPairs(cluster, nodes) : [])];
+  if (mode === 'off') return [...exposure(cluster, nodes), ...detours(cluster, nodes)];
+  return [
+    ...unableNodes(cluster, nodes),
+    ...(mode === 'on' ? plainPairs(cluster, nodes) : []),
+    ...detours(cluster, nodes),
+  ];
 }
 
 /** Whoever has chosen `off` is not told again. */
@@ -58,6 +62,23 @@ function plainPairs({ data_path_port }: Cluster, nodes: readonly Node[]): string
   const port = wireguardPortOf(data_path_port || DATA_PATH_PORT_DEFAULT);
   const advice = isBlocked ? `. Open UDP port ${port} between them` : '';
   return [`These nodes have no tunnel yet, and use plain VXLAN: ${someOf([...pairs].sort())}${advice}`];
+}
+
+/** Behind NAT, a node always answers at another address than it has. */
+function detours({ data_path_port }: Cluster, nodes: readonly Node[]): string[] {
+  const up = new Map(nodes.filter(({ status }) => status.state !== 'down').map((node) => [node.id, node]));
+  const found = [...up.values()]
+    .flatMap(({ description }) => description?.encryption?.detours ?? [])
+    .flatMap(({ node_id, addr }) => {
+      const peer = up.get(node_id);
+      if (!peer?.description?.encryption?.addresses.includes(addr)) return [];
+      return `${nodeName(peer)} at ${addr} instead of ${peer.description.data_path_addr || peer.status.addr}`;
+    });
+  if (found.length === 0) return [];
+  const port = wireguardPortOf(data_path_port || DATA_PATH_PORT_DEFAULT);
+  return [
+    `Tunnels have left the data path, and reach ${someOf([...new Set(found)].sort())}. They are still encrypted. To move them back, close UDP port ${port} at the address in use`,
+  ];
 }
 
 const namesOf = (nodes: readonly Node[]): string => someOf(nodes.map(nodeName).sort());

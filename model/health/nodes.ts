@@ -65,6 +65,16 @@ export function nodeUnreachable(node: Node): Finding | undefined {
   };
 }
 
+export function nodeCopied(node: Node, { now }: Facts): Finding | undefined {
+  if (nodeReason(node.status) !== 'copied') return undefined;
+  return {
+    title: `node ${nodeName(node)} has a clone`,
+    text: `node ${nodeName(node)} is ${node.status.message}`,
+    since: now,
+    advice: 'Run "swarm leave" on the clone, or switch the clone off. Clone machines only before they join',
+  };
+}
+
 export function managerUnreachable(node: Node): Finding | undefined {
   if (node.manager_status?.reachability !== 'unreachable' || nodeReason(node.status) === 'restarting') return undefined;
   const title = `manager ${nodeName(node)} is unreachable`;

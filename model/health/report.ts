@@ -10,6 +10,7 @@ import { STACK_LABEL } from '../labels.js';
 import { isJob } from '../service/mode.js';
 import { dataOfStacks, noBackupNotes } from '../stack/backup-coverage.js';
 import { anonymousVolumeNotes } from './anonymous-volumes.js';
+import { degradationNotes } from './host-faults.js';
 import { lostRevisionNotes } from './images.js';
 import { trace, troublesOf, type Trouble } from './causes.js';
 import { encryptionNotes } from './encryption.js';
@@ -55,6 +56,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
             ...noBackupNotes(dataOfStacks(specs, view.volumes.values())),
             ...lostRevisionNotes(facts),
             ...encryptionNotes(view.cluster(), [...view.nodes.values()]),
+            ...degradationNotes([...view.nodes.values()]),
             ...notesOf(facts),
           ]
         : [],

@@ -17,9 +17,10 @@ import { clockWrong } from './clocks.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
 import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
 import { drainBlocked } from './drains.js';
+import { hostFault } from './host-faults.js';
 import { imageMissing } from './images.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
-import { certificateOverdue, managerUnreachable, memoryFull, nodeDown, nodeUnreachable } from './nodes.js';
+import { certificateOverdue, managerUnreachable, memoryFull, nodeCopied, nodeDown, nodeUnreachable } from './nodes.js';
 import { problemKeyOf } from './occasions.js';
 import { oomKills } from './oom-kills.js';
 import { pathBroken } from './paths.js';
@@ -48,6 +49,19 @@ const NODE_RULES = [
   { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: clockWrong },
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
+  {
+    code: 'engine_rules_missing',
+    topic: 'engine',
+    severity: 'critical',
+    waits: 1,
+    find: hostFault('engine_rules_missing'),
+  },
+  { code: 'route_diverted', topic: 'routing', severity: 'critical', waits: 1, find: hostFault('route_diverted') },
+  { code: 'firewall_refused', topic: 'firewall', severity: 'warning', waits: 1, find: hostFault('firewall_refused') },
+  { code: 'network_failed', topic: 'networks', severity: 'warning', waits: 4, find: hostFault('network_failed') },
+  { code: 'daemon_failing', topic: 'daemon', severity: 'warning', waits: 4, find: hostFault('daemon_failing') },
+  { code: 'host_check_failed', topic: 'host', severity: 'warning', waits: 20, find: hostFault('host_check_failed') },
+  { code: 'node_copied', topic: 'clone', severity: 'warning', waits: 4, find: nodeCopied },
   { code: 'path_broken', topic: 'paths', severity: 'critical', waits: 1, find: pathBroken },
   { code: 'node_unreachable', topic: 'link', severity: 'warning', waits: 4, find: nodeUnreachable },
   { code: 'proxy_failed', topic: 'proxy', severity: 'critical', waits: 2, find: proxyRule('failed') },

@@ -48,7 +48,7 @@ export function nodeJson(node: Node, cluster: Cluster): object {
   const { reboot: _r, host_paths: _h, ...rest } = more;
   if (!description) return toApiJson(rest) as object;
   const { tls_info: tls, listeners: _e, boot_id: _f, host_subnets: _s, ...reported } = description;
-  const { paths: _p, data_path_mtu: _m, ...facts } = reported;
+  const { paths: _p, data_path_mtu: _m, faults: _t, ...facts } = reported;
   const next = cluster.root_ca.rotation?.certificate.toString();
   const hasFollowed = next !== undefined && tls?.issuer === rootDigest(next);
   const TLSInfo = tlsInfoJson(cluster.root_ca, hasFollowed);

@@ -2,6 +2,7 @@
 import { someOf } from '../../lib/some-of.js';
 import type { NetworkPath } from '../../proto/gen/swarm/v1/NetworkPath.js';
 import type { Node } from '../../proto/types.js';
+import { faultsOf } from '../node/faults.js';
 import { nodeName } from '../node/name.js';
 import { nodeReason } from '../reasons.js';
 import { isBehindNat, wireguardPortOf } from './encryption.js';
@@ -17,7 +18,7 @@ export interface BrokenPath {
   to: Node;
   path: NetworkPath;
   /** The likely one. `nat`: one of the two is behind NAT, and they have no tunnel. */
-  cause: 'firewall' | 'nat' | 'two_nats' | 'mtu';
+  cause: 'routing' | 'firewall' | 'nat' | 'two_nats' | 'mtu';
 }
 
 /** The silence of any other node says nothing about the network, and its own report may be outdated. */
@@ -41,6 +42,7 @@ export function brokenPathsOf(
 
 function causeOf({ carried, encrypted }: NetworkPath, [from, to]: [Node, Node]): BrokenPath['cause'] {
   if (carried > 0) return 'mtu';
+  if ([from, to].some((end) => faultsOf(end, 'route_diverted').length > 0)) return 'routing';
   const hidden = from.status.addr === to.status.addr ? 0 : [from, to].filter(isBehindNat).length;
   if (hidden === 2) return 'two_nats';
   return hidden === 1 && !encrypted ? 'nat' : 'firewall';
@@ -81,6 +83,12 @@ function explain({ from, to, path, cause }: BrokenPath, peers: string): PathExpl
   const tunnelPort = encrypted ? port : wireguardPortOf(port);
   const hasFallenBack = !encrypted && [from, to].every(({ description }) => description?.encryption?.state === 'ready');
   switch (cause) {
+    case 'routing':
+      return {
+        title,
+        text: `${title}. Likely cause: a policy rule, such as that of a VPN`,
+        advice: 'Use "swarm status" to see the rule and its remedy',
+      };
     case 'firewall':
       return {
         title,

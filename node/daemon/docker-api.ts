@@ -4,7 +4,9 @@ import { DockerApi } from '../../api/server.js';
 import { makeFolder } from '../../api/unix-socket.js';
 import { messageOf } from '../../lib/errors.js';
 import type { ClusterApi, ClusterReads } from '../../model/cluster-api.js';
+import type { Faults } from '../../agent/faults.js';
 import { clientNames } from '../address/interfaces.js';
+import { listenerFault } from '../host-faults.js';
 import type { Membership } from '../membership/membership.js';
 import type { Part } from '../parts.js';
 import type { ControlSocket } from './control-socket.js';
@@ -24,6 +26,7 @@ export function dockerApiServer(
   membership: Membership,
   host: HostApi,
   control: ControlSocket,
+  faults: Faults,
 ): Part {
   const { dockerApi, interfaces, version, clock, log } = options;
   if (!dockerApi) return {};
@@ -55,7 +58,8 @@ export function dockerApiServer(
       const guard = options.engine.unit?.guard;
       const serveControl = control.serve.bind(control);
       api = new DockerApi({ cluster, reads, host, serveControl, engine, guard, socket, version, clock, log });
-      if (at) api.listenNetwork(at, () => clientNames(names, host.status().advertise_addr, interfaces()));
+      const onOutcome = (err: string): void => faults.noteError(listenerFault('--api'), err);
+      if (at) api.listenNetwork(at, () => clientNames(names, host.status().advertise_addr, interfaces()), onOutcome);
       try {
         await api.listenLocally(readOnlySocket);
       } catch (error) {

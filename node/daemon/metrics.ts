@@ -1,4 +1,6 @@
 import type { Manager } from '../../manager/manager.js';
+import type { Faults } from '../../agent/faults.js';
+import { listenerFault } from '../host-faults.js';
 import type { Membership } from '../membership/membership.js';
 import type { Exporter } from '../metrics/exporter.js';
 import type { MetricsServer } from '../metrics/server.js';
@@ -6,7 +8,11 @@ import type { Part } from '../parts.js';
 import type { DaemonOptions } from './options.js';
 
 /** Serves the metrics of the present member, if `swarmd --metrics` asks for it. Otherwise their code is not loaded. */
-export function metricsServer({ metricsAt: at, version, clock, log }: DaemonOptions, membership: Membership): Part {
+export function metricsServer(
+  { metricsAt: at, version, clock, log }: DaemonOptions,
+  membership: Membership,
+  faults: Faults,
+): Part {
   if (!at) return {};
   let manager: Manager | undefined;
   let running: { exporter: Exporter; server: MetricsServer } | undefined;
@@ -22,7 +28,8 @@ export function metricsServer({ metricsAt: at, version, clock, log }: DaemonOpti
       const { MetricsServer } = await import('../metrics/server.js');
       const exporter = new Exporter(() => ({ version, member: membership.member }), clock);
       exporter.follow(manager?.probe);
-      running = { exporter, server: new MetricsServer({ at, text: () => exporter.text(), clock, log }) };
+      const onOutcome = (err: string): void => faults.noteError(listenerFault('--metrics'), err);
+      running = { exporter, server: new MetricsServer({ at, text: () => exporter.text(), onOutcome, clock, log }) };
     },
     stop: async () => {
       running?.exporter.close();

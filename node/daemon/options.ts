@@ -1,5 +1,6 @@
 import type { Engine } from '../../agent/engine/engine.js';
 import type { Commands } from '../../agent/network/commands.js';
+import type { FindShortcomings } from '../../agent/shortcomings.js';
 import type { Meter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
@@ -34,7 +35,7 @@ export interface DaemonOptions {
   /** What tasks may do on this host beyond a plain container (model/service/opt-ins.ts). */
   allowed: readonly string[];
   /** Returns one line for each requirement of a node that the host does not meet. */
-  shortcomings?: () => Promise<readonly string[]>;
+  shortcomings?: FindShortcomings;
   /** Reads what the host and its containers use. Default: no samples are taken. */
   meter?: Meter;
   /** Runs the programs that set up networks. */

@@ -1,12 +1,14 @@
 import type { Manager } from '../../manager/manager.js';
+import type { Faults } from '../../agent/faults.js';
 import { clientNames } from '../address/interfaces.js';
+import { listenerFault } from '../host-faults.js';
 import type { Membership } from '../membership/membership.js';
 import type { TeamPage } from '../page/team-page.js';
 import type { Part } from '../parts.js';
 import type { DaemonOptions } from './options.js';
 
 /** Serves the page for a team, if `swarmd --ui` asks for it. Otherwise its code is not loaded. */
-export function pageServer(options: DaemonOptions, membership: Membership): Part {
+export function pageServer(options: DaemonOptions, membership: Membership, faults: Faults): Part {
   const { page: settings, interfaces } = options;
   if (!settings) return {};
   let manager: Manager | undefined;
@@ -24,6 +26,7 @@ export function pageServer(options: DaemonOptions, membership: Membership): Part
         ...options,
         settings,
         names: () => clientNames(settings.names, membership.member?.state.advertiseAddr, interfaces()),
+        onOutcome: (err) => faults.noteError(listenerFault('--ui'), err),
         whyNoManager: () => membership.whyNoManager(),
       });
       page.follow(manager);

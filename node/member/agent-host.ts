@@ -112,8 +112,9 @@ export class AgentHost implements Part, AgentOwner {
   }
 
   describe(): ReturnType<AgentOwner['describe']> {
-    const { identity, file, room } = this.#options;
-    return { tlsInfo: tlsInfoOf(identity.current), notice: file.state.role === 'manager' ? room.notice : '' };
+    const { identity, file, room, faults } = this.#options;
+    const notice = file.state.role === 'manager' ? room.notice : '';
+    return { tlsInfo: tlsInfoOf(identity.current), notice, faults: faults?.lasting };
   }
 
   onUpdate(update: NodeUpdate): void {
@@ -171,6 +172,7 @@ function tunnelsOf(options: Options): CreateTunnels | undefined {
     reachedAt,
     projectFiles: {
       folder: projectFilesFolder(stateDir),
+      faults: options.faults,
       fetch: (download) => downloadFileset(tlsDialer(identity, clock), { ...download, from: manager.addresses }),
     },
     clock,

@@ -1,5 +1,6 @@
 import type { Engine } from '../../agent/engine/engine.js';
 import type { Commands } from '../../agent/network/commands.js';
+import type { FindShortcomings } from '../../agent/shortcomings.js';
 import type { Meter } from '../../agent/usage/meter.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
@@ -7,6 +8,7 @@ import type { Random } from '../../lib/random.js';
 import type { Manager } from '../../manager/manager.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import type { HostPort } from '../../proto/rpc/address.js';
+import type { Faults } from '../../agent/faults.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 
 /** What a member and its parts get from the daemon. */
@@ -31,7 +33,9 @@ export interface MemberDependencies {
   /** Folder in memory for the files of the proxy. Undefined: the node serves no routes. */
   proxyDir?: string | undefined;
   commands: Commands;
-  shortcomings?: (() => Promise<readonly string[]>) | undefined;
+  shortcomings?: FindShortcomings | undefined;
+  /** Those that the agent does not collect itself. */
+  faults?: Faults | undefined;
   meter?: Meter | undefined;
   clock: Clock;
   random: Random;

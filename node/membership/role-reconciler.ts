@@ -8,6 +8,7 @@
  * Writes: through its `RoleActs`: the certificate, node.json, the raft folder; opens and closes the manager.
  * Never: touches the agent or its containers; gives up.
  */
+import { retried, type Faults } from '../../agent/faults.js';
 import { assertNever } from '../../lib/assert.js';
 import { Backoff } from '../../lib/backoff.js';
 import type { Clock } from '../../lib/clock.js';
@@ -31,8 +32,11 @@ export interface RoleActs {
   wipe(): Promise<void>;
 }
 
+const STUCK = retried('daemon_failing', 'it cannot take the role that the managers have given it');
+
 export interface RoleReconcilerOptions {
   acts: RoleActs;
+  faults?: Faults | undefined;
   clock: Clock;
   random: Random;
   log: Log;
@@ -207,6 +211,7 @@ export class RoleReconciler {
     this.#wake();
   }
   #notify(): void {
+    this.#options.faults?.noteError(STUCK, this.#stopped ? '' : (this.#error?.message ?? ''));
     for (const listener of [...this.#listeners]) listener();
   }
 }

@@ -15,6 +15,8 @@ const RETRY: Millis = 5_000;
 export interface MetricsServerOptions {
   at: HostPort;
   text: () => Promise<string>;
+  /** Called after each attempt to listen, with its error or "". */
+  onOutcome?: (err: string) => void;
   clock: Clock;
   log: Log;
 }
@@ -35,13 +37,17 @@ export class MetricsServer {
   /** Listens as soon as the address is free. The node works without metrics. */
   constructor(options: MetricsServerOptions) {
     this.#options = options;
-    const { at, clock, log } = options;
+    const { at, onOutcome, clock, log } = options;
     // The error may concern a single connection, while the server still listens.
     const listen = (): void => void (this.#server.listening || this.#server.listen(at.port, at.host));
-    this.#server.on('listening', () => log.info({ addr: formatAddr(at) }, 'metrics are served'));
+    this.#server.on('listening', () => {
+      log.info({ addr: formatAddr(at) }, 'metrics are served');
+      onOutcome?.('');
+    });
     this.#server.on('error', ({ message }) => {
       if (message !== this.#complaint) log.warn({ addr: formatAddr(at), reason: message }, 'metrics are not served');
       this.#complaint = message;
+      if (!this.#server.listening) onOutcome?.(message);
       this.#cancel = clock.after(RETRY, listen);
     });
     listen();

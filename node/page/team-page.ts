@@ -28,6 +28,8 @@ export interface TeamPageOptions extends Pick<DaemonOptions, 'socketPath' | 'ver
   /** Returns the names and addresses of this host at present, the most reliable first. */
   names: () => readonly string[];
   whyNoManager: () => SwarmError;
+  /** Called after each attempt to listen, with its error or "". */
+  onOutcome?: (err: string) => void;
 }
 
 export class TeamPage {
@@ -109,12 +111,14 @@ export class TeamPage {
       log.info({ addr: formatAddr(settings.at) }, 'the web UI is served');
     }
     this.#complaint = '';
+    this.#options.onOutcome?.('');
   }
 
   #complain(reason: string): void {
     const message = this.#front.server.listening ? 'the web UI keeps its old certificate' : 'the web UI is not served';
     if (reason !== this.#complaint) this.#options.log.warn({ reason }, message);
     this.#complaint = reason;
+    this.#options.onOutcome?.(`${message}: ${reason}`);
   }
 }
 

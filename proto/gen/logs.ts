@@ -141,6 +141,7 @@ import type { NodeInput as _swarm_v1_NodeInput, Node as _swarm_v1_Node } from '.
 import type { NodeAddressInput as _swarm_v1_NodeAddressInput, NodeAddress as _swarm_v1_NodeAddress } from './swarm/v1/NodeAddress.js';
 import type { NodeCertificateInput as _swarm_v1_NodeCertificateInput, NodeCertificate as _swarm_v1_NodeCertificate } from './swarm/v1/NodeCertificate.js';
 import type { NodeDescriptionInput as _swarm_v1_NodeDescriptionInput, NodeDescription as _swarm_v1_NodeDescription } from './swarm/v1/NodeDescription.js';
+import type { NodeFaultInput as _swarm_v1_NodeFaultInput, NodeFault as _swarm_v1_NodeFault } from './swarm/v1/NodeFault.js';
 import type { NodeImageInput as _swarm_v1_NodeImageInput, NodeImage as _swarm_v1_NodeImage } from './swarm/v1/NodeImage.js';
 import type { NodeListenerInput as _swarm_v1_NodeListenerInput, NodeListener as _swarm_v1_NodeListener } from './swarm/v1/NodeListener.js';
 import type { NodeNetworkInput as _swarm_v1_NodeNetworkInput, NodeNetwork as _swarm_v1_NodeNetwork } from './swarm/v1/NodeNetwork.js';
@@ -238,6 +239,7 @@ import type { TestPathsRequestInput as _swarm_v1_TestPathsRequestInput, TestPath
 import type { TestPathsResponseInput as _swarm_v1_TestPathsResponseInput, TestPathsResponse as _swarm_v1_TestPathsResponse } from './swarm/v1/TestPathsResponse.js';
 import type { TlsInfoInput as _swarm_v1_TlsInfoInput, TlsInfo as _swarm_v1_TlsInfo } from './swarm/v1/TlsInfo.js';
 import type { TmpfsOptionsInput as _swarm_v1_TmpfsOptionsInput, TmpfsOptions as _swarm_v1_TmpfsOptions } from './swarm/v1/TmpfsOptions.js';
+import type { TunnelDetourInput as _swarm_v1_TunnelDetourInput, TunnelDetour as _swarm_v1_TunnelDetour } from './swarm/v1/TunnelDetour.js';
 import type { TunnelRequestInput as _swarm_v1_TunnelRequestInput, TunnelRequest as _swarm_v1_TunnelRequest } from './swarm/v1/TunnelRequest.js';
 import type { TunnelsClient as _swarm_v1_TunnelsClient, TunnelsDefinition as _swarm_v1_TunnelsDefinition } from './swarm/v1/Tunnels.js';
 import type { UlimitInput as _swarm_v1_UlimitInput, Ulimit as _swarm_v1_Ulimit } from './swarm/v1/Ulimit.js';
@@ -417,6 +419,7 @@ export interface ProtoGrpcType {
       NodeAddress: MessageTypeDefinition<_swarm_v1_NodeAddressInput, _swarm_v1_NodeAddress>
       NodeCertificate: MessageTypeDefinition<_swarm_v1_NodeCertificateInput, _swarm_v1_NodeCertificate>
       NodeDescription: MessageTypeDefinition<_swarm_v1_NodeDescriptionInput, _swarm_v1_NodeDescription>
+      NodeFault: MessageTypeDefinition<_swarm_v1_NodeFaultInput, _swarm_v1_NodeFault>
       NodeImage: MessageTypeDefinition<_swarm_v1_NodeImageInput, _swarm_v1_NodeImage>
       NodeListener: MessageTypeDefinition<_swarm_v1_NodeListenerInput, _swarm_v1_NodeListener>
       NodeNetwork: MessageTypeDefinition<_swarm_v1_NodeNetworkInput, _swarm_v1_NodeNetwork>
@@ -515,6 +518,7 @@ export interface ProtoGrpcType {
       TestPathsResponse: MessageTypeDefinition<_swarm_v1_TestPathsResponseInput, _swarm_v1_TestPathsResponse>
       TlsInfo: MessageTypeDefinition<_swarm_v1_TlsInfoInput, _swarm_v1_TlsInfo>
       TmpfsOptions: MessageTypeDefinition<_swarm_v1_TmpfsOptionsInput, _swarm_v1_TmpfsOptions>
+      TunnelDetour: MessageTypeDefinition<_swarm_v1_TunnelDetourInput, _swarm_v1_TunnelDetour>
       TunnelRequest: MessageTypeDefinition<_swarm_v1_TunnelRequestInput, _swarm_v1_TunnelRequest>
       Tunnels: SubtypeConstructor<typeof grpc.Client, _swarm_v1_TunnelsClient> & { service: _swarm_v1_TunnelsDefinition }
       Ulimit: MessageTypeDefinition<_swarm_v1_UlimitInput, _swarm_v1_Ulimit>

@@ -2,15 +2,17 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { SimClock } from '../../../lib/clock.js';
 import { silentLog } from '../../../lib/log.js';
+import { Faults } from '../../faults.js';
 import { FakeEngine } from '../../testing/fake-engine.js';
 import { FakeHost } from '../../testing/network.js';
 import { Fallback } from './fallback.js';
 
+const faults = new Faults({ clock: new SimClock(), onChange: () => undefined });
 const GATEWAYS = ['10.0.1.1', '10.0.2.1'];
 
 function setUp() {
   const host = new FakeHost(new FakeEngine({ clock: new SimClock() }));
-  return { host, fallback: new Fallback({ commands: host, log: silentLog }) };
+  return { host, fallback: new Fallback({ commands: host, faults, log: silentLog }) };
 }
 
 test('fallback: the table is written once, repaired after a change, and removed with the last gateway', async () => {
@@ -25,7 +27,7 @@ test('fallback: the table is written once, repaired after a change, and removed 
     await fallback.keep(GATEWAYS);
     assert.equal(host.fallback, created);
   }
-  await new Fallback({ commands: host, log: silentLog }).keep([]);
+  await new Fallback({ commands: host, faults, log: silentLog }).keep([]);
   assert.equal(host.fallback, undefined, 'also that of an earlier process');
 });
 

@@ -7,10 +7,10 @@
  * The rules have a table of their own. `dup` does not exist in the family `inet`, and networks must also work with a
  * kernel that lacks `dup` or `socket`.
  */
-import { messageOf, SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import { output, outputIfAny, type Commands } from '../commands.js';
+import type { FaultKind, Faults } from '../../faults.js';
+import { attempt, output, outputIfAny, type Commands } from '../commands.js';
 import { Complaint } from '../complaint.js';
 import { NAME_SERVER_PORT } from './rules.js';
 
@@ -50,7 +50,14 @@ export const FALLBACK_TEXT = `${REMOVAL}table ${FALLBACK_TABLE} {
 }
 `;
 
+const MISSING: FaultKind = {
+  code: 'degraded',
+  text: 'lookups of containers may fail while swarmd restarts',
+  advice: 'The kernel needs the modules nft_socket and nft_dup_ipv4',
+};
+
 export class Fallback {
+  readonly #faults: Faults;
   readonly #commands: Commands;
   readonly #refused: Complaint;
   /** The table as the kernel listed it after this process had created it. */
@@ -59,25 +66,22 @@ export class Fallback {
   #mayExist = true;
   #isRefused = false;
 
-  constructor({ commands, log }: { commands: Commands; log: Log }) {
+  constructor({ commands, faults, log }: { commands: Commands; faults: Faults; log: Log }) {
+    this.#faults = faults;
     this.#commands = commands;
-    this.#refused = new Complaint(log, 'lookups of containers may fail while swarmd restarts');
+    this.#refused = new Complaint(log, MISSING.text);
   }
 
   /**
    * Creates or repairs the table, which empties its sets, or removes it if there are no gateways. Call it when the name
-   * server listens. A failure is only logged.
+   * server listens. A failure is only reported.
    */
   async keep(gateways: readonly string[]): Promise<void> {
-    try {
-      await (gateways.length > 0 ? this.#create(gateways) : this.#remove());
-      this.#refused.about('');
-      this.#isRefused = false;
-    } catch (error) {
-      if (!(error instanceof SwarmError)) throw error;
-      this.#refused.about(messageOf(error));
-      this.#isRefused = true;
-    }
+    const errors: string[] = [];
+    await attempt(errors, () => (gateways.length > 0 ? this.#create(gateways) : this.#remove()));
+    this.#isRefused = errors.length > 0;
+    this.#refused.about(errors.join());
+    this.#faults.noteError(MISSING, errors.join());
   }
 
   async #create(gateways: readonly string[]): Promise<void> {

@@ -63,7 +63,13 @@ export function nextEndpoint(last: Search | undefined, facts: SearchFacts): { se
  */
 function movedTo(before: readonly string[], now: readonly string[], endpoint: string): number | undefined {
   if (before[0] !== now[0]) return 0;
-  const host = endpoint.replace(/^\[|\]?:\d+$/g, '');
+  const host = hostOfEndpoint(endpoint);
   const added = now.findIndex((address) => !before.includes(address));
   return added >= 0 && before.includes(host) && !now.includes(host) ? added : undefined;
 }
+
+const hostOfEndpoint = (endpoint: string): string => endpoint.replace(/^\[|\]?:\d+$/g, '');
+
+/** Returns the candidate at which the peer answers, unless that is the announced one. */
+export const detourOf = ({ candidates, isConnected }: Search, { endpoint }: WireguardPeer): string | undefined =>
+  isConnected ? candidates.slice(1).find((address) => address === hostOfEndpoint(endpoint)) : undefined;

@@ -9,7 +9,7 @@ import { tunneledOf, vxlanOf } from '../names-of-devices.js';
 import type { Here } from '../plan-devices.js';
 import type { Device } from '../readback.js';
 
-export type OwnEnd = Omit<EncryptionStatus, 'plain_peers'>;
+export type OwnEnd = Omit<EncryptionStatus, 'plain_peers' | 'detours'>;
 
 export const IDLE: OwnEnd = { state: 'idle', problem: '', addresses: [] };
 

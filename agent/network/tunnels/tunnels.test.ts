@@ -138,3 +138,17 @@ test('tunnels: in a large swarm, only a node behind NAT keeps sending keepalives
   }
   await it.networks().close();
 });
+
+test('tunnels: a peer that answers at another address than the announced one is reported', async (t) => {
+  const it = await pair(t);
+  it.host.tunnel.silent.clear();
+  await it.tell('on', { other_addrs: ['203.0.113.1'] });
+  const detoursAt = async (addr: string) => {
+    await it.host.run(['wg', 'set', 'wg-swarm', 'peer', KEY, 'endpoint', `${addr}:4790`]);
+    await it.networks().check();
+    return it.networks().encryption.detours;
+  };
+  assert.deepEqual(await detoursAt('203.0.113.1'), [{ node_id: 'node1', addr: '203.0.113.1' }]);
+  assert.deepEqual(await detoursAt('192.168.0.1'), []);
+  await it.networks().close();
+});

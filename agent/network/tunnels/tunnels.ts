@@ -2,16 +2,18 @@
  * This node's tunnels to its peers. Reads the WireGuard device, carries out the plan for its peers (peers.ts), and
  * advances each pair (pair.ts). WireGuard announces no handshake, so it is polled: often only while one is expected.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { usesTunnel } from '../../../model/network/encryption.js';
 import type { EncryptionStatus } from '../../../proto/gen/swarm/v1/EncryptionStatus.js';
 import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
+import type { TunnelDetour } from '../../../proto/gen/swarm/v1/TunnelDetour.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Records } from '../records.js';
-import type { Wireguard } from '../wireguard.js';
-import { TURN, type Search } from './endpoint.js';
+import type { TunnelState, Wireguard } from '../wireguard.js';
+import { detourOf, TURN, type Search } from './endpoint.js';
 import { IDLE, type OwnEnd } from './own-end.js';
 import { hasHadTunnel, nextStage, type PairStage } from './pair.js';
 import { planPeers } from './peers.js';
@@ -35,6 +37,7 @@ export class Tunnels {
   readonly #options: TunnelsOptions;
   #ownEnd = IDLE;
   #plainPeers: string[] = [];
+  #detours: TunnelDetour[] = [];
   /** By the peer's key. */
   #searches: ReadonlyMap<string, Search> = new Map();
   /** By node id: a pair's stage and states, and since when it has had them. */
@@ -48,7 +51,12 @@ export class Tunnels {
 
   get status(): EncryptionStatus {
     const { problem } = this.#options.wireguard;
-    return { ...this.#ownEnd, ...(problem !== '' && { state: 'unable', problem }), plain_peers: this.#plainPeers };
+    return {
+      ...this.#ownEnd,
+      ...(problem !== '' && { state: 'unable', problem }),
+      plain_peers: this.#plainPeers,
+      detours: this.#detours,
+    };
   }
 
   /** Why peers cannot reach this node's tasks, although the swarm does not require encryption; "" if they can. */
@@ -97,12 +105,25 @@ export class Tunnels {
     const device = network && (await wireguard.read());
     if (!device) {
       this.#searches = new Map();
-      return;
+      return this.#reportDetours(new Map());
     }
     const facts = { device, searches: this.#searches, isBehindNat: network.behind_nat, now: clock.monotonic() };
     const { changes, searches } = planPeers(records.peers.values(), facts);
     await wireguard.setPeers(changes);
     this.#searches = searches;
+    this.#reportDetours(device.peers);
+  }
+  #reportDetours(found: TunnelState['peers']): void {
+    const { records, onStatus } = this.#options;
+    const all = [...records.peers.values()].flatMap(({ node_id, wireguard_key: key }) => {
+      const [search, peer] = [this.#searches.get(key), found.get(key)];
+      const addr = search && peer && detourOf(search, peer);
+      return addr === undefined ? [] : { node_id, addr };
+    });
+    const named = all.slice(0, limits.tunnel_detours_reported_max);
+    if (isDeepStrictEqual(named, this.#detours)) return;
+    this.#detours = named;
+    onStatus();
   }
 
   #advancePairs(): void {

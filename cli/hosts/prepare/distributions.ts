@@ -2,7 +2,7 @@
 
 /** A node runs without these, so a release that lacks their packages is no obstacle. */
 export const ENCRYPTION_TOOLS = ['wg', 'wireguard-go'] as const;
-export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'sysctl', ...ENCRYPTION_TOOLS] as const;
+export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'tc', 'sysctl', ...ENCRYPTION_TOOLS] as const;
 export type Tool = (typeof TOOLS)[number];
 
 /** Its scripts get the names of packages as arguments. */
@@ -50,6 +50,7 @@ const APT: PackageManager = {
     conntrack: 'conntrack',
     iptables: 'iptables',
     ip: 'iproute2',
+    tc: 'iproute2',
     sysctl: 'procps',
     ...WIREGUARD,
   },
@@ -70,6 +71,7 @@ const DNF: PackageManager = {
     conntrack: 'conntrack-tools',
     iptables: 'iptables-nft',
     ip: 'iproute',
+    tc: 'iproute-tc',
     sysctl: 'procps-ng',
     ...WIREGUARD,
   },

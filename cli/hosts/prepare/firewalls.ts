@@ -52,7 +52,7 @@ const FIREWALLD: Firewall = {
   // `list` reads is written last.
   add: `for rule; do shift; set -- "$@" "--add-rich-rule=$rule"; done
 default=$(firewall-cmd --get-default-zone) || exit
-for zone in $(firewall-cmd --get-active-zones | sed -n 's/^\\([^ ]\\+\\).*/\\1/p' | grep -vx -e docker -e "$default") "$default"; do
+for zone in $(firewall-cmd --get-active-zones | sed -n 's/^\\([^ ]\\+\\).*/\\1/p' | grep -vx -e docker -e trusted -e "$default") "$default"; do
   firewall-cmd --zone="$zone" "$@" && firewall-cmd --permanent --zone="$zone" "$@" || exit
 done`,
 };

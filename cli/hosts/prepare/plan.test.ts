@@ -7,7 +7,7 @@ import { inWords, isNeeded, planFor, type Wishes } from './plan.js';
 
 type Lines = Record<string, string | string[]>;
 
-const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'sysctl', 'wg'];
+const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'tc', 'sysctl', 'wg'];
 const FIT = {
   wireguard: 'kernel',
   system: 'Linux',
@@ -16,7 +16,7 @@ const FIT = {
   engine: '28.5.1',
   program: [...TOOLS, 'apt', 'docker'],
 };
-const BARE = { engine: '', program: ['apt', 'dnf', 'ip', 'sysctl'] };
+const BARE = { engine: '', program: ['apt', 'dnf', 'ip', 'tc', 'sysctl'] };
 const NO_CHOICE = { listen_addr: '', advertise_addr: '', data_path_addr: '' };
 const PORTS = portsBetween([], 0, NO_CHOICE);
 const WISHES: Wishes = { hasOwnEngine: false, runtime: undefined, peers: { addresses: ['10.0.0.1'], ports: PORTS } };
@@ -62,7 +62,7 @@ test('an engine that is there is at most started', () => {
   assert.match(plan({ ...stopped, systemd: '' }), /^No: Docker Engine does not run/);
   assert.equal(plan({ ...stopped, program: [...TOOLS, 'apt'], socket: 'yes' }), '');
   assert.equal(
-    plan({ program: ['apt', 'docker', 'ip', 'sysctl', 'iptables'] }),
+    plan({ program: ['apt', 'docker', 'ip', 'tc', 'sysctl', 'iptables'] }),
     'Install with apt: nftables, conntrack, wireguard-tools',
   );
 });

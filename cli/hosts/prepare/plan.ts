@@ -86,7 +86,8 @@ function installing(
 ): Step[] {
   if (!manager) return [];
   const missing = missingTools.map((tool) => manager.tools[tool]);
-  const tools = Object.values(manager.tools).filter((name) => missing.includes(name) || unfinished.includes(name));
+  const packages = [...new Set(Object.values(manager.tools))];
+  const tools = packages.filter((name) => missing.includes(name) || unfinished.includes(name));
   if (needsLibatomic) tools.push(manager.libatomic);
   return engine || tools.length > 0 ? [{ kind: 'install', manager, engine, tools }] : [];
 }

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { until } from '../../lab/run.js';
+import { untilStatus } from '../../networks/paths.js';
 import { Cluster } from '../cluster.js';
 
 test("flushed: the node reports that its engine's rules are missing, and how to restore them", async (t) => {
@@ -20,9 +21,11 @@ test("flushed: the node reports that its engine's rules are missing, and how to 
   await until('the managers know', async () => /engine: rules: .*systemctl restart docker/.test(await shortcomings()));
   assert.match((await lab.exec('h2', ['swarm', 'check'])).stdout, /engine: rules +WARNING/);
   assert.equal(await reachesOut(), false);
+  await untilStatus(cluster, /engine of node h2 has lost its firewall rules.*systemctl restart docker/);
 
   await lab.kill('h2', 'engine', 'SIGTERM');
   await lab.startEngine('h2');
   await until('the managers know that they are back', async () => !(await shortcomings()).includes('engine: rules'));
+  await untilStatus(cluster, /All is well/);
   assert.ok(await reachesOut());
 });

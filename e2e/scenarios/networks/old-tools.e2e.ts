@@ -3,16 +3,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { toBatches } from '../../../agent/network/batches.js';
 import { FALLBACK_TEXT } from '../../../agent/network/dns/fallback.js';
-import { planMtuErrors } from '../../../agent/network/mtu-errors.js';
 import { entry } from '../../../agent/network/program.js';
-import { readDevices } from '../../../agent/network/readback.js';
 import { resetsText, TICKLE_FLAGS } from '../../../agent/network/resets/table.js';
 import { tableText } from '../../../agent/network/table.js';
 import { Lab } from '../../lab/lab.js';
 import { foldersOf, INSTALLED } from '../../lab/software.js';
 import { available } from '../available.js';
 
-test('networks: the oldest supported nft accepts our tables', async (t) => {
+test('networks: the oldest supported nft accepts our tables, also from a saved ruleset', async (t) => {
   const software = { engine: INSTALLED, tools: 'bullseye', node: INSTALLED };
   if (!(await available(t, foldersOf(software)))) return;
   const lab = await Lab.up({ name: `tools-${process.pid}`, hosts: 1, owned: true, software });
@@ -25,11 +23,6 @@ test('networks: the oldest supported nft accepts our tables', async (t) => {
       want: '',
     }),
   );
-  const bridge = 'link add sw-1001 type bridge\nlink add vx-1001 master sw-1001 type vxlan id 4097 dstport 4789\n';
-  await lab.must('h1', ['ip', '-batch', '-'], { input: bridge });
-  const devices = readDevices(await lab.must('h1', ['ip', '-json', '-details', 'address', 'show']));
-  const errors = planMtuErrors({ devices, routes: [], chains: undefined });
-  await lab.must('h1', ['ip', '-batch', '-'], { input: [...errors.ip, ''].join('\n') });
   const sockets = ['10.0.1.2', 'fd00::2'].map((at) => ({
     address: at,
     port: '1',
@@ -37,13 +30,9 @@ test('networks: the oldest supported nft accepts our tables', async (t) => {
     peerPort: '2',
     responder: at,
   }));
-  const input = [
-    tableText(),
-    ...toBatches(chains).nft,
-    ...errors.nft,
-    FALLBACK_TEXT,
-    resetsText(sockets, TICKLE_FLAGS.ack),
-    '',
-  ].join('\n');
+  const input = [tableText(), ...toBatches(chains).nft, FALLBACK_TEXT, resetsText(sockets, TICKLE_FLAGS.ack), ''].join(
+    '\n',
+  );
   await lab.must('h1', ['sh', '-c', 'cat | nft -f -'], { input }); // nft reads files and pipes, but not sockets
+  await lab.must('h1', ['sh', '-c', 'nft list ruleset >/run/saved && unshare --net nft -f /run/saved']);
 });

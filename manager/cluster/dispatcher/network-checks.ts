@@ -5,9 +5,11 @@
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
+import { canonicalAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { factsOf, type NetworkRecords } from '../../../model/network/facts.js';
+import { facts as factLines, factsOf, type NetworkRecords } from '../../../model/network/facts.js';
+import { brokenPathsOf } from '../../../model/network/paths.js';
 import { isOfHost } from '../../../model/network/reach.js';
 import { shown } from '../../../proto/check.js';
 import type { CheckedNetworks } from '../../../proto/gen/swarm/v1/CheckedNetworks.js';
@@ -112,12 +114,20 @@ export class NetworkChecks {
         const hasChanged = (group: string): boolean => (projection.logOf(group)?.changedAt ?? 0) > index;
         if ((index === 0 || [...projection.groupsOf(id)].some(hasChanged)) && attempt < ATTEMPTS) continue;
         const facts = factsFor(report, recordsFor(projection, id), id);
-        const lists = shortened({ ...differences(facts, report.facts), notes: report.notes });
+        const lists = shortened({ ...differences(facts, this.#withoutGuesses(node, report)), notes: report.notes });
         return { ...found, facts: facts.length, ...lists, err: report.err };
       }
     } catch (error) {
       return { ...found, err: messageOf(error) };
     }
+  }
+
+  /** A node blames a firewall for a silent peer, even if one of the two has reported the true cause. */
+  #withoutGuesses(node: Node, report: NetworkReport): string[] {
+    const guesses = brokenPathsOf(node, this.#options.view.nodes)
+      .filter(({ cause }) => cause === 'routing')
+      .map(({ to, path }) => factLines.silent(canonicalAddress(dataPathOf(to)), path.port, path.encrypted));
+    return report.facts.filter((fact) => !guesses.includes(fact));
   }
 
   /**

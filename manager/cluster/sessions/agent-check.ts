@@ -46,6 +46,7 @@ import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { NetworkPosition } from '../../../proto/gen/swarm/v1/NetworkPosition.js';
 import type { NetworkReport } from '../../../proto/gen/swarm/v1/NetworkReport.js';
 import type { NodeDescription } from '../../../proto/gen/swarm/v1/NodeDescription.js';
+import type { NodeFault } from '../../../proto/gen/swarm/v1/NodeFault.js';
 import type { OpenRequests } from '../../../proto/gen/swarm/v1/OpenRequests.js';
 import type { OwnListener } from '../../../proto/gen/swarm/v1/OwnListener.js';
 import type { PathStatus } from '../../../proto/gen/swarm/v1/PathStatus.js';
@@ -59,6 +60,7 @@ import type { StatusReport } from '../../../proto/gen/swarm/v1/StatusReport.js';
 import type { TaskStatus } from '../../../proto/gen/swarm/v1/TaskStatus.js';
 import type { TaskStatusUpdate } from '../../../proto/gen/swarm/v1/TaskStatusUpdate.js';
 import type { TlsInfo } from '../../../proto/gen/swarm/v1/TlsInfo.js';
+import type { TunnelDetour } from '../../../proto/gen/swarm/v1/TunnelDetour.js';
 import { parseListenAddr } from '../../../proto/rpc/address.js';
 import { sample } from './sample-check.js';
 
@@ -104,6 +106,9 @@ const path = fields<NetworkPath>({
   may_lack_icmp: anything,
 });
 
+const faultText = bytes(SENTENCE_BYTES);
+const fault = fields<NodeFault>({ code: word, text: faultText, detail: faultText, advice: faultText });
+
 const description = fields<NodeDescription>({
   hostname: word,
   platform: optional(fields<Platform>({ architecture: word, os: word })),
@@ -127,6 +132,7 @@ const description = fields<NodeDescription>({
   data_path_addr: orEmpty(address),
   host_subnets: list(fields<HostSubnet>({ subnet, device: word, kind: anything }), limits.node_subnets_max),
   shortcomings: list(bytes(SENTENCE_BYTES), limits.node_shortcomings_max),
+  faults: list(fault, limits.node_faults_max),
   tls_info: optional(fields<TlsInfo>({ issuer: orEmpty(digest), roots: list(digest, limits.node_roots_max) })),
   notice: sentence,
   tunnels: anything,
@@ -142,6 +148,7 @@ const description = fields<NodeDescription>({
       problem: sentence,
       addresses: list(address, limits.tunnel_addresses_max),
       plain_peers: list(id, limits.plain_peers_reported_max),
+      detours: list(fields<TunnelDetour>({ node_id: id, addr: address }), limits.tunnel_detours_reported_max),
     }),
   ),
   docker_api: all(word, orEmpty(listenAddr)),

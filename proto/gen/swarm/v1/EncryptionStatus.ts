@@ -1,5 +1,6 @@
 // Original file: proto/encryption.proto
 
+import type { TunnelDetourInput as _swarm_v1_TunnelDetourInput, TunnelDetour as _swarm_v1_TunnelDetour } from '../../swarm/v1/TunnelDetour.js';
 
 // Original file: proto/encryption.proto
 
@@ -24,6 +25,7 @@ export interface EncryptionStatusInput {
   'problem'?: (string);
   'addresses'?: (string)[];
   'plain_peers'?: (string)[];
+  'detours'?: (_swarm_v1_TunnelDetourInput)[];
 }
 
 export interface EncryptionStatus {
@@ -31,4 +33,5 @@ export interface EncryptionStatus {
   'problem': (string);
   'addresses': (string)[];
   'plain_peers': (string)[];
+  'detours': (_swarm_v1_TunnelDetour)[];
 }

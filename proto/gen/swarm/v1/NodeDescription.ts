@@ -10,6 +10,7 @@ import type { OwnListenerInput as _swarm_v1_OwnListenerInput, OwnListener as _sw
 import type { EncryptionStatusInput as _swarm_v1_EncryptionStatusInput, EncryptionStatus as _swarm_v1_EncryptionStatus } from '../../swarm/v1/EncryptionStatus.js';
 import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from '../../swarm/v1/HostSubnet.js';
 import type { PathStatusInput as _swarm_v1_PathStatusInput, PathStatus as _swarm_v1_PathStatus } from '../../swarm/v1/PathStatus.js';
+import type { NodeFaultInput as _swarm_v1_NodeFaultInput, NodeFault as _swarm_v1_NodeFault } from '../../swarm/v1/NodeFault.js';
 
 export interface NodeDescriptionInput {
   'hostname'?: (string);
@@ -37,6 +38,7 @@ export interface NodeDescriptionInput {
   'host_subnets'?: (_swarm_v1_HostSubnetInput)[];
   'paths'?: (_swarm_v1_PathStatusInput | null);
   'data_path_mtu'?: (number);
+  'faults'?: (_swarm_v1_NodeFaultInput)[];
 }
 
 export interface NodeDescription {
@@ -65,4 +67,5 @@ export interface NodeDescription {
   'host_subnets': (_swarm_v1_HostSubnet)[];
   'paths': (_swarm_v1_PathStatus | null);
   'data_path_mtu': (number);
+  'faults': (_swarm_v1_NodeFault)[];
 }

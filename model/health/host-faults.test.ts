@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { SimClock, SystemClock } from '../../lib/clock.js';
+import { inSlices } from '../../lib/slices.js';
+import { storeWith } from '../../manager/testing/store.js';
+import { makeCluster, makeNode } from '../../proto/objects.js';
+import { FAULT_CODES } from '../node/faults.js';
+import { NOTHING_MEASURED } from './problem.js';
+import { healthOf } from './report.js';
+import { timesOf } from './times.js';
+
+type Input = Parameters<typeof makeNode>[0];
+
+/** The nodes are called h1, h2 and so on. */
+async function health(...inputs: Input[]) {
+  const nodes = inputs.map((input, at) => {
+    const id = `h${at + 1}`;
+    const object = makeNode({ id, spec: { name: id }, status: { state: 'ready' }, ...input });
+    return { action: 'create', kind: 'node', object } as const;
+  });
+  const clock = new SimClock();
+  const cluster = makeCluster({ id: 'c' });
+  const { view } = await storeWith(clock, [{ action: 'create', kind: 'cluster', object: cluster }, ...nodes]);
+  const facts = { view, now: clock.now(), times: timesOf(undefined), measured: NOTHING_MEASURED };
+  const { troubles, notes } = await inSlices(healthOf(facts), new SystemClock());
+  return {
+    troubles,
+    rules: troubles.map(({ problems }) => problems.map(({ rule }) => rule).join()),
+    notes: notes.join(),
+  };
+}
+const faulty = (...codes: string[]): Input => ({
+  description: { faults: codes.map((code) => ({ code, text: 'it hurts', advice: `Cure ${code}` })) },
+});
+
+test('host faults: each is a problem while its node is up, also one that this version does not know', async () => {
+  for (const code of FAULT_CODES.filter((each) => each !== 'degraded'))
+    assert.deepEqual((await health(faulty(code))).rules, [code]);
+  assert.deepEqual((await health(faulty('newer'))).rules, ['host_check_failed']);
+  assert.deepEqual((await health({ description: { network_problem: 'no nft' } })).rules, ['network_failed']);
+  assert.deepEqual((await health({ ...faulty('network_failed'), status: { state: 'down' } })).rules, ['node_down']);
+  const { rules, notes } = await health(faulty('degraded'), { description: { encryption_problem: 'never had wg' } });
+  assert.deepEqual(rules, []);
+  assert.match(notes, /On h1, it hurts. Cure degraded/);
+});
+
+test('host faults: a flush on two hosts is one trouble, with the networks that fail there', async () => {
+  const { rules } = await health(faulty('engine_rules_missing'), faulty('engine_rules_missing', 'network_failed'));
+  assert.deepEqual(rules, ['engine_rules_missing,engine_rules_missing,network_failed']);
+});
+
+test('host faults: a known cause of a broken path replaces the advice to open a port', async () => {
+  const peer = { description: { paths: { broken: [{ node_id: 'h2', port: 4790, mtu: 1400 }] } } };
+  for (const code of ['route_diverted', 'firewall_refused']) {
+    const { troubles, rules } = await health(peer, faulty(code));
+    assert.deepEqual([rules, troubles[0]?.advice], [[`${code},path_broken`], `Cure ${code}`]);
+  }
+});
+
+test('a refused clone is a problem', async () => {
+  const status = { state: 'ready', reason_code: 'copied', message: 'not alone' } as const;
+  assert.deepEqual((await health({ status })).rules, ['node_copied']);
+});
+
+test('a tunnel that has left for another interface is a note, and one through NAT is none', async () => {
+  const peer = { description: { data_path_addr: '100.64.0.2', encryption: { addresses: ['10.0.0.2', '100.64.0.2'] } } };
+  const notesAt = async (addr: string): Promise<string> =>
+    (await health({ description: { encryption: { detours: [{ node_id: 'h2', addr }] } } }, peer)).notes;
+  assert.match(await notesAt('10.0.0.2'), /reach h2 at 10.0.0.2 instead of 100.64.0.2/);
+  assert.doesNotMatch(await notesAt('203.0.113.9'), /Tunnels/);
+});

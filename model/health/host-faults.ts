@@ -1,0 +1,44 @@
+/** The rules about the faults that nodes report. A node knows the cause and the cure, so most words are its own. */
+import { groupBy } from '../../lib/group-by.js';
+import { someOf } from '../../lib/some-of.js';
+import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
+import type { Node } from '../../proto/types.js';
+import { faultsOf, type FaultCode } from '../node/faults.js';
+import { nodeName } from '../node/name.js';
+import type { Facts, Finding } from './problem.js';
+
+const TITLES: Record<Exclude<FaultCode, 'degraded'>, (node: string) => string> = {
+  engine_rules_missing: (node) => `the engine of node ${node} has lost its firewall rules`,
+  route_diverted: (node) => `a policy rule of node ${node} diverts its overlay traffic`,
+  firewall_refused: (node) => `the firewall of node ${node} refuses the rules of swarmd`,
+  network_failed: (node) => `node ${node} cannot set up its networks`,
+  daemon_failing: (node) => `a part of swarmd keeps failing on node ${node}`,
+  host_check_failed: (node) => `the host of node ${node} lacks something`,
+};
+const NOTES_MAX = 5;
+
+export const hostFault =
+  (code: keyof typeof TITLES) =>
+  (node: Node, { now }: Facts): Finding | undefined => {
+    const faults = faultsOf(node, code);
+    if (faults.length === 0) return undefined;
+    const all = (part: keyof NodeFault): string[] => [...new Set(faults.flatMap((fault) => fault[part] || []))];
+    const title = TITLES[code](nodeName(node));
+    return {
+      title,
+      text: `${title}: ${all('text').join('; ')}`,
+      detail: all('detail').join('; '),
+      since: now,
+      advice: all('advice').join('. '),
+    };
+  };
+
+/** Networks work without these parts, and some kernels cannot have them. So they cause no alert. */
+export function degradationNotes(nodes: readonly Node[]): string[] {
+  const found = nodes.flatMap((node) =>
+    faultsOf(node, 'degraded').map(({ text, advice }) => ({ name: nodeName(node), words: `${text}. ${advice}` })),
+  );
+  return [...groupBy(found, ({ words }) => words)]
+    .slice(0, NOTES_MAX)
+    .map(([words, all]) => `On ${someOf(all.map(({ name }) => name).sort())}, ${words}`);
+}

@@ -1,0 +1,40 @@
+/** The lasting faults that nodes report about their hosts (agent/faults.ts). */
+import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
+import type { Node, NodeDescription } from '../../proto/types.js';
+
+/** Each is also the code of a rule in model/health/, except for `degraded`, which is a note. */
+export const FAULT_CODES = [
+  'engine_rules_missing',
+  'route_diverted',
+  'firewall_refused',
+  'network_failed',
+  'daemon_failing',
+  'host_check_failed',
+  'degraded',
+] as const;
+export type FaultCode = (typeof FAULT_CODES)[number];
+
+export interface Fault extends NodeFault {
+  code: FaultCode;
+}
+
+export const RUN_CHECK = 'Run "swarm check" on that host';
+
+/** A node that is down has none, since its report is old. */
+export function faultsOf({ description, status }: Node, code: FaultCode): NodeFault[] {
+  if (!description || status.state === 'down') return [];
+  return [...description.faults, ...inabilitiesOf(description)].filter((fault) => knownCodeOf(fault) === code);
+}
+
+const knownCodeOf = ({ code }: NodeFault): FaultCode =>
+  FAULT_CODES.find((known) => known === code) ?? 'host_check_failed';
+
+/** These have fields of their own, which the scheduler reads. */
+function inabilitiesOf({ network_problem, encryption_problem, wireguard_key }: NodeDescription): Fault[] {
+  const unable = (networks: string, detail: string): Fault[] => [
+    { code: 'network_failed', text: `tasks in ${networks} networks cannot start there`, detail, advice: RUN_CHECK },
+  ];
+  if (network_problem !== '') return unable('overlay', network_problem);
+  // Encryption is optional: a host that never had it lacks nothing.
+  return wireguard_key !== '' && encryption_problem !== '' ? unable('encrypted', encryption_problem) : [];
+}
