@@ -21,6 +21,8 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
       'mesh',
       'overlay',
       'firewalls',
+      'firewall-managers',
+      'shared-host',
       'lost-tasks',
       'name-servers',
       'narrow-path',

@@ -85,6 +85,13 @@ export async function foreignRootOf(names: readonly string[], release: string, a
   return join(await cached(name, (draft) => fetch(name, packages, release, draft)), 'root');
 }
 
+/** Like `rootOf`, for several packages with their data. */
+export async function systemOf(names: readonly string[], release: string): Promise<string> {
+  const name = `${names.join('_')}-${release}`;
+  const packages = { names, more: [], withLibraries: true, withData: true };
+  return join(await cached(name, (draft) => fetch(name, packages, release, draft)), 'root');
+}
+
 /** Returns the start of a command line that runs a program with the libraries below `root`. */
 export function loaderOf(root: string): [loader: string, ...options: string[]] {
   const libraries = ['lib', 'usr/lib']
