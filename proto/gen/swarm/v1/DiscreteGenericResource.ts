@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/resources.proto
 
 import type { Long } from '@grpc/proto-loader';
 

@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/resources.proto
 
 import type { NamedGenericResourceInput as _swarm_v1_NamedGenericResourceInput, NamedGenericResource as _swarm_v1_NamedGenericResource } from '../../swarm/v1/NamedGenericResource.js';
 import type { DiscreteGenericResourceInput as _swarm_v1_DiscreteGenericResourceInput, DiscreteGenericResource as _swarm_v1_DiscreteGenericResource } from '../../swarm/v1/DiscreteGenericResource.js';

@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/resources.proto
 
 import type { ResourcesInput as _swarm_v1_ResourcesInput, Resources as _swarm_v1_Resources } from '../../swarm/v1/Resources.js';
 import type { Long } from '@grpc/proto-loader';

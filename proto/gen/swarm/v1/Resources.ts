@@ -1,4 +1,4 @@
-// Original file: proto/objects.proto
+// Original file: proto/resources.proto
 
 import type { GenericResourceInput as _swarm_v1_GenericResourceInput, GenericResource as _swarm_v1_GenericResource } from '../../swarm/v1/GenericResource.js';
 import type { Long } from '@grpc/proto-loader';
