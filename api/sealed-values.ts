@@ -1,5 +1,5 @@
 /** An engine has the stored variables of its containers in plain text. This keeps them from the read-only socket. */
-import { EngineClient } from '../engine/client.js';
+import type { EngineClient } from '../engine/client.js';
 import type { Redaction } from '../engine/proxy/translated.js';
 import { HIDDEN } from '../model/access/open-keys.js';
 import type { Call } from '../model/cluster-api.js';

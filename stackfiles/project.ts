@@ -5,7 +5,7 @@ import type { Extensions } from './schema/read.js';
 import type { ServiceConfig } from './schema/service.js';
 import type { StackBackupConfig } from './schema/stack-backup.js';
 import type { VolumeConfig } from './schema/stack.js';
-import { StoredVariables } from './variables/stored.js';
+import type { StoredVariables } from './variables/stored.js';
 import type { VariableUses } from './variables/uses.js';
 
 /**

@@ -3,7 +3,7 @@ import { swarmError } from '../../lib/errors.js';
 import { SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
 import { commandWordsOf, filledIn } from '../../model/variables/placeholders.js';
 import type { ContainerSpec } from '../../proto/types.js';
-import { DependencyStore } from './store.js';
+import type { DependencyStore } from './store.js';
 
 export type VariableValues = ReadonlyMap<string, string>;
 

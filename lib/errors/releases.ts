@@ -13,7 +13,7 @@ export const releases = {
     'FAILED_PRECONDITION',
   ),
   VARIABLE_UNSET: row(
-    'stack {stack} would lose values that it runs with:{losses}\nNothing was changed. Set the variables, or keep them in the cluster with "swarm stack env import {stack}". If a variable is meant to be empty, set it to ""',
+    'stack {stack} would lose values that it runs with, so nothing was changed. Set the variables, or keep them in the cluster with "swarm stack env import {stack}". To empty a variable, set it to "". The values:{losses}',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_DIFFERS: row(

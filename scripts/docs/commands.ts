@@ -15,8 +15,8 @@ const BACK = `[All commands](README.md). ${GENERATED}`;
 /** Commands outside of the groups that get a page of their own, because one page for all would be too long. */
 const FOR_CONTAINERS = new Set(['attach', 'cp', 'exec', 'logs', 'port-forward', 'run', 'stats', 'top']);
 const FOR_DIAGNOSIS = new Set(['check', 'events', 'info', 'report', 'status', 'timeline', 'version']);
-/** Commands whose many flags would make the page of their group too long. */
-const WITH_SETTINGS = new Set(['swarm service create', 'swarm service update']);
+/** Commands that would make the page of their group too long, by the topic of their own page. */
+const TOPICS = { settings: /^swarm service (create|update)$/, variables: /^swarm stack env / };
 
 interface Group {
   file: string;
@@ -79,11 +79,15 @@ function groupsOf(program: Command): Group[] {
 
 function pagesOf(group: Command): Group[] {
   const [name, title, all] = [group.name(), fullName(group), leavesOf(group)];
-  const long = all.filter((one) => WITH_SETTINGS.has(fullName(one)));
-  return [
-    { file: `${name}.md`, title, commands: all.filter((one) => !long.includes(one)) },
-    { file: `${name}-settings.md`, title: `${title}: settings`, commands: long },
-  ].filter(({ commands }) => commands.length > 0);
+  const topics = Object.entries(TOPICS).map(([topic, names]) => ({
+    file: `${name}-${topic}.md`,
+    title: `${title}: ${topic}`,
+    commands: all.filter((one) => names.test(fullName(one))),
+  }));
+  const apart = topics.flatMap(({ commands }) => commands);
+  return [{ file: `${name}.md`, title, commands: all.filter((one) => !apart.includes(one)) }, ...topics].filter(
+    ({ commands }) => commands.length > 0,
+  );
 }
 
 function indexPage(program: Command, groups: readonly Group[]): string {

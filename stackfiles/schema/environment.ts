@@ -1,8 +1,7 @@
 /** Variables and labels of a service that come from files, and from the environment of the user who deploys. */
 import { parseDotenv } from '../variables/dotenv.js';
-import { parseEnvFile, type EnvFile } from '../variables/env-file.js';
+import { parseEnvFile, type EnvFile, type EnvFileUse } from '../variables/env-file.js';
 import { lookupIn, type Environment } from '../origin.js';
-import type { EnvFileUse } from '../variables/uses.js';
 import type { StackNode } from '../yaml/parse.js';
 import { cannotRead } from '../problems.js';
 import { either, scalar } from './form.js';

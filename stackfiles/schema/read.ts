@@ -5,8 +5,8 @@
  */
 import { isAbsolute, join } from 'node:path';
 import { nearest, suggestion } from '../../lib/suggestion.js';
-import { StoredVariables } from '../variables/stored.js';
-import type { EnvFileUse } from '../variables/uses.js';
+import type { EnvFileUse } from '../variables/env-file.js';
+import type { StoredVariables } from '../variables/stored.js';
 import { either, empty, inAnyCase, listOf, numeric, scalar, words } from './form.js';
 import type { FieldForm, Form, RecordForm } from './form.js';
 import { variable } from '../origin.js';

@@ -8,6 +8,18 @@ export interface EnvFileError {
   name?: string;
 }
 
+/** One item of a service's `env_file`. */
+export interface EnvFileUse {
+  /** Its path in the project. */
+  file: string;
+  /** The keys whose values were read from this machine. */
+  localKeys: string[];
+  /** By the keys whose values name a variable that is not set. */
+  unset: Map<string, string>;
+  /** Set if this machine's file was not read. */
+  gap: 'file' | 'optional file' | undefined;
+}
+
 /** The content of an env file. */
 export interface EnvFile {
   variables: Map<string, string>;

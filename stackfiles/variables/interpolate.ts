@@ -8,7 +8,8 @@ import { limits } from '../../lib/limits.js';
 import { lookupIn, type Lookup } from '../origin.js';
 import { withValues, type ScalarNode, type StackNode } from '../yaml/parse.js';
 import type { Position, Problems } from '../problems.js';
-import { StoredVariables, type Keys } from './stored.js';
+import type { StoredVariables } from './stored.js';
+import { type Keys } from './stored.js';
 
 export type Interpolation =
   | { text: string; unset: string[] }

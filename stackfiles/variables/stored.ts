@@ -4,7 +4,7 @@ import { splitVariableName } from '../../model/variables/names.js';
 import { filledIn, placeholderOf, placeholdersIn } from '../../model/variables/placeholders.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
-import { Problems } from '../problems.js';
+import type { Problems } from '../problems.js';
 import { withValues, type StackNode } from '../yaml/parse.js';
 
 /** The way to a value in a stack file. Numbers are places in lists. */

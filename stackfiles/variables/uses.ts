@@ -3,19 +3,8 @@ import type { EnvironmentRecipe } from '../../proto/gen/swarm/v1/EnvironmentReci
 import { variable } from '../origin.js';
 import { entry, type ReadContext } from '../schema/read.js';
 import type { ScalarNode, StackNode } from '../yaml/parse.js';
+import type { EnvFileUse } from './env-file.js';
 import { interpolate, variablesIn } from './interpolate.js';
-
-/** One item of a service's `env_file`. */
-export interface EnvFileUse {
-  /** Its path in the project. */
-  file: string;
-  /** The keys whose values were read from this machine. */
-  localKeys: string[];
-  /** By the keys whose values name a variable that is not set. */
-  unset: Map<string, string>;
-  /** Set if this machine's file was not read. */
-  gap: 'file' | 'optional file' | undefined;
-}
 
 /** A setting that would have had another value, if its source had been there. */
 export interface Gap {

@@ -7,7 +7,7 @@ import { STACK_LABEL } from '../../../model/labels.js';
 import { ownVolumes, type OwnVolumes, type VolumeAt } from '../../../model/stack/own-volumes.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import { readObjects } from '../../../stackfiles/deploy/make-plan.js';
-import { App } from '../../app.js';
+import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { NodeEngine } from '../../containers/engine.js';
 import { askEach, findNodes } from '../../containers/node-engines.js';

@@ -7,7 +7,7 @@ import { silentLog } from '../../../lib/log.js';
 import { loginOf } from '../../../manager/services/deploys/stack.js';
 import { RemovalExpirer } from '../../../manager/services/removals/expirer.js';
 import { revisionNeeds } from '../../../manager/services/revisions/needs.js';
-import { DeployWorld } from '../../../manager/testing/deploys.js';
+import type { DeployWorld } from '../../../manager/testing/deploys.js';
 import { callAs, serviceOf, twoStacks } from '../../../manager/testing/roles.js';
 import { secretsOf } from '../../../model/route/secrets.js';
 import { liveSwarm } from '../../testing/live-swarm.js';

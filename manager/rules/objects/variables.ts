@@ -5,7 +5,6 @@ import { makeSecret, sameMessage } from '../../../proto/objects.js';
 import type { Secret, ServiceSpec, SetManifest, StackRevision } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
-import { sameData } from '../specs/payloads.js';
 
 const PLAIN_LABEL = 'swarm-ts.variable.plain';
 const AUTHOR_LABEL = 'swarm-ts.variable.author';
@@ -47,9 +46,7 @@ export const contentOfValue = (secret: Secret): Value => ({
 });
 
 export const hasValue = (secret: Secret, value: Value): boolean =>
-  nameOfValue(secret).name === value.name &&
-  isPlain(secret) === value.isPlain &&
-  sameData(secret.spec.data, value.data);
+  nameOfValue(secret).name === value.name && isPlain(secret) === value.isPlain && secret.spec.data.equals(value.data);
 
 /** `kept`: the values of its stack. */
 export function nextValue(id: string, value: Value, kept: readonly Secret[]): Secret {

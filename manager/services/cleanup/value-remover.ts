@@ -8,6 +8,7 @@
  */
 import { isTerminal } from '../../../model/task/state.js';
 import { valueNameOf } from '../../../model/variables/names.js';
+import { stackActivityOf } from '../../../model/volume/activity.js';
 import type { Secret, TaskSpec } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { keptValuesOf, valueIdsOf } from '../../rules/objects/variables.js';
@@ -30,7 +31,7 @@ export class ValueRemover extends KeyedLoop {
 
   protected readonly watches: Watches = {
     variable_set: ({ object }) => this.enqueue(object.id),
-    stack_backup: ({ action, object }) => (action === 'remove' || !object.operation) && this.enqueue(object.id),
+    stack_backup: ({ action, object }) => (action === 'remove' || !stackActivityOf(object)) && this.enqueue(object.id),
     // One transaction may not have had room for all.
     secret: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object.spec.name),
     stack_revision: ({ action, object }) =>
@@ -53,7 +54,7 @@ export class ValueRemover extends KeyedLoop {
 
 function unusedValues(view: StoreView, stack: string): Secret[] {
   // A restore stores its values long before anything refers to them.
-  if (view.stackBackups.get(stack)?.operation) return [];
+  if (stackActivityOf(view.stackBackups.get(stack))) return [];
   const services = [...view.services.byStack(stack)];
   const specs = [
     ...view.stackRevisions.byStack(stack).flatMap((revision) => revision.services),

@@ -25,7 +25,7 @@ test('variables: no other stack can name, read or set them', async () => {
   const secrets = variables.map((one) => ({ ...one, file: { name: 'key' } }));
   const holder = { name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] };
   const ci = { ...localCall(), caller: { kind: 'user', holder } } as never;
-  const create = (spec: object, call = localCall()) => api.createService({ spec } as never, call);
+  const create = (spec: object, call = localCall()) => api.createService({ spec }, call);
   await assert.rejects(create(user(variables)), /no value of the variable KEY of this service's stack/);
   await assert.rejects(create(user([{ ...variables[0], secret_name: 'shop/KEY.v1' }])), /not found/);
   await assert.rejects(

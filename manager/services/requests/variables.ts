@@ -1,5 +1,6 @@
 /** Serves the users' requests for the stored variables of stacks. No answer has a sealed value. */
 import { swarmError } from '../../../lib/errors.js';
+import { naturalOrder } from '../../../lib/human.js';
 import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
@@ -9,7 +10,6 @@ import { shapeOf } from '../../../model/variables/placeholders.js';
 import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
-import { compareText } from '../../../stackfiles/schema/read.js';
 import {
   contentOfValue,
   hasValue,
@@ -49,7 +49,7 @@ function listOf({ values, importedFiles }: Variables): VariableList {
       author,
     };
   });
-  return { variables: variables.sort((a, b) => compareText(a.name, b.name)), imported_files: [...importedFiles] };
+  return { variables: variables.sort((a, b) => naturalOrder(a.name, b.name)), imported_files: [...importedFiles] };
 }
 
 /** Throws INVALID_FIELD and LIMIT_REACHED before the first write. */

@@ -8,7 +8,6 @@ import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
 import { isNewRun } from '../../../model/service/mode.js';
 import type { Service } from '../../../proto/types.js';
-import { deploy } from '../../../stackfiles/deploy/deploy.js';
 import { readHistory } from '../../../stackfiles/deploy/history.js';
 import { makeRollbackPlan } from '../../../stackfiles/deploy/make-rollback.js';
 import {

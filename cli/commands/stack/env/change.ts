@@ -8,7 +8,7 @@ import {
   type VariablesRequest,
 } from '../../../../stackfiles/deploy/change-variables.js';
 import { checkPlan } from '../../../../stackfiles/deploy/deploy.js';
-import { App } from '../../../app.js';
+import type { App } from '../../../app.js';
 import { contextOf } from '../../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../../exit-codes.js';
 import { addResultFormat } from '../../../flags/scripting.js';

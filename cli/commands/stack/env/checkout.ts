@@ -7,7 +7,8 @@ import { makeServiceSpec } from '../../../../proto/objects.js';
 import { convert } from '../../../../stackfiles/convert/convert.js';
 import type { VariablesRequest } from '../../../../stackfiles/deploy/change-variables.js';
 import { examineStack, type LoadInput } from '../../../../stackfiles/load.js';
-import { App, type Io } from '../../../app.js';
+import type { App } from '../../../app.js';
+import { type Io } from '../../../app.js';
 import { collect } from '../../../flags/define.js';
 import { inputOf, type FileOptions } from '../load.js';
 
