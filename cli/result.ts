@@ -5,7 +5,7 @@ import { exitCodes, type ExitCode } from './exit-codes.js';
 type Status = 'succeeded' | 'planned' | 'running' | 'awaits_promotion' | 'interrupted' | 'failed';
 
 /** `status`: for a command that exits with 0, but has not seen its change succeed. */
-type Fields = { status?: 'planned' | 'running' } & Record<string, unknown>;
+type Fields = { status?: 'planned' | 'running'; warnings?: readonly string[] } & Record<string, unknown>;
 
 export class CommandResult {
   /** Whether the command line asks for it. */
@@ -27,7 +27,8 @@ export class CommandResult {
 
   render(exitCode: ExitCode): string {
     const status = this.#statusOf(exitCode);
-    const { status: _, warnings = [...this.#warnings], ...fields } = this.#fields;
+    const { status: _, warnings: own = [], ...fields } = this.#fields;
+    const warnings = [...new Set([...this.#warnings, ...own])];
     const cause = this.#error;
     const { code, message, retryable } =
       cause instanceof SwarmError ? cause : swarmError('INTERNAL', { detail: messageOf(cause) });

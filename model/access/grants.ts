@@ -45,7 +45,7 @@ export function checkRights({ role, stacks, shared }: Pick<Grant, 'role' | 'stac
       throw invalid(
         '--stack',
         stack,
-        'the name of one stack, or a pattern such as "pr-*": letters, digits and "-" before the "*"',
+        'the name of one stack, or a pattern such as "pr-*": letters, digits and "-", with "-*" at the end',
       );
   for (const each of shared)
     if (!SHARED.test(each))

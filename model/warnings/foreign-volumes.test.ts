@@ -47,8 +47,12 @@ test('a second server on a volume is refused, in any version, and if each stack 
   assert.equal(await verdictOn(built('staging'), { other: built('shop') }), 'refused');
 });
 
-test('old defaults, a server that is deployed already, and a stopped writer give only a warning', async () => {
-  for (const facts of [{ defaults: '0.17' }, { isNew: false }, { stopped: true }])
+test('a stopped server counts, since nothing would refuse its start', async () => {
+  assert.equal(await verdictOn(db('staging'), { stopped: true }), 'refused');
+});
+
+test('old defaults, and a server that is deployed already, give only a warning', async () => {
+  for (const facts of [{ defaults: '0.17' }, { isNew: false }])
     assert.match(await verdictOn(db('staging'), facts), NAMED);
 });
 

@@ -78,7 +78,7 @@ export async function checkNoSecondServer(
 }
 
 function isSecondServer({ volume, spec, writer }: Overlap): boolean {
-  if (writer.stopped || programOf(spec) !== programOf(writer.spec)) return false;
+  if (programOf(spec) !== programOf(writer.spec)) return false;
   const taken = foldersServedBy(writer.spec, volume);
   return (
     !sharesName(spec, volume, firstTaskOf(spec)) && foldersServedBy(spec, volume).some((one) => taken.includes(one))

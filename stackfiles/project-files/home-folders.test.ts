@@ -20,6 +20,10 @@ test('a folder below ~ is created only if no node has it, and the next deploy ch
   const first = deploy([]);
   assert.deepEqual(created(first), ['/home/me/a']);
   assert.deepEqual(deploy(['h1'], [first]), first);
+  assert.deepEqual(
+    created(deploy([], [serviceSpec(loadFiles({ 'a.yml': file }, { env: { HOME: '/home/ana' } }))])),
+    [],
+  );
   assert.deepEqual(deploy(['h1']), serviceSpec(loaded));
   assert.deepEqual(deploy([], [], true), serviceSpec(loaded));
 });

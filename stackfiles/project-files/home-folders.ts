@@ -18,7 +18,10 @@ export function withCreatedHomeFolders(
       deployed.some(({ source, bind_options }) => source === path && bind_options?.create_mountpoint);
     const volumes = service.volumes?.map((mount) => {
       const { source = '', bind } = mount;
-      const creates = project.source.homePaths.has(source) && (wasCreated(source) || isMissing(source));
+      // A colleague has another $HOME, and the service must not get an empty folder for its data.
+      const hasOtherData = deployed.some((one) => one.target === mount.target && one.source !== source);
+      const creates =
+        project.source.homePaths.has(source) && (wasCreated(source) || (isMissing(source) && !hasOtherData));
       return creates ? { ...mount, bind: { create_host_path: true, ...bind } } : mount;
     });
     return [key, { ...service, ...(volumes && { volumes }) }] as const;

@@ -50,7 +50,8 @@ async function deployAndWait(app: App, planned: Planned, flags: DeployFlags): Pr
     printProgress(app, { isBrief: flags.focus !== undefined }),
   );
   const { revision, interrupted, specs } = deployed;
-  app.result.add({ revision: revision?.number ?? null, ...(flags.detach && { status: 'running' }) });
+  const hasWork = revision !== null || planned.plan.operations.some(({ action }) => action !== 'unchanged');
+  app.result.add({ revision: revision?.number ?? null, ...(flags.detach && hasWork && { status: 'running' }) });
   if (interrupted) {
     io.err(
       revision

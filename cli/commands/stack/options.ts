@@ -48,7 +48,9 @@ export function addPlanOptions(command: Command, says: Says): Command {
 }
 
 export const addDetailOptions = (command: Command): Command =>
-  command.option('--verbose', 'Show all details, such as every setting of a new service').addOption(showPasswordsOption());
+  command
+    .option('--verbose', 'Show all details, such as every setting of a new service')
+    .addOption(showPasswordsOption());
 
 export const addPlanFormat = (command: Command, says: string): Command =>
   addDetailOptions(command).addOption(formatOption(says));
