@@ -1,7 +1,7 @@
 // Tier: promises
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { HOUR } from '../../../lib/clock.js';
+import { HOUR, SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { loginOf } from '../../../manager/services/deploys/stack.js';
@@ -35,17 +35,16 @@ async function start(t: TestContext) {
   return { ...swarm, view, deploy, key, succeed };
 }
 
-/** The other loops rest meanwhile, since their timers would fire thousands of times. */
-async function passHours(world: DeployWorld, hours: number, begun = (): unknown => undefined): Promise<void> {
-  const { store, clock, random } = world;
+/** Only for an expirer, since the world's timers would fire thousands of times. The time of day jumps at the start. */
+async function passHours({ store, random }: DeployWorld, hours: number): Promise<void> {
+  const clock = new SimClock();
   const expirer = new RemovalExpirer({ store, clock, random, log: silentLog, onFatal: assert.ifError });
-  await world.stopLeader();
   expirer.start();
   await clock.advance(1_000);
-  begun();
+  const now = clock.now.bind(clock);
+  clock.now = () => now() + 1_000 * HOUR;
   await clock.advance(hours * HOUR + 1_000);
   await expirer.stop();
-  await world.changeLeader();
 }
 
 test('a rollback brings a removed stack back as it was, and its history goes on', async (t) => {
@@ -96,8 +95,7 @@ test('a new stack of that name is not replaced unasked, and does not push the re
 test('a removal expires after 48 hours, and not by a jump of the clock', async (t) => {
   const { world, view, succeed } = await start(t);
   await succeed('stack rm shop');
-  const now = world.clock.now.bind(world.clock);
-  await passHours(world, 47, () => (world.clock.now = () => now() + 1_000 * HOUR));
+  await passHours(world, 47);
   assert.deepEqual([view.removedObjects.size, revisionNeeds(view).images.sort()], [3, ['cron:1', 'web:1']]);
   await passHours(world, 2);
   assert.deepEqual([view.removedObjects.size, world.history], [0, []]);

@@ -203,6 +203,8 @@ test('role deploy: a longer name of a stack takes its objects away from the shor
   await assert.rejects(update(CI, spec), { code: 'UNCONFINED', message: /uses the volume shop_test_data/ });
   await assert.rejects(update(CI, serviceOf('shop', 'web', mount({ source: 'shop_{{.Node.ID}}' }))), /another stack/);
   await asAdmin('removeService', { ref: 'shop_test_db' });
+  await assert.rejects(update(CI, spec), { code: 'UNCONFINED' }, 'a rollback may bring it back');
+  await asAdmin('purgeStack', { stack: 'shop_test' });
   await update(CI, spec);
 });
 

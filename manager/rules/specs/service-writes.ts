@@ -30,7 +30,7 @@ const SKIPPED = { run_skipped: true, update_status: null };
 type Asker = Pick<Origin, 'author' | 'stack_revision' | 'confinement'>;
 
 /**
- * `skipsRun`: the service is a job or a migration that has done its work with this version before, and does not run.
+ * `skipsRun`: the service is a job or migration that has done its work in this version, and does not run.
  * `isAutomatic`: the leader goes back by itself.
  */
 type Returning = Asker & Pick<Origin, 'restores'> & { skipsRun?: boolean; isAutomatic?: boolean };

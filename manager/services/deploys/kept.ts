@@ -16,7 +16,7 @@ type History = readonly StackRevision[];
 /** Time enough for the command to read how its deploy has ended. */
 const TOLD_MS = 60_000;
 
-/** Returns the revisions that end with a removal which is not recorded: below feature level 17, or that of a test's copy. */
+/** Returns the revisions that an unrecorded removal ends: one below feature level 17, or that of a test's copy. */
 export const forgottenOf = (view: StoreView, history: History): History =>
   isRemoved(view, history) ? history.slice(history.findLastIndex(isRemoval) + 1) : [];
 

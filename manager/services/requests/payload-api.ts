@@ -111,6 +111,7 @@ class PayloadApi<T extends Secret | Config> {
     await this.#store.update((view) => {
       const stored = this.#payload.resolve(view, id);
       const kept = keeping(view, { [kind]: stored });
+      // A very large config that another stack's tasks still have does not fit twice, and is then not kept.
       if (when_unused && isLeftOver(view, kind, id))
         return fitTransaction([this.#change('update', { ...stored, spec: { ...stored.spec, name: '' } }), ...kept]);
       checkUnused(view, kind, stored);
