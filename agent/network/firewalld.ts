@@ -1,6 +1,6 @@
 /**
  * Binds our devices to firewalld's zone `trusted`. From 2.2 on, firewalld lets no other program change its table. Our
- * own table limits what comes from these devices: see its chains `decrypted` and `sealed`.
+ * own table limits what comes from the tunnel and from internal networks: see its chains `decrypted` and `sealed`.
  */
 import type { FaultKind } from '../faults.js';
 import { output, type Commands } from './commands.js';
@@ -16,15 +16,33 @@ export const FIREWALLD_TABLE = 'firewalld';
  */
 const ALL_BRIDGES = `${BRIDGES}+`;
 
-/** Returns the names to bind. The wildcard must not open the firewall for somebody's own device, such as sw-lan. */
-export function namesToTrust(devices: readonly Device[]): string[] {
-  const isAmbiguous = devices.some(({ name }) => name.startsWith(BRIDGES) && !isOwnDevice(name));
-  return isAmbiguous ? [WIREGUARD] : [WIREGUARD, ALL_BRIDGES];
+const TRUSTED = 'trusted';
+
+/** The zone of each name that has one. A wildcard ends with "+". */
+export type Zones = ReadonlyMap<string, string>;
+
+/** Reads firewalld's table, since firewall-cmd needs too much processor time for each check. Throws COMMAND_FAILED. */
+export async function readZones(commands: Commands): Promise<Zones> {
+  const rules = await output(commands, ['nft', '--terse', 'list', 'table', 'inet', FIREWALLD_TABLE]);
+  const bindings = [...rules.matchAll(/iifname "([^"]+)".* filter_IN_(?!policy_)(\S+)/g)];
+  return new Map(bindings.map(([, name = '', zone = '']) => [name.replace('*', '+'), zone]));
+}
+
+/**
+ * Returns the names to bind. The wildcard opens all ports of the host, so it is only for bridges that neither the engine
+ * nor the administrator has given a zone, and must not match somebody's own device, such as sw-lan.
+ */
+export function namesToTrust(devices: readonly Device[], zones: Zones): string[] {
+  const bridges = devices.map(({ name }) => name).filter((name) => name.startsWith(BRIDGES));
+  const ofOthers = [...zones.keys()].filter((name) => name !== ALL_BRIDGES || zones.get(name) !== TRUSTED);
+  const hasZone = (bridge: string): boolean =>
+    ofOthers.some((name) => (name.endsWith('+') ? bridge.startsWith(name.slice(0, -1)) : bridge === name));
+  return bridges.every(isOwnDevice) && !bridges.every(hasZone) ? [WIREGUARD, ALL_BRIDGES] : [WIREGUARD];
 }
 
 const commandFor = (verb: 'change' | 'remove', names: readonly string[]): string[] => [
   'firewall-cmd',
-  '--zone=trusted',
+  `--zone=${TRUSTED}`,
   ...names.map((name) => `--${verb}-interface=${name}`),
 ];
 
@@ -35,11 +53,8 @@ export const refusalToTrust = (names: readonly string[]): FaultKind => ({
 });
 
 /** Binds these names and releases our others, now and for later reloads and boots. Throws COMMAND_FAILED. */
-export async function keepTrusted(commands: Commands, wanted: readonly string[]): Promise<void> {
-  // firewall-cmd needs too much processor time for each check.
-  const rules = (await output(commands, ['nft', '--terse', 'list', 'table', 'inet', FIREWALLD_TABLE])).split('\n');
-  const isBound = (name: string): boolean =>
-    rules.some((rule) => rule.includes(`iifname "${name.replace('+', '*')}"`) && /filter_IN_trusted\b/.test(rule));
+export async function keepTrusted(commands: Commands, wanted: readonly string[], zones: Zones): Promise<void> {
+  const isBound = (name: string): boolean => zones.get(name) === TRUSTED;
   const wrong = [WIREGUARD, ALL_BRIDGES].filter((name) => isBound(name) !== wanted.includes(name));
   for (const verb of ['remove', 'change'] as const) {
     const names = wrong.filter((name) => isBound(name) === (verb === 'remove'));

@@ -14,8 +14,8 @@ import {
   wantedRules,
   type Chain,
 } from './firewall.js';
-import { FIREWALLD_TABLE, keepTrusted, namesToTrust, refusalToTrust } from './firewalld.js';
-import { bridgeOf } from './names-of-devices.js';
+import { FIREWALLD_TABLE, keepTrusted, namesToTrust, readZones, refusalToTrust } from './firewalld.js';
+import { bridgeOf, WIREGUARD } from './names-of-devices.js';
 import type { Device } from './readback.js';
 import type { Records } from './records.js';
 import { NFT_LIST } from './table.js';
@@ -59,9 +59,14 @@ export class HostFirewall {
 
     // Either way opens firewalld: rules if it does not own its table, and else the zone.
     const isOwned = (await keepInputChains(commands, ofFirewalld, wanted)).length > 0;
-    const trusted = hasNetworks ? namesToTrust(devices) : [];
+    let trusted = [WIREGUARD];
     const zoneErrors: string[] = [];
-    if (ofFirewalld.length > 0 && devices.length > 0) await attempt(zoneErrors, () => keepTrusted(commands, trusted));
+    if (ofFirewalld.length > 0 && devices.length > 0)
+      await attempt(zoneErrors, async () => {
+        const zones = await readZones(commands);
+        trusted = hasNetworks ? namesToTrust(devices, zones) : [];
+        await keepTrusted(commands, trusted, zones);
+      });
 
     this.#refused.about([...refusals, ...zoneErrors].join('; '));
     faults.noteError(REFUSES, hasNetworks ? [...errors, ...refusals].join('; ') : '');

@@ -75,6 +75,25 @@ test("firewalld: the wildcard for our bridges is released if it matches somebody
   await networks.close();
 });
 
+test('firewalld: bridges that the engine or the administrator has given a zone are not trusted', async (t) => {
+  const bound = (name: string, zone: string): string =>
+    `iifname "${name}" goto filter_IN_${zone}\niifname "${name}" jump filter_IN_policy_late\n`;
+  const tunnel = bound('wg-swarm', 'trusted');
+  const byEngine = bound('sw-1000', 'docker') + bound('sw-1001', 'docker');
+  for (const [rules, change] of [
+    [tunnel + byEngine, undefined],
+    [tunnel + bound('sw-*', 'containers'), undefined],
+    [tunnel + bound('sw-1000', 'docker'), '--change-interface=sw-+'],
+    [byEngine + BOUND, '--remove-interface=sw-+'],
+  ]) {
+    const { host, networks } = await nodeWith(t, (command) =>
+      command.endsWith('list table inet firewalld') ? rules : ownedTable('firewalld')(command),
+    );
+    assert.equal(host.ran('firewall-cmd')[0]?.split(' ')[2], change, rules);
+    await networks.close();
+  }
+});
+
 test('faults: a table that refuses our rules is reported', async (t) => {
   const { networks, faults } = await nodeWith(t, ownedTable('other'));
   assert.match(await faults(), /^firewall_refused .*Operation not permitted$/);
