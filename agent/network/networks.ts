@@ -208,9 +208,7 @@ export class Networks {
     this.paths = new Paths({ ...options, records: this.#records, applier: this.#applier, networks: this });
     this.hostSubnets = new HostSubnets({ commands, clock, log, onChange: options.onHostSubnets });
     const onRoute = (): void => this.hostSubnets.noticed();
-    // Without networks, no repair would show that the engine's rules were flushed.
-    const onLoss = (): void => (this.#records.networks.size > 0 ? this.#repairs.noticed() : options.onRepaired?.());
-    this.#notices = new Notices({ commands, clock, random, log, onRoute, onLoss });
+    this.#notices = new Notices({ commands, clock, random, log, onRoute, onLoss: () => this.#repairs.noticed() });
     this.#repairs = new Repairs({
       clock,
       random,
@@ -218,6 +216,7 @@ export class Networks {
       hasNetworks: () => this.#records.networks.size > 0,
       checkAll: () => this.check(),
       checkKernelFirst: () => this.#reconciler.checkKernelFirst(),
+      checkHost: () => options.onRepaired?.(),
     });
     this.#attached = new Attached({
       engine,

@@ -80,6 +80,18 @@ test('repairs: a program that deletes rules all the time causes few checks, and 
   assert.equal(checks(), 1);
 });
 
+test('repairs: without networks, deleted rules cause one check of the host in each period', async (t) => {
+  const { networks, clock, repairs, say } = await watchedNode(t);
+  networks.update(changesOf({}), 'full');
+  await networks.settled();
+  for (let i = 0; i < 20; i++) {
+    say('delete rule ip filter INPUT handle 9');
+    await clock.advance(PERIOD / 10);
+  }
+  await clock.advance(3 * PERIOD);
+  assert.equal(repairs.count, 2);
+});
+
 test('repairs: a host at rest is checked once a minute, and soon after a notice that may concern us', async (t) => {
   const { clock, say, ofDevices, checks } = await watchedNode(t, WITH_NFTABLES);
   await clock.advance(PERIOD);

@@ -17,6 +17,8 @@ export interface RepairsOptions {
   checkAll: () => Promise<unknown>;
   /** Checks the kernel's table and entries at once. The rest follows when the engine has answered. */
   checkKernelFirst: () => Promise<unknown>;
+  /** For a node without networks, where no repair would show that the engine's rules were flushed. */
+  checkHost: () => void;
 }
 
 /** Regular checks take at most a twentieth of the time, even with ten thousand services. */
@@ -51,6 +53,7 @@ export class Repairs {
     const { network_check_period_ms: least, network_check_period_max_ms: most } = limits;
     const period = Math.min(most, Math.max(least, SHARE * Math.min(...this.#durations)));
     this.#cancelRegular = this.#options.clock.after(period, () => {
+      if (this.#hadNotice && !this.#options.hasNetworks()) this.#options.checkHost();
       if (!this.#hadNotice) this.#afterNotice.reset();
       this.#hadNotice = false;
       this.#unchecked += period;
@@ -72,8 +75,8 @@ export class Repairs {
   /** Call it when rules of ours may be gone. */
   noticed(): void {
     const { clock, hasNetworks, checkKernelFirst } = this.#options;
-    if (this.#isStopped || !hasNetworks()) return;
     this.#hadNotice = true;
+    if (this.#isStopped || !hasNetworks()) return;
     this.#cancelNoticed ??= clock.after(this.#afterNotice.next(), () => {
       this.#cancelNoticed = undefined;
       void checkKernelFirst();
