@@ -225,17 +225,18 @@ class Tracer {
     return this.#bySubject.get(keyOf({ kind: 'node', id }))?.find(({ rule }) => codes.includes(rule.code));
   }
 
-  /** Probes can only guess at a cause. A node at either end may know it. */
+  /** Probes can only guess at a cause. A node at either end may know it, unless small packets pass. */
   #obstacleToPathsOf(id: string): Problem | undefined {
     const broken = this.#facts.view.nodes.get(id)?.description?.paths?.broken ?? [];
-    return [id, ...broken.map(({ node_id }) => node_id)].flatMap((end) => this.#ofNode(end, BREAK_PATHS) ?? [])[0];
+    const ends = broken.flatMap(({ node_id, carried }) => (carried > 0 ? [] : [id, node_id]));
+    return ends.flatMap((end) => this.#ofNode(end, BREAK_PATHS) ?? [])[0];
   }
 
   /** Hosts are usually set up alike, so one mistake shows on many. */
   #behindFault(problem: Problem): Problem | undefined {
     const cause = this.#ofNode(problem.subject.id, BEHIND_FAULT[problem.rule.code] ?? []);
     if (cause) return cause;
-    const first = this.#found.problems.find(({ rule, advice }) => rule === problem.rule && advice === problem.advice);
+    const first = this.#found.problems.find((other) => isSameFault(other, problem));
     return first === problem ? undefined : first;
   }
 
@@ -362,6 +363,9 @@ class Tracer {
 const isDoubt = ({ rule }: Problem): boolean => rule.topic === 'data' || rule.topic === 'split';
 const isBlockedFailover = ({ rule }: Problem): boolean => rule.code === 'failover_blocked';
 const isHostFault = ({ rule }: Problem): boolean => FAULT_CODES.some((code) => code === rule.code);
+/** The text of a host's fault begins with its title, which names the node. */
+const isSameFault = (a: Problem, b: Problem): boolean =>
+  a.rule === b.rule && a.advice === b.advice && a.text.slice(a.title.length) === b.text.slice(b.title.length);
 const isLoss = ({ rule }: Problem): boolean => rule.topic === 'lost';
 /** Such a problem may last for weeks, and says nothing about the tasks of its service. */
 const isOfCertificate = ({ rule }: Problem): boolean => rule.topic === 'https';

@@ -57,6 +57,17 @@ test('host faults: a known cause of a broken path replaces the advice to open a 
   }
 });
 
+test('host faults: a fault explains neither a different fault of another node, nor a narrow path', async () => {
+  const failing = (text: string): Input => ({ description: { faults: [{ code: 'daemon_failing', text }] } });
+  const { rules } = await health(failing('no metrics'), failing('outdated files'));
+  assert.deepEqual(rules, ['daemon_failing', 'daemon_failing']);
+  const narrow = { description: { paths: { broken: [{ node_id: 'h2', port: 4790, mtu: 1400, carried: 1200 }] } } };
+  assert.deepEqual((await health(narrow, faulty('firewall_refused'))).rules.sort(), [
+    'firewall_refused',
+    'path_broken',
+  ]);
+});
+
 test('a refused clone is a problem', async () => {
   const status = { state: 'ready', reason_code: 'copied', message: 'not alone' } as const;
   assert.deepEqual((await health({ status })).rules, ['node_copied']);
