@@ -77,7 +77,7 @@ function detours({ data_path_port }: Cluster, nodes: readonly Node[]): string[] 
   if (found.length === 0) return [];
   const port = wireguardPortOf(data_path_port || DATA_PATH_PORT_DEFAULT);
   return [
-    `Tunnels have left the data path, and reach ${someOf([...new Set(found)].sort())}. They are still encrypted. To move them back, close UDP port ${port} at the address in use`,
+    `Tunnels have left the data path, and reach ${someOf([...new Set(found)].sort())}. They are still encrypted. To move them back, first make sure that UDP port ${port} is open on the data path, and then close the port at the address in use`,
   ];
 }
 

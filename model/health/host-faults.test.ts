@@ -77,6 +77,6 @@ test('a tunnel that has left for another interface is a note, and one through NA
   const peer = { description: { data_path_addr: '100.64.0.2', encryption: { addresses: ['10.0.0.2', '100.64.0.2'] } } };
   const notesAt = async (addr: string): Promise<string> =>
     (await health({ description: { encryption: { detours: [{ node_id: 'h2', addr }] } } }, peer)).notes;
-  assert.match(await notesAt('10.0.0.2'), /reach h2 at 10.0.0.2 instead of 100.64.0.2/);
+  assert.match(await notesAt('10.0.0.2'), /reach h2 at 10.0.0.2 instead of 100.64.0.2.* open on the data path/);
   assert.doesNotMatch(await notesAt('203.0.113.9'), /Tunnels/);
 });
