@@ -63,8 +63,9 @@ export async function changeVariables(app: App, request: VariablesRequest, flags
   const waiting = flags.stage ? names : unused.filter((name) => !plain.includes(name));
   if (waiting.length > 0) say(`For the next deploy, if its files use them: ${someOf(waiting, NAMES_MAX)}`);
 
-  if (flags.dryRun) await printPlan(app, planned, flags);
-  else if (planned.plan.operations.length > 0) return carryOut(app, planned, { ...flags, message });
+  const changesServices = planned.plan.operations.length > 0;
+  if (flags.dryRun && (changesServices || flags.format === 'json')) await printPlan(app, planned, flags);
+  else if (changesServices) return carryOut(app, planned, { ...flags, message });
   else app.warn(planned.plan.warnings ?? []);
   return exitCodes.done;
 }
