@@ -2,7 +2,7 @@
  * The specification that the flags of `service create` and `service update` change, and functions that return its
  * parts.
  */
-import type { ContainerSpec, DnsConfig, HealthConfig, Placement, Resources } from '../../proto/types.js';
+import type { ContainerSpec, DnsConfig, HealthConfig, Placement, Resources, Route } from '../../proto/types.js';
 import type { Driver, NetworkAttachmentConfig, PortConfig } from '../../proto/types.js';
 import type { ResourceRequirements, RestartPolicy, ServiceSpec, UpdateConfig } from '../../proto/types.js';
 import * as make from '../../proto/blank.js';
@@ -27,6 +27,8 @@ export interface NetworkChange {
 }
 
 export interface Draft extends Surroundings {
+  /** The routes that are served in place of those in `spec`, until its release runs. */
+  formerRoutes?: readonly Route[];
   spec: ServiceSpec;
   /** The values of --cap-add and --cap-drop, which capabilities.ts applies together. */
   capabilities?: { add: readonly string[]; drop: readonly string[] };

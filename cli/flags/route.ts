@@ -1,4 +1,5 @@
 /** `--route` of `service create`, and `--route-add` and `--route-rm` of `service update`. */
+import { swarmError } from '../../lib/errors.js';
 import { ROUTE_LABEL } from '../../model/labels.js';
 import { routeKey } from '../../model/route/hosts.js';
 import { routePortsOf } from '../../model/route/ports.js';
@@ -19,10 +20,14 @@ export const routeEdit: Edit = {
     const added = withOnlyPort(values.map(parseRoute), routePortsOf(spec));
     spec.routes = replaceBy(spec.routes, added, routeKey);
   },
-  remove: ({ spec }, values) =>
+  remove: ({ spec, formerRoutes = [] }, values) =>
     values.flatMap((value): Missed[] => {
       const key = keyOf(value);
       const found = spec.routes.find((route) => routeKey(route) === key);
+      if (!found && formerRoutes.some((route) => routeKey(route) === key)) {
+        const why = `route ${key} stays until the last release of its stack runs. Deploy a version that works, or use "swarm stack rollback" and then remove the route`;
+        throw swarmError('USAGE', { why });
+      }
       if (!found || found.from_label) return [{ value, hint: hintFor(found, spec.routes) }];
       spec.routes = without(spec.routes, (route) => route === found);
       return [];

@@ -4,8 +4,8 @@ export const releases = {
   revisions_kept: 10,
   /** How long a rollback can undo the removal of a stack: until the working day after a slip, with time to spare. */
   removal_kept_hours: 48,
-  /** Clients remove a stack's services one by one. Those that went longer than this before the last do not return. */
-  removal_span_ms: 3_600_000,
+  /** Clients remove a stack's services one by one. This is the longest pause, besides their wait for tasks to stop. */
+  removal_pause_ms: 120_000,
   /** One revision of a stack. A transaction may contain three: one that ends, one that was found, and the new one. */
   stack_revision_bytes_max: 450_000,
   /** How long a rollback, or a deploy that would be rolled back, may go without progress. As in Nomad. */

@@ -59,7 +59,7 @@ import { BackupSetApi } from '../services/backup-sets/requests.js';
 import { StackApi } from '../services/deploys/stack-requests.js';
 import { resolveImage, type Registry } from '../services/images/digests.js';
 import { rebalance } from '../services/rebalance/rebalance.js';
-import { purgeStack, recoverObjects } from '../services/removals/requests.js';
+import { heldVolumes, purgeStack, recoverObjects } from '../services/removals/requests.js';
 import { configApi, secretApi } from '../services/requests/payload-api.js';
 import { previewOf } from '../services/requests/preview.js';
 import { ServiceApi } from '../services/requests/services.js';
@@ -209,7 +209,10 @@ function handlers(options: Options): Handlers {
       recoverable: recoverableOf(store.view, request.stack),
     }),
     recoverObjects: (request) => recoverObjects(options, request),
-    purgeStack: (request) => purgeStack(options, request),
+    purgeStack: async (request) => {
+      await purgeStack(options, request);
+      return { held_volumes: heldVolumes(store.view, request.stack) };
+    },
     deployStack: async (request, { author, caller }) => ({
       revision: await stacks.deploy(request, author, limitedHolder(caller)),
     }),

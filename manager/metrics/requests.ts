@@ -1,6 +1,7 @@
 /** What the proxies have answered. Only the leader tells it. */
 import type { Millis } from '../../lib/clock.js';
 import { counter, gauge, printers, type Printer, type Reading } from '../../lib/metrics.js';
+import { servedRoutes } from '../../model/route/hosts.js';
 import { latencyOf, sumOfSides, type Sides, type Tally } from '../../model/usage/requests.js';
 import type { Service } from '../../proto/types.js';
 import { SERVICE, serviceLabels } from './labels.js';
@@ -53,6 +54,6 @@ export const REQUEST_METRICS: Reading<Source>[] = [
 ];
 
 export function requestPrinters({ store: { view }, requests }: Probe, now: Millis): Printer[] {
-  const services = [...view.services.values()].filter(({ spec }) => spec.routes.length > 0);
+  const services = [...view.services.values()].filter((service) => servedRoutes(service).length > 0);
   return printers(REQUEST_METRICS, { services, requests, now });
 }

@@ -101,7 +101,7 @@ export class DeployWorld extends World {
       id: newId(this.random),
       follows: lastRequested(this.revisions)?.request_id ?? '',
       remove_services: [],
-      services: specs.map((spec) => ({ spec, version: 0, keeps_replicas: false, forces: false })),
+      services: specs.map((spec) => ({ spec, version: 0, keeps_replicas: false, forces: false, run_skipped: false })),
       restores: 0,
       rollback_on_failure: false,
       timeout: 0,

@@ -1,4 +1,5 @@
 import type { Millis } from '../../lib/clock.js';
+import { servedRoutes } from '../../model/route/hosts.js';
 import { isWanted } from '../../model/task/state.js';
 import { addTallies, bothSides, NO_REQUESTS, type Tally, type TimedPeriod } from '../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../model/usage/use.js';
@@ -44,8 +45,9 @@ export class Visitors {
     const { clock, store } = this.#world;
     const at = Math.ceil((clock.now() - this.#phase) / SAMPLE_EVERY) * SAMPLE_EVERY;
     const span = { from: at + this.#phase - SAMPLE_EVERY, until: at + this.#phase };
-    for (const { id, spec } of store.view.services.values()) {
-      if (spec.routes.length === 0) continue;
+    for (const service of store.view.services.values()) {
+      const { id } = service;
+      if (servedRoutes(service).length === 0) continue;
       const serving = [...store.view.tasks.byService(id)].filter(
         (one) => isWanted(one) && one.status.state === 'running',
       );

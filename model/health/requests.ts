@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { formatSpan } from '../../lib/format.js';
 import type { Service } from '../../proto/types.js';
 import { STACK_LABEL } from '../labels.js';
+import { servedRoutes } from '../route/hosts.js';
 import { routePortsOf } from '../route/ports.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
@@ -27,7 +28,7 @@ export const requestsFail =
   ({ service, up }: ServiceState, facts: Facts): Finding | undefined => {
     const { now } = facts;
     // Without tasks, 503 is the answer that the user has asked for.
-    if (service.spec.routes.length === 0 || wantsNoTasks(service)) return undefined;
+    if (servedRoutes(service).length === 0 || wantsNoTasks(service)) return undefined;
     const periods = withoutRestarts(sinceRemedy(service, facts), isBad, service, facts);
     const { tally, from } = latestOf(periods, now);
     if (tally.errors < LEAST_ERRORS || errorShare(tally) < least) return undefined;

@@ -4,6 +4,7 @@ import type { Answers } from '../../proto/gen/swarm/v1/Answers.js';
 import type { Traffic } from '../../proto/gen/swarm/v1/Traffic.js';
 import type { Trial } from '../../proto/gen/swarm/v1/Trial.js';
 import type { Service } from '../../proto/types.js';
+import { servedRoutes } from '../route/hosts.js';
 import { routePortsOf } from '../route/ports.js';
 import { awaitsPromotion } from '../service/canary.js';
 import { latencyOf, sumOfSides, type Tally } from '../usage/requests.js';
@@ -15,7 +16,7 @@ import { wayBackFrom } from './way-back.js';
 /** It covers the same time as the rules about requests. Undefined: no proxy has reported the service. */
 export function trafficOf(service: Service, facts: Facts): Traffic | undefined {
   const { spec } = service;
-  const periods = spec.routes.length > 0 ? sinceRemedy(service, facts) : [];
+  const periods = servedRoutes(service).length > 0 ? sinceRemedy(service, facts) : [];
   const { tally, from } = latestOf(periods, facts.now);
   const last = periods.at(-1);
   return last && last.at > from ? { service: spec.name, answers: answersOf(tally, last.at - from) } : undefined;

@@ -13,6 +13,9 @@ export const isMigration = (specs: readonly ServiceSpec[], name: string): boolea
 export const isMigrationService = (specs: readonly ServiceSpec[], spec: ServiceSpec): boolean =>
   !isJob(spec) && (spec.task_template.restart_policy?.condition ?? 'any') !== 'any' && isMigration(specs, spec.name);
 
-/** Whether a rollback leaves out the run of a version that has proved itself. `level`: that of the cluster. */
+/**
+ * Whether a rollback leaves out the run of a version that has proved itself. A global service prepares each node, also
+ * those that join later. `level`: that of the cluster.
+ */
 export const isSkippable = (specs: readonly ServiceSpec[], spec: ServiceSpec, level: number): boolean =>
-  isOneOffJob(spec) || (level >= MIGRATION_SERVICES_LEVEL && isMigrationService(specs, spec));
+  isOneOffJob(spec) || (level >= MIGRATION_SERVICES_LEVEL && !spec.mode.global && isMigrationService(specs, spec));

@@ -12,10 +12,15 @@ const user = (stack: string, source: string, isExternal = false) => {
 
 test('a stack takes all copies of its volumes along, but none that is external or that another stack has', () => {
   const { copies, kept } = ownVolumes('pr', {
-    specs: [...['db', 'used', 'theirs', 'guarded'].map((name) => user('pr', name)), user('pr', 'guarded', true)],
+    specs: [
+      ...['db', 'used', 'theirs', 'guarded', 'manual', 'held'].map((name) => user('pr', name)),
+      user('pr', 'guarded', true),
+    ],
     live: [user('shop', 'used', true)],
+    held: new Map([['held', 'blog']]),
     found: [
-      ...['db', 'old', 'used', 'guarded'].map((name) => ({ nodeId: 'n1', name, stack: 'pr' })),
+      { nodeId: 'n1', name: 'manual', stack: undefined },
+      ...['db', 'old', 'used', 'guarded', 'held'].map((name) => ({ nodeId: 'n1', name, stack: 'pr' })),
       { nodeId: 'n1', name: 'theirs', stack: 'shop' },
       { nodeId: 'n1', name: 'pr_manual', stack: undefined },
     ],
@@ -25,5 +30,8 @@ test('a stack takes all copies of its volumes along, but none that is external o
     copies.map(({ nodeId, name }) => `${nodeId}:${name}`),
     ['n2:db', 'n1:db', 'n1:old'],
   );
-  assert.match(kept.join(), /theirs stays, since stack shop .*used stays, since service shop_db/);
+  assert.match(
+    kept.join(),
+    /stack blog .*manual stays.*theirs stays, since stack shop .*used stays, since service shop_db/,
+  );
 });

@@ -18,6 +18,8 @@ export interface VolumeEvidence {
   /** The volumes of the nodes' engines, with the stacks that have created them. */
   found: readonly (VolumeAt & { stack: string | undefined })[];
   records: readonly Volume[];
+  /** As in PurgeStackResponse. */
+  held: ReadonlyMap<string, string>;
 }
 
 export interface OwnVolumes {
@@ -27,7 +29,7 @@ export interface OwnVolumes {
   kept: string[];
 }
 
-export function ownVolumes(stack: string, { specs, live, found, records }: VolumeEvidence): OwnVolumes {
+export function ownVolumes(stack: string, { specs, live, found, records, held }: VolumeEvidence): OwnVolumes {
   const owners = new Map([
     ...found.filter((one) => one.stack === stack).map(({ name }) => [name, stack] as const),
     // A volume that has become external keeps its label.
@@ -39,12 +41,21 @@ export function ownVolumes(stack: string, { specs, live, found, records }: Volum
   for (const name of [...owners.keys()].filter((one) => owners.get(one) === stack).sort()) {
     const places = found.filter((one) => one.name === name);
     const [user, creator] = [users.get(name), places.find((one) => one.stack && one.stack !== stack)?.stack];
-    const why = user ? `service ${user} uses it` : creator && `stack ${creator} has created it`;
+    const holder = held.get(name);
+    // The restore of a set may create a volume before its service, and so without the label.
+    const isOwn = places.some((one) => one.stack === stack) || name.startsWith(`${stack}_`);
+    const why = [
+      user && `service ${user} uses it`,
+      holder && `a rollback of the removed stack ${holder} would use it`,
+      creator && `stack ${creator} has created it`,
+      !isOwn && 'no label shows that the stack has created it',
+    ].find(Boolean);
     const known = records
       .filter((record) => record.name === name)
       .flatMap(copiesOf)
       .reverse();
     const unknown = places.filter(({ nodeId }) => !known.some((copy) => copy.nodeId === nodeId && copy.name === name));
+    if (places.length + known.length === 0) continue;
     if (why) result.kept.push(`Volume ${name} stays, since ${why}.`);
     else result.copies.push(...[...unknown, ...known].map((one) => ({ nodeId: one.nodeId, name: one.name })));
   }
@@ -52,7 +63,7 @@ export function ownVolumes(stack: string, { specs, live, found, records }: Volum
 }
 
 /** Returns each name with the stack whose file defines the volume. An external one has none. */
-function mountedVolumes(spec: ServiceSpec): (readonly [name: string, stack: string | undefined])[] {
+export function mountedVolumes(spec: ServiceSpec): (readonly [name: string, stack: string | undefined])[] {
   const first = firstTaskOf(spec);
   const tasks = Array.from({ length: spec.mode.replicated?.replicas || 1 }, (_, at) => ({ ...first, slot: at + 1 }));
   return spec.task_template.container_spec.mounts

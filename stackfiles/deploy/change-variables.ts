@@ -4,10 +4,13 @@ import { someOf } from '../../lib/some-of.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { hasFailed, titleOf } from '../../model/revision/stack-history.js';
-import { isSameTask } from '../../model/revision/version.js';
+import { isSameTask, isSameVersion } from '../../model/revision/version.js';
+import { isMigration } from '../../model/service/migration.js';
+import { isUpdatePaused } from '../../model/service/update-state.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import type { SetStackVariablesRequest } from '../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
+import type { Service, ServiceSpec } from '../../proto/types.js';
 import { changeTo, takingUpAgain } from '../plan/services.js';
 import {
   displacedBy,
@@ -90,19 +93,38 @@ async function planWith(context: Context, request: VariablesRequest, stored: Var
   const changed = stored.variables.filter(({ name }) => names.includes(name));
   const message = `${set.length > 0 ? 'Set' : 'Remove'} ${someOf(names)}`;
   const failed = history.revisions.slice(-1).find(hasFailed);
+  const isUnrelatedFailure = (current: Service, spec: ServiceSpec): boolean =>
+    isUpdatePaused(current) &&
+    isMigration(specs, spec.name) &&
+    isSameVersion(current.spec, spec) &&
+    !spec.task_template.container_spec.variables.some(({ name }) => names.includes(name));
+  // After a rollback, the schema may be newer than the migration. After a failure, it may be half changed.
+  const skipped = pairs
+    .filter(({ current, spec }) => current.run_skipped || isUnrelatedFailure(current, spec))
+    .map(({ spec }) => spec.name);
   // The revision judges all services, so that it cannot make a failed release count as good.
   const operations =
-    failed?.name === message || all.some(({ action }) => action === 'update') ? all.map(takingUpAgain) : [];
+    failed?.name === message || all.some(({ action }) => action === 'update')
+      ? all.map((one) => (skipped.includes(one.name) ? one : takingUpAgain(one)))
+      : [];
+  const staysFailed = pairs.some(({ current, spec }) => isUnrelatedFailure(current, spec));
   const warnings = [
     ...(failed && operations.length > 0
-      ? [`${titleOf(failed)} has failed, and this change tries its release again`]
+      ? [
+          `${titleOf(failed)} has failed, and ${staysFailed ? 'so will this change: deploy again to repeat the migration' : 'this change tries its release again'}`,
+        ]
       : []),
     ...splitWarnings(specs, changed),
     ...unreachedWarnings(specs, names),
     ...(pairs.some(({ hasAdopted }) => hasAdopted) ? [STILL_READABLE] : []),
   ];
   return {
-    planned: { plan: { stack, operations, warnings }, services, history, credentials: () => Promise.resolve('') },
+    planned: {
+      plan: { stack, operations, skipped, warnings },
+      services,
+      history,
+      credentials: () => Promise.resolve(''),
+    },
     message,
     unused: changed.filter(({ name, shape }) => shape !== 'empty' && !used.has(name)).map(({ name }) => name),
     stored,

@@ -1,5 +1,6 @@
 /** Finds out what visitors have noticed of a change. */
 import type { Disrupted } from '../../model/route/calls.js';
+import { servedRoutes } from '../../model/route/hosts.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import type { Disruption } from '../../proto/gen/swarm/v1/Disruption.js';
 import type { Service } from '../../proto/types.js';
@@ -19,7 +20,7 @@ export function watchDisruptions(
   { cluster, call }: Context<'countDisruptions'>,
   services: readonly Service[],
 ): () => Promise<ServiceDisruption[]> {
-  const routed = services.filter(({ spec }) => spec.routes.some(leadsToTasks));
+  const routed = services.filter((service) => servedRoutes(service).some(leadsToTasks));
   if (routed.length === 0) return () => Promise.resolve([]);
   const count = () =>
     cluster

@@ -50,6 +50,7 @@ export async function handOver(
       version: current && wasQuiet ? current.version.index : 0,
       keeps_replicas: current !== null && current.spec.autoscale !== null && sameMessage(spec.mode, current.spec.mode),
       forces: current !== null && spec.task_template.force_update > current.spec.task_template.force_update,
+      run_skipped: plan.restores === undefined && (plan.skipped?.includes(spec.name) ?? false),
     })),
     restores: plan.restores ?? 0,
     rollback_on_failure: rollbackOnFailure || rollbackWithin > 0,

@@ -2,7 +2,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { foldersOf } from '../../model/project/folder-versions.js';
-import { hasFailed, isRemoval, rollbackTarget } from '../../model/revision/stack-history.js';
+import { hasFailed, isRemoval, removalAfter, rollbackTarget } from '../../model/revision/stack-history.js';
 import { planRollback } from '../plan/rollback.js';
 import type { Context } from './context.js';
 import { withFileChanges } from './filesets.js';
@@ -25,7 +25,9 @@ export async function makeRollbackPlan(
   const objects = await readObjects(context);
   const exists = objects.services.some(({ spec }) => spec.labels[STACK_LABEL] === stack);
   const removed = revisions.findLast(exists ? isRemoval : ({ removal }) => removal)?.removal?.target;
-  const number = to ?? (exists ? undefined : removed);
+  const last = revisions.at(-1);
+  const isHalfUndone = last && last.steps_done < last.steps.length && removalAfter(revisions, last.restores);
+  const number = to ?? (!exists ? removed : isHalfUndone ? last.restores : undefined);
   const target = number === undefined ? rollbackTarget(revisions) : revisionNumbered(revisions, stack, number);
   if (!target && removed) throw swarmError('STACK_REPLACED', { stack, number: removed });
   if (!target) throw swarmError('NO_EARLIER_REVISION', { stack });

@@ -7,10 +7,10 @@ import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { formatBlock, overlaps, parseBlock, type Block } from '../../lib/ip.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { nameSuggestion } from '../../lib/suggestion.js';
+import { checkOwnNetwork } from '../../model/stack/network-owner.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Network, NetworkSpec, ServiceSpec } from '../../proto/types.js';
 import { changesBetween, type Change } from '../../model/words/field-changes.js';
-import { STACK_LABEL } from '../../model/labels.js';
 import { noChanges, type NetworkOperation } from './operations.js';
 import { networkDifferences } from '../../model/words/differences.js';
 import type { StackNetwork } from '../stack-specs.js';
@@ -78,12 +78,7 @@ export class NetworkPlanner {
         spec,
       };
     }
-    const owner = current.spec.labels[STACK_LABEL];
-    if (owner === undefined) {
-      const why = `network with name ${name} already exists, and belongs to no stack: declare it as external to use it`;
-      throw swarmError('USAGE', { why });
-    }
-    if (owner !== this.#stack) throw swarmError('STACK_NAME_TAKEN', { kind: 'network', name, owner });
+    checkOwnNetwork(current, this.#stack);
     this.#present.set(name, current.id);
     const kept = changesBetween(comparable(current.spec, spec), comparable(spec, spec));
     return { kind: 'network', action: 'unchanged', name, ...noChanges(), kept, current, spec };

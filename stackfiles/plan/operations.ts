@@ -20,7 +20,7 @@ export interface Plan {
   operations: Operation[];
   /** Set for a rollback: the number of the revision that it returns to. */
   restores?: number;
-  /** Of a rollback: the names of the jobs and migrations that get their version without a run. */
+  /** The names of the jobs and migrations that get their version without a run. */
   skipped?: string[];
   /** Of a rollback: what was removed with the stack, and is created again first. */
   recovered?: ObjectName[];

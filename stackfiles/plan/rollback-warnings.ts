@@ -1,7 +1,10 @@
 /** What users should know about the target of a rollback. Pure. Each history has the oldest revision first. */
 import { missingMigrations } from '../../model/revision/missing-migrations.js';
 import { lastGood, removalAfter, titleOf, undoingOf } from '../../model/revision/stack-history.js';
-import type { StackRevision } from '../../proto/types.js';
+import { mountedVolumes } from '../../model/stack/own-volumes.js';
+import { writesTo } from '../../model/volume/names.js';
+import { firstTaskOf } from '../../model/volume/policy.js';
+import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 
 type History = readonly StackRevision[];
 
@@ -34,4 +37,16 @@ export function undoneWarning(target: StackRevision, history: History): string |
   const farther = lastGood(earlier.filter(({ services }) => services.length > 0));
   const advice = farther ? `. To go further back, use "swarm stack rollback ${target.stack} ${farther.number}"` : '';
   return `${titleOf(target)} was rolled back by revision ${undoing.number}, and this brings it back${advice}`;
+}
+
+/** Only the user knows whether a skipped service migrates the data in a volume, or copies files of its image there. */
+export function staleVolumeWarnings(skipped: ServiceSpec, { services }: StackRevision): string[] {
+  const { name } = skipped;
+  const dependents = services.filter(({ depends_on }) => depends_on.some(({ service }) => service === name));
+  return [...new Set(dependents.flatMap(mountedVolumes).map(([volume]) => volume))]
+    .filter((volume) => writesTo(firstTaskOf(skipped), volume))
+    .map(
+      (volume) =>
+        `${name} does not run again, so volume ${volume} keeps what a later version wrote. If the service only copies files there, run "swarm service update --force ${name}" afterwards`,
+    );
 }

@@ -18,7 +18,7 @@ import type { ObjectName } from '../../proto/gen/swarm/v1/ObjectName.js';
 import { makeNetwork } from '../../proto/objects.js';
 import type { Config, Network, Secret, Service, ServiceSpec, StackRevision } from '../../proto/types.js';
 import type { Plan, ServiceOperation } from './operations.js';
-import { rollbackWarnings } from './rollback-warnings.js';
+import { rollbackWarnings, staleVolumeWarnings } from './rollback-warnings.js';
 import { changeTo, removal } from './services.js';
 
 export interface RollbackInput {
@@ -49,7 +49,7 @@ export function planRollback(input: RollbackInput): Plan {
     ...input.networks,
     ...recovered.flatMap(({ kind, id, name }) => (kind === 'network' ? makeNetwork({ id, spec: { name } }) : [])),
   ];
-  const { replicas = {} } = removalAfter(revisions, number)?.removal ?? {};
+  const { replicas = {}, target: served } = removalAfter(revisions, number)?.removal ?? {};
   const byName = new Map(services.map((service) => [service.spec.name, service]));
   const pairs = target.services.map((spec) => ({ current: byName.get(spec.name) ?? null, spec }));
   const reasons = pairs.flatMap(({ current, spec }) =>
@@ -68,14 +68,20 @@ export function planRollback(input: RollbackInput): Plan {
     ...inDeployOrder(restored).map(({ current, spec }) => changeTo(current, spec, networks)),
   ];
   const live = services.map(({ spec }) => spec);
+  const skipped = target.services.filter(
+    (spec) => isSkippable(target.services, spec, level) && hasProvedItself(spec, target, revisions),
+  );
+  const stale = skipped.filter((spec) => (byName.has(spec.name) ? !hasVersion(live, spec) : served !== number));
   return {
     stack,
     restores: number,
     ...(recovered.length > 0 && { recovered }),
-    skipped: target.services
-      .filter((spec) => isSkippable(target.services, spec, level) && hasProvedItself(spec, target, revisions))
-      .map(({ name }) => name),
-    warnings: [...rollbackWarnings(target, revisions), ...keptPolicyWarnings(target.services, live)],
+    skipped: skipped.map(({ name }) => name),
+    warnings: [
+      ...rollbackWarnings(target, revisions),
+      ...keptPolicyWarnings(target.services, live),
+      ...stale.flatMap((spec) => staleVolumeWarnings(spec, target)),
+    ],
     operations: operations.map((operation) => ({ ...operation, why: otherChange(operation, revisions) })),
   };
 }

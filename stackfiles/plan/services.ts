@@ -1,5 +1,6 @@
 /** Plans the changes of a stack's services. */
 import { swarmError } from '../../lib/errors.js';
+import { isSameTask } from '../../model/revision/version.js';
 import { valueNameOf } from '../../model/variables/names.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { isImageOf } from '../../model/image/reference.js';
@@ -27,7 +28,7 @@ export type ResolvedImages = ReadonlyMap<string, { image: string; platforms: Pla
 
 interface Input {
   stack: string;
-  wanted: { services: ServiceSpecInput[] };
+  wanted: { services: ServiceSpecInput[]; retriedMigrations?: string[] };
   services: readonly Service[];
   networks: NetworkPlanner;
   secrets: ObjectPlanner<'secret'>;
@@ -55,7 +56,11 @@ export function planServices(input: Input): ServiceOperation[] {
   const pairs = specs.map(({ current, spec }) => {
     const service = serviceOf(spec);
     const whole = service ? jobFor(service, spec) : spec;
-    return { current, spec: failedJobs.has(spec.name) ? forced(whole) : whole };
+    if (failedJobs.has(spec.name)) return { current, spec: forced(whole) };
+    return {
+      current,
+      spec: current && wanted.retriedMigrations?.includes(spec.name) ? keepRestartPolicy(whole, current) : whole,
+    };
   });
   // The job of `x-pre-deploy` goes with its key, like any other setting of a service.
   const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
@@ -64,6 +69,13 @@ export function planServices(input: Input): ServiceOperation[] {
     ...changeTo(current, spec, networks.stored),
   }));
   return [...removal(surplus), ...changes.map(takingUpAgain)];
+}
+
+/** Other defaults alone are no reason to run a migration again. */
+function keepRestartPolicy(wanted: ServiceSpec, { spec: { task_template: live } }: Service): ServiceSpec {
+  const task_template = { ...wanted.task_template, restart_policy: live.restart_policy };
+  const runsOnce = (live.restart_policy?.condition ?? 'any') !== 'any';
+  return runsOnce && isSameTask(task_template, live) ? { ...wanted, task_template } : wanted;
 }
 
 /** A failed migration runs again, since its dependents would otherwise wait for ever. */

@@ -1,7 +1,7 @@
 /** What `swarm route ls` shows. */
 import * as v from 'valibot';
 import type { RouteState } from '../../model/cluster-api.js';
-import { routeKey, routeUrl } from '../../model/route/hosts.js';
+import { routeKey, routeUrl, servedRoutes } from '../../model/route/hosts.js';
 import { hostsInMaintenance } from '../../model/route/maintenance.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import { reportedTrouble } from '../../model/route/proxy-trouble.js';
@@ -21,7 +21,7 @@ export const routeRows: Rows<RouteCalls> = {
 
 async function routesOf({ service }: { service: string }, { cluster, call, mirror }: Context): Promise<Routes> {
   // Without routes there is nothing to ask, which also holds for managers that are too old to know the call.
-  if (![...mirror.state.services.values()].some(({ spec }) => spec.routes.length > 0))
+  if (![...mirror.state.services.values()].some((service) => servedRoutes(service).length > 0))
     return { routes: [], proxies: [] };
   const list = await cluster.listRoutes({}, call);
   const { routes, proxies } = list;

@@ -97,6 +97,7 @@ async function update(app: App, command: Command, ref: string, options: Options)
   checkReadyFlags((flag) => isGiven(command, flag));
   const service = await app.cluster.getService({ ref });
   const draft = startDraft(makeServiceSpec(service.spec), app.io, service.endpoint?.ports);
+  if (service.former_routes?.are_served) draft.formerRoutes = service.former_routes.routes;
   applyFlags(command, updateFlags, draft);
   if (isGiven(command, replicas)) checkAutoscaled(draft.spec);
   settleCapabilities(draft);

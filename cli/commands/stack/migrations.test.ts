@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { routeRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
+import { objectsOf } from '../../../manager/services/backup-sets/contents.js';
 import { prepareRun } from '../../../manager/services/runs/requests.js';
 import { serviceOf, whole } from '../../../manager/testing/roles.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
@@ -14,6 +15,10 @@ const file = (migration: string, web: string, host = 'shop'): string => `service
     depends_on: { migrate: { condition: service_completed_successfully } }
     deploy: { x-route: { host: ${host}.example.com, port: 80, tls: none } }`;
 
+const MIGRATION = /^shop_migrate$|-pre-deploy$/;
+const USES_A = 'environment: { A: "${A}" }';
+const migrationWith = (keys: string, tag: string): string => file(tag, tag).replace('{ image', `{ ${keys}, image`);
+
 async function start(t: TestContext, defaults = '0.18') {
   const swarm = await liveSwarm(t);
   const { world } = swarm;
@@ -24,13 +29,13 @@ async function start(t: TestContext, defaults = '0.18') {
   const runs: string[] = [];
   world.store.watch(({ events }) => {
     for (const { kind, action, object } of events)
-      if (kind === 'task' && action === 'create' && object.service_name === 'shop_migrate')
+      if (kind === 'task' && action === 'create' && MIGRATION.test(object.service_name))
         runs.push(object.spec.container_spec.image.replace('migrate:', ''));
   });
   const tick = world.tick.bind(world);
   world.tick = async (ms) => {
     for (const task of [...view.tasks.values()])
-      if (task.status.state === 'running' && task.service_name === 'shop_migrate') await world.report(task, 'complete');
+      if (task.status.state === 'running' && MIGRATION.test(task.service_name)) await world.report(task, 'complete');
     await tick(ms);
   };
   const hosts = (): string[] =>
@@ -95,6 +100,9 @@ test('after a failed release, routes and runs stay with the version that serves'
     assert.deepEqual([made.task.spec.container_spec.image, made.is_earlier_version], ['web:1', web !== '1']);
   }
   assert.match((await run('swarm route ls')).out, /shop\.example/);
+  const refused = await run('swarm service update -d --route-rm shop.example.com shop_web');
+  assert.notEqual(refused.code, 0);
+  assert.match(refused.err, /stays until the last release/);
   const rival = serviceOf('bank', 'web', {
     routes: world.revisions[0]!.services.flatMap(({ routes }) => routes),
     task_template: { networks: [] },
@@ -121,4 +129,70 @@ test('a route passes to another service in one step, also if that recovers after
   await run('swarm service update -d --force shop_migrate');
   await world.pass(30_000);
   assert.deepEqual([...seen], ['shop shop_web', 'old shop_web,shop shop_next']);
+});
+
+test('a rollback runs a global service, and warns of a volume that a skipped one fills', async (t) => {
+  const { run, deploy, runs } = await start(t);
+  const mount = 'volumes: ["assets:/assets"]';
+  for (const tag of ['1', '2']) await deploy(`${migrationWith(mount, tag)}\n    ${mount}\nvolumes: { assets: {} }`);
+  assert.match((await run('swarm stack rollback --dry-run shop')).err, /shop_assets keeps .* --force shop_migrate/);
+  await run('swarm stack rm shop');
+  for (const tag of ['3', '4']) await deploy(migrationWith('deploy: { mode: global }', tag));
+  assert.deepEqual([(await run('swarm stack rollback shop')).code, runs.at(-1)], [0, '3']);
+});
+
+for (const [kind, fileOf] of Object.entries({
+  service: (tag: string) => migrationWith(USES_A, tag),
+  job: (tag: string) => `services: { web: { image: "migrate:${tag}", ${USES_A}, x-pre-deploy: up } }`,
+}))
+  test(`a new value does not run a ${kind} that a rollback has skipped`, async (t) => {
+    const { run, deploy, runs } = await start(t);
+    await run('swarm stack env set shop A=1');
+    for (const tag of ['1', '2']) await deploy(fileOf(tag));
+    await run('swarm stack rollback shop');
+    assert.equal((await run('swarm stack env set shop A=2')).code, 0);
+    await deploy(fileOf('3'));
+    assert.deepEqual(runs, ['1', '2', '3']);
+  });
+
+test('a value for another service neither repeats a failed migration nor makes its release good', async (t) => {
+  const { world, run, deploy, runs } = await start(t);
+  await run('swarm stack env set shop A=1');
+  for (const tag of ['1', 'bad']) await deploy(`${file(tag, `v${tag}`)}\n  other: { image: "other:1", ${USES_A} }`);
+  const began = world.clock.now();
+  await run('swarm stack env set shop A=2');
+  const { state, ended_at } = world.revisions[2]!;
+  assert.deepEqual(
+    [runs, state, world.named('shop_other').update_status?.state],
+    [['1', 'bad'], 'failed', 'completed'],
+  );
+  assert.ok(Date.parse(ended_at) - began < 60_000);
+});
+
+test('neither new defaults nor a backup set repeat a migration', async (t) => {
+  const { world, run, deploy, runs } = await start(t, '0.16');
+  await deploy(file('1', '1'));
+  assert.equal((await run('swarm update --defaults 0.18')).code, 0);
+  await deploy(file('1', '1'));
+  const isSkipped = () => objectsOf(world.store.view, 'shop', '9999').services.some(({ run_skipped }) => run_skipped);
+  assert.ok(isSkipped());
+  await deploy(file('bad', '2'));
+  assert.deepEqual([runs, isSkipped()], [['1', 'bad'], false]);
+});
+
+test('a stopped stack returns from its removal with the release that awaited its start', async (t) => {
+  const { world, run, deploy, runs } = await start(t);
+  await deploy(file('1', '1'));
+  await run('swarm stack stop shop');
+  await deploy(file('2', '2'));
+  for (const verb of ['rm', 'rollback', 'start']) await run(`swarm stack ${verb} shop`);
+  assert.deepEqual([runs, world.serving], [['1', '2'], ['web:2']]);
+});
+
+test('a route that only a failed release has dropped still counts as served', async (t) => {
+  const { world, run, deploy } = await start(t);
+  await deploy(file('1', '1'));
+  await deploy(file('bad', '2', 'staging'));
+  await world.pass(5_000);
+  assert.match((await run('swarm route maintenance on shoq.example.com')).err, /shop\.example/);
 });

@@ -20,10 +20,11 @@ const RETRY_MS = 500;
 /** `specs`: as in `VolumeEvidence`. Of a node that is down, only the copies in the managers' records are found. */
 export async function findStackVolumes(app: App, stack: string, specs: readonly ServiceSpec[]): Promise<OwnVolumes> {
   const engine = new NodeEngine(app);
-  const [nodes, records, { services }] = await Promise.all([
+  const [nodes, records, { services }, { held_volumes }] = await Promise.all([
     findNodes(app),
     listVolumes(app),
     readObjects(contextOf(app)),
+    app.cluster.purgeStack({ stack, dry_run: true }, { readsOnly: true }),
   ]);
   const found = await askEach(nodes, async (node) => {
     const { Volumes: volumes } = await engine.get<{ Volumes: EngineVolume[] | null }>(node, '/volumes');
@@ -33,7 +34,13 @@ export async function findStackVolumes(app: App, stack: string, specs: readonly 
       stack: Labels?.[STACK_LABEL],
     }));
   });
-  return ownVolumes(stack, { specs, records, live: services.map(({ spec }) => spec), found: found.flat() });
+  return ownVolumes(stack, {
+    specs,
+    records,
+    held: new Map(Object.entries(held_volumes)),
+    live: services.map(({ spec }) => spec),
+    found: found.flat(),
+  });
 }
 
 export async function removeCopies(app: App, copies: readonly VolumeAt[]): Promise<ExitCode> {

@@ -6,9 +6,11 @@ import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { loginOf } from '../../../manager/services/deploys/stack.js';
 import { RemovalExpirer } from '../../../manager/services/removals/expirer.js';
+import { heldVolumes } from '../../../manager/services/removals/requests.js';
 import { revisionNeeds } from '../../../manager/services/revisions/needs.js';
 import type { DeployWorld } from '../../../manager/testing/deploys.js';
 import { callAs, serviceOf, twoStacks } from '../../../manager/testing/roles.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { secretsOf } from '../../../model/route/secrets.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
 import { withFiles } from '../../testing/stack-files.js';
@@ -153,4 +155,48 @@ test('the role deploy recovers its own stack, and purges none', async () => {
   await ask(ci, 'recoverObjects', { stack: 'shop', revision: 1 });
   await ask(ci, 'deployStack', { stack: 'shop', id: 'r', restores: 1, services: specs().map((spec) => ({ spec })) });
   assert.equal(store.view.secrets.byName('shop_key')?.spec.data.toString(), 'open');
+});
+
+for (const before of [[], ['rm', 'rollback']])
+  test(`a secret that is removed after its service does not return (earlier: ${before.join() || 'nothing'})`, async (t) => {
+    const { run, succeed } = await start(t);
+    for (const verb of before) await succeed(`stack ${verb} shop`);
+    await succeed('service rm shop_web');
+    await succeed('secret rm shop_key');
+    assert.match((await run('swarm stack rollback shop 1')).err, /secret shop_key has been removed/);
+  });
+
+for (const event of ['change', 'pause'])
+  test(`the undo leaves out a service that was removed before a ${event}`, async (t) => {
+    const { world, succeed } = await start(t);
+    await succeed('service rm shop_cron');
+    await (event === 'change' ? succeed('service scale shop_web=2') : passHours(world, 0.1));
+    for (const verb of ['rm', 'rollback']) await succeed(`stack ${verb} shop`);
+    assert.deepEqual(world.images, ['web:1']);
+  });
+
+test('an undo that was refused can be repeated', async (t) => {
+  const { world, run, succeed } = await start(t);
+  await succeed('service scale shop_web=2');
+  await succeed('service stop -d shop_cron');
+  await succeed('stack rm shop');
+  await world.stopLeader();
+  await succeed('stack rollback -d shop');
+  await world.services.create({ spec: { ...serviceOf('bank', 'web'), name: 'shop_web' } });
+  await world.changeLeader();
+  await run('swarm stack ls');
+  assert.equal(world.revisions.at(-1)?.state, 'failed');
+  await world.services.remove({ ref: 'shop_web' });
+  await succeed('stack rollback shop');
+  assert.deepEqual(world.serving, ['web:1', 'web:1']);
+});
+
+test('a removed stack holds its volumes, and joins no network of another stack', async (t) => {
+  const { view, run, succeed } = await start(t);
+  await succeed('service update --mount-add source=bank_data,target=/data shop_web');
+  await succeed('stack rm shop');
+  assert.deepEqual([heldVolumes(view, 'bank'), heldVolumes(view, 'shop')], [{ bank_data: 'shop' }, {}]);
+  await succeed(`network create --label ${STACK_LABEL}=bank shop_default`);
+  assert.match((await run('swarm stack rollback shop')).err, /shop_default.* bank/);
+  assert.equal(view.services.size, 0);
 });

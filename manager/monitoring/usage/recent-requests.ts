@@ -6,6 +6,7 @@
  */
 import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import { groupBy } from '../../../lib/group-by.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { runsProxy } from '../../../model/route/settings.js';
 import { JUDGED_SPAN } from '../../../model/service/canary-verdict.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
@@ -76,7 +77,7 @@ export class RecentRequests implements CanaryAnswers, RouteAnswers {
     this.#heard.set(nodeId, stamp.at);
     for (const [id, own] of groupBy(samples, ({ service_id }) => service_id)) {
       const service = this.#view.services.get(id);
-      if (service && service.spec.routes.length > 0) this.#add(service, stamp, own);
+      if (service && servedRoutes(service).length > 0) this.#add(service, stamp, own);
     }
   }
 

@@ -3,7 +3,7 @@ import { rfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { suggestion } from '../../../lib/suggestion.js';
-import { routesAt } from '../../../model/route/hosts.js';
+import { routesAt, servedRoutes } from '../../../model/route/hosts.js';
 import type { Maintenance } from '../../../proto/gen/swarm/v1/Maintenance.js';
 import type { SetMaintenanceRequest } from '../../../proto/gen/swarm/v1/SetMaintenanceRequest.js';
 import { sameMessage } from '../../../proto/objects.js';
@@ -35,7 +35,7 @@ export async function setMaintenance(
 
 function checkRouted(host: string, { services }: StoreView): void {
   if (routesAt(host, services).length > 0) return;
-  const all = [...services.values()].flatMap(({ spec }) => spec.routes.map((route) => route.host));
+  const all = [...services.values()].flatMap((service) => servedRoutes(service).map((route) => route.host));
   throw swarmError('HOST_NOT_ROUTED', { host }, { suggestion: suggestion(host, all) });
 }
 

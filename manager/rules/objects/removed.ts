@@ -1,5 +1,6 @@
 /** Decides which objects are kept when a user removes them, so that a rollback can bring their stack back. Pure. */
 import { must } from '../../../lib/assert.js';
+import { parseTime } from '../../../lib/clock.js';
 import { REMOVALS_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { objectIdsOf } from '../../../model/revision/successors.js';
@@ -51,11 +52,22 @@ export function idsToKeep(view: StoreView, stack: string): Set<string> {
   return objectIdsOf([...specs, ...revisions.flatMap(({ services }) => services)]);
 }
 
+/** Leaves out what was removed from a stack that went on running. */
+export function removedWithStack(view: StoreView, stack: string): RemovedObject[] {
+  const history = view.stackRevisions.byStack(stack);
+  const at = history.findLastIndex(({ removal }) => removal);
+  if (at < 0) return [];
+  const next = history[at + 1];
+  return view.removedObjects
+    .byStack(stack)
+    .filter(({ created_at }) => !next || parseTime(created_at) <= parseTime(next.created_at));
+}
+
 export const recoverableOf = (view: StoreView, stack: string): ObjectName[] =>
   (['network', 'secret', 'config'] as const).flatMap((kind) =>
-    view.removedObjects
-      .byStack(stack)
-      .flatMap(({ id, [kind]: object }) => (object ? { kind, id, name: object.spec.name } : [])),
+    removedWithStack(view, stack).flatMap(({ id, [kind]: object }) =>
+      object ? { kind, id, name: object.spec.name } : [],
+    ),
   );
 
 export const discarding = (object: RemovedObject): StoreChange => ({

@@ -62,10 +62,15 @@ export function creation(
 }
 
 /** Returns no change if the service has this specification, and no update to continue. */
-export function update(moment: Moment, stored: Service, spec: ServiceSpec, by: Asker): StoreChange[] {
+export function update(
+  moment: Moment,
+  stored: Service,
+  spec: ServiceSpec,
+  by: Asker & Pick<Returning, 'skipsRun'>,
+): StoreChange[] {
   checkCapabilityNames(spec.task_template.container_spec, stored.spec.task_template.container_spec);
   const change = changeOf(moment, stored, withStoredIds(moment.view, spec));
-  return change ? write(moment, stored, change, { ...by, cause: 'updated' }) : [];
+  return change ? write(moment, stored, { ...change, ...(by.skipsRun && SKIPPED) }, { ...by, cause: 'updated' }) : [];
 }
 
 /** Undoes the last change, as `docker service rollback` does. */

@@ -197,7 +197,13 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
     },
     follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
     remove_services: servicesOf(moment.view, stack).map(({ spec }) => spec.name),
-    services: services.map(({ spec }) => ({ spec, version: 0, keeps_replicas: false, forces: false })),
+    services: services.map(({ spec }) => ({
+      spec,
+      version: 0,
+      keeps_replicas: false,
+      forces: false,
+      run_skipped: false,
+    })),
     timeout: millisToNanos(limits.set_start_ms),
     name: `backup set ${set.id}${set.release && `: ${set.release}`}`,
   };

@@ -10,6 +10,7 @@ import type { RemovedObject, Service, StackRevision } from '../../../proto/types
 import { clusterLevel } from '../../rules/objects/levels.js';
 import { hasStack, keeping, unrecordedServices } from '../../rules/objects/removed.js';
 import type { Moment } from '../../rules/tasks/plan.js';
+import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 import { foundState, runsWell } from './found.js';
 import { ended, revisionOf, write } from './revision.js';
@@ -23,7 +24,9 @@ export function serviceRemoval(moment: Moment, object: Service, author: string):
   const stack = spec.labels[STACK_LABEL] ?? '';
   const removal: StoreChange = { action: 'remove', kind: 'service', object };
   if (stack === '' || clusterLevel(view) < REMOVALS_LEVEL) return [removal];
-  const { spec_version } = view.serviceRevisions.byService(id).at(-1) ?? object;
+  // The leader may scale a service or begin a run in the middle of a removal.
+  const changesItself = spec.autoscale !== null || spec.schedule !== '';
+  const { spec_version } = changesItself ? (view.serviceRevisions.byService(id).at(-1) ?? object) : object;
   const content = {
     service: makeService({ id, spec, spec_version, stopped, confinement }),
     ran_well: runsWell(moment, object),
@@ -55,8 +58,10 @@ function recordOf(moment: Moment, stack: string, removed: readonly Removed[], au
     removed.some(({ service, ran_well }) => service === one && ran_well),
   );
   const found = state ? [revisionOf(stack, next, state)] : [];
+  const awaitsStart = last?.state === 'untried' && services.every(({ stopped }) => stopped);
   const target =
     found[0] ??
+    (awaitsStart ? last : undefined) ??
     history.findLast((one) => one.state === 'succeeded' && (!one.fault || one === last) && one.services.length > 0) ??
     history.at(-1);
   if (!target || !found.every(fitsRevision)) return [];
@@ -83,12 +88,9 @@ function recordOf(moment: Moment, stack: string, removed: readonly Removed[], au
 }
 
 /** Completes a rollback to a time before a removal with what no plan has. Other revisions stay as they are. */
-export function undoing(
-  history: readonly StackRevision[],
-  rollback: StackRevision,
-): { asked: StackRevision; changes: StoreChange[] } {
+export function undoing(history: readonly StackRevision[], rollback: StackRevision): StackRevision {
   const record = removalAfter(history, rollback.restores);
-  if (!record?.removal) return { asked: rollback, changes: [] };
+  if (!record?.removal) return rollback;
   const { removal } = record;
   const served = history.find(({ number }) => number === removal.target)?.services ?? [];
   const logins = loginsFor(
@@ -99,8 +101,11 @@ export function undoing(
   const steps = rollback.steps
     .map((step) => ({ ...step, stopped: step.service_id === '' && removal.stopped.includes(step.service) }))
     .sort((a, b) => Number(a.stopped) - Number(b.stopped));
-  return {
-    asked: { ...rollback, steps, logins: { ...logins, ...rollback.logins } },
-    changes: [write('update', { ...record, removal: { ...removal, is_undone: true } })],
-  };
+  return { ...rollback, steps, logins: { ...logins, ...rollback.logins } };
+}
+
+/** Returns the write for the last step of a rollback. Until then, another attempt may need the record. */
+export function undoneRemoval(view: StoreView, { stack, restores }: StackRevision): StoreChange[] {
+  const record = removalAfter(view.stackRevisions.byStack(stack), restores);
+  return record?.removal ? [write('update', { ...record, removal: { ...record.removal, is_undone: true } })] : [];
 }

@@ -48,7 +48,9 @@ test('a change by hand since the plan refuses the deploy', async () => {
   await world.deploy([shop('web', 'web:1')]);
   const { id, version } = world.named('web');
   await world.setService(id, { mode: { replicated: { replicas: 5 } } });
-  const services = [{ spec: shop('web', 'web:2'), version: version.index, keeps_replicas: false, forces: false }];
+  const services = [
+    { spec: shop('web', 'web:2'), version: version.index, keeps_replicas: false, forces: false, run_skipped: false },
+  ];
   await assert.rejects(world.begin([], { services }), { code: 'OUT_OF_DATE' });
 });
 
@@ -62,7 +64,9 @@ test('a deploy that changes nothing stores no revision, but new logins, and join
   assert.equal(await world.begin([withLogin(web, 'new'), withLogin(job, 'new')]), null);
   assert.deepEqual([loginOf(world.named('web').spec), loginOf(world.named('job').spec)], ['new', '']);
   assert.deepEqual(world.history, ['1 deployed succeeded']);
-  await world.deploy([], { services: [{ spec: job, version: 0, keeps_replicas: false, forces: true }] });
+  await world.deploy([], {
+    services: [{ spec: job, version: 0, keeps_replicas: false, forces: true, run_skipped: false }],
+  });
   assert.equal(world.tasks(world.named('job').id).length, 2);
 });
 

@@ -98,7 +98,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   const target = rollback_on_failure ? rollbackTarget([...history, ...found, plain]) : undefined;
   // A deploy that this one supersedes may have removed a service already.
   const inherited = target && target === rollbackTarget(history) ? last?.former_logins : {};
-  const { asked, changes: undone } = undoing(history, {
+  const asked = undoing(history, {
     ...plain,
     former_logins: { ...loginsFor(target, live), ...inherited },
   });
@@ -107,7 +107,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   const before =
     last && isUnderWay(last) ? [write('update', ended(moment, last, { state: 'superseded', message }))] : [];
   const created = [...found, asked].map((one) => write('create', one));
-  return { changes: [...forgotten.map((one) => write('remove', one)), ...before, ...undone, ...created], asked };
+  return { changes: [...forgotten.map((one) => write('remove', one)), ...before, ...created], asked };
 }
 
 function checkRequest(request: DeployStackRequest, history: readonly StackRevision[]): void {
@@ -141,7 +141,7 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
   const byName = new Map(live.map((service) => [service.spec.name, service]));
   const removed = request.remove_services.flatMap((name) => byName.get(name) ?? []);
   for (const { spec } of removed) byName.delete(spec.name);
-  const changed = request.services.map(({ spec: input, version, keeps_replicas, forces }) => {
+  const changed = request.services.map(({ spec: input, version, keeps_replicas, forces, run_skipped }) => {
     const read = ofService(input?.name ?? '', () => withStoredIds(view, readSpec(input)));
     if (read.labels[STACK_LABEL] !== request.stack) {
       throw invalid(
@@ -155,7 +155,7 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
     const why = current && version === 0 ? whyVersionStale(view, current.spec, read) : undefined;
     if (why !== undefined) throw swarmError('FOLDER_CONVERTED', { name: read.name, why });
     const spec = current && version > 0 ? assertServiceVersion(current, version).current(read) : read;
-    return { current, spec, keeps_replicas, forces };
+    return { current, spec, keeps_replicas, forces, run_skipped: run_skipped && current !== null };
   });
   return { removed, changed };
 }

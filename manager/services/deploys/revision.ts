@@ -13,7 +13,7 @@ export type Step = StackRevision['steps'][number];
 /** What a deploy does, each list in its order. */
 export interface Work {
   removed: readonly Service[];
-  changed: readonly (Changed & Partial<Pick<Step, 'keeps_replicas' | 'forces'>>)[];
+  changed: readonly (Changed & Partial<Pick<Step, 'keeps_replicas' | 'forces' | 'run_skipped'>>)[];
 }
 
 export const revisionOf = (stack: string, number: number, more: Partial<StackRevision>): StackRevision =>
@@ -50,14 +50,17 @@ export function contentOf(
   });
   // A rollback is never rolled back, so it keeps no ports.
   const givers = portGivers(cause === 'deployed' ? changed : []);
-  const changes = changed.map(({ current, spec: { name }, keeps_replicas = false, forces = false }): Step => ({
-    ...blank,
-    service: name,
-    service_id: current?.id ?? '',
-    keeps_replicas,
-    forces,
-    port_givers: givers.get(name) ?? [],
-  }));
+  const changes = changed.map(
+    ({ current, spec: { name }, keeps_replicas = false, forces = false, run_skipped = false }): Step => ({
+      ...blank,
+      service: name,
+      service_id: current?.id ?? '',
+      keeps_replicas,
+      forces,
+      run_skipped,
+      port_givers: givers.get(name) ?? [],
+    }),
+  );
   const steps = [...removals, ...changes];
   const named = new Set(steps.map(({ service }) => service));
   const untouched = live.filter(({ spec }) => !named.has(spec.name));

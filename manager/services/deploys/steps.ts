@@ -25,6 +25,7 @@ import { draftOf } from '../../store/draft.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
 import { conversionCommit } from './conversion.js';
+import { undoneRemoval } from './removal.js';
 import { write, type Step } from './revision.js';
 import { formerRoutesOf } from './route-moves.js';
 import { observedOf, serviceOf, withLogin } from './stack.js';
@@ -57,6 +58,7 @@ export function nextSteps(
       if (action === 'remove') draft.services.remove(object.id);
       else draft.services.put(object);
     }
+    if (step === open.at(-1)) changes.push(...undoneRemoval(occasion.view, revision));
     groups.push(
       groups.length === 0
         ? [...conversionCommit(occasion.view, revision), ...variablesRollback(occasion.view, revision), ...changes]
@@ -131,9 +133,13 @@ function writesOf(
     return needsRestoring(live, spec) ? restoration(occasion, live, withLogin(spec, login), returning) : [];
   }
   const wanted = wantedOf(live, spec, step);
+  if (step.run_skipped && wanted === live.spec) return [];
   // No task restarts for a new login, but a job would run again.
   const takesLogin = login !== '' && !(wanted === live.spec && isJob(spec));
-  return update(occasion, live, takesLogin ? withLogin(wanted, login) : wanted, by);
+  return update(occasion, live, takesLogin ? withLogin(wanted, login) : wanted, {
+    ...by,
+    skipsRun: step.run_skipped && live.run_skipped,
+  });
 }
 
 /** Whether the step does more than store a login or a confinement. Throws MODE_CHANGE. */

@@ -4,6 +4,7 @@ import { counted } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { someOf } from '../../../lib/some-of.js';
 import { dnsWait } from '../../../model/dns/withdrawal.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { wantedReplicas, wantsNoTasks } from '../../../model/service/stopped.js';
 import { isWanted } from '../../../model/task/state.js';
 import { involvesNode } from '../../../model/volume/activity.js';
@@ -95,7 +96,7 @@ function waitAfter(view: StoreView, node: Node, { services, had_proxy }: Reboot)
     const [up, wanted] = [servingTasks(view, service).length, Math.min(before, wantedReplicas(service) ?? before)];
     if (up < wanted) return `${service.spec.name} has ${up} of ${counted(wanted, 'task')}`;
   }
-  const hasRoutes = (): boolean => [...view.services.values()].some(({ spec }) => spec.routes.length > 0);
+  const hasRoutes = (): boolean => [...view.services.values()].some((service) => servedRoutes(service).length > 0);
   if (had_proxy && node.description?.proxy?.state !== 'serving' && hasRoutes()) return 'its proxy does not serve yet';
   const unprotected = databasesOn(view, node).find(awaitsSync);
   return unprotected && aboutDatabase(unprotected, UNPROTECTED);

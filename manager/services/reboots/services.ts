@@ -4,6 +4,7 @@ import { someOf } from '../../../lib/some-of.js';
 import { isKept } from '../../../model/dns/names.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { isUp } from '../../../model/service/canary.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -80,7 +81,9 @@ export function interruptions(view: StoreView, node: Node): string[] {
 /** Returns a sentence if DNS may keep sending visitors to the node. It is the same for all nodes. */
 export function strandedVisitors(view: StoreView, node: Node): string[] {
   if (node.description?.proxy?.state !== 'serving') return [];
-  const hosts = new Set([...view.services.values()].flatMap(({ spec }) => spec.routes.map(({ host }) => host)));
+  const hosts = new Set(
+    [...view.services.values()].flatMap((service) => servedRoutes(service).map(({ host }) => host)),
+  );
   const unkept = [...hosts].filter((host) => !isKept(host, view.dnsZones.values())).sort();
   const failing = [...view.dnsZones.values()]
     .filter(({ status }) => status.failure !== '' && status.addresses.length > 0)

@@ -8,6 +8,7 @@
  */
 import { HOUR, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { graceOf } from '../../../model/service/defaults.js';
 import type { RemovedObject, StackRevision } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { discarding, idsToKeep, unrecordedServices } from '../../rules/objects/removed.js';
@@ -55,7 +56,11 @@ type HasLasted = (object: RemovedObject | StackRevision, ms: Millis) => boolean;
 
 function expiredObjects(view: StoreView, stack: string, hasLasted: HasLasted): StoreChange[] {
   const kept = idsToKeep(view, stack);
-  for (const one of unrecordedServices(view, stack)) if (!hasLasted(one, limits.removal_span_ms)) kept.add(one.id);
+  const removed = unrecordedServices(view, stack).sort((a, b) => a.version.index - b.version.index);
+  const last = removed.at(-1);
+  const grace = graceOf(removed.map(({ service }) => service.spec.task_template));
+  if (last && !hasLasted(last, limits.removal_pause_ms + limits.stop_wait_ms + grace))
+    for (const { id } of removed) kept.add(id);
   return view.removedObjects
     .byStack(stack)
     .filter(({ id }) => !kept.has(id))

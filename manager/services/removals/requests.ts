@@ -3,14 +3,17 @@ import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
+import { isRemoval } from '../../../model/revision/stack-history.js';
 import { objectIdsOf, withSuccessors } from '../../../model/revision/successors.js';
+import { checkOwnNetwork } from '../../../model/stack/network-owner.js';
+import { mountedVolumes } from '../../../model/stack/own-volumes.js';
 import { checkStackAdmits } from '../../../model/volume/arbiter.js';
 import type { ObjectName } from '../../../proto/gen/swarm/v1/ObjectName.js';
 import type { PurgeStackRequest } from '../../../proto/gen/swarm/v1/PurgeStackRequest.js';
 import type { RecoverObjectsRequest } from '../../../proto/gen/swarm/v1/RecoverObjectsRequest.js';
 import type { RecoverObjectsResponse } from '../../../proto/gen/swarm/v1/RecoverObjectsResponse.js';
 import { sameMessage } from '../../../proto/objects.js';
-import { discarding, hasStack } from '../../rules/objects/removed.js';
+import { discarding, hasStack, removedWithStack } from '../../rules/objects/removed.js';
 import { variablesRemoval } from '../../rules/objects/variables.js';
 import { invalid } from '../../rules/validate/problem.js';
 import type { StoreView } from '../../store/kinds.js';
@@ -36,7 +39,7 @@ export async function recoverObjects(
   const target = store.view.stackRevisions.byStack(stack).find(({ number }) => number === revision);
   if (!target) throw invalid('revision', revision, 'a revision that is kept');
   const ids = objectIdsOf(target.services);
-  const removed = store.view.removedObjects.byStack(stack).filter(({ id }) => ids.has(id));
+  const removed = removedWithStack(store.view, stack).filter(({ id }) => ids.has(id));
   const objects = {
     networks: removed.flatMap(({ network }) => network ?? []),
     secrets: removed.flatMap(({ secret }) => secret ?? []),
@@ -46,6 +49,12 @@ export async function recoverObjects(
   let successors = new Map<string, ObjectName>();
   await writeAll(store, (view) => {
     checkStackAdmits(view.stackBackups.get(stack), 'deploy');
+    for (const {
+      spec: { name },
+    } of objects.networks) {
+      const present = view.networks.byName(name);
+      if (present && !present.pending_delete) checkOwnNetwork(present, stack);
+    }
     const plan = new ObjectPlan({ view, now: clock.now(), newId: () => newId(random) }, stack, objects);
     ({ successors } = plan);
     const renewed = view.stackRevisions.byStack(stack).flatMap((stored) => {
@@ -58,6 +67,17 @@ export async function recoverObjects(
     return [...plan.creations, ...renewed];
   });
   return { successors: Object.fromEntries(successors) };
+}
+
+/** Returns `PurgeStackResponse.held_volumes`. */
+export function heldVolumes(view: StoreView, purged: string): Record<string, string> {
+  const removals = [...view.stackRevisions.values()].filter((one) => one.stack !== purged && isRemoval(one));
+  return Object.fromEntries(
+    removals.flatMap(({ stack, removal }) => {
+      const target = view.stackRevisions.byStack(stack).find(({ number }) => number === removal?.target);
+      return (target?.services ?? []).flatMap(mountedVolumes).map(([name]) => [name, stack] as const);
+    }),
+  );
 }
 
 /** Throws STACK_NOT_REMOVED. */

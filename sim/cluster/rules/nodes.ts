@@ -7,6 +7,7 @@ import { nanosToMillis, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { Commit, StoreView } from '../../../manager/store/types.js';
 import { nodeReason } from '../../../model/reasons.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { isAtLeast, isTerminal } from '../../../model/task/state.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
 import type { Node, Task } from '../../../proto/types.js';
@@ -195,7 +196,9 @@ const runs = ({ engine }: Host, taskId: string): boolean =>
 /** Clients are the host's own tasks in the network. In the ingress network, they come by ports and routes. */
 function hasClients(host: Host, networkId: string, view: StoreView): boolean {
   if (view.networks.get(networkId)?.spec.ingress)
-    return [...view.services.values()].some(({ spec }) => spec.routes.length > 0 || spec.endpoint_spec?.ports.length);
+    return [...view.services.values()].some(
+      (service) => servedRoutes(service).length > 0 || service.spec.endpoint_spec?.ports.length,
+    );
   return [...view.tasks.byNode(host.id)].some(
     ({ networks, status }) => !isTerminal(status.state) && networks.some(({ network_id }) => network_id === networkId),
   );

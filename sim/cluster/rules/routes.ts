@@ -1,5 +1,6 @@
 /** What proxies must have been sent, derived from the store without the managers' projection. */
 import type { Commit, StoreView } from '../../../manager/store/types.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { leadsToTasks } from '../../../model/route/ports.js';
 import { hasRules } from '../../../model/route/rules.js';
 import { rule } from '../../context.js';
@@ -9,8 +10,9 @@ import { plain } from './addresses.js';
 export function checkClaims({ events }: Commit, view: StoreView): void {
   if (!events.some(({ kind }) => kind === 'service')) return;
   const owners = new Map<string, string>();
-  for (const { spec } of view.services.values()) {
-    for (const { host, path } of spec.routes) {
+  for (const service of view.services.values()) {
+    const { spec } = service;
+    for (const { host, path } of servedRoutes(service)) {
       const other = owners.get(host + path);
       rule(!other, 'no route twice', () => `${host}${path} leads to ${String(other)} and to ${spec.name}`);
       owners.set(host + path, spec.name);
@@ -20,10 +22,10 @@ export function checkClaims({ events }: Commit, view: StoreView): void {
 
 /** Holds once no task starts or stops any more. */
 export function checkRoutes({ id: nodeId, daemon }: Host, view: StoreView): void {
-  const routed = [...view.services.values()].filter(({ spec }) => spec.routes.length > 0);
-  const wanted = routed.flatMap(({ id, spec }) => [
-    ...spec.routes.map(({ host, path }) => `${host}${path} to ${id}`),
-    ...[...(spec.routes.some(leadsToTasks) ? view.tasks.byService(id) : [])]
+  const routed = [...view.services.values()].map((service) => ({ id: service.id, served: servedRoutes(service) }));
+  const wanted = routed.flatMap(({ id, served }) => [
+    ...served.map(({ host, path }) => `${host}${path} to ${id}`),
+    ...[...(served.some(leadsToTasks) ? view.tasks.byService(id) : [])]
       .filter(({ status, desired_state }) => status.state === 'running' && desired_state === 'running')
       .map(({ networks }) => `${id} at ${plain(networks.at(-1)?.addresses[0] ?? 'no address')}`),
   ]);

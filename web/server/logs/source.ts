@@ -2,6 +2,7 @@
 import { shortId } from '../../../lib/human.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { shortName, STACK_LABEL } from '../../../model/labels.js';
+import { servedRoutes } from '../../../model/route/hosts.js';
 import { taskName } from '../../../model/task/name.js';
 import type { LogOrigin } from '../../../proto/gen/swarm/v1/LogOrigin.js';
 import type { ServiceLogsRequest } from '../../../proto/gen/swarm/v1/ServiceLogsRequest.js';
@@ -62,7 +63,7 @@ export function subjectOf(query: LogQuery, state: State, origins = NO_ORIGINS): 
   const ofTask = { kind: 'service', name: state.tasks.get(name)?.service_name ?? origin?.service_name ?? '' } as const;
   const owner = kind === 'task' ? ofTask : query.source;
   const specs = servicesOf(owner, state).map(({ spec }) => spec);
-  const routes = kind === 'task' ? [] : specs.flatMap((spec) => spec.routes);
+  const routes = kind === 'task' ? [] : servicesOf(owner, state).flatMap(servedRoutes);
   const isRemoved = specs.length === 0 && owner.name !== '';
   const mayHaveRequests = kind !== 'task' && (isRemoved || routes.some((route) => route.log_requests));
   return {

@@ -8,6 +8,7 @@ export interface DeployedServiceInput {
   'version'?: (number | string | Long);
   'keeps_replicas'?: (boolean);
   'forces'?: (boolean);
+  'run_skipped'?: (boolean);
 }
 
 export interface DeployedService {
@@ -15,4 +16,5 @@ export interface DeployedService {
   'version': (number);
   'keeps_replicas': (boolean);
   'forces': (boolean);
+  'run_skipped': (boolean);
 }

@@ -2,7 +2,9 @@
 
 
 export interface PurgeStackResponseInput {
+  'held_volumes'?: ({[key: string]: string});
 }
 
 export interface PurgeStackResponse {
+  'held_volumes': ({[key: string]: string});
 }
