@@ -135,7 +135,7 @@ test('a rollback runs a global service, and warns of a volume that a skipped one
   const { run, deploy, runs } = await start(t);
   const mount = 'volumes: ["assets:/assets"]';
   for (const tag of ['1', '2']) await deploy(`${migrationWith(mount, tag)}\n    ${mount}\nvolumes: { assets: {} }`);
-  assert.match((await run('swarm stack rollback --dry-run shop')).err, /shop_assets keeps .* --force shop_migrate/);
+  assert.match((await run('swarm stack rollback --dry-run shop')).out, /shop_assets keeps .* --force shop_migrate/);
   await run('swarm stack rm shop');
   for (const tag of ['3', '4']) await deploy(migrationWith('deploy: { mode: global }', tag));
   assert.deepEqual([(await run('swarm stack rollback shop')).code, runs.at(-1)], [0, '3']);

@@ -181,10 +181,14 @@ test('an undo that was refused can be repeated', async (t) => {
   await succeed('service stop -d shop_cron');
   await succeed('stack rm shop');
   await world.stopLeader();
-  await succeed('stack rollback -d shop');
+  const accepted = new Promise((resolve) => {
+    world.store.watch(() => world.revisions.at(-1)?.state === 'applying' && resolve(true));
+  });
+  const first = run('swarm stack rollback shop');
+  await accepted;
   await world.services.create({ spec: { ...serviceOf('bank', 'web'), name: 'shop_web' } });
   await world.changeLeader();
-  await run('swarm stack ls');
+  await first;
   assert.equal(world.revisions.at(-1)?.state, 'failed');
   await world.services.remove({ ref: 'shop_web' });
   await succeed('stack rollback shop');
