@@ -282,7 +282,8 @@ test('agent: a host that starts before its network is up gets overlay networks o
   await clock.advance(1_000);
   assert.equal(host.devices.get('vx-1001')?.vxlan?.local, '192.0.2.1');
   const told = transport.sent().flatMap(({ description }) => description?.data_path_addr ?? []);
-  assert.deepEqual(told, ['192.0.2.1']);
+  // The end of its fault is a description too.
+  assert.deepEqual(new Set(told), new Set(['192.0.2.1']));
   await agent.stop();
 });
 

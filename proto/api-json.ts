@@ -34,6 +34,8 @@ const NAMES: Readonly<Record<string, string>> = {
 /** Maps whose keys are data, and no names of fields. */
 const MAPS = new Set([
   'labels',
+  'templates',
+  'local_keys',
   'service_labels',
   'left',
   'failed_nodes',
@@ -107,7 +109,6 @@ const NEVER_SHOWN = new Set([
   'stack_revision',
   'excused',
   'volume_marks',
-  'environment_recipe',
   'confinement',
   'unapproved_hosts',
   'pulled_images',

@@ -263,7 +263,7 @@ test('container config: engines before API 1.42 create a missing folder for the 
 });
 
 test('container config: the table above covers every field of a specification', () => {
-  const other = ['labels', 'secrets', 'configs', 'project_mounts', 'pull_options', 'never_pull'];
+  const other = ['labels', 'secrets', 'configs', 'variables', 'project_mounts', 'pull_options', 'never_pull'];
   const told = new Set([...fields.flatMap(([spec]) => Object.keys(spec)), ...other]);
   assert.deepEqual(
     Object.keys(

@@ -4,10 +4,10 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { ROLES } from '../../lib/roles.js';
+import { isStackPattern } from '../../lib/stack-patterns.js';
 import type { Cluster, Grant } from '../../proto/types.js';
 import { SHARED_KINDS } from './confinement.js';
 import { roleOf } from './roles.js';
-import { isStackPattern } from './stack-patterns.js';
 
 interface View {
   cluster(): Cluster | undefined;

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { swarmError } from '../../lib/errors.js';
-import { coversStack } from '../access/stack-patterns.js';
+import { coversStack } from '../../lib/stack-patterns.js';
 
 /** Marks these images, so that engines can find them. */
 export const BUILT_LABEL = 'swarm-ts.built';

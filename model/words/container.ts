@@ -1,4 +1,5 @@
 /** The settings of a container in the words of a stack file: the opposite of convert/container.ts. */
+import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import { STACK_LABEL } from '../labels.js';
 import type { ConfigReference } from '../../proto/gen/swarm/v1/ConfigReference.js';
 import type { ContainerSpec } from '../../proto/gen/swarm/v1/ContainerSpec.js';
@@ -101,6 +102,14 @@ const config: Row<ConfigReference> = ({ config_name, config_id, ...rest }) => [
   ...message<typeof rest>({ file })(rest),
 ];
 
+const storedValue: Row<VariableReference> = ({ secret_name, secret_id, in_files }) => [
+  {
+    path: [],
+    text: `version ${valueNameOf(secret_name)?.version ?? 0}`,
+    exact: `${inline(secret_name)} (id ${secret_id}${in_files ? ', also in files' : ''})`,
+  },
+];
+
 const privileges = message<Privileges>({
   no_new_privileges: at('no-new-privileges'),
   se_linux_context: at('label'),
@@ -115,10 +124,7 @@ export const container = message<ContainerSpec>({
   env: at('environment', environment),
   variables: at(
     'stored',
-    named(
-      ({ name }) => name,
-      ({ secret_name }) => said(`version ${valueNameOf(secret_name)?.version ?? 0}`),
-    ),
+    named(({ name }) => name, storedValue),
   ),
   labels: at('labels', mapping(STACK_LABEL)),
   dir: at('working_dir'),

@@ -190,7 +190,7 @@ export const service = message<ServiceSpec>({
   sticky: at('deploy.x-sticky'),
   keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? said('false') : [])),
   stack_backup: at('x-backup', stackBackup),
-  environment_recipe: hidden,
+  environment_recipe: hidden, // it would repeat each change of `environment`
   routes: at('deploy.x-route', named(routeKey, route)),
   volumes: at(
     'volumes',

@@ -109,17 +109,7 @@ export function changeTo(current: Service | null, spec: ServiceSpec, networks: r
   }
   const changes = changesBetween(withNetworkNames(before, networks), shown).filter(isKnown);
   const action = sameMessage(before, after) ? 'unchanged' : 'update';
-  const isOfRecipe = differences.length === 0 && !sameMessage(before.environment_recipe, after.environment_recipe);
-  return {
-    kind: 'service',
-    action,
-    name,
-    changes,
-    differences,
-    current,
-    spec,
-    ...(isOfRecipe && { why: 'the variables that it can use' }),
-  };
+  return { kind: 'service', action, name, changes, differences, current, spec };
 }
 
 /** The id of a secret or config that is not created yet is unknown, which is not a change. */

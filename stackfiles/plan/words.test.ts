@@ -118,7 +118,8 @@ test('a change of any field of a specification shows in words', () => {
     return !found.some(({ key, old, new: next }) => /^[a-z]/.test(key) && old !== next);
   });
   assert.deepEqual(
-    silent.map(([path]) => path),
+    // A recipe is no setting of a stack file. If only it changes, it shows under the names of `inspect`.
+    silent.map(([path]) => path).filter((path) => !path.startsWith('environment_recipe')),
     // The last one names a policy, and the test's policy says nothing.
     ['name', 'task_template.container_spec.pull_options.registry_auth', 'volumes.source'],
   );

@@ -57,6 +57,7 @@ test('dotenv: warns about a value with a variable that is not set', () => {
     line: 2,
     name: 'PASSWORD',
     message: 'PASSWORD: the value names "abc", not set: write $$ for a dollar sign',
+    unset: ['abc'],
   });
 });
 

@@ -1,5 +1,5 @@
 /** What the page offers to each role. The managers decide again, by model/access/table.ts. */
-import { coversStack } from '../../model/access/stack-patterns.js';
+import { coversStack } from '../../lib/stack-patterns.js';
 import type { Holder } from '../../proto/rpc/caller.js';
 import type { Action } from './actions.js';
 

@@ -40,6 +40,7 @@ const ROLES: Readonly<Record<string, Role>> = {
   'stack.diff': 'view',
   'stack.progress': 'view',
   'stack.revisions': 'view',
+  'stack.variables': 'view',
   'stack.tiers': 'view',
   'stacks.last': 'view',
   'task.details': 'view',

@@ -20,12 +20,12 @@ const FOR_VIEW = `getCluster listNodes getNode listServices getService getRevisi
   listStackRevisions listTasks getTask explainTask listSecrets getSecret listConfigs getConfig listNetworks getNetwork
   listAlertChannels getAlertChannel getHealth listSilences listBackups listVolumes getVolume measureVolumes watch
   serviceLogs searchLogs timeline getUsage listRoutes listDnsZones getDnsZone listAnonymousVolumes
-  listStackBackups listBackupSets countDisruptions`.split(/\s+/);
+  listStackBackups listBackupSets countDisruptions listStackVariables`.split(/\s+/);
 const FOR_DEPLOY =
   `createService updateService removeService promote setStopped deployStack recoverObjects preview resolveImage
   createSecret updateSecret removeSecret matchSecret createConfig updateConfig removeConfig createNetwork removeNetwork
   findListeners setMaintenance prepareRun followRun endRun findImageVolumes
-  commitFilesets uploadFileset previewFileset findProjectVolumes`.split(/\s+/);
+  commitFilesets uploadFileset previewFileset findProjectVolumes setStackVariables`.split(/\s+/);
 
 const METHODS = Object.keys(methodsOf('Control'))
   .filter((name) => !name.startsWith('Stream'))

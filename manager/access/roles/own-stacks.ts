@@ -1,5 +1,6 @@
 /** Decides what belongs to the stacks of one holder, and whether their services stay within them. */
 import { swarmError, type SwarmError } from '../../../lib/errors.js';
+import { coversStack, isStackPattern } from '../../../lib/stack-patterns.js';
 import {
   faultsOfNetwork,
   findingsOfService,
@@ -8,7 +9,6 @@ import {
   type Finding,
   type Use,
 } from '../../../model/access/confinement.js';
-import { coversStack, isStackPattern } from '../../../model/access/stack-patterns.js';
 import { builtStackOf, grantedStackOf } from '../../../model/image/built.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { lastGood } from '../../../model/revision/service-history.js';

@@ -32,7 +32,8 @@ test('the calls of a service show values only to an operator, and networks by na
   });
   const [little, all] = [await seenBy(viewer), await seenBy(operator)];
   const key = 'environment.PASSWORD';
-  assert.deepEqual(all.revisions[0]?.differences, [{ key, old: 'hunter1', new: 'hunter2' }]);
+  assert.deepEqual(all.revisions[0]?.differences, [{ key, old: HIDDEN, new: HIDDEN }]);
+  assert.equal(all.details.settings.find((one) => one.key === key)?.masked, HIDDEN);
   assert.deepEqual(little.revisions[0]?.differences, [{ key, old: HIDDEN, new: HIDDEN }]);
   assert.deepEqual(
     [all, little].map(({ details }) => details.settings.find((one) => one.key === key)?.value),

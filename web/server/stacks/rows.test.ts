@@ -6,7 +6,7 @@ import { pageOn } from '../testing/twins.js';
 
 const stack = 'shop';
 const after = (...names: string[]) => ({ depends_on: names.map((service) => ({ service })) });
-const withKey = (key: string) => ({ task_template: { container_spec: { env: [`KEY=${key}`] } } });
+const withMode = (key: string) => ({ task_template: { container_spec: { env: [`MODE=${key}`] } } });
 
 test('stack: each service is in the first tier after all that it depends on', async (t) => {
   const world = await DeployWorld.start();
@@ -25,8 +25,8 @@ test('stack: each service is in the first tier after all that it depends on', as
 
 test('stack: revisions tell what they have changed, and only operators get the values', async (t) => {
   const world = await DeployWorld.start();
-  await world.deploy([shop('app', 'app:1', withKey('one')), shop('old', 'old:1')]);
-  await world.deploy([shop('app', 'app:2', withKey('two'))], { remove_services: ['old'] });
+  await world.deploy([shop('app', 'app:1', withMode('one')), shop('old', 'old:1')]);
+  await world.deploy([shop('app', 'app:2', withMode('two'))], { remove_services: ['old'] });
   const openTab = pageOn(t, world);
   const [viewer, operator] = [await openTab('view'), await openTab()];
   const [last] = await viewer.ask('stacks.last', {});
@@ -39,8 +39,8 @@ test('stack: revisions tell what they have changed, and only operators get the v
   for (const to of [2, null]) {
     const [shown] = await operator.ask('stack.diff', { stack, from: 1, to });
     const [hidden] = await viewer.ask('stack.diff', { stack, from: 1, to });
-    assert.deepEqual(shown?.differences, [image, { key: 'environment.KEY', old: 'one', new: 'two' }]);
-    assert.deepEqual(hidden?.differences, [image, { key: 'environment.KEY', old: HIDDEN, new: HIDDEN }]);
+    assert.deepEqual(shown?.differences, [image, { key: 'environment.MODE', old: 'one', new: 'two' }]);
+    assert.deepEqual(hidden?.differences, [image, { key: 'environment.MODE', old: HIDDEN, new: HIDDEN }]);
   }
   assert.doesNotMatch(JSON.stringify(await viewer.ask('stack.diff', { stack, from: 0, to: 2 })), /two/);
 });

@@ -164,7 +164,8 @@ test('story: the role view gets no value of a variable and no command, of the pa
   await note(...secrets);
   assert.equal((await viewer.next()).length, 4);
   assert.doesNotMatch(JSON.stringify(viewer.changes), /hunter/);
-  assert.match(JSON.stringify(operator.changes), /hunter2.*hunter3/);
+  assert.match(JSON.stringify(operator.changes), /hunter3/);
+  assert.doesNotMatch(JSON.stringify(operator.changes), /hunter2/);
 });
 
 test('story: one of the past ends, names its command, and refuses a day that does not exist', async (t) => {
