@@ -201,7 +201,7 @@ export const schema: Readonly<Record<string, string>> = {
   PurgeStackRequest: `{"fields":{"stack":{"type":"string","id":1},"dry_run":{"type":"bool","id":2},"with_variables":{"type":"bool","id":3}}}`,
   PurgeStackResponse: `{"fields":{"held_volumes":{"keyType":"string","type":"string","id":1}}}`,
   DeployStackRequest: `{"fields":{"stack":{"type":"string","id":1},"id":{"type":"string","id":2},"follows":{"type":"string","id":3},"remove_services":{"rule":"repeated","type":"string","id":4},"services":{"rule":"repeated","type":"DeployedService","id":5},"restores":{"type":"uint64","id":6},"rollback_on_failure":{"type":"bool","id":7},"timeout":{"type":"int64","id":8},"name":{"type":"string","id":9},"rollback_within":{"type":"int64","id":10},"lost_folders":{"rule":"repeated","type":"string","id":11},"convert_folders":{"rule":"repeated","type":"ConvertedFolder","id":15},"sources":{"type":"DeploySources","id":65}}}`,
-  DeployedService: `{"fields":{"spec":{"type":"ServiceSpec","id":1},"version":{"type":"uint64","id":2},"keeps_replicas":{"type":"bool","id":3},"forces":{"type":"bool","id":4},"run_skipped":{"type":"bool","id":60}}}`,
+  DeployedService: `{"fields":{"spec":{"type":"ServiceSpec","id":1},"version":{"type":"uint64","id":2},"keeps_replicas":{"type":"bool","id":3},"forces":{"type":"bool","id":4},"run_skipped":{"type":"bool","id":5}}}`,
   DeployStackResponse: `{"fields":{"revision":{"type":"StackRevision","id":1}}}`,
   PromoteRequest: `{"fields":{"promotions":{"rule":"repeated","type":"Promotion","id":1}}}`,
   Promotion: `{"oneofs":{"meant":{"oneof":["version","revision","stack_revision"]}},"fields":{"ref":{"type":"string","id":1},"version":{"type":"uint64","id":2},"revision":{"type":"uint64","id":3},"stack_revision":{"type":"uint64","id":4}}}`,

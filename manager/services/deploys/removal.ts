@@ -10,7 +10,6 @@ import type { RemovedObject, Service, StackRevision } from '../../../proto/types
 import { clusterLevel } from '../../rules/objects/levels.js';
 import { hasStack, keeping, unrecordedServices } from '../../rules/objects/removed.js';
 import type { Moment } from '../../rules/tasks/plan.js';
-import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 import { foundState, runsWell } from './found.js';
 import { ended, revisionOf, write } from './revision.js';
@@ -102,10 +101,4 @@ export function undoing(history: readonly StackRevision[], rollback: StackRevisi
     .map((step) => ({ ...step, stopped: step.service_id === '' && removal.stopped.includes(step.service) }))
     .sort((a, b) => Number(a.stopped) - Number(b.stopped));
   return { ...rollback, steps, logins: { ...logins, ...rollback.logins } };
-}
-
-/** Returns the write for the last step of a rollback. Until then, another attempt may need the record. */
-export function undoneRemoval(view: StoreView, { stack, restores }: StackRevision): StoreChange[] {
-  const record = removalAfter(view.stackRevisions.byStack(stack), restores);
-  return record?.removal ? [write('update', { ...record, removal: { ...record.removal, is_undone: true } })] : [];
 }

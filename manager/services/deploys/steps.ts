@@ -5,7 +5,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { hasEnded } from '../../../model/convergence/observed.js';
 import { isAutomaticRollback } from '../../../model/revision/automatic.js';
-import { hasProvedItself } from '../../../model/revision/stack-history.js';
+import { hasProvedItself, removalAfter } from '../../../model/revision/stack-history.js';
 import { isSameVersion } from '../../../model/revision/version.js';
 import { graceOf } from '../../../model/service/defaults.js';
 import { isSkippable } from '../../../model/service/migration.js';
@@ -22,10 +22,10 @@ import { creation, restoration, update } from '../../rules/specs/service-writes.
 import type { Moment } from '../../rules/tasks/plan.js';
 import { ofService } from '../../rules/validate/problem.js';
 import { draftOf } from '../../store/draft.js';
+import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { StoreChange } from '../../store/types.js';
 import { conversionCommit } from './conversion.js';
-import { undoneRemoval } from './removal.js';
 import { write, type Step } from './revision.js';
 import { formerRoutesOf } from './route-moves.js';
 import { observedOf, serviceOf, withLogin } from './stack.js';
@@ -176,4 +176,10 @@ function wantedOf(live: Service, spec: ServiceSpec, { keeps_replicas, forces }: 
   };
   const meaning = (one: ServiceSpec): ServiceSpec => ({ ...one, task_template: meaningOf(one.task_template) });
   return sameMessage(meaning(wanted), meaning(live.spec)) ? live.spec : withCredentials(wanted, live, 'spec');
+}
+
+/** Returns the write for the last step of a rollback. Until then, another attempt may need the record. */
+function undoneRemoval(view: StoreView, { stack, restores }: StackRevision): StoreChange[] {
+  const record = removalAfter(view.stackRevisions.byStack(stack), restores);
+  return record?.removal ? [write('update', { ...record, removal: { ...record.removal, is_undone: true } })] : [];
 }
