@@ -47,7 +47,7 @@ test('total loss: a new host serves the site from the target alone, and each row
   });
 
   await chapter('init, the target and one command bring it back', async () => {
-    const pepper = (host: string) => lab.swarm(host, ['exec', 'shop_db', 'printenv', 'PEPPER']);
+    const pepper = (host: string) => lab.swarm(host, ['exec', 'shop_db', 'sh', '-c', 'echo $PEPPER']);
     const generated = await pepper('h1');
     assert.match(generated, /^\w{64}\n$/);
     await Promise.all(['h1', 'h2'].map((host) => lab.powerOff(host)));
