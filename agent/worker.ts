@@ -28,7 +28,7 @@ import type { TaskLogs } from './kept-logs/kept-logs.js';
 import type { Probes } from './ready/checker.js';
 import type { AgentState } from './state.js';
 import { Gate } from './task/gate.js';
-import { Images, type Puller } from './task/images.js';
+import { Images, type ImagePuller } from './task/images.js';
 import { Pods } from './task/pod.js';
 import type { Preparer } from './task/prepare.js';
 import { removeEnded, type RemovalHooks } from './task/removal.js';
@@ -39,7 +39,7 @@ import type { RunningTask } from './usage/sampler.js';
 export interface WorkerOptions extends RemovalHooks {
   engine: Engine;
   /** Default: the engine. */
-  puller?: Puller;
+  puller?: ImagePuller;
   /** Secrets and configs that managers have sent. The preparer reads them. */
   store: DependencyStore;
   preparer: Preparer;

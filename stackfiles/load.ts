@@ -91,7 +91,7 @@ const defaultVersion = '3.13';
 /** Reads the files of a stack. Throws a StackFileError that lists all their problems. */
 export const loadStack = (input: LoadInput): LoadedStack => accepted(examineStack(input));
 
-/** The same with the stack's stored variables. Only the files may know the name of the stack, so they are read twice. */
+/** The same with the stack's stored variables. The name of the stack may be in its files, so they are read twice. */
 export async function loadWithStored(
   input: LoadInput,
   storedOf: (stack: string) => Promise<VariableList>,

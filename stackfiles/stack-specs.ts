@@ -5,7 +5,7 @@ import type { Rollout } from '../model/service/update-order.js';
 import type { DriverInput } from '../proto/gen/swarm/v1/Driver.js';
 import type { NetworkSpecInput } from '../proto/gen/swarm/v1/NetworkSpec.js';
 import type { ServiceSpecInput } from '../proto/gen/swarm/v1/ServiceSpec.js';
-import type { Gap } from './variables/uses.js';
+import type { VariableGap } from './variables/uses.js';
 
 export interface StackSpecs {
   /**
@@ -24,7 +24,7 @@ export interface StackSpecs {
   /** By the names of services: their settings for which the files give an `order`. */
   chosenOrders?: Record<string, Rollout[]>;
   /** Where a variable or an env file was missing. */
-  gaps?: Gap[];
+  gaps?: VariableGap[];
   /** The names of the migrations for which the files do not say whether they restart after a failure. */
   retriedMigrations?: string[];
 }

@@ -7,7 +7,7 @@ import type { Random } from '../../lib/random.js';
 import type { TaskFiles } from '../dependencies/folder.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
-import type { Puller } from '../task/images.js';
+import type { ImagePuller } from '../task/images.js';
 import type { Staging } from '../volumes/staging.js';
 import type { VolumeWork } from '../volumes/work.js';
 
@@ -19,7 +19,7 @@ export interface TaskHost {
   nodeId: string;
   engine: Engine;
   /** Default: the engine. */
-  puller?: Puller;
+  puller?: ImagePuller;
   /** Value of swarmd --allow. */
   allowed: readonly string[];
   taskFiles: TaskFiles;

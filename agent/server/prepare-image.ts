@@ -2,11 +2,11 @@
 import type { EngineClient } from '../../engine/client.js';
 import { hasCode, swarmError } from '../../lib/errors.js';
 import { commandToSupply } from '../../model/image/built.js';
-import { isFixed, isUnanswered, withoutDigest, type Puller } from '../task/images.js';
+import { isFixed, isUnanswered, withoutDigest, type ImagePuller } from '../task/images.js';
 import type { CallHandlers } from './calls.js';
 
 /** Succeeds in the cases in which task/create.ts would find an image. */
-export function imageCalls(engine: Pick<EngineClient, 'find'>, puller: Puller): CallHandlers<'image-prepare'> {
+export function imageCalls(engine: Pick<EngineClient, 'find'>, puller: ImagePuller): CallHandlers<'image-prepare'> {
   const has = async (image: string | undefined): Promise<boolean> =>
     image !== undefined && (await engine.find(`/images/${image}/json`)) !== undefined;
   return {

@@ -8,7 +8,7 @@ import type { Engine } from '../engine/engine.js';
 /** How long a task waits for a registry that did not answer last time, if the node may have the image. */
 const PATIENCE: Millis = 1_000;
 
-export type Puller = Pick<Engine, 'pullImage'>;
+export type ImagePuller = Pick<Engine, 'pullImage'>;
 
 interface Pull {
   /** Rejects with IMAGE_NOT_FOUND and the reason. */
@@ -19,13 +19,13 @@ interface Pull {
 
 /** Pulls images. Tasks that need the same image at the same time share one pull. */
 export class Images {
-  readonly #engine: Puller;
+  readonly #engine: ImagePuller;
   readonly #clock: Clock;
   readonly #pulls = new Map<string, Pull>();
   /** Registries that did not answer the last pull. */
   readonly #silent = new Set<string>();
 
-  constructor(engine: Puller, clock: Clock) {
+  constructor(engine: ImagePuller, clock: Clock) {
     this.#engine = engine;
     this.#clock = clock;
   }

@@ -48,14 +48,14 @@ const OPEN = new RegExp(
 export const maySee = (role: Role, key: string): boolean => role === 'admin' || OPEN.test(key);
 
 /** A difference of model/words, or of an entry of the timeline. */
-export interface Sides {
+export interface OldAndNew {
   key: string;
   old?: string | null;
   new?: string | null;
 }
 
 /** The keys stay, and so does the fact that a side is not set. */
-export function differencesFor<Difference extends Sides>(role: Role, all: readonly Difference[]): Difference[] {
+export function differencesFor<Difference extends OldAndNew>(role: Role, all: readonly Difference[]): Difference[] {
   return all.map((one) =>
     maySee(role, one.key)
       ? one

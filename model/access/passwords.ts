@@ -5,7 +5,7 @@
 import type { ServiceSpec } from '../../proto/types.js';
 import type { TimelineEntry } from '../timeline/types.js';
 import { hiddenSpec } from './hiding.js';
-import { HIDDEN, maySee, type Sides } from './open-keys.js';
+import { HIDDEN, maySee, type OldAndNew } from './open-keys.js';
 
 const SENSITIVE =
   /passw|passphrase|secret|token|credential|(api|access|app|private|master)key|webhook|basicauth|((?<!by|com)pass|masterauth|cookie)$|(^|[^a-z])(pass|pwd?|keys?|salts?|dsn|auth|authorization|pepper)($|[^a-z])/i;
@@ -50,7 +50,7 @@ export function maskedValue(key: string, value: string): string {
   return isPasswordName(name) ? hiddenValue(value) : withoutPasswords(value);
 }
 
-export const maskedDifferences = <Difference extends Sides>(all: readonly Difference[]): Difference[] =>
+export const maskedDifferences = <Difference extends OldAndNew>(all: readonly Difference[]): Difference[] =>
   all.map((one) => ({
     ...one,
     ...(typeof one.old === 'string' && { old: maskedValue(one.key, one.old) }),

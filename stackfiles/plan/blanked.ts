@@ -5,10 +5,10 @@ import { isVersionOf } from '../../model/stack/payload-versions.js';
 import { placeholdersIn } from '../../model/variables/placeholders.js';
 import type { Difference } from '../../model/words/differences.js';
 import type { StackSpecs } from '../stack-specs.js';
-import type { Gap } from '../variables/uses.js';
+import type { VariableGap } from '../variables/uses.js';
 import type { Plan } from './operations.js';
 
-export interface Loss {
+export interface LostValue {
   text: string;
   /** The files may well mean it, so it never stops a deploy. */
   isDoubtful: boolean;
@@ -19,7 +19,7 @@ const hasPassword = ({ key, old }: Difference): boolean => old !== null && maske
 const hasStoredValue = ({ old, new: next }: Difference): boolean =>
   placeholdersIn(old ?? '').length > placeholdersIn(next ?? '').length;
 
-const CAUSES: Record<Gap['kind'], (source: string) => string> = {
+const CAUSES: Record<VariableGap['kind'], (source: string) => string> = {
   unset: (name) => `${name} is not set`,
   default: (name) => `${name} is not set`,
   file: (path) => `the stored variables of ${path} lack it`,
@@ -31,11 +31,11 @@ export function lossesOf(
   { stack, operations }: Plan,
   { gaps = [], configs }: StackSpecs,
   absent: readonly string[],
-): Loss[] {
+): LostValue[] {
   const updates = operations.filter((one) => one.kind === 'service').filter(({ action }) => action === 'update');
-  const losses = gaps.flatMap((gap): Loss[] => {
+  const losses = gaps.flatMap((gap): LostValue[] => {
     const [section, key, ...setting] = gap.keys;
-    const lossOf = (what: string, isDoubtful = false): Loss => ({
+    const lossOf = (what: string, isDoubtful = false): LostValue => ({
       text: `${what}, since ${CAUSES[gap.kind](gap.source)}`,
       isDoubtful,
     });
@@ -69,7 +69,7 @@ const isWithin = (key: string, outer: string): boolean =>
   key === outer || (key.startsWith(outer) && /^[.[]/.test(key.slice(outer.length)) && !key.endsWith('].files'));
 
 /** A default such as "changeme" is as bad as no password. */
-function isReplaced(difference: Difference, { kind, source, keys }: Gap): boolean {
+function isReplaced(difference: Difference, { kind, source, keys }: VariableGap): boolean {
   const hadPassword = isPasswordName(source) || (keys[2] === 'environment' && hasPassword(difference));
   return kind === 'unset' || (hadPassword && !keepsPasswords(difference));
 }

@@ -7,7 +7,7 @@ import type { EnvFileUse } from './env-file.js';
 import { interpolate, variablesIn } from './interpolate.js';
 
 /** A setting that would have had another value, if its source had been there. */
-export interface Gap {
+export interface VariableGap {
   /** `unset`: the variable became empty. `default`: the file has a text for its place. `file`: stored variables stand in for an env file. */
   kind: 'unset' | 'default' | 'file' | 'optional file';
   /** The name of the variable or of the env file. */
@@ -17,7 +17,7 @@ export interface Gap {
 }
 
 export interface VariableUses {
-  gaps: Gap[];
+  gaps: VariableGap[];
   /** By the keys of the services that have one. */
   recipes: Map<string, EnvironmentRecipe>;
 }

@@ -13,7 +13,7 @@ export const nameOfValue = ({ spec }: Secret): ValueName => must(valueNameOf(spe
 const isPlain = ({ spec }: Secret): boolean => PLAIN_LABEL in spec.labels;
 
 /** What a stack has at one time. */
-export interface Variables {
+export interface StackVariables {
   values: ReadonlyMap<string, Secret>;
   importedFiles: readonly string[];
 }
@@ -21,7 +21,7 @@ export interface Variables {
 const valuesWith = (view: StoreView, ids: readonly string[]): Map<string, Secret> =>
   new Map(ids.flatMap((id) => view.secrets.get(id) ?? []).map((secret) => [nameOfValue(secret).name, secret]));
 
-export function storedVariablesOf(view: StoreView, stack: string): Variables {
+export function storedVariablesOf(view: StoreView, stack: string): StackVariables {
   const { secret_ids = [], imported_files = [] } = view.variableSets.get(stack) ?? {};
   return { values: valuesWith(view, secret_ids), importedFiles: imported_files };
 }
@@ -30,7 +30,7 @@ export function storedVariablesOf(view: StoreView, stack: string): Variables {
 export const keptValuesOf = (view: StoreView, stack: string): Secret[] =>
   [...view.secrets.values()].filter(({ spec }) => spec.name.startsWith(`${stack}/`));
 
-export interface Value {
+export interface VariableValue {
   stack: string;
   name: string;
   data: Buffer;
@@ -38,18 +38,18 @@ export interface Value {
   author: string;
 }
 
-export const contentOfValue = (secret: Secret): Value => ({
+export const contentOfValue = (secret: Secret): VariableValue => ({
   ...nameOfValue(secret),
   data: secret.spec.data,
   isPlain: isPlain(secret),
   author: secret.spec.labels[AUTHOR_LABEL] ?? '',
 });
 
-export const hasValue = (secret: Secret, value: Value): boolean =>
+export const hasValue = (secret: Secret, value: VariableValue): boolean =>
   nameOfValue(secret).name === value.name && isPlain(secret) === value.isPlain && secret.spec.data.equals(value.data);
 
 /** `kept`: the values of its stack. */
-export function nextValue(id: string, value: Value, kept: readonly Secret[]): Secret {
+export function nextValue(id: string, value: VariableValue, kept: readonly Secret[]): Secret {
   const prefix = `${value.stack}/${value.name}.v`;
   const versions = kept.filter(({ spec }) => spec.name.startsWith(prefix)).map((secret) => nameOfValue(secret).version);
   const name = secretNameOf({ ...value, version: Math.max(0, ...versions) + 1 });
@@ -58,7 +58,11 @@ export function nextValue(id: string, value: Value, kept: readonly Secret[]): Se
 }
 
 /** Returns the write that gives a stack these variables. An env file without any is read again. */
-export function variablesWrite(view: StoreView, stack: string, { values, importedFiles }: Variables): StoreChange[] {
+export function variablesWrite(
+  view: StoreView,
+  stack: string,
+  { values, importedFiles }: StackVariables,
+): StoreChange[] {
   const kind = 'variable_set';
   const stored = view.variableSets.get(stack);
   if (values.size === 0) return variablesRemoval(view, stack);

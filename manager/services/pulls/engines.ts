@@ -14,7 +14,7 @@ import type { NodeImages } from '../images/node-images.js';
 import { stackOf, type LayerSupply, type StoredImage } from '../images/supply.js';
 
 /** What a node says of an image that it has pulled, or has a copy of. */
-export interface Holding {
+export interface ImageOnNode {
   nodeId: string;
   imageId: string;
   /** False: the engine keeps images in containerd, where the id is the digest of a manifest. */
@@ -26,7 +26,7 @@ export interface Holding {
 
 export interface PullCopy {
   image: string;
-  from: Holding;
+  from: ImageOnNode;
   build: Build;
   /** The digests of the configurations that the source may send. Only a manager may send any. */
   accepted: readonly string[] | 'any';
@@ -35,9 +35,9 @@ export interface PullCopy {
 
 /** The promises reject with any error of a node or of the way to it, and when `signal` is aborted. */
 export interface PullEngines {
-  find(nodeId: string, image: string, signal: AbortSignal): Promise<Holding | undefined>;
+  find(nodeId: string, image: string, signal: AbortSignal): Promise<ImageOnNode | undefined>;
   /** Returns the digest of the configuration of each build. */
-  configsOf(holding: Holding, signal: AbortSignal): Promise<string[]>;
+  configsOf(holding: ImageOnNode, signal: AbortSignal): Promise<string[]>;
   copy(copy: PullCopy, signal: AbortSignal): Promise<void>;
 }
 

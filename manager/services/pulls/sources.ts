@@ -14,7 +14,7 @@ import { nodeLevel } from '../../rules/objects/levels.js';
 import { pullRecordFor } from '../../rules/tasks/pulled-image.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isTrusted } from '../images/decide.js';
-import type { Holding, PullEngines } from './engines.js';
+import type { ImageOnNode, PullEngines } from './engines.js';
 import { loginOf } from './recorder.js';
 
 interface Options extends Pick<LoopOptions, 'store' | 'clock' | 'log'> {
@@ -49,7 +49,7 @@ export class ImageSources {
     this.#options = options;
   }
 
-  find(nodeId: string, { container_spec: { image } }: TaskSpec, signal: AbortSignal): Promise<Holding | undefined> {
+  find(nodeId: string, { container_spec: { image } }: TaskSpec, signal: AbortSignal): Promise<ImageOnNode | undefined> {
     return this.#attempt({ step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal }, (limited) =>
       this.#options.engines.find(nodeId, image, limited),
     );

@@ -20,7 +20,7 @@ import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
 import type { Watches } from '../../store/watches.js';
 import { isTrusted } from '../images/decide.js';
-import type { Holding, PullEngines } from './engines.js';
+import type { ImageOnNode, PullEngines } from './engines.js';
 import { loginOf, recording } from './recorder.js';
 import { likelyHolders, type ImageSources } from './sources.js';
 
@@ -127,7 +127,7 @@ export class SpareImages extends KeyedLoop<Options> {
   async #tend(service: Service, nodes: readonly Node[], signal: AbortSignal): Promise<boolean> {
     const { sources } = this.options;
     const spec = service.spec.task_template;
-    const holdings = new Map<Node, Holding>();
+    const holdings = new Map<Node, ImageOnNode>();
     let isLearned = true;
     const ask = async (node: Node): Promise<void> => {
       const holding = await sources.find(node.id, spec, signal);
@@ -151,7 +151,7 @@ export class SpareImages extends KeyedLoop<Options> {
     return failures === 0 && isLearned;
   }
 
-  async #hasRoom({ id }: Node, { bytes }: Holding, signal: AbortSignal): Promise<boolean> {
+  async #hasRoom({ id }: Node, { bytes }: ImageOnNode, signal: AbortSignal): Promise<boolean> {
     const { callNode, log } = this.options;
     try {
       return (await callNode(id, 'image-room', { bytes }, { signal })).fits;
@@ -167,7 +167,7 @@ export class SpareImages extends KeyedLoop<Options> {
   }
 
   /** Returns false if the manager cannot tell. With containerd, that takes an export of the whole image. */
-  async #learn(service: Service, ofManager: Holding, signal: AbortSignal): Promise<boolean> {
+  async #learn(service: Service, ofManager: ImageOnNode, signal: AbortSignal): Promise<boolean> {
     const { store, engines, log } = this.options;
     if (this.#isVerifiable(service)) return true;
     const configs = await engines.configsOf(ofManager, signal).catch((error: unknown) => {
@@ -185,7 +185,7 @@ export class SpareImages extends KeyedLoop<Options> {
 }
 
 /** A worker that may not run the service gets neither its login nor its image. */
-const mayHold = (node: Node, service: Service, { builds }: Holding): boolean =>
+const mayHold = (node: Node, service: Service, { builds }: ImageOnNode): boolean =>
   nodeLevel(node) >= PULLS_LEVEL &&
   buildFor(builds, hostOf(node.description))?.runs === 'natively' &&
   (isTrusted(node) || (node.spec.availability === 'active' && fitsPlacement(node, service)));

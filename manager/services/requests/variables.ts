@@ -17,7 +17,7 @@ import {
   nextValue,
   storedVariablesOf,
   variablesWrite,
-  type Variables,
+  type StackVariables,
 } from '../../rules/objects/variables.js';
 import { checkCount } from '../../rules/validate/problem.js';
 import type { StoreView } from '../../store/kinds.js';
@@ -35,7 +35,7 @@ interface Options {
 
 export const listVariables = (view: StoreView, stack: string): VariableList => listOf(storedVariablesOf(view, stack));
 
-function listOf({ values, importedFiles }: Variables): VariableList {
+function listOf({ values, importedFiles }: StackVariables): VariableList {
   const variables = [...values.values()].map((secret) => {
     const { name, data, isPlain, author } = contentOfValue(secret);
     return {
@@ -60,7 +60,7 @@ export async function setVariables(
 ): Promise<VariableList> {
   const request = checked(asked);
   const { stack } = request;
-  const outcomeOn = (view: StoreView, part = request): Variables => afterRequest(view, part, { random, author });
+  const outcomeOn = (view: StoreView, part = request): StackVariables => afterRequest(view, part, { random, author });
   const outcome = outcomeOn(store.view);
   checkCount('stored variables', [...outcome.values], limits.stack_variables_max);
   if (request.dry_run) return listOf(outcome);
@@ -115,7 +115,7 @@ function afterRequest(
   view: StoreView,
   { stack, set, remove, imported_file }: SetStackVariablesRequest,
   { random, author }: { random: Random; author: string },
-): Variables {
+): StackVariables {
   const before = storedVariablesOf(view, stack);
   const kept = keptValuesOf(view, stack);
   const values = new Map([...before.values].filter(([name]) => !remove.includes(name)));

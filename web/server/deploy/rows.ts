@@ -56,7 +56,7 @@ export const deployRows: Rows<DeployCalls> = {
   },
 };
 
-/** Only the files may know the name of the stack. */
+/** The name of the stack may be in its files, so they are read twice. */
 async function readWithStored(asked: Upload, context: Context): Promise<Reading> {
   const { clock, call } = context;
   const alone = await read(asked, clock, call.signal);
