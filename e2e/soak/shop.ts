@@ -64,7 +64,7 @@ export class Shop {
     await shop.#form();
     await shop.swarm('update', ...pebble.flags, ...LIMITS);
     await shop.#type(
-      printedIn('databases.md', '## Add a target')
+      printedIn('stack-backups.md', '## Add a target')
         .replace('s3:https://s3.example.com/backups', s3.address)
         .replace('your-key-id', ACCESS_KEY_ID)
         .replace('your-secret-key', SECRET_ACCESS_KEY),

@@ -49,7 +49,7 @@ test("the guides' backups restore real databases", async (t) => {
 
   await t.test('a dump with roles brings back owners, grants and passwords', async () => {
     await user.deploy({ services: POSTGIS, volumes: { db: BACKED_UP.roles } });
-    assert.match(await user.type(printedIn('databases.md', '## Test it')), /^shop_db .* ok$/m);
+    assert.match(await user.type(printedIn('stack-backups.md', '## Test it')), /^shop_db .* ok$/m);
     await sql('DROP TABLE orders; DROP ROLE app');
     await user.type('swarm volume restore --replace shop_db');
     assert.equal(await sql(`SELECT tableowner FROM pg_tables WHERE tablename = 'orders'`), 'The Owner');

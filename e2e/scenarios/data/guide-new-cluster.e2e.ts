@@ -10,7 +10,7 @@ import { BACKED_UP, database, GuideReader, type StackFile } from './guide-reader
 import { clusterWith } from './postgres-stack.js';
 
 const { services } = parse(
-  printedIn('../reference/backups.md', '### One volume in a new cluster', 'yaml'),
+  printedIn('../reference/backup-sets.md', '### One volume in a new cluster', 'yaml'),
 ) as StackFile;
 const web = {
   image: 'postgres:15',
@@ -36,7 +36,7 @@ for (const method of ['dump', 'postgres'] as const)
     user.cluster = fresh;
     await user.addTarget();
     const id = /^(\w+) +shop_db /m.exec(await user.type('swarm volume backups --target vault'))?.[1];
-    await user.type(`CLUSTER_ID=${id}; ${printedIn('../reference/backups.md', '### One volume in a new cluster')}`);
+    await user.type(`CLUSTER_ID=${id}; ${printedIn('../reference/backup-sets.md', '### One volume in a new cluster')}`);
     assert.equal(await user.exec('shop_web', ['psql', '-Atc', 'SELECT id FROM orders']), '42');
     assert.doesNotMatch(await user.type('docker volume ls'), /shop_db\.old/);
     if (method === 'postgres') await user.untilBaseBackup('shop_db');

@@ -15,8 +15,8 @@ export interface StackFile {
 
 /** Volumes with a backup of PostgreSQL. Those with a dump are as the guide prints them. */
 export const BACKED_UP = {
-  dump: parse(printedIn('databases.md', 'and one that loads it:', 'yaml')) as object,
-  roles: parse(printedIn('../reference/backups.md', '### Dump PostgreSQL with its roles', 'yaml')) as object,
+  dump: parse(printedIn('stack-backups.md', 'and one that loads it:', 'yaml')) as object,
+  roles: parse(printedIn('../reference/backup-sets.md', '### Dump PostgreSQL with its roles', 'yaml')) as object,
   postgres: { 'x-backup': { to: 'vault', method: 'postgres' } },
 };
 

@@ -65,7 +65,7 @@ export async function histories(t: TestContext, version: PostgresVersion): Promi
   await chapter("the guide's commands restore it with restic and PostgreSQL alone", async () => {
     const { cluster, vault, password } = shop;
     const id = (await cluster.swarm('info', '--format', '{{.ClusterID}}')).trim();
-    const block = printedIn('../reference/backups.md', '### PostgreSQL without a cluster');
+    const block = printedIn('../reference/backup-sets.md', '### PostgreSQL without a cluster');
     const promoted = `until psql -U shop -Atc 'SELECT pg_is_in_recovery()' | grep -q f; do sleep 0.1; done`;
     const script = `${block}${promoted}; psql -U shop -Atc "${NOTES}"`;
     const own = 'mkdir /own; cd /own; cp -r /vault .; cp /password vault.password; chown -R postgres .';

@@ -70,7 +70,7 @@ test('a volume above the VOLUME of its image', async (t) => {
         );
       user.write(stack(volume, RIGHT));
       await user.type(
-        `BEFORE=${before}; ${printedIn('../reference/backups.md', '### After a wrong mount path').replaceAll('shop', method)}`,
+        `BEFORE=${before}; ${printedIn('../reference/backup-sets.md', '### After a wrong mount path').replaceAll('shop', method)}`,
       );
       assert.equal(await user.sql(name, 'TABLE orders'), '42');
       await user.type(`swarm stack rm ${method}`);

@@ -154,13 +154,13 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
 
   await chapter('restic alone gets the data and the state of the managers back', async () => {
     const id = (await type(`swarm info --format '{{.ClusterID}}'`)).trim();
-    await type(printedIn('backup.md', '## On a schedule, to a backup target'));
+    await type(printedIn('manager-backups.md', '## On a schedule, to a backup target'));
     // The guide fetches a dump. A base backup differs only in the name of its file.
     const fetchData = printedIn('restores.md', '## Restore without a cluster').replace(' /dump ', ' /base.tar ');
     await type(`CLUSTER_ID=${id}; ${fetchData}`);
     assert.match(await type('tar -tf shop.dump'), /backup_label/);
     await backedUp('_managers');
-    const fetched = printedIn('backup.md', '(restores.md#restore-without-a-cluster):');
+    const fetched = printedIn('manager-backups.md', '(restores.md#restore-without-a-cluster):');
     assert.ok((await type(`CLUSTER_ID=${id}; ${fetched}`)).includes(id));
   });
 

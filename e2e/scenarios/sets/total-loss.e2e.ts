@@ -34,7 +34,7 @@ test('total loss: a new host serves the site from the target alone, and each row
 
   await chapter("restic alone restores the files, but the workers' password opens no secret", async () => {
     const start = `restic() { ${await resticProgram()} --no-cache --quiet "$@"; }; CLUSTER_ID=${await clusterIdOf(cluster)}\n`;
-    const recipe = printedIn('../reference/backups.md', '### A set without a cluster');
+    const recipe = printedIn('../reference/backup-sets.md', '### A set without a cluster');
     const files = await vault.type(lab, 'h3', `${start}${recipe}cat shop_project.uploads/data/*`);
     assert.deepEqual(lacking(before, files.split('\n')), []);
     const dump = 'restic -p vault.password -r $ADDRESS/$CLUSTER_ID/_stack.shop dump latest /set.tar';
