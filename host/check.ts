@@ -58,7 +58,7 @@ export async function checkHost(view: HostView, stateDir: string): Promise<Findi
  */
 const WITHOUT_FIXES = [20, 21, 23, 25];
 /** The releases that docs/guides/install.md recommends. */
-export const ADVISED_NODES = '22, 24 or 26';
+export const ADVISED_NODES = '24 or 26';
 /** The oldest version that package.json allows. */
 export const OLDEST_NODE = [20, 19] as const;
 

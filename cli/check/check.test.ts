@@ -66,7 +66,7 @@ test('check: the supported versions of Node.js are those of the docs and the pac
     ['Node.js 20.18.1, but 20.19 is needed', 'Node.js 20.19.0, which no longer gets security fixes'],
   );
   for (const { fix } of versions.filter(isProblem))
-    assert.match(fix ?? '', /^install Node\.js 22, 24 or 26 for the whole system/);
+    assert.match(fix ?? '', /^install Node\.js 24 or 26 for the whole system/);
   const text = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
   assert.ok(text('docs/guides/install.md').includes(`Use Node.js ${ADVISED_NODES} if you can`));
   const { engines } = JSON.parse(text('package.json')) as { engines: { node: string } };

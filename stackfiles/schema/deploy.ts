@@ -294,7 +294,10 @@ const deployKeys = record({
     flag,
     'Whether nodes keep the log lines of the tasks for searches. `false` also removes those that they have. Default: `true`.',
   ),
-  'x-sticky': field(flag, 'Gives each client of a published port the same task, whichever node it comes by.'),
+  'x-sticky': field(
+    flag,
+    'Gives each client of a route or a published port the same task, whichever node it comes by.',
+  ),
 });
 
 /** An empty `deploy:` is the same as no `deploy`. */

@@ -133,7 +133,7 @@ class NodeUpgrade implements Work {
     return `It stays on ${this.#target.build}, because ${why}. Its containers keep running.
 The log of its swarmd shows the cause. Fix that, or take a package without the fault, and run this command again.
 While no manager answers, install that package there by hand, and run "swarm restart-daemon".
-To take the whole swarm back, restore the backup from before the upgrade: see "Going back" in docs/guides/upgrades.md.`;
+To take the whole swarm back, restore the backup from before the upgrade: see "Downgrade" in docs/guides/upgrades.md.`;
   }
 
   /** Waits until the node is healthy with a build. Returns why it is not. */
