@@ -6,10 +6,12 @@ import type { Lab } from './lab.js';
 import { GUEST, SSH_HOME } from './ssh.js';
 import { hostDir } from './state.js';
 
-/** `$1`: the Node.js of this process, which may be in a home folder. npm would install beside it, so it gets a prefix. */
-const OWN_USR = `mkdir -p /var/lib/usr/changes /var/lib/usr/work
+const MOUNT_USR = `mkdir -p /var/lib/usr/changes /var/lib/usr/work
 mount -t overlay -o lowerdir=/usr,upperdir=/var/lib/usr/changes,workdir=/var/lib/usr/work overlay /usr
-[ ! -e /run/lab/sbin ] || mount --bind /run/lab/sbin /usr/local/sbin
+[ ! -e /run/lab/sbin ] || mount --bind /run/lab/sbin /usr/local/sbin`;
+
+/** `$1`: the Node.js of this process, which may be in a home folder. npm would install beside it, so it gets a prefix. */
+const OWN_USR = `${MOUNT_USR}
 rm -rf /usr/bin/swarm /usr/bin/swarmd /usr/local/bin/swarm /usr/local/bin/swarmd /usr/local/lib/node_modules/swarm-ts
 [ -e /usr/bin/node ] || ln -s "$1" "$(dirname "$1")/npm" /usr/bin/
 mkdir -p ${SSH_HOME}
@@ -25,6 +27,12 @@ export const BARE_PATH = '/run/lab/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:
 export async function makeBare(lab: Lab, host: string): Promise<void> {
   for (const program of ['swarm', 'swarmd']) rmSync(join(hostDir(lab.name, host), 'bin', program));
   await lab.must(host, ['sh', '-ec', OWN_USR, 'sh', process.execPath]);
+}
+
+/** Boots a bare host after a power failure, with all that logins have installed in its /usr. */
+export async function bootBare(lab: Lab, host: string): Promise<void> {
+  await lab.boot(host);
+  await lab.must(host, ['sh', '-ec', MOUNT_USR]);
 }
 
 /** Gives a bare host Debian's sudo, which GUEST may use without a password. Call it before `LabSsh.serve`. */

@@ -1,5 +1,5 @@
 // Tier: rest
-/** What a stranger does with a release: the README's line on a laptop without Node.js, or npm. */
+/** What a stranger does with a release: the install guide's line on a laptop without Node.js, or npm. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -77,7 +77,8 @@ test('published: a laptop without Node.js installs a release, and takes the exam
     await type(`docker tag ${LOCAL_IMAGE} busybox:musl
       swarm update --dispatcher-heartbeat 10s ${pebble.flags.join(' ')}
       cp -r "${CHECKOUT}/stackfiles/examples/shop/." .
-      echo DB_PASSWORD=open >.env
+      sed -i /x-standby/d compose.yaml
+      ${printedIn('tutorial.md', '### Store the variables')}
       ${addTarget}
       swarm stack deploy --build`);
     const curl = `curl -fsS --cacert /run/lab/pebble-root.pem --resolve ${SHOP}:443:${lab.address('h2')} https://${SHOP}/`;

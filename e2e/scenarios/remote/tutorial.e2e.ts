@@ -1,4 +1,6 @@
 // Tier: promises
+// Promise: The swarm survives the loss of a host
+// Failure: the host of the tutorial's database loses power
 /**
  * Runs docs/guides/tutorial.md as it is printed, from a machine that is no node. The lab provides what the reader
  * brings: hosts, base images, a name server, a certificate authority, a bucket and ntfy.
@@ -13,7 +15,7 @@ import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
 import { postgresImage } from '../../images/postgres.js';
 import { resticImage, resticProgram } from '../../images/restic.js';
-import { BARE_PATH, makeBare } from '../../lab/bare.js';
+import { BARE_PATH, bootBare, makeBare } from '../../lab/bare.js';
 import { LOCAL_IMAGE } from '../../lab/image.js';
 import { Lab } from '../../lab/lab.js';
 import { packageWith } from '../../lab/packages.js';
@@ -123,7 +125,7 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
 
   await chapter('the site shows by HTTPS what the worker has done in the migrated database', async () => {
     assert.equal(await type('cat compose.yaml'), printed('## 4. Write the stack file', 'yaml'));
-    await type(printed('a copy in your password manager:'));
+    await type(printed('### Store the variables'));
     assert.match(await type(printed('## 5. Deploy')), /shop_web .* 2\/2/);
     await resolvesTo(SERVERS);
     for (const host of SERVERS) await pebble.certificateAt(host, SHOP);
@@ -133,10 +135,7 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
   });
 
   await chapter('the backup can be restored', async () => {
-    await backedUp('shop_db');
-    const tested = await type(printed('## 6. Test the backup'));
-    assert.match(tested, /can be restored/);
-    assert.match(tested, /^shop_db +vault .* ago .* ago +ok /m);
+    assert.match(await type(printed('## 6. Test the backup')), /stored the backup set[^]*can be restored/);
   });
 
   await chapter('a release is shipped, and rolled back by hand, without a failed request', async () => {
@@ -149,33 +148,53 @@ test('tutorial: from three bare hosts to a shop that survives the loss of its da
     await type('touch /run/enough');
     const pages = new Set(textOf(await visits).split('\n'));
     assert.deepEqual(pages, new Set([offer(20, 1), offer(25, 1)]));
-    assert.match(await type(printed('## 8. Look at it')), /All is well[^]*shop_web[^]*orders/);
+    assert.match(await type(printed('## 8. Watch the shop')), /All is well[^]*shop_web[^]*orders/);
   });
 
   await chapter('restic alone gets the data and the state of the managers back', async () => {
     const id = (await type(`swarm info --format '{{.ClusterID}}'`)).trim();
     await type(printedIn('manager-backups.md', '## On a schedule, to a backup target'));
     // The guide fetches a dump. A base backup differs only in the name of its file.
-    const fetchData = printedIn('restores.md', '## Restore without a cluster').replace(' /dump ', ' /base.tar ');
+    const fetchData = printedIn('../reference/backup-sets.md', '### A volume without a cluster').replace(
+      ' /dump ',
+      ' /base.tar ',
+    );
     await type(`CLUSTER_ID=${id}; ${fetchData}`);
     assert.match(await type('tar -tf shop.dump'), /backup_label/);
     await backedUp('_managers');
-    const fetched = printedIn('manager-backups.md', '(restores.md#restore-without-a-cluster):');
+    const fetched = printedIn('../reference/backup-sets.md', "### The managers' state without a cluster");
     assert.ok((await type(`CLUSTER_ID=${id}; ${fetched}`)).includes(id));
   });
 
-  await chapter(
-    'the host of the database dies: an alert comes, it leaves DNS, and the last order is restored',
-    async () => {
-      await order();
-      await shows(offer(20, 2));
-      const lost = (await type(`swarm service ps --filter desired-state=running --format '{{.Node}}' shop_db`)).trim();
-      await lab.powerOff(lost);
-      const isTold = async () => (await ntfy.messages()).some(({ title }) => title.includes(lost));
-      await until('the alert comes', isTold, { everyMs: 1_000 });
-      await resolvesTo(SERVERS.filter((host) => host !== lost));
-      assert.match(await type(printed('## When a host dies')), /restored on h\d/);
-      await shows(offer(20, 2));
-    },
-  );
+  const primary = async (): Promise<string> =>
+    (await type(`swarm service ps --filter desired-state=running --format '{{.Node}}' shop_db`)).trim();
+  const status = async (): Promise<string> => (await lab.exec(LAPTOP, shell('swarm status'), { env })).stdout;
+  const statusSays = (text: RegExp): Promise<void> =>
+    until(`the status says ${text}`, async () => text.test(await status()), { everyMs: 2_000 });
+  let lost = '';
+
+  await chapter('the plug is pulled: an alert comes, the host leaves DNS, and the shop keeps selling', async () => {
+    assert.match(await type(printed('## 9. Pull the plug')), /All is well/);
+    lost = await primary();
+    await order();
+    await lab.powerOff(lost);
+    const isTold = async () => (await ntfy.messages()).some(({ title }) => title.includes(lost));
+    await until('the alert comes', isTold, { everyMs: 1_000 });
+    await resolvesTo(SERVERS.filter((host) => host !== lost));
+    await shows(offer(20, 2));
+    await order();
+    await shows(offer(20, 3));
+  });
+
+  await chapter('the host returns, and its old copy of the database is removed', async () => {
+    await bootBare(lab, lost);
+    await ssh.serve(lost, { path: BARE_PATH });
+    await lab.startSwarmd(lost);
+    await resolvesTo(SERVERS);
+    await statusSays(/swarm volume use/);
+    await type(printed('### Bring the host back').replace('NODE', await primary()));
+    assert.equal(await lab.must(lost, ['docker', 'volume', 'ls', '--quiet', '--filter', 'name=^shop_db$']), '');
+    await statusSays(/All is well/);
+    await shows(offer(20, 3));
+  });
 });

@@ -3,6 +3,6 @@ FROM postgres:15
 COPY --from=busybox:musl /bin/busybox /usr/local/bin/httpd
 COPY shop /usr/local/bin/
 RUN chmod 755 /usr/local/bin/shop \
-  && mkdir -p /www/cgi-bin && touch /www/health && ln -s /usr/local/bin/shop /www/cgi-bin/index.cgi
+  && mkdir -p /www/cgi-bin && ln -s /usr/local/bin/shop /www/cgi-bin/index.cgi
 USER nobody
 STOPSIGNAL SIGTERM
