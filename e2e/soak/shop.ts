@@ -13,7 +13,7 @@ import { CommandFailure, pause, until, type Result } from '../lab/run.js';
 import { LabSsh } from '../lab/ssh.js';
 import { startPebble } from '../routes/pebble.js';
 import { printedIn } from '../scenarios/printed.js';
-import { APP, DOCKERFILE, overrides, type Method } from './app.js';
+import { baseImage, DOCKERFILE, overrides, type Method } from './app.js';
 import { KEPT_LOGS_BYTES } from './levels.js';
 import { MANAGERS, NODES, type Defect, type Target } from './plan.js';
 import { timeOfDay, type Problem, type Visit } from './seen.js';
@@ -56,6 +56,7 @@ export class Shop {
   /** Makes the swarm, and deploys version 0 with its database on none of the `avoided` hosts. */
   static async open(lab: Lab, avoided: readonly string[], method: Method, transcript: string): Promise<Shop> {
     for (const image of [await postgresImage(), await resticImage(), await haproxyImage()]) await loadImage(lab, image);
+    await loadImage(lab, await baseImage());
     const ssh = await LabSsh.of(lab);
     const shop = new Shop(lab, ssh, await ssh.client(LAPTOP), transcript);
     const [s3, pebble] = [await S3Store.start(lab, LAPTOP), await startPebble(lab, LAPTOP)];
@@ -64,15 +65,14 @@ export class Shop {
     await shop.#form();
     await shop.swarm('update', ...pebble.flags, ...LIMITS);
     await shop.#type(
-      printedIn('stack-backups.md', '## Add a target')
+      printedIn('tutorial.md', '## 3. Add a place for backups')
         .replace('s3:https://s3.example.com/backups', s3.address)
         .replace('your-key-id', ACCESS_KEY_ID)
         .replace('your-secret-key', SECRET_ACCESS_KEY),
     );
-    await shop.#type(printedIn('tutorial.md', 'a copy in your password manager:'));
     await shop.#type('cat >compose.yaml', printedIn('tutorial.md', '## 4. Write the stack file', 'yaml'));
+    await shop.#type(printedIn('tutorial.md', '### Store the variables'));
     await shop.#type('cat >app/Dockerfile', DOCKERFILE);
-    await shop.#type('cat >app/shop; chmod +x app/shop', APP);
     await shop.#type('cat >compose.override.yaml', overrides(method, avoided));
     outputOf(DEPLOY, await shop.release('0', 'none'));
     for (const host of NODES) await pebble.certificateAt(host, SITE);

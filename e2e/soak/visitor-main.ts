@@ -22,7 +22,7 @@ async function visit(number: number): Promise<void> {
   try {
     const site = { host: address, servername: name, headers: { host: name }, ca, agent: false };
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = get({ ...site, path: `/cgi-bin/order?${order}`, signal: afterTurns(ANSWER_MS) }, resolve);
+      const request = get({ ...site, path: `/${order}`, signal: afterTurns(ANSWER_MS) }, resolve);
       request.on('error', reject);
       afterTurns(CONNECT_MS).addEventListener('abort', () => {
         if (request.socket?.connecting) request.destroy(new Error('no connection'));
