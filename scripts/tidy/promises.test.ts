@@ -13,7 +13,7 @@ const check = (tests: Record<string, string>, readme = README): string[] =>
 
 test('promises: each needs a scenario that CI runs', () => {
   for (const tier of ['main', 'promises']) assert.deepEqual(check({ 'a.e2e.ts': `// Tier: ${tier}\n${PROOF}` }), []);
-  assert.deepEqual(check({ 'a.e2e.ts': `// Tier: rest\n${PROOF}` }), [UNPROVED]);
+  assert.match(check({ 'a.e2e.ts': `// Tier: rest\n${PROOF}` }).join(), /must stay in CI.*no scenario/);
   assert.deepEqual(check({ 'a.test.ts': PROOF }), [UNPROVED]);
   assert.match(check({}, '## Features\n\n- **It lasts.**\n').join(), /has no points/);
 });

@@ -30,7 +30,8 @@ export function checkPromises(files: readonly ProjectFile[]): Finding[] {
     for (const promise of declared(text, 'Promise')) {
       if (!promises.has(promise)) find(`names the promise "${promise}", which is not in README.md`);
       else if (declared(text, 'Failure').length === 0) find('names a promise: say in "// Failure: " what goes wrong');
-      else if (isScenario && tierOf(text) !== 'rest') proved.add(promise);
+      else if (tierOf(text) === 'rest') find('names a promise, so it must stay in CI: its tier cannot be "rest"');
+      else if (isScenario) proved.add(promise);
     }
   }
   for (const [promise, line] of promises) {

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Your Docker Compose project deploys unchanged
+// Promise: Bring your Compose project and your Docker tools
 // Failure: the host with all tasks and all data loses power
 /**
  * The real Docker Compose is the oracle. A laptop has two checkouts of each project: Compose runs one there, and the

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Your Docker tools keep working
+// Promise: Bring your Compose project and your Docker tools
 // Failure: swarmd is killed under a container that uses its socket
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';

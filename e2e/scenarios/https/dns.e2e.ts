@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: A dead node leaves DNS
+// Promise: The swarm survives the loss of a host
 // Failure: each host in turn loses its power, the leader first
 /** The guide on DNS, with a real name server, and a visitor who believes it for the whole TTL. */
 import assert from 'node:assert/strict';

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Maintenance with zero downtime
+// Promise: Zero-downtime deploys, with rollback
 // Failure: the only task crashes, its host loses power, and a release crashes at its start
 /** Two apps with one task each and no tuning. `notes` has a volume. Their visitors go on through every kind of restart. */
 import assert from 'node:assert/strict';

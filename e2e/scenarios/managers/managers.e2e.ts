@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: You can lose a manager
+// Promise: The swarm survives the loss of a host
 // Failure: a follower and the leader are killed
 import assert from 'node:assert/strict';
 import test from 'node:test';

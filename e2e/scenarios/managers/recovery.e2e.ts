@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: You can lose a manager
+// Promise: The swarm survives the loss of a host
 // Failure: two of three managers are lost for good, and then the state of the third
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Last night's logs are still there
+// Promise: You see what happened
 // Failure: a task dies, ten releases follow, its stack is removed, and all daemons are killed
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Security from the start
+// Promise: Secure by default
 // Failure: somebody reads the packets between the nodes, and a router changes its address
 import assert from 'node:assert/strict';
 import test from 'node:test';

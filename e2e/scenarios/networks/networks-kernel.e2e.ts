@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Published ports work on every node
+// Promise: HTTPS by one line
 // Failure: a container ends under its clients, and the agent is killed
 import assert from 'node:assert/strict';
 import test, { after, before } from 'node:test';

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Maintenance with zero downtime
+// Promise: Zero-downtime deploys, with rollback
 // Failure: the manager is killed while a drain waits for a place
 import assert from 'node:assert/strict';
 import { loadProbeImage } from '../../load/probe-image.js';

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: A web UI with nothing to install
+// Promise: You see what happened
 // Failure: the service changes while a button shows its plan
 import test from 'node:test';
 import { browserProblem } from '../../page/browser.js';

@@ -71,9 +71,8 @@ test('rented: the README leads from bare servers to a site, which outlasts an up
     await user.type('cat >Dockerfile; echo shop >index.html; echo "*.tgz" >.dockerignore', DOCKERFILE);
     await user.type('cat >compose.yaml', COMPOSE);
     // An archive would bring a Node.js for the servers along, as in published.e2e.ts.
-    const block = printedIn('../../README.md', '`URL` is that of this repository:')
-      .replace(/curl .*/, 'npm install -g ./swarm-ts.tgz')
-      .replace(/host-(\d)/g, 'h$1');
+    await user.type('npm install -g ./swarm-ts.tgz');
+    const block = printedIn('../../README.md', 'in your Docker Compose project:').replace(/host-(\d)/g, 'h$1');
     const terminal = user.atTerminal(`${online}\n${block}`);
     await terminal.shows(/Install with apt: docker.io/, /h3 has joined/, /http:\/\/127\.0\.0\.1:\d+\//);
     terminal.interrupt();

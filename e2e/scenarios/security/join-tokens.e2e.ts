@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: Security from the start
+// Promise: Secure by default
 // Failure: a host comes with wrong, old and foreign tokens
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: What Swarm's users asked for
+// Promise: Bring your Compose project and your Docker tools
 // Failure: the leader is killed before a job is due
 import assert from 'node:assert/strict';
 import test from 'node:test';

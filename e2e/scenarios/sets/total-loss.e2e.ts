@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: One command restores a whole app
+// Promise: Tasks stay with their data
 // Failure: every host and the project's folder are destroyed
 import assert from 'node:assert/strict';
 import test from 'node:test';

@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: A stack is deployed and rolled back as a whole
+// Promise: Zero-downtime deploys, with rollback
 // Failure: a release is bad
 /** Runs docs/guides/releases.md as it is printed. */
 import assert from 'node:assert/strict';

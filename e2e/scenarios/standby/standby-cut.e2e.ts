@@ -1,5 +1,5 @@
 // Tier: promises
-// Promise: PostgreSQL survives the loss of its host
+// Promise: The swarm survives the loss of a host
 // Failure: the primary's host is cut off, while a client on it still writes
 import assert from 'node:assert/strict';
 import test from 'node:test';
