@@ -51,7 +51,7 @@ ${TIMES_HELP}
 Examples:
   swarm stack restore shop
   swarm stack restore --at "yesterday 14:05" --dry-run shop
-  swarm stack restore --as staging shop`,
+  swarm stack restore --as copy shop`,
     )
     .action(app.action<Options>(([stack = ''], options) => restore(app, requestOf(app, stack, options), options)));
 };

@@ -37,22 +37,22 @@ test('backup sets: a copy is isolated, a test cleans up, and a restore in place 
         (path) => !path.startsWith('_archive.shop_db'),
       );
     const files = stored();
-    await vault.type(lab, 'h1', printedIn('restores.md', '### Make a copy for staging'));
-    assert.deepEqual(lacking(before, (await sql('staging', 'SELECT * FROM photos')).split('\n')), []);
+    await vault.type(lab, 'h1', printedIn('restores.md', '### Make an isolated copy'));
+    assert.deepEqual(lacking(before, (await sql('copy', 'SELECT * FROM photos')).split('\n')), []);
     const greeting = async (service: string) =>
       (await cluster.trySwarm('exec', service, 'sh', '-c', `sleep 2 | nc -w 5 ${lab.address('h2')} 2525; echo .`))
         .stdout;
     for (const service of ['web', 'relay']) {
       assert.equal(await greeting(`shop_${service}`), '220 ready.\n');
-      assert.equal(await greeting(`staging_${service}`), '.\n');
+      assert.equal(await greeting(`copy_${service}`), '.\n');
     }
-    await sql('staging', 'DELETE FROM photos');
-    await cluster.swarm('exec', 'staging_web', 'sh', '-c', 'rm /www/uploads/*');
+    await sql('copy', 'DELETE FROM photos');
+    await cluster.swarm('exec', 'copy_web', 'sh', '-c', 'rm /www/uploads/*');
     await site.assertWhole('h1', 'one', before);
-    assert.equal((await cluster.trySwarm('stack', 'backup', 'staging')).code, 1);
-    assert.equal((await cluster.trySwarm('volume', 'backup', 'staging_db')).code, 1);
+    assert.equal((await cluster.trySwarm('stack', 'backup', 'copy')).code, 1);
+    assert.equal((await cluster.trySwarm('volume', 'backup', 'copy_db')).code, 1);
     assert.deepEqual(stored(), files);
-    await cluster.swarm('stack', 'rm', 'staging');
+    await cluster.swarm('stack', 'rm', 'copy');
   });
 
   await chapter('a schedule rehearses the restore, and leaves nothing behind', async () => {
