@@ -110,8 +110,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'does not tell proxies of the tasks of a new route',
     file: 'manager/cluster/sessions/networks/projection.ts',
-    find: 'mayReroute || (old && changesStandby(old, service))',
-    replace: 'old && changesStandby(old, service)',
+    find: 'mayReroute || (old && changesTraffic(old, service))',
+    replace: 'old && changesTraffic(old, service)',
     rules: ['routes as stored'],
     seed: 3,
   },

@@ -8,7 +8,7 @@ import type { StoreView } from '../../store/types.js';
 import { isDirty } from './task.js';
 
 /** Whether the task is kept out of virtual addresses, published ports and the names of its service. */
-export function isOnStandby(task: Task, view: StoreView): boolean {
+export function getsNoTraffic(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   if (!service) return task.canary;
   const phase = canaryPhase(service);
@@ -18,5 +18,5 @@ export function isOnStandby(task: Task, view: StoreView): boolean {
 }
 
 /** Whether this change of a service may change the answer for its tasks. */
-export const changesStandby = (old: Service, service: Service): boolean =>
+export const changesTraffic = (old: Service, service: Service): boolean =>
   canaryPhase(old) !== undefined || canaryPhase(service) !== undefined;

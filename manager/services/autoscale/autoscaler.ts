@@ -17,7 +17,7 @@ import { SAMPLE_EVERY } from '../../../model/usage/use.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { isOnStandby } from '../../rules/tasks/canary-traffic.js';
+import { getsNoTraffic } from '../../rules/tasks/canary-traffic.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import type { StoreView } from '../../store/types.js';
@@ -164,7 +164,7 @@ const replicasOf = (service: Service): number => wantedReplicas(service) ?? 0;
 
 function isMeasured(task: Task, view: StoreView, now: Millis): boolean {
   if (!isWanted(task) || !runsReady(task) || isLost(task, view)) return false;
-  if (isOnStandby(task, view)) return false; // it is idle, whatever the load is
+  if (getsNoTraffic(task, view)) return false; // it is idle, whatever the load is
   return task.running_since !== '' && waitsUntil(parseTime(task.running_since), START, now) <= now;
 }
 

@@ -3,7 +3,7 @@ import { taskReason, type TaskReason } from '../../../../model/reasons.js';
 import { isPortOverdue, runsUnready } from '../../../../model/task/readiness.js';
 import { isWanted } from '../../../../model/task/state.js';
 import type { Service, Task } from '../../../../proto/types.js';
-import { isOnStandby } from '../../../rules/tasks/canary-traffic.js';
+import { getsNoTraffic } from '../../../rules/tasks/canary-traffic.js';
 import { hasCrashed } from '../../../rules/tasks/restart.js';
 import { hasEnded } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/kinds.js';
@@ -27,7 +27,7 @@ const BLOCKED: readonly (TaskReason | undefined)[] = [
 export function expectsTask(service: Service, view: StoreView): boolean {
   if (service.stopped) return false;
   for (const task of view.tasks.byService(service.id))
-    if (isWanted(task) && !task.run && !isOnStandby(task, view) && !isStuck(task)) return true;
+    if (isWanted(task) && !task.run && !getsNoTraffic(task, view) && !isStuck(task)) return true;
   return false;
 }
 

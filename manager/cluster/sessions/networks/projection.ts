@@ -11,7 +11,7 @@ import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js'
 import { sameMessage } from '../../../../proto/objects.js';
 import type { Network, Node, NodeDescription, Service, Task } from '../../../../proto/types.js';
 import { needsWireguard } from '../../../rules/networks/reserved-ports.js';
-import { changesStandby } from '../../../rules/tasks/canary-traffic.js';
+import { changesTraffic } from '../../../rules/tasks/canary-traffic.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../../store/types.js';
 import { dispatch, type Watches } from '../../../store/watches.js';
 import { expectsTask } from './expected-task.js';
@@ -194,7 +194,7 @@ export class NetworkProjection {
       hosts.length > 0 &&
       (old?.spec_version.index !== service.spec_version.index ||
         !sameMessage(old.former_routes, service.former_routes));
-    if (mayReroute || (old && changesStandby(old, service))) this.#putTasks(this.#view.tasks.byService(service.id));
+    if (mayReroute || (old && changesTraffic(old, service))) this.#putTasks(this.#view.tasks.byService(service.id));
     if (mayReroute) this.#putHosts(hosts);
     if (action === 'remove') this.#put('service', service.id, []);
     else this.#putService(service);

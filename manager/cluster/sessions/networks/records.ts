@@ -20,7 +20,7 @@ import type { ServedCertificate } from '../../../../proto/gen/swarm/v1/ServedCer
 import type { Network, Node, NodeDescription, Service, Task } from '../../../../proto/types.js';
 import { attachedOf } from '../../../rules/networks/attached.js';
 import { dataPathPortOf } from '../../../rules/networks/reserved-ports.js';
-import { isOnStandby } from '../../../rules/tasks/canary-traffic.js';
+import { getsNoTraffic } from '../../../rules/tasks/canary-traffic.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
@@ -56,7 +56,7 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
   if (!isAssigned(task) || isTerminal(task.status.state)) return [];
   const serving = isServing(task, view);
   const replaced = isReplaced(task, view);
-  const servesHere = isWilling(task) && !isOnStandby(task, view);
+  const servesHere = isWilling(task) && !getsNoTraffic(task, view);
   const node = view.nodes.get(task.node_id);
   return task.networks.map(({ network_id, addresses }) => {
     const plain = addresses.map(withoutPrefix);
@@ -97,7 +97,7 @@ export function isServing(task: Task, view: StoreView): boolean {
     !task.status.unheard &&
     node !== undefined &&
     node.status.state !== 'down' &&
-    !isOnStandby(task, view)
+    !getsNoTraffic(task, view)
   );
 }
 
