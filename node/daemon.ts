@@ -8,7 +8,7 @@ import type { StopReason } from '../agent/agent.js';
 import { publicAddress } from '../model/access/page-flags.js';
 import { listenersAt } from '../model/node/listeners.js';
 import { Faults } from '../agent/faults.js';
-import { AddressFollower } from './daemon/address-follower.js';
+import { AddressRestarter } from './daemon/address-restarter.js';
 import { ControlSocket } from './daemon/control-socket.js';
 import { dockerApiServer, dockerSocketFolders } from './daemon/docker-api.js';
 import type { LocalNodeApi } from './daemon/local-service.js';
@@ -45,7 +45,7 @@ export class Daemon {
       pageAt: page && publicAddress(page),
       listeners: listenersAt({ '--api': dockerApi?.at, '--ui': page?.at, '--metrics': options.metricsAt }),
     });
-    const address = new AddressFollower(membership);
+    const address = new AddressRestarter(membership);
     const host: LocalNodeApi = {
       ...membershipCommands(membership),
       status: () => ({ version, ...statusOf(membership, address.notice) }),

@@ -1,7 +1,7 @@
 /**
  * Keeps the lines of this node's tasks, and searches them.
  *
- * Owns: the archive, and a follower for each container whose lines are kept. Watches: the tasks (`note`), and the
+ * Owns: the archive, and a tailer for each container whose lines are kept. Watches: the tasks (`note`), and the
  * managers' rules (`obey`). Never: fails a task, or delays anything but the removal of a container.
  */
 import type { Cancel, Clock } from '../../lib/clock.js';
@@ -20,7 +20,7 @@ import type { CallHandlers } from '../server/calls.js';
 import { Archive } from './archive.js';
 import { spanOf, type Line, type Origin } from './block.js';
 import { gapOf } from './bounds.js';
-import { Follower, stamped, type FollowerDeps } from './follower.js';
+import { Tailer, stamped, type TailerDeps } from './tailer.js';
 import type { HostFiles } from './log-file.js';
 import { isKept } from './rules.js';
 import { Searches, type SearchesDeps, type Source } from './searches.js';
@@ -30,7 +30,7 @@ export interface LogHost extends HostFiles, Pick<SearchesDeps, 'patternProgram'>
   openDb: OpenDb;
 }
 
-export interface KeptLogsOptions extends LogHost, Pick<FollowerDeps, 'engine'>, Pick<SearchesDeps, 'hostname'> {
+export interface KeptLogsOptions extends LogHost, Pick<TailerDeps, 'engine'>, Pick<SearchesDeps, 'hostname'> {
   nodeId: string;
   clock: Clock;
   log: Log;
@@ -74,8 +74,8 @@ export class KeptLogs {
     void unlessUnavailable(this.#archive.obey(rules));
     for (const source of this.#sources.values()) {
       if (isKept(before, source.origin) === isKept(rules, source.origin)) continue;
-      source.follower?.stop();
-      source.follower = this.#follow(source);
+      source.tailer?.stop();
+      source.tailer = this.#follow(source);
     }
   }
 
@@ -87,23 +87,23 @@ export class KeptLogs {
     let source = this.#sources.get(task.id);
     if (!source) {
       const createdAt = stampOf(task.created_at) ?? FIRST_STAMP;
-      source = { origin: originOf(task), containerId, createdAt, hasEnded, follower: undefined };
+      source = { origin: originOf(task), containerId, createdAt, hasEnded, tailer: undefined };
       this.#sources.set(task.id, source);
-      source.follower = this.#follow(source);
+      source.tailer = this.#follow(source);
     }
     source.hasEnded = hasEnded;
-    if (hasEnded) source.follower?.end();
+    if (hasEnded) source.tailer?.end();
   }
 
   engineUp(): void {
-    for (const { follower } of this.#sources.values()) follower?.wake();
+    for (const { tailer } of this.#sources.values()) tailer?.wake();
   }
 
   /** Resolves when the container's last lines are on the disk, or after a time limit. */
   async beforeRemoval(containerId: string): Promise<void> {
-    const follower = [...this.#sources.values()].find((source) => source.containerId === containerId)?.follower;
-    if (!follower) return;
-    await follower.finish();
+    const tailer = [...this.#sources.values()].find((source) => source.containerId === containerId)?.tailer;
+    if (!tailer) return;
+    await tailer.finish();
     await resolvesWithin(this.#options.clock, limits.log_last_lines_ms, this.#archive.flush());
   }
 
@@ -111,7 +111,7 @@ export class KeptLogs {
   forget(taskId: string): void {
     const source = this.#sources.get(taskId);
     if (!source) return;
-    source.follower?.stop();
+    source.tailer?.stop();
     this.#sources.delete(taskId);
     this.#archive.add(source.origin, []);
   }
@@ -137,28 +137,28 @@ export class KeptLogs {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#cancelCheck?.();
-    for (const { follower } of this.#sources.values()) follower?.stop();
+    for (const { tailer } of this.#sources.values()) tailer?.stop();
     await this.#archive.close();
   }
 
-  #follow(source: Source): Follower | undefined {
+  #follow(source: Source): Tailer | undefined {
     const { origin, hasEnded } = source;
     if (this.#isClosed || !isKept(this.#archive.rules, origin)) return undefined;
-    const follower = new Follower({ ...this.#options, archive: this.#archive }, source);
-    follower.done.catch((error: unknown) => {
+    const tailer = new Tailer({ ...this.#options, archive: this.#archive }, source);
+    tailer.done.catch((error: unknown) => {
       this.#options.log.error({ err: error, task: origin.task_id }, 'cannot keep the lines of a task');
     });
-    if (hasEnded) follower.end();
+    if (hasEnded) tailer.end();
     this.#checkSoon();
-    return follower;
+    return tailer;
   }
 
   #checkSoon(): void {
     this.#cancelCheck ??= this.#options.clock.after(limits.log_check_ms, () => {
       this.#cancelCheck = undefined;
-      const followers = [...this.#sources.values()].flatMap(({ follower }) => follower ?? []);
-      for (const follower of followers) follower.check();
-      if (followers.length > 0) this.#checkSoon();
+      const tailers = [...this.#sources.values()].flatMap(({ tailer }) => tailer ?? []);
+      for (const tailer of tailers) tailer.check();
+      if (tailers.length > 0) this.#checkSoon();
     });
   }
 }

@@ -12,7 +12,7 @@ import type { SearchLogsResponseInput } from '../../proto/gen/swarm/v1/SearchLog
 import type { Engine } from '../engine/engine.js';
 import type { Archive } from './archive.js';
 import type { Origin, Span } from './block.js';
-import type { Followed, Follower } from './follower.js';
+import type { Followed, Tailer } from './tailer.js';
 import { threadMatcher, wordMatcher, type Matcher } from './matcher.js';
 import { horizonOf, isKept, keptFrom, later } from './rules.js';
 import { SearchResults, toldGap, type Candidate, type Search } from './search.js';
@@ -22,7 +22,7 @@ import { UnkeptLines } from './unkept.js';
 export interface Source extends Followed {
   hasEnded: boolean;
   /** Undefined: its lines are not kept. */
-  follower: Follower | undefined;
+  tailer: Tailer | undefined;
 }
 
 export interface SearchesDeps {
@@ -104,8 +104,8 @@ export class Searches {
         (gap.cause === 'lost' || (gap.requests === requests && hasService(scope, gap))),
     );
     const wanted = [...sources()].filter(({ origin }) => isWanted(origin));
-    const missing = wanted.flatMap(({ origin, follower }) => {
-      const trouble = follower?.trouble;
+    const missing = wanted.flatMap(({ origin, tailer }) => {
+      const trouble = tailer?.trouble;
       return trouble && trouble.since < period.until ? this.#lack(origin, trouble.why) : [];
     });
     if (found.trouble)
@@ -123,7 +123,7 @@ export class Searches {
     const old: Part = {
       period: { ...period, until: horizon < period.until ? horizon : period.until },
       kept: [],
-      unkept: wanted.filter(({ createdAt, follower }) => createdAt < horizon && !follower?.trouble),
+      unkept: wanted.filter(({ createdAt, tailer }) => createdAt < horizon && !tailer?.trouble),
     };
     const recent: Part = {
       period: { ...period, since: later(period.since, horizon) },

@@ -7,7 +7,7 @@ import type { Period } from '../../model/logs/filter.js';
 import { LAST_STAMP } from '../../lib/log-stamp.js';
 import type { Engine } from '../engine/engine.js';
 import { Block, encodeBlock, spanOf, weightOf, type Line, type Origin } from './block.js';
-import { stamped } from './follower.js';
+import { stamped } from './tailer.js';
 import type { Candidate, Search } from './search.js';
 
 const [compress, decompress] = [promisify(deflateRaw), promisify(inflateRaw)];

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { lchown } from 'node:fs/promises';
 import { messageOf, swarmError } from '../../lib/errors.js';
-import { followerName, isStandby } from '../../model/volume/standby.js';
+import { standbyName, isStandby } from '../../model/volume/standby.js';
 import type { Task } from '../../proto/types.js';
 import { userOf } from '../project/container-user.js';
 import type { Owner } from '../project/safe-tree.js';
@@ -17,7 +17,7 @@ export type ChownClone = (task: Task, containerId: string, root: Owner) => Promi
 export const cloneChowner =
   (engine: Pick<VolumeEngine, 'client' | 'named'>): ChownClone =>
   async ({ service_labels, service_name, node_id }, containerId, root) => {
-    if (!isStandby(service_labels) || !service_name.startsWith(followerName(''))) return;
+    if (!isStandby(service_labels) || !service_name.startsWith(standbyName(''))) return;
     const { uid, gid } = await userOf(engine.client, containerId);
     const volume = uid === 0 ? undefined : await engine.named(`${service_name}-${node_id}`);
     // The managers report a folder that swarmd cannot reach.

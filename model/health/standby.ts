@@ -8,7 +8,7 @@ import { isBeingRestored, isPromoting } from '../volume/activity.js';
 import { waysWithout } from '../volume/doubts.js';
 import { isTrueCopyLost } from '../volume/fallbacks.js';
 import { namesIn } from '../volume/refs.js';
-import { followerName, isInSync, wantsStandby } from '../volume/standby.js';
+import { standbyName, isInSync, wantsStandby } from '../volume/standby.js';
 import type { Facts, Finding, HealthView } from './problem.js';
 
 const hasLostNode = ({ node_id }: Volume, view: HealthView): boolean =>
@@ -48,7 +48,7 @@ function promotionFails({ id }: Volume, standby: StandbyStatus, { nodes }: Healt
     text: `${title}: its standby cannot be promoted`,
     detail: standby.waits_for,
     since: parseTime(standby.trouble_since),
-    advice: `Use "swarm service logs ${followerName(standby.id)}" to see why. The managers try again, and return to the former primary if its node is up${removal}`,
+    advice: `Use "swarm service logs ${standbyName(standby.id)}" to see why. The managers try again, and return to the former primary if its node is up${removal}`,
   };
 }
 

@@ -17,10 +17,10 @@ export const isStandby = (labels: Record<string, string>): boolean =>
   labels[STANDBY_LABEL] !== undefined && labels[STACK_LABEL] === undefined;
 
 /** Of a standby's service and of its secret. `id`: that of the standby. */
-export const followerName = (id: string): string => `swarm-standby-${id}`;
+export const standbyName = (id: string): string => `swarm-standby-${id}`;
 /** With the node in its name, the volume gets no record. */
-export const cloneVolume = (id: string, nodeId: string): string => `${followerName(id)}-${nodeId}`;
-export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(followerName(''));
+export const cloneVolume = (id: string, nodeId: string): string => `${standbyName(id)}-${nodeId}`;
+export const isClone = ({ name }: VolumeCopy): boolean => name.startsWith(standbyName(''));
 
 /** Whether no standby is in sync, but the managers are working on one. */
 export function awaitsSync(volume: Volume): boolean {

@@ -3,7 +3,7 @@
  * Until the node reports the new one, others send the traffic for its tasks to the old one.
  *
  * Owns: the regular check of the host's addresses.
- * Never: changes the membership; daemon/address-follower.ts does when it is notified.
+ * Never: changes the membership; daemon/address-restarter.ts does when it is notified.
  */
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';

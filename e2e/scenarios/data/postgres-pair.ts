@@ -4,7 +4,7 @@ import { limits } from '../../../lib/limits.js';
 import {
   admitStandby,
   examine,
-  followerOf,
+  standbyProgram,
   type Examination,
   type Exec,
 } from '../../../manager/data/standby/postgres/server.js';
@@ -99,7 +99,7 @@ export class PostgresPair {
     await admitStandby(this.exec, ID, 'follow');
     await this.#lab.must('h1', ['sh', '-c', 'echo follow >/run/password']);
     const plan = { id: ID, host: '127.0.0.1', port: 5432, passwordFile: '/password' };
-    const { command, args } = followerOf(makeTask({}).spec.container_spec, plan);
+    const { command, args } = standbyProgram(makeTask({}).spec.container_spec, plan);
     await this.docker(
       'run',
       '--detach',

@@ -41,8 +41,8 @@ check 'port' "$(docker port box 80 | head -1)" 0.0.0.0:18080
 check 'top' "$(docker top box -o pid,comm | grep -c sleep)" 1
 check 'stats' "$(docker stats --no-stream --format '{{.Name}}' box)" box
 check 'logs' "$(docker logs box 2>/dev/null)" out
-docker logs -f box >followed 2>&1 & follower=$!
-(sleep 1; docker kill box >/dev/null) & check 'wait' "$(docker wait box)" 137; wait $follower
+docker logs -f box >followed 2>&1 & tailer=$!
+(sleep 1; docker kill box >/dev/null) & check 'wait' "$(docker wait box)" 137; wait $tailer
 check 'logs -f to the end' "$(sort followed | xargs)" 'err out'
 docker export box | docker import - copy >/dev/null
 check 'export and import' "$(docker run --rm copy md5sum /tmp/there | cut -c1-32)" "\${sum:0:32}"

@@ -139,8 +139,8 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
   await chapter('a manager loses its power: logs continue without a gap, and the next command works', async () => {
     const laptops = [laptop, byTls.with({ SWARM_HOST: 'tcp://h1,tcp://h2,tcp://h3' })];
     const task = await laptop.run('swarm service ps -q -f desired-state=running shop_web');
-    const followers = laptops.map((each) => each.start(`swarm logs -f --raw --tail 1 ${task}`));
-    await Promise.all(followers.map((logs) => logs.line(/\d/)));
+    const tailers = laptops.map((each) => each.start(`swarm logs -f --raw --tail 1 ${task}`));
+    await Promise.all(tailers.map((logs) => logs.line(/\d/)));
     const execs = laptops.map((each) => each.start(`swarm exec shop_web sh -c 'echo begun; sleep 1d'`));
     await Promise.all(execs.map((exec) => exec.line(/begun/)));
     await lab.powerOff('h1');
@@ -151,7 +151,7 @@ test('remote: a host that is no member creates a swarm and works with it, by SSH
     }
     for (const exec of execs) assert.equal(await patiently('exec notices the loss', exec.ended), 125, exec.errors);
     const last = Number(await lab.swarm('h3', ['logs', '--raw', '--tail', '1', task]));
-    for (const logs of followers) {
+    for (const logs of tailers) {
       await logs.line(new RegExp(`^${last + 5}$`));
       const numbers = logs.lines.map(Number);
       assert.deepEqual(

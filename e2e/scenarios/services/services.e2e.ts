@@ -20,11 +20,11 @@ story('service: logs of all tasks are merged and followed, and each line names i
     lines.join('\n'),
   );
 
-  const follower = cluster.lab.start('h1', ['swarm', 'service', 'logs', '-f', '--raw', 'web']);
-  t.after(() => follower.kill('SIGKILL'));
-  assert.ok(follower.stdout);
+  const tailer = cluster.lab.start('h1', ['swarm', 'service', 'logs', '-f', '--raw', 'web']);
+  t.after(() => tailer.kill('SIGKILL'));
+  assert.ok(tailer.stdout);
   const seen: string[] = [];
-  for await (const line of createInterface({ input: follower.stdout })) {
+  for await (const line of createInterface({ input: tailer.stdout })) {
     seen.push(line);
     // The fifth line is from a task that did not exist when the command started.
     if (seen.length === 4) await cluster.swarm('service', 'scale', 'web=5');

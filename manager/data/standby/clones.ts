@@ -1,22 +1,22 @@
 /** What the record knows of the volumes of standbys, and when one may be deleted. Pure. */
 import { rfc3339 } from '../../../lib/clock.js';
 import { cloneAsCopy, split, stale, withCopy, withNextGeneration } from '../../../model/volume/copies.js';
-import { filledClones, followerName, wantsStandby } from '../../../model/volume/standby.js';
+import { filledClones, standbyName, wantsStandby } from '../../../model/volume/standby.js';
 import type { Volume } from '../../../proto/types.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { hasEnded } from '../../rules/tasks/task.js';
 import { clearedFor } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isUp } from '../backups/nodes.js';
-import { followerTasks } from './follower.js';
 import { primaryTask } from './placement.js';
 import { standbyOf, withStandby } from './record.js';
+import { standbyTasks } from './service.js';
 
 /** Records a clone that streams for the first time. It has at least the commits from before its standby was created. */
 export function withClone(view: StoreView, volume: Volume, name: string | undefined): Volume {
   const { id, node_id, last_clone } = standbyOf(volume);
   if (name === undefined || name === last_clone?.name) return volume;
-  const complete_until = view.secrets.byName(followerName(id))?.created_at ?? '';
+  const complete_until = view.secrets.byName(standbyName(id))?.created_at ?? '';
   return withStandby(volume, { last_clone: { id, node_id, name, complete_until } });
 }
 
@@ -55,7 +55,7 @@ export function needlessClone(view: StoreView, volume: Volume): [id: string, nod
     // It stays until its successor is complete, unless that may need its room.
     const isInTheWay = present === nodeId || (present === '' && node.spec.availability === 'active');
     if (id === last_clone?.id && wantsStandby(volume) && !isInTheWay) return false;
-    return isUp(view, nodeId) && followerTasks(view, id, nodeId).every(hasEnded);
+    return isUp(view, nodeId) && standbyTasks(view, id, nodeId).every(hasEnded);
   });
 }
 

@@ -11,11 +11,11 @@ import { isInSync, wantsStandby } from '../../../model/volume/standby.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import { tasksOn } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
-import { dataMountOf } from './follower.js';
 import type { Facts } from './pair.js';
 import { fitnessOf, freeNode, primaryTask, type Observation } from './placement.js';
 import type { Examination } from './postgres/server.js';
 import { standbyOf, type Context } from './record.js';
+import { dataMountOf } from './service.js';
 
 /** Whether a drain or a reboot wants the node free. */
 const isVacated = (node: Node | undefined): boolean =>

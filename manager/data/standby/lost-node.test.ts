@@ -5,7 +5,7 @@ import { MINUTE } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { split, withCopy } from '../../../model/volume/copies.js';
 import { epochOf } from '../../../model/volume/marks.js';
-import { followerName, isInSync } from '../../../model/volume/standby.js';
+import { standbyName, isInSync } from '../../../model/volume/standby.js';
 import { updated } from '../../rules/volumes/operation.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
@@ -109,7 +109,7 @@ test('standby: one in sync whose service is missing is started again, and takes 
   const world = await StandbyWorld.inSync();
   const { cluster, standby } = world;
   await world.loseBoth();
-  await cluster.remove(followerName(cluster.volume().standby!.id));
+  await cluster.remove(standbyName(cluster.volume().standby!.id));
   await cluster.setUp(standby);
   await world.pass(10_000);
   assert.equal(cluster.shown('db'), `running on ${standby}`);

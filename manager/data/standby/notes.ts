@@ -4,7 +4,7 @@ import { cut } from '../../../lib/cut.js';
 import { bytesSize } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { isPromoting } from '../../../model/volume/activity.js';
-import { followerName, wantsStandby } from '../../../model/volume/standby.js';
+import { standbyName, wantsStandby } from '../../../model/volume/standby.js';
 import type { StandbyStatus, Volume } from '../../../proto/types.js';
 import { whyNoTakeover } from '../../rules/placement/takeover.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
@@ -82,7 +82,7 @@ const waitText = (wait: Wait, volume: Volume): string =>
     'not wanted': '',
     'primary stops': '',
     'no free node': 'no other node can run a standby',
-    'standby catches up': `its standby has not caught up. "swarm service logs ${followerName(standbyOf(volume).id)}" shows what it does`,
+    'standby catches up': `its standby has not caught up. "swarm service logs ${standbyName(standbyOf(volume).id)}" shows what it does`,
     'primary does not answer': 'its primary does not answer',
     'primary lost, standby not in sync': 'its primary is lost, and no standby has all confirmed commits',
     'both lost': 'its primary is lost, and its standby does not run',

@@ -10,11 +10,11 @@ import { areLastLinesOff } from '../../../model/labels.js';
 import type { StandbyStatus, Task, Volume } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { isUp } from '../backups/nodes.js';
-import { followerTasks } from './follower.js';
 import type { Observation } from './placement.js';
 import { errorIn } from './postgres/log.js';
 import type { Examination } from './postgres/server.js';
 import { standbyOf } from './record.js';
+import { standbyTasks } from './service.js';
 
 export interface ObserverOptions extends LoopOptions {
   measured?: Pick<Measured, 'ofNode'>;
@@ -69,7 +69,7 @@ export class PairObserver {
       return (this.#silence = undefined);
     if (this.#silence?.id !== id) this.#silence = { id, since: now, readAt: -Infinity, error: '' };
     const silence = this.#silence;
-    const tasks = followerTasks(view, id, node_id);
+    const tasks = standbyTasks(view, id, node_id);
     const failed = tasks.filter(
       ({ status, updated_at }) =>
         ['failed', 'rejected'].includes(status.state) && updated_at >= (clone?.complete_until ?? ''),

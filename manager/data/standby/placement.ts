@@ -12,10 +12,10 @@ import { returnsUntil, serves, takesTasks } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/kinds.js';
 import { servingTask } from '../backups/backup-plan.js';
 import { first } from '../backups/nodes.js';
-import { followerTasks } from './follower.js';
 import type { Facts } from './pair.js';
 import type { Examination } from './postgres/server.js';
 import { standbyOf } from './record.js';
+import { standbyTasks } from './service.js';
 
 /** What a turn knows beside the store. */
 export interface Observation {
@@ -33,7 +33,7 @@ export const primaryTask = (view: StoreView, volume: Volume): Task | undefined =
 
 export function standbyTask(view: StoreView, volume: Volume): Task | undefined {
   const { id, node_id } = standbyOf(volume);
-  return followerTasks(view, id, node_id).find((task) => serves(task, view));
+  return standbyTasks(view, id, node_id).find((task) => serves(task, view));
 }
 
 /** A standby with a fault stays while no other node is free, since it still has a second copy of the data. */

@@ -14,9 +14,9 @@ import { sameMessage } from '../../../proto/objects.js';
 import type { Node, Secret, Service, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
-import { followerRemoval, ownerOf } from './follower.js';
 import { PairObserver } from './observer.js';
 import { withStandby } from './record.js';
+import { serviceRemoval, ownerOf } from './service.js';
 import { Turn, type TurnOptions } from './turn.js';
 
 const isConcerned = (volume: Volume): boolean => volume.standby !== null || (wantsStandby(volume) && volume.has_data);
@@ -36,7 +36,7 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
-    while (followerRemoval(store.view, id).length > 0) await store.update((view) => followerRemoval(view, id));
+    while (serviceRemoval(store.view, id).length > 0) await store.update((view) => serviceRemoval(view, id));
     const volume = store.view.volumes.get(id);
     if (!volume || !isConcerned(volume)) return void this.#turns.delete(id);
     const controller = new AbortController();

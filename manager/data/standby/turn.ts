@@ -10,7 +10,7 @@ import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/
 import { stale, withoutStandby } from '../../../model/volume/copies.js';
 import { isTrueCopyLost } from '../../../model/volume/fallbacks.js';
 import { isSameCopy, withEpoch } from '../../../model/volume/marks.js';
-import { cloneVolume, filledClones, followerName, isInSync, wantsStandby } from '../../../model/volume/standby.js';
+import { cloneVolume, filledClones, standbyName, isInSync, wantsStandby } from '../../../model/volume/standby.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Task, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -24,7 +24,7 @@ import { containerOf } from '../backups/backup-plan.js';
 import { isUp } from '../backups/nodes.js';
 import { isUnproven, needlessClone, withCloneKept, withDivergence, withoutClone } from './clones.js';
 import { factsOf, needsSwitchover } from './facts.js';
-import { followerUpkeep, passwordOf } from './follower.js';
+import { serviceUpkeep, passwordOf } from './service.js';
 import { noteOn, withNote, withObservation } from './notes.js';
 import type { ObserverOptions, PairObserver } from './observer.js';
 import type { Answer, Call, Wait } from './pair.js';
@@ -171,7 +171,7 @@ export class Turn {
   /** Only a server that runs can be promoted, but an update or a long absence may have removed its service. */
   async #restartStandby(): Promise<Next | undefined> {
     const primary = lastPrimaryTask(this.#view, this.#volume);
-    if (!primary || this.#view.services.byName(followerName(standbyOf(this.#volume).id))) return undefined;
+    if (!primary || this.#view.services.byName(standbyName(standbyOf(this.#volume).id))) return undefined;
     return (await this.#runStandby(primary, DEFAULT_PORT)) ? 0 : undefined;
   }
 
@@ -179,7 +179,7 @@ export class Turn {
   async #runStandby(primary: Task, port: number): Promise<boolean> {
     const { store, clock, random } = this.#options;
     const changes = (view: StoreView) =>
-      followerUpkeep(view, { volume: this.#volume, primary, port }, clock.now(), random);
+      serviceUpkeep(view, { volume: this.#volume, primary, port }, clock.now(), random);
     return changes(this.#view).length > 0 && store.update(changes).then(() => true);
   }
 

@@ -26,10 +26,10 @@ export interface MovePlan {
   /** Those that are not on that node yet, beginning with the one that was asked for. */
   volumes: Volume[];
   /** For each slot that follows the volumes, a task as its service would create it now. */
-  followers: Follower[];
+  slots: MovingSlot[];
 }
 
-interface Follower {
+interface MovingSlot {
   task: Task;
   /** Whether it has a task now. Otherwise it needs no room. */
   isActive: boolean;
@@ -43,12 +43,12 @@ export function planMove(view: StoreView, volume: Volume, nodeId: string): MoveP
   const { name } = volume;
   if (nodeId !== '' && nodeId === volume.node_id && volume.has_data)
     throw swarmError('MOVE_NEEDLESS', { name, node: shownNode(view, nodeId) });
-  const { volumes, followers } = groupOf(view, volume);
+  const { volumes, slots } = groupOf(view, volume);
   for (const each of volumes) if (each === volume || each.node_id !== nodeId) checkSource(view, each);
   const planFor = ({ id }: Node): MovePlan => ({
     nodeId: id,
     volumes: volumes.filter(({ node_id }) => node_id !== id),
-    followers,
+    slots,
   });
   const verdicts = [...view.nodes.values()]
     .filter(({ id }) => (nodeId === '' ? id !== volume.node_id : id === nodeId))
@@ -68,21 +68,21 @@ const refused = (name: string, why: string): SwarmError => swarmError('MOVE_REFU
 /** Returns the volume, and all that a task needs together with one of them. */
 function groupOf(view: StoreView, first: Volume): Omit<MovePlan, 'nodeId'> {
   const volumes = new Map([[first.id, first]]);
-  const followers = new Map<string, Follower>();
+  const slots = new Map<string, MovingSlot>();
   for (const volume of volumes.values()) {
     const needed = formerSiblingsOf(view, volume);
     for (const service of boundServices(view, volume)) {
-      const own = followersOf(view, service, volume);
-      for (const follower of [...own, ...own.flatMap(({ task }) => podFollowersOf(view, service, task.slot))]) {
-        const { task } = follower;
+      const own = movingSlotsOf(view, service, volume);
+      for (const moving of [...own, ...own.flatMap(({ task }) => movingPodSlotsOf(view, service, task.slot))]) {
+        const { task } = moving;
         const { spec } = view.services.get(task.service_id) ?? service;
-        followers.set(`${task.service_id} ${task.slot}`, follower);
+        slots.set(`${task.service_id} ${task.slot}`, moving);
         needed.push(...bindingsOf(task, spec, view).flatMap((binding) => binding.volume ?? []));
       }
     }
     for (const each of needed) if (each.has_data && !volumes.has(each.id)) volumes.set(each.id, each);
   }
-  return { volumes: [...volumes.values()], followers: [...followers.values()] };
+  return { volumes: [...volumes.values()], slots: [...slots.values()] };
 }
 
 /** A service that was removed finds its data again only if that is still on one node. */
@@ -94,7 +94,7 @@ function formerSiblingsOf(view: StoreView, { services, node_id, in_use }: Volume
 }
 
 /** Returns the other tasks of the slot's pod, which move with it. */
-function podFollowersOf(view: StoreView, service: Service, slot: number): Follower[] {
+function movingPodSlotsOf(view: StoreView, service: Service, slot: number): MovingSlot[] {
   return peersOf(service, view).map((peer) => ({
     task: nextTaskOf(peer, slot),
     isActive: [...view.tasks.bySlot(peer.id, slot)].some(isWanted),
@@ -107,7 +107,7 @@ const nextTaskOf = ({ id, spec }: Service, slot: number): Task => ({
   desired_state: 'running',
 });
 
-function followersOf(view: StoreView, service: Service, volume: Volume): Follower[] {
+function movingSlotsOf(view: StoreView, service: Service, volume: Volume): MovingSlot[] {
   const { id, spec } = service;
   const own = [...view.tasks.byVolume(volume.name)].filter(({ service_id }) => service_id === id);
   const slot = isJob(spec) ? 1 : (own.at(-1)?.slot ?? 1);
@@ -147,11 +147,7 @@ const SURVEY_DUE = 'the managers are still asking the nodes who has it. Try agai
 const isTooOld = ({ description }: Node): boolean => (description?.feature_level ?? 0) < VOLUMES_LEVEL;
 
 /** `load`: the number of tasks on the node, with those that other moves bring. */
-function verdictOn(
-  view: StoreView,
-  node: Node,
-  { volumes, followers }: MovePlan,
-): { refusals: string[]; load: number } {
+function verdictOn(view: StoreView, node: Node, { volumes, slots }: MovePlan): { refusals: string[]; load: number } {
   const info = nodeWithout(view, node, []);
   for (const { task } of comingTo(view, node.id, volumes)) reserve(info, task);
   const load = info.activeTasks;
@@ -163,7 +159,7 @@ function verdictOn(
       .filter(({ node_id }) => node_id === node.id)
       .map(({ id }) => `it has separate data in a volume ${name}, as ${id}`),
   );
-  for (const { task, isActive } of followers) {
+  for (const { task, isActive } of slots) {
     const demands = Demands.of(task, view);
     const fits = isActive ? demands.fits(info) : demands.suits(info);
     if (!fits) refusals.push(`the service ${task.service_name} cannot run there: ${demands.refusals(info).join(', ')}`);
@@ -173,7 +169,7 @@ function verdictOn(
 }
 
 /** Returns the tasks that will follow other volumes to the node. */
-function comingTo(view: StoreView, nodeId: string, own: readonly Volume[]): Follower[] {
+function comingTo(view: StoreView, nodeId: string, own: readonly Volume[]): MovingSlot[] {
   return [...view.volumes.values()]
     .filter(
       (volume) =>
@@ -182,7 +178,7 @@ function comingTo(view: StoreView, nodeId: string, own: readonly Volume[]): Foll
         sharingOperation(view, volume)[0] === volume,
     )
     .filter(({ id }) => !own.some((volume) => volume.id === id))
-    .flatMap((volume) => groupOf(view, volume).followers)
+    .flatMap((volume) => groupOf(view, volume).slots)
     .filter(({ isActive }) => isActive);
 }
 

@@ -61,14 +61,14 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
       tasks: tasksOn(view, volume).map(taskName),
       warnings: slotWarnings(volume),
     };
-  const { nodeId, volumes, followers } = planMove(view, volume, isUnderWay ? futureNodeOf(volume) : asked);
+  const { nodeId, volumes, slots } = planMove(view, volume, isUnderWay ? futureNodeOf(volume) : asked);
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
-  const tasks = followers.map(({ task }) => task);
+  const tasks = slots.map(({ task }) => task);
   const move = { to: asked || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
   return {
     to_node: to,
     volumes: volumes.map(({ name }) => name),
-    tasks: followers.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
+    tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
     warnings: from ? moveWarnings({ ...move, from }) : [],
   };
 }

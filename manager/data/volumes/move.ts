@@ -116,7 +116,7 @@ class Move {
   }
 
   async #prepareImages(): Promise<void> {
-    for (const { task } of this.#plan().followers) {
+    for (const { task } of this.#plan().slots) {
       const { container_spec: spec } = task.spec;
       if (this.#images.has(spec.image)) continue;
       this.#run.report({ step: `getting the image of ${task.service_name} on ${this.#node}` });
@@ -133,7 +133,7 @@ class Move {
     const asked = nanosToMillis(this.#run.operation.max_pause);
     if (asked > 0 && expected > asked)
       throw swarmError('MOVE_PAUSE_TOO_LONG', { expected: formatWait(expected), limit: formatWait(asked) });
-    const grace = stopTimeOf(this.#plan().followers.map(({ task }) => task));
+    const grace = stopTimeOf(this.#plan().slots.map(({ task }) => task));
     return asked || grace + Math.max(limits.move_pause_least_ms, 1000 * Math.ceil((LEEWAY * expected) / 1000));
   }
 

@@ -110,7 +110,7 @@ test('plan: replicas that wait for a drained node would start empty without thei
   await c.deploy('web', { ...TWO, ...SHARED });
   await c.settle(60_000);
   assert.equal(c.shown('web'), 'pending: awaits_volume, pending: awaits_volume');
-  assert.deepEqual(planMove(c.view, c.volume('data@h3'), 'h1').followers.length, 2);
+  assert.deepEqual(planMove(c.view, c.volume('data@h3'), 'h1').slots.length, 2);
 });
 
 test('plan: constraints that exclude all data of the replicas are named, also while no task runs', async () => {

@@ -11,7 +11,7 @@ import type { Position } from './keys.js';
 import { pastEntries } from './past.js';
 import { matches, type Query } from './query.js';
 
-export interface Follower {
+export interface Subscriber {
   /** Called with the entries of each commit that has some. */
   take(entries: readonly TimelineEntry[]): void;
   /** Called if entries are missed, or none will come any more. */
@@ -23,7 +23,7 @@ export interface Source {
   clock: Clock;
   /** After the last commit that this manager has applied. */
   position: () => Position;
-  follow: (follower: Follower) => Cancel;
+  follow: (subscriber: Subscriber) => Cancel;
 }
 
 export interface Reader {

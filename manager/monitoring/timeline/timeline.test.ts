@@ -207,7 +207,7 @@ test('timeline: it shrinks on a disk that gets full, and fetches the rest again 
   assert.deepEqual(await a.read(), await b.read());
 });
 
-test('timeline: a follower gets each entry once, and resumes at its position', async (t) => {
+test('timeline: a subscriber gets each entry once, and resumes at its position', async (t) => {
   const world = await setUp(t);
   const [a, b] = [await world.start('a'), await world.start('b')];
   const first = follow(a, {});

@@ -20,7 +20,7 @@ import { gapFetcher, type TimelineCalls } from './gaps.js';
 import { BEGINNING, positionAfter, type Position } from './keys.js';
 import type { Run } from './partition.js';
 import { forReader, queryOf } from './query.js';
-import { serve, type Follower } from './serve.js';
+import { serve, type Subscriber } from './serve.js';
 import type { Span } from './spans.js';
 
 export interface TimelineOptions extends Omit<ArchiveOptions, 'onLost'>, CatchUpOptions<TimelineCalls> {
@@ -34,7 +34,7 @@ export class Timeline {
   readonly #options: TimelineOptions;
   readonly #archive: Archive;
   readonly #catchUp: CatchUp<TimelineCalls>;
-  readonly #followers = new Set<Follower>();
+  readonly #subscribers = new Set<Subscriber>();
   readonly #unwatch: Cancel;
   #position: Position = BEGINNING;
 
@@ -56,9 +56,9 @@ export class Timeline {
       archive: this.#archive,
       clock,
       position: () => this.#position,
-      follow: (follower: Follower): Cancel => {
-        this.#followers.add(follower);
-        return () => void this.#followers.delete(follower);
+      follow: (subscriber: Subscriber): Cancel => {
+        this.#subscribers.add(subscriber);
+        return () => void this.#subscribers.delete(subscriber);
       },
     };
     return async (request, call, sink) => {
@@ -77,7 +77,7 @@ export class Timeline {
 
   async close(): Promise<void> {
     this.#unwatch();
-    this.#failFollowers(swarmError('RAFT_STOPPED', {}));
+    this.#failSubscribers(swarmError('RAFT_STOPPED', {}));
     await this.#catchUp.stop();
     await this.#archive.close();
   }
@@ -86,7 +86,7 @@ export class Timeline {
     const span = { after: this.#position, through: positionAfter(commit.index, this.#options.store.view.cluster()) };
     this.#position = span.through;
     if (commit.reset) {
-      this.#failFollowers(
+      this.#failSubscribers(
         swarmError('WATCH_RENEWED', { why: 'this manager was far behind and got the whole state again' }),
       );
       return void this.#catchUp.wake();
@@ -95,7 +95,7 @@ export class Timeline {
     if (!entries) return void this.#catchUp.wake();
     this.#archive.append({ span, entries });
     if (entries.length === 0) return;
-    for (const follower of this.#followers) follower.take(entries);
+    for (const subscriber of this.#subscribers) subscriber.take(entries);
     if (entries.some(({ type }) => type === 'manager.reachable')) void this.#catchUp.wake();
   }
 
@@ -127,7 +127,7 @@ export class Timeline {
     return whyRefused(view, caller, 'managers') ? forReader : (entry) => (isPurged(view, entry) ? [] : [entry]);
   }
 
-  #failFollowers(error: Error): void {
-    for (const follower of this.#followers) follower.fail(error);
+  #failSubscribers(error: Error): void {
+    for (const subscriber of this.#subscribers) subscriber.fail(error);
   }
 }

@@ -138,7 +138,7 @@ export class ClusterState {
   /** By task id. There is only one map of this size, because a second one would be expensive with 100,000 tasks. */
   readonly #entries = new Map<string, Entry>();
   /** Waiting tasks that follow another one. */
-  readonly #followers = new Set<Entry>();
+  readonly #successors = new Set<Entry>();
   /** Waiting tasks of replicated services that may start beside an old task of their slot. */
   readonly #overlapping = new Set<Entry>();
 
@@ -165,8 +165,8 @@ export class ClusterState {
     for (const { task, holder } of this.#entries.values()) if (holder === node) yield task;
   }
   /** Returns the waiting tasks that start after another one of their slot has ended. */
-  *followers(): Generator<Task, void> {
-    for (const { task } of this.#followers) yield task;
+  *successors(): Generator<Task, void> {
+    for (const { task } of this.#successors) yield task;
   }
   /** Returns the wanted tasks that stop when a waiting task of their slot runs, as in a start-first update. */
   *outgoing(): Generator<{ task: Task; node: NodeInfo }, void> {
@@ -265,7 +265,7 @@ export class ClusterState {
     const here = Object.assign(entry ?? { task, holder }, { task, holder });
     if (!entry) this.#entries.set(task.id, here);
     if (holder instanceof NodeInfo) return holder.add(task);
-    if (task.follows !== '') this.#followers.add(here);
+    if (task.follows !== '') this.#successors.add(here);
     else if (task.slot !== 0 && task.desired_state === 'ready') this.#overlapping.add(here);
     holder.add(here);
     this.setDue(holder);
@@ -277,7 +277,7 @@ export class ClusterState {
     if (holder instanceof NodeInfo) {
       if (holder.replace(old, task)) this.freed.add(holder.id);
     } else if (old.follows !== task.follows) {
-      this.#followers.add(entry);
+      this.#successors.add(entry);
       this.setDue(holder);
     }
   }
@@ -309,7 +309,7 @@ export class ClusterState {
       return;
     }
     holder.remove(entry);
-    this.#followers.delete(entry);
+    this.#successors.delete(entry);
     this.#overlapping.delete(entry);
     if (holder.volumes.length > 0) this.#freeKeptRoom();
     if (!holder.isEmpty) return;

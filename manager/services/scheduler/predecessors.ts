@@ -22,7 +22,7 @@ export class Predecessors {
   readonly #outgoing = new Map<string, Map<string, NodeInfo>>();
 
   constructor(state: ClusterState) {
-    for (const { follows } of state.followers()) {
+    for (const { follows } of state.successors()) {
       const old = state.placed(follows);
       if (!old || this.#byId.has(follows)) continue;
       const leaving: Task = { ...old.task, desired_state: 'shutdown' };

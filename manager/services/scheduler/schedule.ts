@@ -51,7 +51,7 @@ export function* schedule(state: ClusterState, now: Millis, most = Infinity): St
       yield;
     }
   }
-  yield* pass.placeFollowers();
+  yield* pass.placeSuccessors();
   yield* pass.explain();
   pass.close();
   return pass.decisions;
@@ -153,8 +153,8 @@ class Pass {
   }
 
   /** Assigns tasks that found no other place to that of the task that they follow, if they fit there. */
-  *placeFollowers(): Steps {
-    for (const task of [...this.#state.followers()]) {
+  *placeSuccessors(): Steps {
+    for (const task of [...this.#state.successors()]) {
       const node = this.#predecessors.nodeOf(task);
       const isFree = task.node_id === '' || task.node_id === node?.id;
       const demands = this.#demandsOf(task);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { makeServiceSpec } from '../../../../proto/objects.js';
-import { examine, followerOf } from './server.js';
+import { examine, standbyProgram } from './server.js';
 import { EXAMINED_FIELDS, type Examined } from './statements.js';
 
 const HEALTHY: Examined = {
@@ -51,7 +51,9 @@ test("a standby runs the image's entry point only for settings that no mount sup
       project_mounts: [{ target: '/etc/own.conf' }],
     };
     const primary = makeServiceSpec({ task_template: { container_spec } }).task_template.container_spec;
-    return followerOf(primary, { id: 'id', host: 'db', port: 5432, passwordFile: '/password' }).command.length === 0;
+    return (
+      standbyProgram(primary, { id: 'id', host: 'db', port: 5432, passwordFile: '/password' }).command.length === 0
+    );
   };
   const written = ['postgres -c config_file=/etc/pg.conf', '--config-file=/etc/pg.conf', '-chba_file=/x', '-D /etc/pg'];
   const supplied = ['postgres', '-c config_file=/mounted/pg.conf', '-c hba_file=/hba', '-c config_file=/etc/own.conf'];

@@ -147,7 +147,7 @@ export async function dismissStandby(exec: Exec): Promise<void> {
 export const promotionCommand = (id: string, clone: string): string[] => shell(PROMOTE, id, clone);
 
 /** Returns what the standby's container has in the place of the primary's. It creates no database, so it needs no login. */
-export function followerOf(
+export function standbyProgram(
   primary: ContainerSpec,
   { id, host, port, passwordFile }: { id: string; host: string; port: number; passwordFile: string },
 ): Pick<ContainerSpec, 'command' | 'args' | 'env'> {

@@ -9,13 +9,13 @@ import { storedNetworks } from '../../../model/network/needs.js';
 import { filesetStackOf, withCopiesOnly } from '../../../model/project/mounts.js';
 import { usedReferences } from '../../../model/variables/placeholders.js';
 import { lastingName } from '../../../model/volume/names.js';
-import { cloneVolume, followerName, isStandby } from '../../../model/volume/standby.js';
+import { cloneVolume, standbyName, isStandby } from '../../../model/volume/standby.js';
 import { makeSecret, sameMessage } from '../../../proto/objects.js';
 import type { Mount, Secret, Service, ServiceSpec, Task, Volume } from '../../../proto/types.js';
 import { creation, readSpec } from '../../rules/specs/service-writes.js';
 import { hasEnded } from '../../rules/tasks/task.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
-import { followerOf } from './postgres/server.js';
+import { standbyProgram } from './postgres/server.js';
 import { standbyOf } from './record.js';
 
 /** Has a digest of all that the service was made from. With another one, it is made again. */
@@ -24,24 +24,24 @@ const PASSWORD_FILE = 'password';
 
 /** Returns the id of the volume for which the leader has made it. */
 export const ownerOf = ({ spec: { name, labels } }: Service | Secret): string | undefined =>
-  isStandby(labels) && name.startsWith(followerName('')) ? labels[STANDBY_LABEL] : undefined;
+  isStandby(labels) && name.startsWith(standbyName('')) ? labels[STANDBY_LABEL] : undefined;
 
 /** Also those of a service that was removed. */
-export const followerTasks = (view: StoreView, id: string, nodeId: string): Task[] =>
-  [...view.tasks.byNode(nodeId)].filter(({ service_name }) => service_name === followerName(id));
+export const standbyTasks = (view: StoreView, id: string, nodeId: string): Task[] =>
+  [...view.tasks.byNode(nodeId)].filter(({ service_name }) => service_name === standbyName(id));
 
 export const dataMountOf = (task: Task, { name }: Volume): Mount | undefined =>
   task.spec.container_spec.mounts.find(({ type, source }) => type === 'volume' && lastingName(source, task) === name);
 
 export function passwordOf(view: StoreView, id: string): string | undefined {
-  const secret = view.secrets.byName(followerName(id));
+  const secret = view.secrets.byName(standbyName(id));
   return secret && Buffer.from(secret.spec.data).toString();
 }
 
 /** Returns the next step of removing those that are not needed: a service goes first, and then its password. */
-export function followerRemoval(view: StoreView, volumeId: string): StoreChange[] {
+export function serviceRemoval(view: StoreView, volumeId: string): StoreChange[] {
   const volume = view.volumes.get(volumeId);
-  const needed = followerName(volume?.standby?.id ?? '');
+  const needed = standbyName(volume?.standby?.id ?? '');
   const isNeedless = (object: Service | Secret): boolean => ownerOf(object) === volumeId && object.spec.name !== needed;
   const service = [...view.services.values()].find(isNeedless);
   if (service) return [{ action: 'remove', kind: 'service', object: service }];
@@ -55,16 +55,16 @@ interface Source {
 }
 
 /** Returns the next step to a service that suits the primary. It is never updated, so no two tasks share the clone. */
-export function followerUpkeep(view: StoreView, source: Source, now: Millis, random: Random): StoreChange[] {
+export function serviceUpkeep(view: StoreView, source: Source, now: Millis, random: Random): StoreChange[] {
   const { id, node_id } = standbyOf(source.volume);
   if (id === '') return [];
-  const name = followerName(id);
+  const name = standbyName(id);
   const [service, secret] = [view.services.byName(name), view.secrets.byName(name)];
   if (!secret) {
     const spec = { name, labels: { [STANDBY_LABEL]: source.volume.id }, data: Buffer.from(newTokenSecret(random)) };
     return [{ action: 'create', kind: 'secret', object: makeSecret({ id: newId(random), spec }) }];
   }
-  const spec = followerSpec(source, secret);
+  const spec = standbySpec(source, secret);
   // The digest also changes when a version adds a field.
   if (
     service &&
@@ -73,20 +73,20 @@ export function followerUpkeep(view: StoreView, source: Source, now: Millis, ran
   )
     return [];
   if (service) return [{ action: 'remove', kind: 'service', object: service }];
-  if (!followerTasks(view, id, node_id).every(hasEnded)) return [];
+  if (!standbyTasks(view, id, node_id).every(hasEnded)) return [];
   return creation({ view, now }, newId(random), spec, { author: '', confinement: source.primary.confinement });
 }
 
-function followerSpec({ volume, primary, port }: Source, secret: Secret): ServiceSpec {
+function standbySpec({ volume, primary, port }: Source, secret: Secret): ServiceSpec {
   const { id, node_id } = standbyOf(volume);
   const { container_spec: container, resources } = primary.spec;
   const { image, pull_options, never_pull, user, groups, shm_size, ulimits, configs } = container;
   const plan = { id, host: `tasks.${primary.service_name}`, port, passwordFile: `/run/secrets/${PASSWORD_FILE}` };
   const file = { name: PASSWORD_FILE, uid: '0', gid: '0', mode: 0o444 };
   const { source = '', target = '' } = dataMountOf(primary, volume) ?? {};
-  const program = followerOf(container, plan);
+  const program = standbyProgram(container, plan);
   const spec = readSpec({
-    name: followerName(id),
+    name: standbyName(id),
     mode: { replicated: { replicas: 1 } },
     endpoint_spec: { mode: 'dnsrr' },
     task_template: {

@@ -4,7 +4,7 @@ import { AddressWatch } from '../address/watch.js';
 import type { Membership } from '../membership/membership.js';
 import type { Part } from '../parts.js';
 
-export class AddressFollower implements Part {
+export class AddressRestarter implements Part {
   readonly #membership: Membership;
   readonly #watch: AddressWatch;
   #restarting = Promise.resolve();

@@ -2,7 +2,7 @@
  * Reads one container's log from the engine into the archive, from its position to its end.
  *
  * An engine's stream fails in silent ways: it skips or repeats files when the log rotates, and stays empty after the
- * file was truncated. So in any doubt the follower opens another stream, which must begin with lines that it already
+ * file was truncated. So in any doubt the tailer opens another stream, which must begin with lines that it already
  * has. If it does not, the engine has dropped some, and that is a gap.
  */
 import type { LogQuery } from '../../engine/streams/logs.js';
@@ -27,7 +27,7 @@ export interface Followed {
   createdAt: Stamp;
 }
 
-export interface FollowerDeps extends HostFiles {
+export interface TailerDeps extends HostFiles {
   engine: Pick<Engine, 'logs'> & { inspectContainer(id: string): Promise<Pick<Container, 'logPath'>> };
   archive: Archive;
   clock: Clock;
@@ -48,13 +48,13 @@ const LAST = 1;
 const DISORDER: Millis = SECOND;
 /** The pace of reading is checked after each part of a second. */
 const PACE: Millis = 100;
-/** A follower whose last line is younger than this has caught up. */
+/** A tailer whose last line is younger than this has caught up. */
 const FRESH: Millis = 50;
 /** Checks between two attempts to read a log that the engine refuses. */
 const REFUSED_CHECKS = 30;
 
-export class Follower {
-  readonly #deps: FollowerDeps;
+export class Tailer {
+  readonly #deps: TailerDeps;
   readonly #origin: Origin;
   readonly #id: string;
   readonly #createdAt: Stamp;
@@ -79,7 +79,7 @@ export class Follower {
   /** Resolves when all lines are read, or after `stop`. */
   readonly done: Promise<void>;
 
-  constructor(deps: FollowerDeps, { origin, containerId, createdAt }: Followed) {
+  constructor(deps: TailerDeps, { origin, containerId, createdAt }: Followed) {
     this.#deps = deps;
     this.#origin = origin;
     this.#id = containerId;
