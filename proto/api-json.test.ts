@@ -50,3 +50,8 @@ test('api json: a number beyond 64 bits is refused, since it would be stored as 
     assert.throws(() => read(text), { code: 'REQUEST_UNFIT', message: /fits into 64 bits$/ });
   assert.throws(() => fromApiJson('UpdateConfig', { MaxFailureRatio: Infinity }), { code: 'REQUEST_UNFIT' });
 });
+
+test('api json: has_driver of a volume has the name Shared, which scripts read', () => {
+  const volume = codec<object, object>('Volume').canonical({ has_driver: true });
+  assert.match(JSON.stringify(toApiJson(volume)), /"Shared":true/);
+});

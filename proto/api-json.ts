@@ -30,6 +30,7 @@ const NAMES: Readonly<Record<string, string>> = {
   root_ca: 'RootCA',
   dns_config: 'DNSConfig',
   se_linux_context: 'SELinuxContext',
+  has_driver: 'Shared', // scripts read this name from `volume inspect`
 };
 /** Maps whose keys are data, and no names of fields. */
 const MAPS = new Set([

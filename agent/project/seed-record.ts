@@ -5,7 +5,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { open, rename, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Millis } from '../../lib/clock.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { MovedSeed } from '../../model/project/calls.js';
@@ -40,7 +40,7 @@ export const besideData = (volume: EngineVolume, name: string): string => join(d
 
 /** Whether swarmd sees the volume's folder, which it does not from inside a container. */
 export const isReachable = (volume: EngineVolume): boolean =>
-  !isShared(volume) &&
+  !hasDriver(volume) &&
   basename(volume.Mountpoint) === '_data' &&
   trySystemCall(
     () => statSync(volume.Mountpoint).isDirectory(),

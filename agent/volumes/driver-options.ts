@@ -10,7 +10,7 @@
  */
 import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { isOfTask } from '../../engine/own-containers.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
@@ -84,7 +84,7 @@ export class DriverOptions {
   /** Whether the volume exists with a driver or options. Throws the engine's errors. */
   async hasDriver(name: string): Promise<boolean> {
     const volume = await this.#inTurn(name, () => this.#engine.named(name));
-    return volume !== undefined && isShared(volume);
+    return volume !== undefined && hasDriver(volume);
   }
 
   /** Returns undefined if the volume of this name is, or will be created, as the mount describes it. */

@@ -1,5 +1,5 @@
 /** Finds the data of services on this host without the managers, for a node that leaves. */
-import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { EngineClient } from '../../engine/client.js';
 import { filtersText } from '../../engine/http/query.js';
 import { NODE_LABEL } from '../../engine/labels.js';
@@ -29,7 +29,7 @@ export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: stri
   const running = containers.filter(({ State: state }) => state === 'running');
   const mountsOf = (some: readonly Listed[]) => some.flatMap(({ Mounts: mounts }) => mounts ?? []);
   const hasData = (volume: EngineVolume): boolean => {
-    if (isShared(volume) || isAnonymousName(volume.Name)) return false;
+    if (hasDriver(volume) || isAnonymousName(volume.Name)) return false;
     const { mark } = readMark(volume);
     // A copy that a move has replaced has no mark, but the containers of ended tasks still have it.
     return (
@@ -40,7 +40,7 @@ export async function dataOnHost(client: Pick<EngineClient, 'get'>, nodeId: stri
   const movable = running.filter(({ Names: names }) => !names.some((name) => name.includes(`.${nodeId}.`)));
   const folders = mountsOf(movable).filter(({ Type, RW, Source }) => Type === 'bind' && RW && mayHaveData(Source));
   const built = await client.get<unknown[]>('/images/json', by('label', BUILT_LABEL));
-  const ofStacks = (listed.Volumes ?? []).filter((volume) => volume.Labels?.[STACK_LABEL] && !isShared(volume));
+  const ofStacks = (listed.Volumes ?? []).filter((volume) => volume.Labels?.[STACK_LABEL] && !hasDriver(volume));
   return {
     otherVolumes: ofStacks
       .filter((volume) => !hasData(volume))

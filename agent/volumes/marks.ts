@@ -8,7 +8,7 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { fileError } from '../../lib/files.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import type { VolumeFinding } from '../../model/volume/calls/survey.js';
@@ -19,7 +19,7 @@ export type Marked = Pick<VolumeFinding, 'mark'>;
 
 /** Undefined: only the engine can reach the volume, as when swarmd runs in a container. */
 function pathOf(volume: EngineVolume): string | undefined {
-  if (isShared(volume) || basename(volume.Mountpoint) !== '_data') return undefined;
+  if (hasDriver(volume) || basename(volume.Mountpoint) !== '_data') return undefined;
   const folder = dirname(volume.Mountpoint);
   const ifWritable = (): string => {
     accessSync(folder, constants.W_OK);

@@ -1,7 +1,7 @@
 /** Tells managers what this node has under the names of volumes, and marks and removes volumes for them. */
 import { existsSync } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
-import { isPlain, isShared, type EngineVolume } from '../../engine/archives/volume-folder.js';
+import { isPlain, hasDriver, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import { isOfTask } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
@@ -69,7 +69,7 @@ export function surveyCalls(
 const ENDED = new Set(['exited', 'dead']);
 
 async function findingOf(volume: EngineVolume, isLate: () => boolean): Promise<VolumeFinding> {
-  const known = { shared: isShared(volume), ...readMark(volume) };
+  const known = { shared: hasDriver(volume), ...readMark(volume) };
   // A folder that only the engine can reach may have any data.
   if (!isPlain(volume) || !existsSync(volume.Mountpoint)) return { ...known, empty: false, modified: 0 };
   return { ...known, ...(await scan(volume.Mountpoint, isLate)) };

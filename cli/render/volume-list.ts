@@ -51,7 +51,7 @@ export function volumeRows({ nodes, answers, anonymous: unnamed, records, tasks,
   const keyOf = (nodeId: string, name: string): string => `${nodeId} ${name}`;
   const uses = tasks.flatMap((task) => volumesOn(nodes.get(task.node_id), task).map((name) => ({ task, name })));
   const users = groupBy(uses, ({ task, name }) => keyOf(task.node_id, name));
-  const copies = records.filter(({ shared }) => !shared).flatMap(copiesOf);
+  const copies = records.filter(({ has_driver }) => !has_driver).flatMap(copiesOf);
   const known = new Map(copies.map((copy) => [keyOf(copy.nodeId, copy.name), copy]));
   const clones = new Set(records.flatMap(filledClones).map((clone) => cloneVolume(...clone)));
   const described = new Map(unnamed.map((one) => [keyOf(one.node_id, one.name), one]));

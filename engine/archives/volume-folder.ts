@@ -53,12 +53,12 @@ const PACK = ['--format=pax', '--pax-option=delete=atime,delete=ctime', '--spars
 const UNPACK = ['--same-owner', '--same-permissions', '--warning=no-timestamp'];
 
 /** Whether the volume has a driver or options, so that other nodes may reach its data too. */
-export const isShared = ({ Driver: driver, Options: options }: EngineVolume): boolean =>
+export const hasDriver = ({ Driver: driver, Options: options }: EngineVolume): boolean =>
   driver !== 'local' || Object.keys(options ?? {}).length > 0;
 
 /** Whether the volume is a folder of its own, and not mounted for each use, or a link to another disk. */
 export const isPlain = (volume: EngineVolume): boolean =>
-  !isShared(volume) && !lstatSync(volume.Mountpoint, { throwIfNoEntry: false })?.isSymbolicLink();
+  !hasDriver(volume) && !lstatSync(volume.Mountpoint, { throwIfNoEntry: false })?.isSymbolicLink();
 
 interface Root {
   uid: number;

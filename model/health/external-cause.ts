@@ -95,6 +95,8 @@ const constraintsOf = ({ spec }: Task): readonly string[] => spec.placement?.con
 function volumeOf(task: Task, { view }: Facts): Volume | undefined {
   const own = volumeNamesOf(task)
     .flatMap((name) => [...view.volumes.byName(name)])
-    .filter(({ services, node_id, shared }) => !shared && node_id !== '' && services.includes(task.service_name));
+    .filter(
+      ({ services, node_id, has_driver }) => !has_driver && node_id !== '' && services.includes(task.service_name),
+    );
   return own.find(({ node_id }) => view.nodes.get(node_id)?.status.state !== 'ready') ?? own[0];
 }

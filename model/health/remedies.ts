@@ -102,8 +102,8 @@ function refit(node: Node, constraint: string, service: Service, view: HealthVie
 export function stepsWithout(nodeIds: readonly string[], facts: Facts): string[] {
   const { view } = facts;
   const volumes = [...view.volumes.values()].filter(
-    ({ node_id, in_use, has_data, shared, services }) =>
-      nodeIds.includes(node_id) && in_use && has_data && !shared && services.length > 0,
+    ({ node_id, in_use, has_data, has_driver, services }) =>
+      nodeIds.includes(node_id) && in_use && has_data && !has_driver && services.length > 0,
   );
   const others = [...view.nodes.values()].filter(({ status }) => status.state !== 'down');
   const ids = new Set([

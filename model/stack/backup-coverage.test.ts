@@ -29,7 +29,7 @@ test('the key covers local volumes, and what it cannot cover has a reason', () =
     ...['/srv', '/var/run/docker.sock'].map((path) => volume(path, { type: 'bind' })),
   ];
   const covered = spec(mounts, { stack_backup: { target: 'vault', excluded: ['cache'] } });
-  assert.deepEqual(told([covered, covered], [makeVolume({ name: 'external', shared: true })]), [
+  assert.deepEqual(told([covered, covered], [makeVolume({ name: 'external', has_driver: true })]), [
     '/srv: host folder',
     'data: stop',
     'external: volume driver',

@@ -69,7 +69,7 @@ function obstacleOf(
   if (type === 'bind') return 'host folder';
   const why = whyUntracked(spec, source);
   if (why === UNTRACKED.name) return 'named by node or task';
-  return why !== undefined || records.some(({ shared }) => shared) ? 'volume driver' : undefined;
+  return why !== undefined || records.some(({ has_driver }) => has_driver) ? 'volume driver' : undefined;
 }
 
 const STACKS_SHOWN = 3;

@@ -70,7 +70,7 @@ export function bindingsOf(task: Mounter, spec: ServiceSpec, view: VolumeLookup)
     if (records.length === 0 && isReproducible(task, spec, name) && !mayMissWrites(task, view)) return [];
     const isOwn = own.includes(name);
     const volume = records.find(({ services }) => (isOwn ? services.includes(spec.name) : services.length > 0));
-    if (volume?.shared && volume.survey === 'done') return [];
+    if (volume?.has_driver && volume.survey === 'done') return [];
     return isOwn || (volume && isJob(spec) && spec.mode.replicated_job) ? [{ name, volume }] : [];
   });
 }

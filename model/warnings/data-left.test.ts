@@ -52,7 +52,7 @@ test('the tasks of a service that was scaled up neither wait for their first cop
   const before = db([named('data')], { mode: { replicated: { replicas: 2 } } });
   const spread = { services: [], spread_services: ['db'] };
   assert.match(await drain({ before, volumes: [record('data', spread)] }), /start with empty ones .*volume cp/);
-  assert.equal(await drain({ before, volumes: [record('data', { ...spread, shared: true })] }), '');
+  assert.equal(await drain({ before, volumes: [record('data', { ...spread, has_driver: true })] }), '');
   assert.deepEqual(boundTo(h1, [record('data', spread)]), []);
 });
 

@@ -164,8 +164,8 @@ function unfitWarnings({ name, node }: NamedNode, tasks: readonly Task[], record
 /** Returns the volumes on the node that tasks of present services follow. Those of a service with several do not. */
 export const boundTo = (node: Node, volumes: readonly Volume[]): Volume[] =>
   volumes.filter(
-    ({ node_id, services, in_use, has_data, shared }) =>
-      node_id === node.id && services.length > 0 && in_use && has_data && !shared,
+    ({ node_id, services, in_use, has_data, has_driver }) =>
+      node_id === node.id && services.length > 0 && in_use && has_data && !has_driver,
   );
 
 interface Fates {
@@ -183,7 +183,7 @@ function fatesOf(node: Node, tasks: readonly Task[], records: Outlook): Fates {
     const own = recordsOf(node, task, records);
     const isSafe = (name: string): boolean =>
       own.some((volume) => volume.name === name && (isMoving(volume, records) || reachesOtherNodes(volume))) ||
-      records.volumes.some((volume) => volume.name === name && volume.node_id === node.id && volume.shared);
+      records.volumes.some((volume) => volume.name === name && volume.node_id === node.id && volume.has_driver);
     const staying = volumesOn(node, task).filter((name) => !isSafe(name));
     const bound = own.filter(({ name }) => staying.includes(name));
     if (staying.length === 0) continue;
@@ -209,5 +209,5 @@ function recordsOf(node: Node, task: Task, { volumes }: VolumeRecords): Volume[]
 const isMoving = (volume: Volume, { moving }: Outlook): boolean => isBeingMoved(volume) || moving.includes(volume.name);
 
 /** Whether the task will find the data on another node without a move. */
-const reachesOtherNodes = ({ shared, copies }: Volume): boolean =>
-  shared || copies.some(({ state }) => state === 'copied');
+const reachesOtherNodes = ({ has_driver, copies }: Volume): boolean =>
+  has_driver || copies.some(({ state }) => state === 'copied');

@@ -32,5 +32,5 @@ test('the data of scaled and removed services is named, and so are split copies'
 
 test('a node without data of its own gets no warning', () => {
   const moved = record('moved', { node_id: 'h2', copies: [{ node_id: 'h1', state: 'stale' }] });
-  assert.deepEqual(removal(moved, record('new', { has_data: false }), record('nfs', { shared: true })), []);
+  assert.deepEqual(removal(moved, record('new', { has_data: false }), record('nfs', { has_driver: true })), []);
 });

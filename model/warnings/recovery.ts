@@ -5,7 +5,7 @@ import { onLossOf } from '../volume/binding.js';
 import type { VolumeRecords } from './data-left.js';
 
 export function recoveryWarnings({ cluster, volumes }: VolumeRecords): string[] {
-  const filled = volumes.filter(({ has_data, shared }) => has_data && !shared);
+  const filled = volumes.filter(({ has_data, has_driver }) => has_data && !has_driver);
   if (filled.length === 0) return [];
   const names = (some: readonly Volume[]): string => someOf([...new Set(some.map(({ name }) => name))].sort());
   const hasty = filled.filter((volume) => onLossOf(volume, cluster) === 'empty');

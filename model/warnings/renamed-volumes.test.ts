@@ -25,7 +25,7 @@ test('a new volume in the place of one with data: the warning names the data, an
 test('no data is left behind if the new volume has some, the old one has none, or it stays mounted', async () => {
   const next = db([named('new')]);
   assert.equal(await warnings(next, { before, volumes: [...volumes, record('new', { in_use: false })] }), '');
-  for (const more of [{ has_data: false }, { shared: true }, { missing: 'gone' as const }, { services: ['other'] }])
+  for (const more of [{ has_data: false }, { has_driver: true }, { missing: 'gone' as const }, { services: ['other'] }])
     assert.equal(await warnings(next, { before, volumes: [record('old', more)] }), '');
   assert.equal(await warnings(db([named('new'), named('old', '/old')]), { before, volumes }), '');
   assert.equal(await warnings(db([named('new', '/database')]), { before, volumes }), '');

@@ -120,8 +120,8 @@ function otherServiceWarnings(
 
 /** Returns the data of `old`, unless the managers know some under the name `next`. */
 function leftIn(old: readonly Volume[], next: string | undefined, { volumes, nodes }: VolumeFacts): Left[] {
-  const isFilled = ({ name, has_data, shared, copies }: Volume): boolean =>
-    name === next && (has_data || shared || copies.length > 0);
+  const isFilled = ({ name, has_data, has_driver, copies }: Volume): boolean =>
+    name === next && (has_data || has_driver || copies.length > 0);
   if (next === undefined || volumes.some(isFilled)) return [];
   return old.filter(hasLocalData).flatMap(({ name, node_id }) => {
     const home = nodes.find(({ id }) => id === node_id);

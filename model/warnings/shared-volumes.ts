@@ -73,7 +73,7 @@ function warningsOf(name: string, users: readonly User[], facts: VolumeFacts): s
     return !node || sharers.some(({ nodes }) => nodes.includes(node));
   };
   const chosen = recordToShare(users, { records, nodeOf, suits });
-  if (chosen?.shared) return [];
+  if (chosen?.has_driver) return [];
   const home = chosen?.has_data ? nodeOf(chosen) : undefined;
   if (!chosen || !home) return apartWarnings(name, sharers);
 

@@ -23,7 +23,7 @@ export async function unsharedVolumeWarnings(proposal: Proposal, access: RuleAcc
   const all = proposal.services.flatMap(({ spec, before }) => unsharedOf(spec, before));
   if (all.length === 0) return [];
   const facts = await volumeFacts(access);
-  const local = all.filter(({ name }) => !facts?.volumes.some((volume) => volume.name === name && volume.shared));
+  const local = all.filter(({ name }) => !facts?.volumes.some((volume) => volume.name === name && volume.has_driver));
   const needsOthers = facts && local.some(({ spec, name }) => isJob(spec) || !writes(spec, name));
   const specs = needsOthers ? await specsAfter(proposal, access) : [];
   return local.flatMap((one) =>

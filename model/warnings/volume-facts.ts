@@ -28,8 +28,8 @@ export async function volumeFacts({ cluster: api, call }: FactsAccess): Promise<
 }
 
 /** Whether the node of the true copy has data that no other node reaches. */
-export const hasLocalData = ({ has_data, shared, missing }: Volume): boolean =>
-  has_data && !shared && missing !== 'gone';
+export const hasLocalData = ({ has_data, has_driver, missing }: Volume): boolean =>
+  has_data && !has_driver && missing !== 'gone';
 
 /** A volume whose true copy a task of the service needs. */
 export interface Need {
@@ -52,7 +52,7 @@ export function needsOf(spec: ServiceSpec, { cluster, volumes }: VolumeFacts): N
     const names = new Set(slots.flatMap((slot) => lastingName(source, { ...first, slot }) ?? []));
     return [...names].flatMap((name): Need[] => {
       const record = records.get(name);
-      if (record?.shared) return [];
+      if (record?.has_driver) return [];
       // The policy of a record that only this service uses is about to be replaced.
       const joint = record?.services.some((other) => other !== spec.name) ? record.policy : undefined;
       const policy = effectivePolicy(spec, source) ?? joint ?? makeVolumePolicy({});

@@ -5,7 +5,7 @@ import { bound, db, h1, named, record, taskOf } from './testing/cluster.js';
 import { moveWarnings } from './volume-move.js';
 
 const data = record('data');
-const records = [data, record('common', { services: [] }), record('nfs', { shared: true })];
+const records = [data, record('common', { services: [] }), record('nfs', { has_driver: true })];
 const moveWith = (mount: MountInput): string[] =>
   moveWarnings({
     ...{ from: h1, to: 'h2', tasks: [taskOf(db([named('data'), mount]))], moving: [data] },

@@ -63,7 +63,7 @@ test('an upgraded cluster names the services that would start empty, and the one
     await warnings([slots, ...safe, db()], upgraded),
     /volumes: db, slots\. .*"swarm update --on-loss wait"$/,
   );
-  assert.equal(await warnings(db(), { ...upgraded, record: { shared: true } }), '');
+  assert.equal(await warnings(db(), { ...upgraded, record: { has_driver: true } }), '');
   assert.equal(await warnings(db()), '');
   assert.equal(await warnings(db(), { cluster: { spec: { on_loss: 'empty' } } }), '');
   assert.equal(await warnings(db(), { cluster: { spec: {}, feature_level: 1 } }), '', 'the command would be refused');

@@ -93,7 +93,7 @@ function separateDataWarnings(
   const had = before ? localVolumes(before.task_template) : [];
   return needsOf(spec, facts).flatMap(({ source, name, record }) => {
     if (record || had.includes(source) || isSharedBy(spec, source) || own.length === 0) return [];
-    const used = facts.volumes.filter((one) => one.name === name && one.in_use && !one.shared);
+    const used = facts.volumes.filter((one) => one.name === name && one.in_use && !one.has_driver);
     const stored = used.flatMap(({ services, node_id }) => {
       const home = facts.nodes.find(({ id }) => id === node_id);
       return services.length > 0 && home ? [{ user: `${services.at(-1)} on ${nodeName(home)}`, ids: [node_id] }] : [];

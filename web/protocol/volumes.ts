@@ -10,7 +10,7 @@ export interface VolumeSummary {
   /** The true copy is no longer on its node. */
   isMissing: boolean;
   /** Every node may reach its data. */
-  isShared: boolean;
+  hasDriver: boolean;
   isInUse: boolean;
   /** Those that are bound to the true copy, and those with a task on it. */
   services: string[];

@@ -69,7 +69,7 @@ function summarizer(all: readonly Volume[], state: State) {
       id: volume.id,
       home: volume.node_id === '' ? null : placeOf(volume.node_id, state),
       isMissing: volume.missing !== 'present',
-      isShared: volume.shared,
+      hasDriver: volume.has_driver,
       isInUse: volume.in_use,
       services: [...services].filter((service) => existing.has(service)).sort(naturalOrder),
       copies: volume.copies.map((copy) => ({

@@ -75,8 +75,8 @@ export function checkStoppable(view: StoreView, volume: Volume): void {
 
 /** A backup of other data than the true one would be the one that a restore chooses, and would push out good ones. */
 function whyNotTheData(view: StoreView, volume: Volume): string | undefined {
-  const { shared, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
-  if (shared) return 'it was created with a driver or options, so back it up where its data is stored';
+  const { has_driver, has_data, survey, missing, node_id, copies, backup_status: status } = volume;
+  if (has_driver) return 'it was created with a driver or options, so back it up where its data is stored';
   if (!has_data || node_id === '') return 'no task has started on it yet';
   if (survey !== 'done') return 'the nodes have yet to say which of them have it';
   if (!isUp(view, node_id)) return `its node ${shownNode(view, node_id)} is not ready`;

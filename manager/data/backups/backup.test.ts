@@ -136,10 +136,10 @@ test('backup: data that may not be the true one is refused, with the reason', as
   const since = rfc3339(world.cluster.clock.now());
   await world.cluster.putVolume({ copies: [{ node_id: 'h2', state: 'split', since }] });
   await assert.rejects(world.backUp(), /it was split after its last backup, and h2 may have the better data/);
-  await world.cluster.putVolume({ copies: [], shared: true });
+  await world.cluster.putVolume({ copies: [], has_driver: true });
   await assert.rejects(world.backUp(), /created with a driver or options/);
   world.nodes.data.clear();
-  await world.cluster.putVolume({ shared: false, node_id: '', has_data: false });
+  await world.cluster.putVolume({ has_driver: false, node_id: '', has_data: false });
   await assert.rejects(world.backUp(), /no task has started on it yet/);
 });
 

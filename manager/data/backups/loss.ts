@@ -26,8 +26,8 @@ export function answerToLoss(
   view: StoreView,
   volume: Volume,
 ): 'failover' | 'forced failover' | 'automatic restore' | undefined {
-  const { in_use, has_data, shared, services, node_id } = volume;
-  if (!in_use || !has_data || shared || services.length === 0) return undefined;
+  const { in_use, has_data, has_driver, services, node_id } = volume;
+  if (!in_use || !has_data || has_driver || services.length === 0) return undefined;
   if (onLossOf(volume, view.cluster()) !== 'restore' || !(isGone(view, node_id) || isLeftBehind(view, volume)))
     return undefined;
   const best = fallbacksOf(volume, view).find(

@@ -284,7 +284,7 @@ function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: Re
 /** Returns the node for the restore. Throws VOLUME_BUSY and RESTORE_IMPOSSIBLE. */
 function placeOf(view: StoreView, volume: Volume, { node: ref, test }: RestoreVolumeRequest): Node {
   checkAdmits(view, volume, test ? 'test' : 'restore');
-  if (volume.shared && !test)
+  if (volume.has_driver && !test)
     throw impossible(volume, 'it was created with a driver or options, so its data is not in a folder of a node');
   const wish = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');
   if (wish === '') return nodeForRestore(view, volume);

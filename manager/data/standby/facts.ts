@@ -30,7 +30,7 @@ export function obstacleOf(view: StoreView, volume: Volume, found: Examination |
   const task = primaryTask(view, volume);
   if (!found || !task) return '';
   // The task has written to files of its project, so they count as data now.
-  const other = volumesUsedBy(task, view).find(({ id, shared }) => id !== volume.id && !shared);
+  const other = volumesUsedBy(task, view).find(({ id, has_driver }) => id !== volume.id && !has_driver);
   if (other) return boundByVolume(other.name);
   const { data, obstacle } = found;
   if (!data || data.mount === posix.resolve('/', dataMountOf(task, volume)?.target ?? '')) return obstacle;

@@ -82,19 +82,19 @@ function withOwnFinding(view: StoreView, volume: Volume, finding: VolumeFinding 
   const { has_data, missing } = volume;
   // The node gets a new epoch before the record does.
   const mark = finding?.mark && epochOf(finding.mark) > epochOf(volume.mark) ? finding.mark : volume.mark;
-  if (finding?.shared && missing === 'present' && mark === '') return { ...volume, shared: true };
+  if (finding?.shared && missing === 'present' && mark === '') return { ...volume, has_driver: true };
   // Without marks, nothing shows that a volume which has come back is the one that was missing.
   const isProven = mark !== '' && finding?.mark === mark;
   if (finding && !finding.shared && (isProven || (missing === 'present' && isSameCopy(finding, mark)))) {
     // The node may have started a task of which the managers have never heard.
     const hasData = has_data || ((isProven || isOfReplica(volume)) && !finding.empty);
-    return { ...volume, shared: false, missing: 'present', has_data: hasData, mark: mark || (finding.mark ?? '') };
+    return { ...volume, has_driver: false, missing: 'present', has_data: hasData, mark: mark || (finding.mark ?? '') };
   }
   const isGone = !finding || finding.empty;
   if (isGuarded(view, volume)) return { ...volume, missing: isGone ? 'gone' : 'replaced' };
   // A task may be about to create and mark the volume. After a recovery, those that the store knows may be long gone.
   if (volume.survey !== 'after_recovery' && tasksOn(view, volume).length > 0) return volume;
-  if (!isGone) return { ...volume, shared: finding.shared, missing: 'present', mark: finding.mark ?? '' };
+  if (!isGone) return { ...volume, has_driver: finding.shared, missing: 'present', mark: finding.mark ?? '' };
   if (isOfReplica(volume)) return emptied(volume);
   return volume.backup_status.last_good_at !== '' ? { ...volume, missing: 'present' } : withoutTrueCopy(volume, now);
 }
@@ -111,7 +111,7 @@ function isGuarded(view: StoreView, volume: Volume): boolean {
 
 /** Whether the node has data that may belong to the record, and that no record knows. */
 function isUnknownCopy(view: StoreView, volume: Volume, nodeId: string, finding: VolumeFinding): boolean {
-  if (finding.empty || finding.shared || volume.shared || !isFollowed(volume) || !isUnclaimed(view, volume, nodeId))
+  if (finding.empty || finding.shared || volume.has_driver || !isFollowed(volume) || !isUnclaimed(view, volume, nodeId))
     return false;
   const hasRunThere = [...view.tasks.byVolume(volume.name)].some((task) => task.node_id === nodeId);
   return Boolean(finding.mark) || hasRunThere || volume.survey === 'after_recovery' || suits(view, volume, nodeId);

@@ -1,5 +1,5 @@
 /** Asks a node about its volumes, in the way that its version supports. */
-import { isShared, type EngineVolume } from '../../../engine/archives/volume-folder.js';
+import { hasDriver, type EngineVolume } from '../../../engine/archives/volume-folder.js';
 import type { Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
@@ -42,7 +42,7 @@ export function askNode(options: Options & { dial: TaskContainers['dial'] }): As
     try {
       for (const name of names) {
         const volume = await engine.find<EngineVolume>(`/volumes/${encodeURIComponent(name)}`, { signal });
-        if (volume) found.set(name, { shared: isShared(volume), empty: false, modified: 0 });
+        if (volume) found.set(name, { shared: hasDriver(volume), empty: false, modified: 0 });
       }
     } finally {
       close();

@@ -55,9 +55,9 @@ const requestFor = (volume: Volume, nodeId: string): DataRequest =>
 /** Throws VOLUME_BUSY, VOLUME_UNBOUND and VOLUME_TAKEN. */
 export function checkChoice(view: StoreView, stored: Volume, nodeId: string): void {
   const volume = withReplicas(view, stored, nodeId);
-  const { name, spread_services, shared } = volume;
+  const { name, spread_services, has_driver } = volume;
   checkAdmits(view, volume, requestFor(volume, nodeId));
-  if (shared || isOfReplica(volume)) throw swarmError('VOLUME_UNBOUND', { name });
+  if (has_driver || isOfReplica(volume)) throw swarmError('VOLUME_UNBOUND', { name });
   const rival = rivalOf(view, volume, nodeId);
   if (rival?.in_use && !(isOfReplica(rival) && spread_services.length > 0))
     throw swarmError('VOLUME_TAKEN', { name, node: shownNode(view, nodeId), id: rival.id });
@@ -92,7 +92,7 @@ const rivalOf = (view: StoreView, volume: Volume, nodeId: string): Volume | unde
   othersOf(view, volume).find(({ node_id }) => nodeId !== '' && node_id === nodeId);
 
 const isUnusedCopy = (view: StoreView, volume: Volume): boolean =>
-  volume.node_id !== '' && !volume.in_use && !volume.shared && admits(view, volume, 'change of records');
+  volume.node_id !== '' && !volume.in_use && !volume.has_driver && admits(view, volume, 'change of records');
 
 /** Whether the user chooses the copy of one replica, and no service has ever been bound to any. */
 const isAmongReplicas = (view: StoreView, volume: Volume, nodeId: string): boolean =>

@@ -129,8 +129,8 @@ function checkSource(view: StoreView, volume: Volume): void {
 }
 
 function whyUnmovable(view: StoreView, volume: Volume): string {
-  const { shared, survey, has_data, services, in_use, node_id } = volume;
-  if (shared) return 'it has a driver or options, so its data does not belong to one node';
+  const { has_driver, survey, has_data, services, in_use, node_id } = volume;
+  if (has_driver) return 'it has a driver or options, so its data does not belong to one node';
   if (volume.missing !== 'present' || survey === 'after_recovery')
     return 'it is not certain where its data is. "swarm status" says why, and what to do';
   if (!has_data) return survey === 'done' ? 'no task has used it yet, so it has no data' : SURVEY_DUE;

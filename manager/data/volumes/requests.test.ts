@@ -89,7 +89,7 @@ test('use: the survey after a recovery cannot overrule the choice', async () => 
 test('use: refused during an operation, and where no task is bound to one copy', async () => {
   await assert.rejects((await setUp({ operation: { kind: 'move' } })).use('h2'), { code: 'VOLUME_BUSY' });
   await assert.rejects((await setUp({ services: [] })).use('h2'), { code: 'VOLUME_UNBOUND' });
-  await assert.rejects((await setUp({ shared: true })).use(''), { code: 'VOLUME_UNBOUND' });
+  await assert.rejects((await setUp({ has_driver: true })).use(''), { code: 'VOLUME_UNBOUND' });
 });
 
 test("use: another service's data is taken over only if that service is gone, and then has one record", async () => {

@@ -46,11 +46,11 @@ export function surveyed(view: StoreView, stored: Volume, round: Round): Volume 
   });
   if (volume.node_id === '') {
     const isUsable = ({ nodeId }: Pick<Answer, 'nodeId'>): boolean => suits(view, volume, nodeId);
-    const shared = answers.some(
+    const has_driver = answers.some(
       (answer) => findingOn(answer.nodeId)?.shared && isUsable(answer) && isUnclaimed(view, volume, answer.nodeId),
     );
     const usable = rivals.filter((rival) => isUsable(rival) || stored.survey === 'after_recovery');
-    return shared ? { ...done, shared } : withNewest({ ...done, shared }, usable, now);
+    return has_driver ? { ...done, has_driver } : withNewest({ ...done, has_driver }, usable, now);
   }
   const hasAnswered = answers.some(({ nodeId }) => nodeId === volume.node_id) || !view.nodes.get(volume.node_id);
   if (stored.survey !== 'after_recovery' || !hasAnswered) return done;
@@ -80,7 +80,7 @@ function awaitedNodes(view: StoreView, volume: Volume, news: readonly VolumeCopy
     if (volume.survey !== 'after_recovery') return isStrict && volume.node_id === '' && unsurveyed.includes(id);
     return isStrict || (status.state !== 'down' && !round.isLate);
   };
-  if (volume.survey === 'done' || volume.shared) return [];
+  if (volume.survey === 'done' || volume.has_driver) return [];
   const answered = new Set(round.answers.map(({ nodeId }) => nodeId));
   return [...view.nodes.values()].flatMap((node) => (!answered.has(node.id) && isNeeded(node) ? node.id : [])).sort();
 }

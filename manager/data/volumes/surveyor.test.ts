@@ -39,9 +39,9 @@ test('survey: a copy that the constraints forbid is not the data of the service'
   assert.deepEqual((await surveying({ h1: {} }, {}, { on: 'h2' })).records(), ['data on no node for db']);
 });
 
-test('survey: a volume that somebody has created with a driver is shared', async () => {
-  assert.ok((await surveying({ h1: { shared: true }, h2: { shared: true } }, {})).volume().shared);
-  assert.ok((await surveying({ h1: { shared: true } }, ON_H1)).volume().shared);
+test('survey: a volume that somebody has created with a driver is recorded as such', async () => {
+  assert.ok((await surveying({ h1: { shared: true }, h2: { shared: true } }, {})).volume().has_driver);
+  assert.ok((await surveying({ h1: { shared: true } }, ON_H1)).volume().has_driver);
 });
 
 test('survey: a silent node delays it only for a while, and keeps its volume', async () => {

@@ -2,7 +2,7 @@
  * The volume surveyor: asks the nodes what they have under a volume's name, before tasks use it. So the store learns
  * volumes that are older than its record, or that somebody has created or removed by hand.
  *
- * - Owns: `survey`, `awaited_nodes` and `shared` of a volume.
+ * - Owns: `survey`, `awaited_nodes` and `has_driver` of a volume.
  * - Watches: volumes; nodes that go, come or are removed.
  * - Writes: these fields; what the answers show of its copies; the true copy of a record that has none, or after a
  *   recovery.

@@ -183,9 +183,9 @@ class Records {
   gather(service: Service, hadSeveral: boolean, now: string): void {
     for (const other of this.all) {
       const own = this.#of(service.spec.name);
-      const { node_id, in_use, shared } = other;
-      if (!own || own.node_id === '' || own.node_id === node_id || own.shared || isJob(service.spec)) continue;
-      if (isFollowed(other) || in_use || shared || !this.#view.nodes.get(node_id)) continue;
+      const { node_id, in_use, has_driver } = other;
+      if (!own || own.node_id === '' || own.node_id === node_id || own.has_driver || isJob(service.spec)) continue;
+      if (isFollowed(other) || in_use || has_driver || !this.#view.nodes.get(node_id)) continue;
       if (!admits(this.#view, other, 'change of records')) continue;
       if (!hadSeveral && !this.#suits(other, service)) continue;
       this.#put(withCopiesOf(own, other, split('replica'), now));

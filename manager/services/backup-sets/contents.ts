@@ -33,7 +33,9 @@ export function policyOf(view: StoreView, stack: string): StackBackupPolicy {
 }
 
 export const volumesOf = (view: StoreView, stack: string): Volume[] =>
-  [...view.volumes.values()].filter(({ stacks, has_data, shared }) => stacks.includes(stack) && has_data && !shared);
+  [...view.volumes.values()].filter(
+    ({ stacks, has_data, has_driver }) => stacks.includes(stack) && has_data && !has_driver,
+  );
 
 /** Returns the volume's entry in a set, still without a backup. */
 export const memberOf = (view: StoreView, { id, name, services, policy, node_id }: Volume): SetVolume => ({

@@ -93,7 +93,9 @@ export function foldersToReset(
   const written = lazyFoldersOf(services)
     .filter(isOwn)
     .flatMap((name) => [...view.volumes.byName(name)])
-    .filter(({ id, has_data, shared }) => has_data && !shared && !restored.some(({ record }) => record.id === id));
+    .filter(
+      ({ id, has_data, has_driver }) => has_data && !has_driver && !restored.some(({ record }) => record.id === id),
+    );
   const bound = written.filter(({ services: users }) => users.length > 0);
   // A service needs all its volumes on one node.
   const beside = ({ services: users }: Volume): string | undefined =>

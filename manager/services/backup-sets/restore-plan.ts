@@ -209,7 +209,7 @@ function checkServices({ view: stored, now }: Context, stack: string, services: 
 
 function checkVolume(view: StoreView, stack: string, { source, record }: VolumePlacement): void {
   resolveBackupTarget(view, source.backup.target);
-  if (record.shared) throw impossible(stack, `the volume ${record.name} exists with a driver or options`);
+  if (record.has_driver) throw impossible(stack, `the volume ${record.name} exists with a driver or options`);
   if (
     stack.endsWith(rehearsalOf('')) &&
     source.id !== source.backup.volume_id &&

@@ -1,6 +1,9 @@
 /** What a node has under the name of a volume. */
 export interface VolumeFinding {
-  /** It has a driver or options, so its data is not in a folder of this node's engine. */
+  /**
+   * It has a driver or options, so its data is not in a folder of this node's engine. Unrelated to `x-shared`: nodes of
+   * all versions send `Volume.has_driver` under this name.
+   */
   shared: boolean;
   empty: boolean;
   /** The last write to its files, in milliseconds since 1970 by the node's clock. 0: unknown. */

@@ -4,7 +4,7 @@ import type { Place } from '../../protocol/volumes.js';
 import { offerFor } from './offer.js';
 
 const offer = (standing: Place['standing'], more = {}) =>
-  offerFor({ home: { node: 'h1', standing }, isShared: false, isMissing: false, lastBackupAt: 'today', ...more });
+  offerFor({ home: { node: 'h1', standing }, hasDriver: false, isMissing: false, lastBackupAt: 'today', ...more });
 
 test('offer: data that is out of reach can be restored if it has a backup, and never moved', () => {
   assert.equal(offer('up'), 'move-volume');

@@ -1,15 +1,15 @@
 import type { VolumeSummary } from '../../protocol/volumes.js';
 
-type Facts = Pick<VolumeSummary, 'home' | 'isShared' | 'isMissing' | 'lastBackupAt'>;
+type Facts = Pick<VolumeSummary, 'home' | 'hasDriver' | 'isMissing' | 'lastBackupAt'>;
 
 /** Returns what can be done with a volume's data. A move needs its source. */
 export function offerFor({
   home,
-  isShared,
+  hasDriver,
   isMissing,
   lastBackupAt,
 }: Facts): 'move-volume' | 'restore-volume' | undefined {
-  if (!home || isShared) return undefined;
+  if (!home || hasDriver) return undefined;
   if (home.standing === 'up' && !isMissing) return 'move-volume';
   return lastBackupAt === '' ? undefined : 'restore-volume';
 }

@@ -14,12 +14,12 @@ export const OPERATIONS: Record<Operation['kind'], { noun: string; doing: string
   test: { noun: 'Test of a restore', doing: 'Testing a restore' },
 };
 
-export function standingOfVolume({ id, operation, home, isInUse, isShared }: VolumeSummary): Standing {
+export function standingOfVolume({ id, operation, home, isInUse, hasDriver }: VolumeSummary): Standing {
   const trouble = troubleWith('volume', id);
   if (trouble) return trouble;
   if (operation) return { tone: 'busy', word: OPERATIONS[operation.kind].doing };
   if (!isInUse) return { tone: 'idle', word: 'Unused' };
-  if (home && home.standing !== 'up' && !isShared) return { tone: 'warn', word: `Node ${home.standing}` };
+  if (home && home.standing !== 'up' && !hasDriver) return { tone: 'warn', word: `Node ${home.standing}` };
   return { tone: 'good', word: 'In use' };
 }
 

@@ -61,14 +61,14 @@ const ON_LOSS: Record<VolumeDetail['onLoss'], string> = {
   empty: 'Its tasks start on another node, without this data.',
 };
 
-function Data({ volume: { home, isMissing, isShared, services, tasks, onLoss, standby } }: { volume: VolumeDetail }) {
+function Data({ volume: { home, isMissing, hasDriver, services, tasks, onLoss, standby } }: { volume: VolumeDetail }) {
   const place = home ? <TrueCopy home={home} isMissing={isMissing} /> : 'None yet. The next task chooses a node.';
   const failover = standby ? 'A standby that is in sync takes over. Without one: ' : '';
   return (
     <Card title="Data">
       <Facts
         facts={[
-          ['True copy', isShared ? 'It has a driver or options, so every node may reach its data.' : place],
+          ['True copy', hasDriver ? 'It has a driver or options, so every node may reach its data.' : place],
           ['Services', services.length > 0 ? <ServiceLinks services={services} /> : 'None uses it.'],
           [
             'Tasks',
@@ -82,7 +82,7 @@ function Data({ volume: { home, isMissing, isShared, services, tasks, onLoss, st
               </span>
             ),
           ],
-          ['If the node is lost', !isShared && failover + ON_LOSS[onLoss]],
+          ['If the node is lost', !hasDriver && failover + ON_LOSS[onLoss]],
         ]}
       />
     </Card>

@@ -14,12 +14,12 @@ import { ServiceLinks, standingOfVolume, TrueCopy } from './parts.js';
 const COLUMNS: Column<VolumeSummary>[] = [
   {
     header: 'Volume',
-    cell: ({ id, home, isMissing, isShared }) => (
+    cell: ({ id, home, isMissing, hasDriver }) => (
       <>
         <a class="name" href={to.volume(id)}>
           {id}
         </a>
-        {home && !isShared && !isMissing && <div class="narrow-only soft small">on {home.node}</div>}
+        {home && !hasDriver && !isMissing && <div class="narrow-only soft small">on {home.node}</div>}
       </>
     ),
   },
@@ -27,11 +27,11 @@ const COLUMNS: Column<VolumeSummary>[] = [
   {
     header: 'True copy',
     class: 'wide-only',
-    cell: ({ home, isMissing, isShared }) =>
-      home && !isShared ? (
+    cell: ({ home, isMissing, hasDriver }) =>
+      home && !hasDriver ? (
         <TrueCopy home={home} isMissing={isMissing} />
       ) : (
-        <span class="soft">{isShared ? 'shared' : 'none yet'}</span>
+        <span class="soft">{hasDriver ? 'shared' : 'none yet'}</span>
       ),
   },
   {

@@ -55,7 +55,7 @@ export interface VolumeInput {
   'node_id'?: (string);
   'generation'?: (number | string | Long);
   'has_data'?: (boolean);
-  'shared'?: (boolean);
+  'has_driver'?: (boolean);
   'in_use'?: (boolean);
   'survey'?: (_swarm_v1_Volume_SurveyInput);
   'copies'?: (_swarm_v1_VolumeCopyInput)[];
@@ -84,7 +84,7 @@ export interface Volume {
   'node_id': (string);
   'generation': (number);
   'has_data': (boolean);
-  'shared': (boolean);
+  'has_driver': (boolean);
   'in_use': (boolean);
   'survey': (_swarm_v1_Volume_Survey);
   'copies': (_swarm_v1_VolumeCopy)[];
