@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SingleFlight } from './single-flight.js';
 
-/** Returns a SingleFlight whose turns end on request. */
-function turns() {
+/** Returns a SingleFlight whose runs end on request. */
+function singleFlight() {
   const ends: ((error?: Error) => void)[] = [];
   let begun = 0;
   const it = new SingleFlight(() => {
@@ -16,8 +16,8 @@ function turns() {
 }
 const aMoment = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test('turns: simultaneous callers share a turn, callers during a turn get the next one, and only one turn runs at a time', async () => {
-  const { it, begun, end } = turns();
+test('single flight: simultaneous callers share a run, callers during a run get the next one, and runs never overlap', async () => {
+  const { it, begun, end } = singleFlight();
   const first = [it.ask(), it.ask()];
   assert.equal(begun(), 0);
   await aMoment();
@@ -32,8 +32,8 @@ test('turns: simultaneous callers share a turn, callers during a turn get the ne
   assert.deepEqual(await Promise.all(second), [2, 2]);
 });
 
-test('turns: the callers of a failed turn get its error, and the next turn runs', async () => {
-  const { it, end } = turns();
+test('single flight: the callers of a failed run get its error, and the next run begins', async () => {
+  const { it, end } = singleFlight();
   const first = it.ask();
   await aMoment();
   const second = it.ask();
@@ -44,8 +44,8 @@ test('turns: the callers of a failed turn get its error, and the next turn runs'
   assert.equal(await second, 2);
 });
 
-test('turns: settled waits for all requested turns, whether they have started or not', async () => {
-  const { it, end } = turns();
+test('single flight: settled waits for all requested runs, whether they have started or not', async () => {
+  const { it, end } = singleFlight();
   await it.settled();
   const seen: string[] = [];
   it.ask().catch(() => seen.push('first'));

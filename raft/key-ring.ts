@@ -29,7 +29,7 @@ export class KeyRing implements Cipher {
   readonly #resealers = new Set<() => Promise<void>>();
   /** The last key is the current one. */
   #keys: readonly DataKey[];
-  #turn: Promise<void> = Promise.resolve();
+  #queue: Promise<void> = Promise.resolve();
 
   /** `keep` durably replaces the stored keys. A key is not used before it is stored. */
   constructor(keys: readonly DataKey[], keep: (keys: readonly DataKey[]) => Promise<void>) {
@@ -85,12 +85,12 @@ export class KeyRing implements Cipher {
    * ring's own function.
    */
   change(decide: (keys: readonly DataKey[]) => readonly DataKey[], keep = this.#keep): Promise<void> {
-    const change = this.#turn.then(async () => {
+    const change = this.#queue.then(async () => {
       const keys = decide(this.#keys);
       await keep(keys);
       this.#keys = keys;
     });
-    this.#turn = change.then(
+    this.#queue = change.then(
       () => undefined,
       () => undefined, // the caller gets the error; the next change starts from the stored keys
     );

@@ -95,7 +95,7 @@ export class LevelStorage implements RaftStorage {
   #seals = { keyId: '', count: 0 };
   /** The stored value of `#seals`. It is ahead, so that few writes must update it and a crash loses no count. */
   #reserved = { keyId: '', count: 0 };
-  #turn: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
   /** The replacement of a key that has sealed enough records, while it runs. */
   #renewing: Promise<void> | undefined;
   /** The error of a failed write. All later writes fail with it. */
@@ -119,7 +119,7 @@ export class LevelStorage implements RaftStorage {
     return stored;
   }
   save({ hardState, snapshot, entries }: StorageWrite): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       const operations: Operation[] = this.#marked ? [] : [put('format', Buffer.from(FORMAT))];
       if (hardState) operations.push(this.#sealed('hard-state', encodeHardState(hardState)));
       let kept = this.#runs;
@@ -157,7 +157,7 @@ export class LevelStorage implements RaftStorage {
   }
   /** Keeps a run that extends beyond the snapshot. `load` skips its covered entries. */
   compact(snapshot: Snapshot): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       const ends = [...this.#runs.slice(1).map((first) => first - 1), this.#last];
       const isCovered = (_: number, place: number): boolean => must(ends[place], 'the end of a run') <= snapshot.index;
       const covered = this.#runs.filter(isCovered);
@@ -207,13 +207,13 @@ export class LevelStorage implements RaftStorage {
     await compactFiles(this.#db);
     for (let from: string | undefined = ''; from !== undefined;) {
       const after: string = from;
-      from = await this.#inTurn(() => this.#resealSome(after));
+      from = await this.#exclusively(() => this.#resealSome(after));
     }
     await compactFiles(this.#db);
     await this.#cipher.forget(others);
   }
   async close(): Promise<void> {
-    await this.#turn;
+    await this.#queue;
     await this.#renewing;
     await this.#opened?.close();
   }
@@ -331,12 +331,12 @@ export class LevelStorage implements RaftStorage {
     if (this.#seals.count >= this.#sealsPerKey) this.#renewing ??= this.#renew();
   }
   /** Runs the operations one after the other, in the order of the calls. */
-  #inTurn<T>(run: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(() => {
+  #exclusively<T>(run: () => Promise<T>): Promise<T> {
+    const done = this.#queue.then(() => {
       if (this.#failure) throw this.#failure;
       return run();
     });
-    this.#turn = done.then(
+    this.#queue = done.then(
       () => undefined,
       () => undefined, // the caller gets the error
     );

@@ -22,18 +22,20 @@ export function archiveCalls(deps: BackupDeps, inRepository: InRepository): Call
   return {
     'archive-command': (request, { signal }) => answerOf(deps, request, signal),
     'archive-fingerprint': (request, { signal }) =>
-      inTurn(request.archive, () => fingerprintSpool(deps, request, signal)),
-    'archive-ship': (request, { signal }) => inTurn(request.repository, () => ship(deps, request, signal)),
+      exclusively(request.archive, () => fingerprintSpool(deps, request, signal)),
+    'archive-ship': (request, { signal }) => exclusively(request.repository, () => ship(deps, request, signal)),
     'archive-list': async (request, { signal }) => ({ parts: await inRepository(request, signal, archiveParts) }),
     'archive-forget': (request, { signal }) =>
-      inTurn(request.repository, () => inRepository(request, signal, (restic) => forget(restic, request.snapshots))),
+      exclusively(request.repository, () =>
+        inRepository(request, signal, (restic) => forget(restic, request.snapshots)),
+      ),
   };
 }
 
 /** The last call that writes, by its repository. A restore may ask for the log while it is being stored. */
 const writing = new Map<string, Promise<unknown>>();
 
-function inTurn<Result>(repository: RepositoryName, work: () => Promise<Result>): Promise<Result> {
+function exclusively<Result>(repository: RepositoryName, work: () => Promise<Result>): Promise<Result> {
   const key = repositoryFolder(repository);
   const done = (writing.get(key) ?? Promise.resolve()).then(work);
   const over: Promise<unknown> = Promise.allSettled([done]).then(

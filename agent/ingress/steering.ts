@@ -1,12 +1,12 @@
 /**
  * The loop that talks to HAProxy. It finds the workers, puts the records in force, reloads, and takes the counts. All of
- * that takes turns, since a master answers nobody while it reloads.
+ * that holds one mutex, since a master answers nobody while it reloads.
  */
 import { DAY, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { Mutex } from '../../lib/mutex.js';
 import { SingleFlight } from '../../lib/single-flight.js';
-import { Turns } from '../../lib/turns.js';
 import type { RequestTotals } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { generateKeys, privateKeyToPem, SIGNATURE_ALGORITHM, X509CertificateGenerator } from '../../proto/x509.js';
@@ -42,14 +42,14 @@ export interface SteeringOptions {
 
 export class Steering implements Processes {
   readonly #options: SteeringOptions;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   readonly #workers: Workers;
   readonly #configuration: Configuration;
   readonly #counts: RequestCounts;
   readonly #requestLog: RequestLog;
   readonly #rounds: Rounds;
   /** Samples must not pile up behind a worker that hangs. */
-  readonly #counting = new SingleFlight(() => this.#turns.take(() => this.#count()));
+  readonly #counting = new SingleFlight(() => this.#mutex.run(() => this.#count()));
   #hasLooked = false;
   #isLoading = false;
   #failure = '';
@@ -61,7 +61,7 @@ export class Steering implements Processes {
     this.#configuration = new Configuration(records, folder, this.#workers, clock);
     this.#counts = new RequestCounts(records, clock.monotonic());
     this.#requestLog = new RequestLog(options);
-    this.#rounds = new Rounds(() => this.#turns.take(() => this.#round()), clock, signal);
+    this.#rounds = new Rounds(() => this.#mutex.run(() => this.#round()), clock, signal);
   }
 
   get isServing(): boolean {
@@ -86,7 +86,7 @@ export class Steering implements Processes {
   }
   async settled(): Promise<void> {
     await this.#rounds.settled();
-    await this.#turns.take(() => Promise.resolve());
+    await this.#mutex.run(() => Promise.resolve());
   }
 
   /** Returns the removed tasks that a worker still uses. */
@@ -107,10 +107,10 @@ export class Steering implements Processes {
   }
 
   prepare(): Promise<void> {
-    return this.#turns.take(() => this.#options.folder.prepare(() => fallbackPem(this.#options.clock.now())));
+    return this.#mutex.run(() => this.#options.folder.prepare(() => fallbackPem(this.#options.clock.now())));
   }
   async load(start: Parameters<Processes['load']>[0]): Promise<void> {
-    await this.#turns.take(async () => {
+    await this.#mutex.run(async () => {
       await this.#look();
       this.#isLoading = true;
       try {
@@ -123,7 +123,7 @@ export class Steering implements Processes {
     await this.#rounds.ask();
   }
   serves(number: number): Promise<boolean> {
-    return this.#turns.take(() => this.#serves(number));
+    return this.#mutex.run(() => this.#serves(number));
   }
 
   async #serves(number: number): Promise<boolean> {
@@ -161,8 +161,8 @@ export class Steering implements Processes {
     if (pause === undefined) return undefined;
     const untilReload = (this.#configuration.reloadAt ?? Infinity) - clock.monotonic();
     if (untilReload > 0) return Math.min(pause, untilReload, this.openRequests().length > 0 ? WHILE_DRAINING : pause);
-    // In a turn of its own, so that nobody who waits for this round waits for it.
-    void this.#turns.take(() => this.#reload());
+    // Queued separately, so that nobody who waits for this round waits for it.
+    void this.#mutex.run(() => this.#reload());
     return 0;
   }
 

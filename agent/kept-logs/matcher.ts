@@ -4,7 +4,7 @@ import { Worker, type MessagePort } from 'node:worker_threads';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import { Turns } from '../../lib/turns.js';
+import { Mutex } from '../../lib/mutex.js';
 import { inTime } from '../../lib/within.js';
 import { literalOf } from '../../lib/literal-pattern.js';
 import { compilePattern, type PatternText } from '../../model/logs/pattern.js';
@@ -66,7 +66,7 @@ export function threadMatcher(program: URL, text: PatternText, clock: Clock, sig
   const thread = new Worker(program, { workerData: { pattern: text.pattern, ignore_case: text.ignore_case } });
   const failed = new AbortController();
   thread.on('error', (error) => failed.abort(error));
-  const turns = new Turns();
+  const mutex = new Mutex();
   const late = (): Error => swarmError('LOG_PATTERN_SLOW', { seconds: limits.log_pattern_ms / 1000 });
   const limit = { ms: limits.log_pattern_ms, late, signal: AbortSignal.any([signal, failed.signal]) };
   const ask = async (block: Block, over: AbortSignal): Promise<number[]> => {
@@ -84,7 +84,7 @@ export function threadMatcher(program: URL, text: PatternText, clock: Clock, sig
   const candidates = anyCaseFinder(words.join('').length <= WORD_LENGTH_MAX ? words : ['']);
   return {
     match: async (block) =>
-      candidates(block).length === 0 ? [] : turns.take(() => inTime(clock, limit, (over) => ask(block, over))),
+      candidates(block).length === 0 ? [] : mutex.run(() => inTime(clock, limit, (over) => ask(block, over))),
     close: () => {
       failed.abort(swarmError('CANCELLED', { why: 'the search has ended' }));
       void thread.terminate();

@@ -21,7 +21,7 @@ export interface DeviceReconcilerOptions extends Conditions {
 
 export class DeviceReconciler {
   readonly #options: DeviceReconcilerOptions;
-  readonly #turns = new SingleFlight(() => this.#look());
+  readonly #reconciliations = new SingleFlight(() => this.#look());
   /** Whether the next check covers everything. */
   #atEverything = false;
   /** Networks that have changed since the last check began, and those that the present check covers. */
@@ -44,7 +44,7 @@ export class DeviceReconciler {
 
   /** Runs a check that begins after this call. Resolves with its outcome. */
   look(): Promise<Outcome> {
-    return this.#turns.ask();
+    return this.#reconciliations.ask();
   }
   /** The same, but also restores what somebody else has changed. */
   check(): Promise<Outcome> {
@@ -57,7 +57,7 @@ export class DeviceReconciler {
     return this.look();
   }
   settled(): Promise<void> {
-    return this.#turns.settled();
+    return this.#reconciliations.settled();
   }
   /** Call it after `signal` is aborted. Does not wait for a check that still waits for the engine. */
   stop(): Promise<void> {

@@ -6,8 +6,8 @@
 import { flush, type EngineVolume } from '../../engine/archives/volume-folder.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { newId } from '../../lib/id.js';
+import { Mutex } from '../../lib/mutex.js';
 import type { Random } from '../../lib/random.js';
-import { Turns } from '../../lib/turns.js';
 import type { ProjectCalls } from '../../model/project/calls.js';
 import type { Fileset } from '../../model/project/fileset.js';
 import { changedPaths, hasFiles, isLeaf, parseManifest, type Manifest } from '../../model/project/manifest.js';
@@ -60,7 +60,7 @@ export class SeededVolumes {
   readonly #work: Pick<VolumeWork, 'engine' | 'mark'>;
   readonly #clock: Clock;
   readonly #random: Random;
-  readonly #turns = new Map<string, Turns>();
+  readonly #mutexes = new Map<string, Mutex>();
 
   constructor(work: Pick<VolumeWork, 'engine' | 'mark'>, { clock, random }: { clock: Clock; random: Random }) {
     this.#work = work;
@@ -73,7 +73,7 @@ export class SeededVolumes {
    * needs to be created, which would otherwise count as data.
    */
   reserve(volume: EngineVolume, seed: Seed, prepare?: (tree: SafeTree, next: Next) => Promise<void>): Promise<void> {
-    return this.#inTurn(volume, async (tree, record) => {
+    return this.#exclusively(volume, async (tree, record) => {
       const isFirst = record ? record.digest === '' : !(await hasWrites(tree, EMPTY));
       const isRead = isFirst ? seed.digest !== '' : isDue(seed, record);
       const manifest = isRead ? await seed.read((fileset) => fileset.manifest) : (record?.base ?? EMPTY);
@@ -84,7 +84,7 @@ export class SeededVolumes {
 
   /** Brings the project's files into the volume. */
   merge(volume: EngineVolume, seed: Seed, { ownerOf, mounted }: MergeOptions): Promise<void> {
-    return this.#inTurn(volume, async (tree, record) => {
+    return this.#exclusively(volume, async (tree, record) => {
       const { digest } = seed;
       if (record?.digest === '') return ownerOf && this.#fill(volume, tree, seed, await ownerOf());
       if (!isDue(seed, record) || (!ownerOf && record?.digest === digest)) return;
@@ -122,7 +122,7 @@ export class SeededVolumes {
    * which of its services starts first.
    */
   offer(volume: EngineVolume, owner: Owner, root: Owner): Promise<void> {
-    return this.#inTurn(volume, async (tree, record) => {
+    return this.#exclusively(volume, async (tree, record) => {
       if (owner.uid === root.uid || (await tree.stat(''))?.uid !== root.uid) return;
       if (record && !(await holdsData(tree, record))) await chownAll(tree, owner);
     });
@@ -144,7 +144,7 @@ export class SeededVolumes {
    */
   isWritten(volume: EngineVolume, stamps?: Map<string, string>): Promise<boolean | undefined> {
     if (!readSeed(volume)) return Promise.resolve(undefined);
-    return this.#inTurn(volume, async (tree, record) => {
+    return this.#exclusively(volume, async (tree, record) => {
       if (!record || record.isWritten || record.digest === '') return record?.isWritten;
       if (!(await holdsData(tree, record, stamps && { stamps, now: this.#clock.now() }))) return false;
       await this.#work.mark(volume.Name, newId(this.#random), '');
@@ -162,7 +162,7 @@ export class SeededVolumes {
           name: volume.Name,
           has_data:
             !isReachable(volume) ||
-            ((await this.isWritten(volume)) ?? (await this.#inTurn(volume, (tree) => hasWrites(tree, EMPTY)))),
+            ((await this.isWritten(volume)) ?? (await this.#exclusively(volume, (tree) => hasWrites(tree, EMPTY)))),
           is_seeded: hasFiles(readSeed(volume)?.base ?? EMPTY),
         });
         return { volumes: await Promise.all(volumes.map(describe)).catch(explained) };
@@ -171,18 +171,18 @@ export class SeededVolumes {
         const volume = await engine.named(name);
         if (!volume || !isReachable(volume)) return { conflicts: [] };
         const wanted = parseManifest(manifest);
-        return this.#inTurn(volume, (tree, record) => previewOf(tree, record, wanted, isFirst)).catch(explained);
+        return this.#exclusively(volume, (tree, record) => previewOf(tree, record, wanted, isFirst)).catch(explained);
       },
     };
   }
 
-  #inTurn<Result>(
+  #exclusively<Result>(
     volume: EngineVolume,
     work: (tree: SafeTree, record?: SeedRecord) => Promise<Result>,
   ): Promise<Result> {
-    const turns = this.#turns.get(volume.Name) ?? new Turns();
-    this.#turns.set(volume.Name, turns);
-    return turns.take(() =>
+    const mutex = this.#mutexes.get(volume.Name) ?? new Mutex();
+    this.#mutexes.set(volume.Name, mutex);
+    return mutex.run(() =>
       SafeTree.with(volume.Mountpoint, async (tree) => {
         const record = readSeed(volume);
         if (!record?.pending?.length) return work(tree, record);

@@ -6,7 +6,7 @@ import { parseTime, type Cancel, type Clock } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
-import { Turns } from '../../lib/turns.js';
+import { Mutex } from '../../lib/mutex.js';
 import { filesetStackOf, folderMountOf, folderMountsOf } from '../../model/project/mounts.js';
 import type { Assignments } from '../../proto/gen/swarm/v1/Assignments.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
@@ -37,7 +37,7 @@ export class WantedFiles {
   readonly #options: Options;
   /** By their ids. */
   readonly #running = new Map<string, Task>();
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   #versions = NONE;
   #cancelRetry: Cancel | undefined;
 
@@ -96,7 +96,7 @@ export class WantedFiles {
   }
 
   #update(): Promise<void> {
-    return this.#turns.take(async () => {
+    return this.#mutex.run(async () => {
       const users = [...this.#running.values()].flatMap((task) =>
         folderMountsOf(task.spec).map((mount) => [mount.volume, { task, mount }] as const),
       );

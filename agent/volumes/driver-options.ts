@@ -40,7 +40,7 @@ export type TaskMounts = Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'hasDr
 export class DriverOptions {
   readonly #engine: Engine;
   /** The last work on each volume. No task may look at a volume between its removal and its creation. */
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #queues = new Map<string, Promise<unknown>>();
   readonly #random: Random;
   /** For the names of stand-ins. Errors quote them, and a plain hash would confirm the guess of a password. */
   #key: Uint8Array | undefined;
@@ -53,7 +53,7 @@ export class DriverOptions {
   /** Returns the mount for a new container. Throws VOLUME_DIFFERS, and the engine's errors. */
   async mountFor(mount: Mount): Promise<Mount> {
     const wanted = settingsOf(mount);
-    const blocked = wanted && (await this.#inTurn(mount.source, () => this.#renew(mount, wanted)));
+    const blocked = wanted && (await this.#exclusively(mount.source, () => this.#renew(mount, wanted)));
     if (!blocked) return mount;
     // The data of a tmpfs belongs to the one volume, so two of them would not be the same.
     if (!isDevice(wanted) || wanted.Options['type'] === 'tmpfs') throw inUseError(mount, wanted, blocked);
@@ -76,14 +76,14 @@ export class DriverOptions {
   async beforeStart(mount: Mount, taskId: string): Promise<void> {
     const wanted = settingsOf(mount);
     if (!wanted) return;
-    const blocked = await this.#inTurn(mount.source, () => this.#renew(mount, wanted));
+    const blocked = await this.#exclusively(mount.source, () => this.#renew(mount, wanted));
     if (blocked?.users.some((user) => isOfTask(user) && user.Labels[TASK_LABEL] === taskId))
       throw inUseError(mount, wanted, blocked);
   }
 
   /** Whether the volume exists with a driver or options. Throws the engine's errors. */
   async hasDriver(name: string): Promise<boolean> {
-    const volume = await this.#inTurn(name, () => this.#engine.named(name));
+    const volume = await this.#exclusively(name, () => this.#engine.named(name));
     return volume !== undefined && hasDriver(volume);
   }
 
@@ -116,13 +116,13 @@ export class DriverOptions {
       await this.#engine.removeUnused(Name);
   }
 
-  async #inTurn<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
-    const turn = Promise.allSettled([this.#turns.get(name)]).then(work);
-    this.#turns.set(name, turn);
+  async #exclusively<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+    const queued = Promise.allSettled([this.#queues.get(name)]).then(work);
+    this.#queues.set(name, queued);
     try {
-      return await turn;
+      return await queued;
     } finally {
-      if (this.#turns.get(name) === turn) this.#turns.delete(name);
+      if (this.#queues.get(name) === queued) this.#queues.delete(name);
     }
   }
 }

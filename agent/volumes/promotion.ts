@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
-import { Turns } from '../../lib/turns.js';
+import { Mutex } from '../../lib/mutex.js';
 import { REFUSED } from '../../model/volume/calls/standby.js';
 import { epochOf } from '../../model/volume/marks.js';
 import type { CallHandlers } from '../server/calls.js';
@@ -14,7 +14,7 @@ type Handlers = CallHandlers<'standby-promote'>;
 
 export function promotionCalls(work: VolumeWork, clock: Clock, commands: CallHandlers<'archive-command'>): Handlers {
   const adoption = new Adoption(work, clock);
-  const turns = new Turns();
+  const mutex = new Mutex();
   const promote: Handlers['standby-promote'] = async ({ volume: name, labels, clone, mark, promotion }, context) => {
     const [old, source] = await Promise.all([work.engine.named(name), work.engine.named(clone)]);
     const present = (old && readMark(old).mark) ?? '';
@@ -33,5 +33,5 @@ export function promotionCalls(work: VolumeWork, clock: Clock, commands: CallHan
     await work.mark(name, mark);
     return { setAside: await adoption.setAsideFor(clone) };
   };
-  return { 'standby-promote': (...call) => turns.take(() => promote(...call)) };
+  return { 'standby-promote': (...call) => mutex.run(() => promote(...call)) };
 }

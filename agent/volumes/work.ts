@@ -19,7 +19,7 @@ import type { Clock } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import { Turns } from '../../lib/turns.js';
+import { Mutex } from '../../lib/mutex.js';
 import { isSameCopy, type Expected } from '../../model/volume/marks.js';
 import { readMark, writeMark, type Marked } from './marks.js';
 import { UnfilledVolumes, unfilledError, type Unfilled } from './unfilled.js';
@@ -64,7 +64,7 @@ export class VolumeWork {
   #looked = Promise.resolve();
   /** Volumes that may have only a part of their data. */
   readonly #partial = new Set<string>();
-  readonly #marking = new Turns();
+  readonly #marking = new Mutex();
 
   constructor(client: VolumeClient, { clock, random, log }: { clock: Clock; random: Random; log: Log }) {
     this.engine = new VolumeEngine(client);
@@ -102,7 +102,7 @@ export class VolumeWork {
   /** As the call `volume-mark`. Returns undefined if there is no such volume. */
   async mark(name: string, mark: string, replaces?: string): Promise<Marked | undefined> {
     const volume = await this.engine.named(name);
-    return volume && this.#marking.take(() => writeMark(volume, mark, replaces));
+    return volume && this.#marking.run(() => writeMark(volume, mark, replaces));
   }
   /** Returns where the data is if a failed copy has left the volume without it. Throws VOLUME_AWAITED. */
   async findUnfilled(volume: string): Promise<Unfilled | undefined> {

@@ -18,8 +18,8 @@ import { messageOf, swarmError } from '../errors.js';
 import { compactFiles, findFlaw, isCorruption } from '../level-files.js';
 import { limits } from '../limits.js';
 import type { Log } from '../log.js';
+import { Mutex } from '../mutex.js';
 import { trySystemCall } from '../system-errors.js';
-import { Turns } from '../turns.js';
 
 type Sealing = Pick<Cipher, 'keyId' | 'keyIdOf' | 'seal' | 'open' | 'alsoSeals'>;
 
@@ -87,7 +87,7 @@ export class SealedDb {
   readonly decompress = (stored: Uint8Array, size = 0): Promise<Buffer> =>
     inflate(stored, { chunkSize: Math.max(size + 1, constants.Z_DEFAULT_CHUNK) });
   readonly #options: SealedDbOptions;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   readonly #unregister: Cancel;
   #db: Db | undefined;
   #losses = 0;
@@ -139,7 +139,7 @@ export class SealedDb {
 
   close(): Promise<void> {
     this.#unregister();
-    return this.#turns.take(async () => {
+    return this.#mutex.run(async () => {
       this.#failure = { until: Infinity, detail: 'it is closed' };
       await this.#shut();
     });
@@ -149,7 +149,7 @@ export class SealedDb {
     const { dir, clock } = this.#options;
     const losses = this.#losses;
     const unavailable = (detail: string): Error => swarmError('HISTORY_UNAVAILABLE', { dir, detail });
-    return this.#turns.take(async () => {
+    return this.#mutex.run(async () => {
       if (this.#failure && clock.monotonic() < this.#failure.until) throw unavailable(this.#failure.detail);
       if (losses !== this.#losses) throw unavailable('it was lost, and begins again');
       try {
@@ -236,7 +236,7 @@ export class SealedDb {
       await remove(this.#aside);
     } catch (error) {
       log.error({ dir, reason: messageOf(error) }, 'a history cannot be sealed with the new key, and is deleted');
-      await this.#turns.take(async () => {
+      await this.#mutex.run(async () => {
         await this.#shut();
         await this.#discard({ keep: false });
       });

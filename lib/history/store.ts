@@ -1,5 +1,5 @@
 import { hasCode } from '../errors.js';
-import { Turns } from '../turns.js';
+import { Mutex } from '../mutex.js';
 import type { HistoryDb, OpenDb } from './sealed-db.js';
 
 /**
@@ -10,7 +10,7 @@ export class HistoryStore<Index> {
   /** Write to it only inside `use`. */
   readonly db: HistoryDb;
   readonly #load: (db: HistoryDb) => Promise<Index>;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   #index: Promise<Index> | undefined;
 
   constructor(options: { openDb: OpenDb; load: (db: HistoryDb) => Promise<Index>; onLost: () => void }) {
@@ -28,13 +28,13 @@ export class HistoryStore<Index> {
       decompress: db.decompress,
       compact: (first, last) => db.compact(first, last),
       room: () => db.room(),
-      close: () => this.#turns.take(() => db.close()),
+      close: () => this.#mutex.run(() => db.close()),
     };
   }
 
   /** Runs one piece of work after the other. Rejects with HISTORY_UNAVAILABLE. */
   use<Result>(work: (index: Index) => Promise<Result> | Result): Promise<Result> {
-    return this.#turns.take(async () => {
+    return this.#mutex.run(async () => {
       try {
         return await work(await (this.#index ??= this.#load(this.db)));
       } catch (error) {

@@ -4,7 +4,7 @@ export const backupRuns = {
   backup_pause_default_ms: 2 * 60_000,
   /** Default of `timeout`. Enough for a first backup of 100 GB at 5 MB/s. */
   backup_timeout_default_ms: 6 * 3600_000,
-  /** The pauses before a failed scheduled backup is tried again. After the last one, it waits for its next turn. */
+  /** The pauses before a failed scheduled backup is tried again. After the last one, it waits for its schedule. */
   backup_retry_ms: [60_000, 5 * 60_000, 30 * 60_000],
   /** A repository is pruned and checked this often, after a good backup. */
   backup_check_ms: 7 * 24 * 3600_000,
@@ -51,7 +51,7 @@ export const backupRuns = {
   /** The least `max_log_size`: four segments of the usual size. */
   archive_log_bytes_min: 64 * 2 ** 20,
   /** The log goes to the target this often. With the time that it takes, the target is less than a minute behind. */
-  archive_turn_ms: 30_000,
+  archive_interval_ms: 30_000,
   /** The pause while a database or its receiver starts. */
   archive_look_ms: 2_000,
   /** After this time, one that has not started, or has not caught up, is a failure. */
@@ -65,17 +65,20 @@ export const backupRuns = {
   /** Parts that are repeated or expired are removed this often. */
   archive_tidy_ms: 3600_000,
   /** Volumes whose logs go to their targets at the same time. Each needs a container with restic. */
-  archive_turns_max: 16,
+  archive_reconciliations_max: 16,
   /** A receiver pauses if its disk has less room. */
   archive_free_bytes_min: 256 * 2 ** 20,
   /** How often the leader asks a primary about its standby: at rest, and while that catches up. */
-  standby_turn_ms: 5_000,
+  standby_interval_ms: 5_000,
   standby_look_ms: 1_000,
   /** After this silence, a primary and its standby give up their connection. */
   standby_silence_ms: 5_000,
   /** Commits begin to wait for a standby only when it lacks no more WAL than this. */
   standby_join_lag_bytes: 16 * 2 ** 20,
-  /** The WAL that each turn hashes, to notice a primary that has gone back in time. Stored histories depend on it. */
+  /**
+   * The WAL that each reconciliation hashes, to notice a primary that has gone back in time. Stored histories depend on
+   * it.
+   */
   standby_fingerprint_bytes: 256 * 1024,
   /** For the names of a primary's logical slots. Its whole answer must fit into `backup_detail_bytes_max`. */
   standby_slot_names_bytes_max: 80,

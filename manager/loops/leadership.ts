@@ -33,7 +33,7 @@ export class Leadership {
   #running = false;
   /** How often the leadership has changed. */
   #changes = 0;
-  #turn: Promise<void> = Promise.resolve();
+  #queue: Promise<void> = Promise.resolve();
 
   /**
    * Starts the loops in the given order. Stops them in reverse order, all at once, so that no loop keeps trying to
@@ -49,13 +49,13 @@ export class Leadership {
   set(leading: boolean): void {
     this.#term.isCurrent = false;
     const change = ++this.#changes;
-    this.#turn = this.#turn.then(() => this.#follow(leading, change)).catch((error: unknown) => this.#onFatal(error));
+    this.#queue = this.#queue.then(() => this.#follow(leading, change)).catch((error: unknown) => this.#onFatal(error));
   }
 
   /** Resolves when no loop runs. */
   async stop(): Promise<void> {
     this.set(false);
-    await this.#turn;
+    await this.#queue;
   }
 
   async #follow(leading: boolean, change: number): Promise<void> {

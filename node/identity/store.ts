@@ -7,7 +7,7 @@ export class IdentityStore {
   readonly #stateDir: string;
   readonly #live: LiveIdentity;
   #ring: KeyRing | undefined;
-  #turn: Promise<void> = Promise.resolve();
+  #queue: Promise<void> = Promise.resolve();
 
   /** `ring`: seals the private key on the disk at present. */
   constructor(stateDir: string, live: LiveIdentity, ring?: KeyRing) {
@@ -17,14 +17,14 @@ export class IdentityStore {
   }
   /** Writes `identity` durably, then uses it. */
   save(identity: Identity): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       await saveIdentity(this.#stateDir, identity, this.#ring);
       this.#live.swap(identity);
     });
   }
   /** Trusts only these roots, after writing them durably. */
   trust(rootPem: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       const identity = { ...this.#live.current, rootPem };
       await saveIdentity(this.#stateDir, identity, this.#ring);
       this.#live.swap(identity);
@@ -33,7 +33,7 @@ export class IdentityStore {
   /** Seals the private key with `ring` from now on. Undefined: writes it unencrypted. */
   async sealWith(ring: KeyRing | undefined): Promise<void> {
     if (ring === this.#ring) return;
-    await this.#inTurn(async () => {
+    await this.#exclusively(async () => {
       await saveIdentity(this.#stateDir, this.#live.current, ring);
       this.#follow(ring);
     });
@@ -41,14 +41,14 @@ export class IdentityStore {
   #follow(ring: KeyRing | undefined): void {
     this.#ring = ring;
     ring?.alsoSeals(() =>
-      this.#inTurn(async () => {
+      this.#exclusively(async () => {
         if (this.#ring === ring) await saveIdentity(this.#stateDir, this.#live.current, ring);
       }),
     );
   }
-  #inTurn(write: () => Promise<void>): Promise<void> {
-    const written = this.#turn.then(write);
-    this.#turn = written.then(
+  #exclusively(write: () => Promise<void>): Promise<void> {
+    const written = this.#queue.then(write);
+    this.#queue = written.then(
       () => undefined,
       () => undefined, // the caller of this write gets the error
     );

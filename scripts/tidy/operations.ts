@@ -26,7 +26,7 @@ const READERS = {
     'manager/data/backups/test-schedule.ts',
     'manager/data/standby/notes.ts',
     'manager/data/standby/record.ts',
-    'manager/data/standby/turn.ts',
+    'manager/data/standby/reconciliation.ts',
     'manager/services/backup-sets/set-loop.ts',
     'manager/services/backup-sets/stack-run.ts',
     'manager/services/backup-sets/restore.ts',

@@ -44,13 +44,13 @@ export class Managers {
     const { events, dice } = this.#setting;
     const term = ++this.#term;
     let seen = this.pair;
-    const turn = (): void => {
+    const reconcile = (): void => {
       if (term === this.#term) seen = this.pair;
       else if (dice.chance(50)) return;
       this.#act(seen, term);
-      events.after(dice.span(50, 400), turn);
+      events.after(dice.span(50, 400), reconcile);
     };
-    events.after(dice.span(0, 500), turn);
+    events.after(dice.span(0, 500), reconcile);
   }
 
   restore(): void {

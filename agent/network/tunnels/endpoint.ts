@@ -9,7 +9,7 @@ import { formatAddr } from '../../../proto/rpc/address.js';
 import type { WireguardPeer } from '../wireguard.js';
 
 /** WireGuard repeats a handshake after a little more than 5 s, so each candidate gets one. */
-export const TURN: Millis = 6_000;
+export const ATTEMPT_MS: Millis = 6_000;
 /** WireGuard answers data within 10 s. */
 const ANSWERED_WITHIN: Millis = 15_000;
 /** Keepalives get no answer. This is more than all of them between two handshakes. */
@@ -19,8 +19,8 @@ export interface Search {
   /** The peer's addresses, beginning with the one that it announces. */
   candidates: readonly string[];
   /** How many candidates were tried before the present one, and when that got its turn. */
-  turn: number;
-  turnAt: Millis;
+  attempt: number;
+  attemptAt: Millis;
   /** WireGuard's counters when the peer was last heard. */
   heard: Pick<WireguardPeer, 'received' | 'sent'>;
   /** Since when the peer owes an answer. */
@@ -40,21 +40,22 @@ export interface SearchFacts {
 export function nextEndpoint(last: Search | undefined, facts: SearchFacts): { search: Search; endpoint: string } {
   const { peer, port, found, now } = facts;
   const candidates = [peer.addr, ...peer.other_addrs].map(canonicalAddress);
-  const candidate = (turn: number): string =>
-    formatAddr({ host: candidates[turn % candidates.length] ?? peer.addr, port });
+  const candidate = (attempt: number): string =>
+    formatAddr({ host: candidates[attempt % candidates.length] ?? peer.addr, port });
   const heard = { received: found?.received ?? 0, sent: found?.sent ?? 0 };
-  const first: Search = { candidates, turn: 0, turnAt: now, heard, askedAt: undefined, isConnected: false };
+  const first: Search = { candidates, attempt: 0, attemptAt: now, heard, askedAt: undefined, isConnected: false };
   const moved = last && found && movedTo(last.candidates, candidates, found.endpoint);
-  if (!found || moved !== undefined) return { search: { ...first, turn: moved ?? 0 }, endpoint: candidate(moved ?? 0) };
+  if (!found || moved !== undefined)
+    return { search: { ...first, attempt: moved ?? 0 }, endpoint: candidate(moved ?? 0) };
   const { endpoint, hasHandshake } = found;
   if (last?.heard.received !== heard.received) return { search: { ...first, isConnected: hasHandshake }, endpoint };
   const askedAt = last.askedAt ?? (heard.sent - last.heard.sent > KEEPALIVE_BYTES ? now : undefined);
   const isConnected = hasHandshake && now - (askedAt ?? now) < ANSWERED_WITHIN;
   const search = { ...last, candidates, askedAt, isConnected };
-  if (isConnected || now - last.turnAt < TURN) return { search, endpoint };
+  if (isConnected || now - last.attemptAt < ATTEMPT_MS) return { search, endpoint };
   // An idle peer answers nowhere. When it returns, the address that its administrator chose must come first.
-  const turn = peer.encryption === 'idle' ? 0 : last.turn + 1;
-  return { search: { ...search, turn, turnAt: now }, endpoint: candidate(turn) };
+  const attempt = peer.encryption === 'idle' ? 0 : last.attempt + 1;
+  return { search: { ...search, attempt, attemptAt: now }, endpoint: candidate(attempt) };
 }
 
 /**

@@ -13,12 +13,12 @@ import type { TunnelDetour } from '../../../proto/gen/swarm/v1/TunnelDetour.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Records } from '../records.js';
 import type { TunnelState, Wireguard } from '../wireguard.js';
-import { detourOf, TURN, type Search } from './endpoint.js';
+import { detourOf, ATTEMPT_MS, type Search } from './endpoint.js';
 import { IDLE, type OwnEnd } from './own-end.js';
 import { hasHadTunnel, nextStage, type PairStage } from './pair.js';
 import { planPeers } from './peers.js';
 
-const POLL = { expecting: 1_000, searching: TURN, resting: 20_000 } satisfies Record<string, Millis>;
+const POLL = { expecting: 1_000, searching: ATTEMPT_MS, resting: 20_000 } satisfies Record<string, Millis>;
 
 export interface TunnelsOptions {
   records: Records;

@@ -13,7 +13,7 @@ import { Hosts } from '../../hosts/hosts.js';
 import { carryOut, MARGIN_MS, type Reboots } from '../../hosts/reboot/carry-out.js';
 import { rebootable, surveyOf } from '../../hosts/reboot/on-host.js';
 import { planReboots, renderPlan } from '../../hosts/reboot/plan.js';
-import type { Turn } from '../../hosts/rolling/turns.js';
+import type { NodeStep } from '../../hosts/rolling/plan.js';
 import { firstView, idsOf, visitNodes } from '../../hosts/rolling/visit.js';
 import { confirm, type AddCommand } from '../shared.js';
 
@@ -97,14 +97,18 @@ function timeoutOf(text: string): Millis {
 }
 
 /** The first Ctrl-C lets the command call off a reboot that it has only prepared, and say what is left. */
-async function interruptibly({ io }: App, turns: readonly Turn[], reboots: Omit<Reboots, 'signal'>): Promise<ExitCode> {
+async function interruptibly(
+  { io }: App,
+  steps: readonly NodeStep[],
+  reboots: Omit<Reboots, 'signal'>,
+): Promise<ExitCode> {
   const stop = new AbortController();
   const release = io.onStop(() => {
     release();
     stop.abort();
   });
   try {
-    await carryOut({ ...reboots, signal: stop.signal }, turns);
+    await carryOut({ ...reboots, signal: stop.signal }, steps);
   } catch (error) {
     if (!stop.signal.aborted || !hasCode(error, 'REBOOT_STOPPED')) throw error;
     io.err(`${capital(messageOf(error))}\n`);
@@ -112,8 +116,8 @@ async function interruptibly({ io }: App, turns: readonly Turn[], reboots: Omit<
   } finally {
     release();
   }
-  const done = turns.filter(({ endsCommand }) => !endsCommand).map(({ node }) => nodeName(node));
+  const done = steps.filter(({ endsCommand }) => !endsCommand).map(({ node }) => nodeName(node));
   if (done.length > 0) io.out(`Rebooted, and well again: ${someOf(done)}.\n`);
-  if (done.length < turns.length) io.out('This host reboots now.\n');
+  if (done.length < steps.length) io.out('This host reboots now.\n');
   return exitCodes.done;
 }

@@ -4,7 +4,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import { makeNode } from '../../../proto/objects.js';
-import type { Visit } from '../rolling/turns.js';
+import type { Visit } from '../rolling/plan.js';
 import { FakeFleet, RushingClock, type FakeHost } from '../testing/fake-fleet.js';
 import type { SwarmView } from '../view.js';
 import { carryOut, type Rebootable } from './carry-out.js';

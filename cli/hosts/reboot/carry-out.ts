@@ -9,7 +9,7 @@ import type { Node } from '../../../proto/types.js';
 import type { Installer } from '../installer/requests.js';
 import { majorityObstacle } from '../rolling/majority.js';
 import { expected, oneByOne, PATIENCE_MS, type RollingContext, type Work } from '../rolling/round.js';
-import type { Turn } from '../rolling/turns.js';
+import type { NodeStep } from '../rolling/plan.js';
 import type { SwarmView } from '../view.js';
 import { untilHealthy } from '../wait.js';
 import { problemAfterRestart } from '../node-health.js';
@@ -33,28 +33,28 @@ export interface Reboots extends RollingContext {
 }
 
 /** Throws REBOOT_STOPPED. */
-export const carryOut = (reboots: Reboots, turns: readonly Turn[]): Promise<void> =>
-  oneByOne(reboots, turns, (turn, later) => new NodeReboot(reboots, turn, later));
+export const carryOut = (reboots: Reboots, steps: readonly NodeStep[]): Promise<void> =>
+  oneByOne(reboots, steps, (step, later) => new NodeReboot(reboots, step, later));
 
 class NodeReboot implements Work {
   readonly #reboots: Reboots;
-  readonly #turn: Turn;
-  readonly #later: readonly Turn[];
+  readonly #step: NodeStep;
+  readonly #later: readonly NodeStep[];
   readonly #host: Rebootable;
   /** The boot that is to end. */
   readonly #bootId: string | undefined;
   #said = '';
 
-  constructor(reboots: Reboots, turn: Turn, later: readonly Turn[]) {
+  constructor(reboots: Reboots, step: NodeStep, later: readonly NodeStep[]) {
     this.#reboots = reboots;
-    this.#turn = turn;
+    this.#step = step;
     this.#later = later;
-    this.#host = must(reboots.hosts.get(turn.node.id), 'the host of a turn');
-    this.#bootId = turn.node.reboot?.boot_id ?? turn.node.description?.boot_id;
+    this.#host = must(reboots.hosts.get(step.node.id), 'the host of a step');
+    this.#bootId = step.node.reboot?.boot_id ?? step.node.description?.boot_id;
   }
 
   refused(why: string): SwarmError {
-    return this.#stopped(why, 'It was not changed.', [this.#turn, ...this.#later]);
+    return this.#stopped(why, 'It was not changed.', [this.#step, ...this.#later]);
   }
 
   async run(view: SwarmView): Promise<void> {
@@ -62,8 +62,8 @@ class NodeReboot implements Work {
     if (signal.aborted) throw this.refused(INTERRUPTED);
     if (await this.#isYetToGo(view)) {
       const obstacle = (await this.#prepare()) ?? (await this.#order());
-      if (obstacle !== undefined) throw this.#stopped(obstacle, await this.#callOff(), [this.#turn, ...this.#later]);
-      if (this.#turn.endsCommand) return;
+      if (obstacle !== undefined) throw this.#stopped(obstacle, await this.#callOff(), [this.#step, ...this.#later]);
+      if (this.#step.endsCommand) return;
     } else if (this.#nodeIn(view)?.reboot) await this.#begin();
     const since = clock.monotonic();
     const trouble = await this.#awaitReturn();
@@ -73,7 +73,7 @@ class NodeReboot implements Work {
 
   /** An earlier run may have given the order. A host whose daemon still answers in its old boot gets it again. */
   async #isYetToGo(view: SwarmView): Promise<boolean> {
-    if (!this.#turn.isBegun) return true;
+    if (!this.#step.isBegun) return true;
     const node = this.#nodeIn(view);
     if (node?.description?.boot_id !== this.#bootId || node?.status.state !== 'ready') return false;
     const state = await this.#host.status().then((status) => status?.state, expected);
@@ -89,7 +89,7 @@ class NodeReboot implements Work {
       if (!reboot) return 'the managers have given up its reboot';
       if (status?.state !== 'ready') return 'it has stopped answering the managers';
       // Another manager may have failed meanwhile.
-      return this.#awaited(reboot.waits_for || majorityObstacle(view, this.#turn.node));
+      return this.#awaited(reboot.waits_for || majorityObstacle(view, this.#step.node));
     };
     return (await this.#begin()) ?? (await this.#until(look, this.#reboots.timeout)) ?? this.#begin();
   }
@@ -97,7 +97,7 @@ class NodeReboot implements Work {
   /** The manager that the command talks to may just have returned, so this may take tries. */
   #begin(): Promise<string | undefined> {
     const { begin, timeout } = this.#reboots;
-    return this.#until(async () => void (await begin(this.#turn.node.id, timeout + MARGIN_MS)), PATIENCE_MS);
+    return this.#until(async () => void (await begin(this.#step.node.id, timeout + MARGIN_MS)), PATIENCE_MS);
   }
 
   /** Returns why the host does not reboot. */
@@ -114,7 +114,7 @@ class NodeReboot implements Work {
   #callOff(): Promise<string> {
     const { cancel, timeout } = this.#reboots;
     const rest = formatSpan(timeout + MARGIN_MS);
-    return cancel(this.#turn.node.id).then(
+    return cancel(this.#step.node.id).then(
       () => 'It was not rebooted, and takes tasks as before.',
       (error: unknown) => `It was not rebooted, but tasks may be moved away from it for ${rest}: ${expected(error)}.`,
     );
@@ -132,7 +132,7 @@ class NodeReboot implements Work {
       }
       const node = this.#nodeIn(await view());
       if (!node) return 'it was removed from the swarm';
-      const trouble = problemAfterRestart(status.version, status, node, this.#turn.node);
+      const trouble = problemAfterRestart(status.version, status, node, this.#step.node);
       if (trouble !== undefined) return trouble;
       if (node.description?.boot_id === this.#bootId) return 'it has not rebooted';
       return node.reboot ? this.#awaited(node.reboot.waits_for || 'the leader has yet to see its return') : undefined;
@@ -143,7 +143,7 @@ class NodeReboot implements Work {
   #whatFollows(): string {
     const { signal, timeout, unlockKey } = this.#reboots;
     const wait = signal.aborted ? `at most ${formatSpan(timeout + MARGIN_MS)}` : 'about one more minute';
-    const lock = unlockKey !== '' && this.#turn.node.manager_status ? ', after "swarm unlock" on it' : '';
+    const lock = unlockKey !== '' && this.#step.node.manager_status ? ', after "swarm unlock" on it' : '';
     return `It is not drained, and works again as soon as it is back${lock}. The swarm awaits it for ${wait}. After that, alerts are sent, and x-on-loss applies.`;
   }
 
@@ -154,14 +154,14 @@ class NodeReboot implements Work {
     return signal.aborted ? INTERRUPTED : trouble && `after ${formatSpan(timeout)}, ${trouble}`;
   }
 
-  #stopped(why: string, state: string, left: readonly Turn[]): SwarmError {
+  #stopped(why: string, state: string, left: readonly NodeStep[]): SwarmError {
     const names = left.map(({ node }) => shellQuote(nodeName(node))).join(' ');
     const next = left.length > 0 ? `\nTo continue, run: swarm node reboot ${names}` : '';
-    return swarmError('REBOOT_STOPPED', { node: nodeName(this.#turn.node), why, left: state + next });
+    return swarmError('REBOOT_STOPPED', { node: nodeName(this.#step.node), why, left: state + next });
   }
 
   #nodeIn({ nodes }: SwarmView): Node | undefined {
-    return nodes.find(({ id }) => id === this.#turn.node.id);
+    return nodes.find(({ id }) => id === this.#step.node.id);
   }
 
   /** Tells the user what is waited for, and returns it. */
@@ -173,7 +173,7 @@ class NodeReboot implements Work {
   /** A line is not repeated, also if only its figures have changed, as in a countdown. */
   #say(text: string): void {
     const gist = text.replace(/\d+/g, '');
-    if (gist !== this.#said) this.#reboots.say(`${nodeName(this.#turn.node)}: ${text}`);
+    if (gist !== this.#said) this.#reboots.say(`${nodeName(this.#step.node)}: ${text}`);
     this.#said = gist;
   }
 }

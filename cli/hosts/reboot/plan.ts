@@ -4,7 +4,15 @@ import { nodeName } from '../../../model/node/name.js';
 import { rebootText } from '../../../model/node/reboot.js';
 import type { Node } from '../../../proto/types.js';
 import { renderTable } from '../../render/table.js';
-import { foundOn, pauseWarning, planTurns, roleOf, type Turn, type Turns, type Visit } from '../rolling/turns.js';
+import {
+  foundOn,
+  pauseWarning,
+  planSteps,
+  roleOf,
+  type NodeStep,
+  type RollingPlan,
+  type Visit,
+} from '../rolling/plan.js';
 import type { SwarmView } from '../view.js';
 import { problemSeenByManagers, problemReportedByNode } from '../node-health.js';
 
@@ -13,7 +21,7 @@ export interface Survey {
   startsAtBoot: boolean;
 }
 
-export interface Plan extends Turns<Turn> {
+export interface Plan extends RollingPlan<NodeStep> {
   /** What the user should know first. */
   warnings: string[];
 }
@@ -29,7 +37,7 @@ export interface Findings {
 
 export function planReboots(findings: Findings): Plan {
   const { view } = findings;
-  const { steps, obstacles } = planTurns(view, (node) => turnOf(node, findings));
+  const { steps, obstacles } = planSteps(view, (node) => stepOf(node, findings));
   for (const node of view.nodes) {
     if (!node.reboot || findings.visits.has(node.id)) continue;
     const how = rebootText(node.reboot, node.status.state === 'ready');
@@ -41,28 +49,28 @@ export function planReboots(findings: Findings): Plan {
   return {
     steps,
     obstacles,
-    warnings: [...pauseWarning(steps, view), ...steps.flatMap((turn) => warningsOf(turn, findings))],
+    warnings: [...pauseWarning(steps, view), ...steps.flatMap((step) => warningsOf(step, findings))],
   };
 }
 
-function turnOf(node: Node, { view, visits, own }: Findings): Turn | string | undefined {
+function stepOf(node: Node, { view, visits, own }: Findings): NodeStep | string | undefined {
   const visit = visits.get(node.id);
   if (!visit) return undefined;
   const isBegun = node.reboot !== null;
-  const turn = { node, isBegun, endsCommand: node.id === own && node.reboot?.state !== 'booted' };
-  if (isBegun && 'failure' in visit && node.reboot?.state === 'prepared') return turn; // it is on its way
+  const step = { node, isBegun, endsCommand: node.id === own && node.reboot?.state !== 'booted' };
+  if (isBegun && 'failure' in visit && node.reboot?.state === 'prepared') return step; // it is on its way
   const found = foundOn(node, visit);
   if (typeof found === 'string') return found;
-  if (isBegun) return turn;
+  if (isBegun) return step;
   const trouble = found.status
     ? (problemReportedByNode(found.status) ?? problemSeenByManagers(node))
     : 'its swarmd does not answer';
   if (trouble !== undefined) return `${trouble}.`;
-  if (Math.min(view.level, node.description?.feature_level ?? 0) >= REBOOT_LEVEL) return turn;
+  if (Math.min(view.level, node.description?.feature_level ?? 0) >= REBOOT_LEVEL) return step;
   return 'it or a manager runs a version that cannot prepare a reboot. Run "swarm upgrade" first.';
 }
 
-function warningsOf({ node, endsCommand }: Turn, { visits, hasAutolock }: Findings): string[] {
+function warningsOf({ node, endsCommand }: NodeStep, { visits, hasAutolock }: Findings): string[] {
   const [name, visit] = [nodeName(node), visits.get(node.id)];
   const warnings: string[] = [];
   if (visit && 'survey' in visit && !visit.survey.startsAtBoot)
@@ -74,10 +82,10 @@ function warningsOf({ node, endsCommand }: Turn, { visits, hasAutolock }: Findin
 
 /** `addressOf`: where the host of a node is reached. `interruptions`: what the managers say about services. */
 export function renderPlan(plan: Plan, addressOf: (id: string) => string, interruptions: readonly string[]): string {
-  const rows = plan.steps.map((turn) => [
-    nodeName(turn.node) + (turn.isBegun ? ' (begun)' : ''),
-    roleOf(turn),
-    addressOf(turn.node.id),
+  const rows = plan.steps.map((step) => [
+    nodeName(step.node) + (step.isBegun ? ' (begun)' : ''),
+    roleOf(step),
+    addressOf(step.node.id),
   ]);
   const table = renderTable(['NODE', 'ROLE', 'HOST'], rows);
   return ['Reboot, one host after the other:\n', table, ...new Set(interruptions), ...plan.warnings, ''].join('\n');

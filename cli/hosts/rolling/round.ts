@@ -4,7 +4,7 @@ import { messageOf, SwarmError } from '../../../lib/errors.js';
 import type { SwarmView } from '../view.js';
 import { untilHealthy } from '../wait.js';
 import { majorityObstacle } from './majority.js';
-import { inOrder, type Turn } from './turns.js';
+import { inOrder, type NodeStep } from './plan.js';
 
 /** A daemon that ends soon after its start must not count as healthy. */
 export const STEADY_MS: Millis = 3_000;
@@ -26,23 +26,23 @@ export interface RollingContext {
 export interface Work {
   /** Resolves when the node is healthy again. `view`: the swarm as it is before. */
   run(view: SwarmView): Promise<void>;
-  /** Returns the error for a turn that cannot begin. */
+  /** Returns the error for a step that cannot begin. */
   refused(why: string): SwarmError;
 }
 
-/** Ends with the first error. No turn begins that would cost the managers their majority. */
-export async function oneByOne<T extends Turn>(
+/** Ends with the first error. No step begins that would cost the managers their majority. */
+export async function oneByOne<T extends NodeStep>(
   round: RollingContext,
-  turns: readonly T[],
-  workOf: (turn: T, later: readonly T[]) => Work,
+  steps: readonly T[],
+  workOf: (step: T, later: readonly T[]) => Work,
 ): Promise<void> {
-  let left = turns;
+  let left = steps;
   for (let [next] = left; next; [next] = left) {
     const view = await patientView(round);
     if (!view) throw workOf(next, left.slice(1)).refused('no manager answers');
-    const [turn = next, ...later] = inOrder(left, view);
-    const work = workOf(turn, later);
-    const obstacle = turn.isBegun ? undefined : majorityObstacle(view, turn.node);
+    const [step = next, ...later] = inOrder(left, view);
+    const work = workOf(step, later);
+    const obstacle = step.isBegun ? undefined : majorityObstacle(view, step.node);
     if (obstacle !== undefined) throw work.refused(obstacle);
     await work.run(view);
     left = later;

@@ -10,8 +10,8 @@ import type { Host } from '../host.js';
 import type { Hosts } from '../hosts.js';
 import { viewOf, type SwarmView } from '../view.js';
 import { untilHealthy } from '../wait.js';
+import type { Visit } from './plan.js';
 import { expected } from './round.js';
-import type { Visit } from './turns.js';
 
 /** An interrupted run may just have restarted a manager. */
 const ELECTION_MS: Millis = 15_000;

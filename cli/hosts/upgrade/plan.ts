@@ -5,7 +5,14 @@ import { nodeName } from '../../../model/node/name.js';
 import type { Node } from '../../../proto/types.js';
 import type { Survey } from '../installer/requests.js';
 import { isOlder, type Release } from '../release.js';
-import { foundOn, pauseWarning, planTurns, type Turn, type Turns, type Visit as VisitWith } from '../rolling/turns.js';
+import {
+  foundOn,
+  pauseWarning,
+  planSteps,
+  type NodeStep,
+  type RollingPlan,
+  type Visit as VisitWith,
+} from '../rolling/plan.js';
 import { managersOf, type SwarmView } from '../view.js';
 import { problemSeenByManagers, problemReportedByNode } from '../node-health.js';
 
@@ -13,14 +20,14 @@ import { problemSeenByManagers, problemReportedByNode } from '../node-health.js'
 type Found = Survey & { runtime?: string | undefined };
 export type Visit = VisitWith<Found>;
 
-export interface Step extends Turn {
+export interface Step extends NodeStep {
   from: Release;
   /** The id of the node that has the files of `from`: this one, or else a manager. Undefined: there is no way back. */
   oldFilesOn: string | undefined;
   runtime: string | undefined;
 }
 
-export interface Plan extends Turns<Step> {
+export interface Plan extends RollingPlan<Step> {
   target: Release;
   /** What the user should know first. */
   warnings: string[];
@@ -37,7 +44,7 @@ export interface Findings {
 
 export function planUpgrade(findings: Findings): Plan {
   const { view, visits, target } = findings;
-  const { steps, obstacles } = planTurns(view, (node) => {
+  const { steps, obstacles } = planSteps(view, (node) => {
     const visit = visits.get(node.id);
     return visit && stepFor(node, visit, findings);
   });

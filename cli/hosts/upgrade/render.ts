@@ -1,6 +1,6 @@
 import { nodeName } from '../../../model/node/name.js';
 import { renderTable } from '../../render/table.js';
-import { roleOf } from '../rolling/turns.js';
+import { roleOf } from '../rolling/plan.js';
 import type { Plan } from './plan.js';
 
 /** `addressOf`: where the host of a node is reached. `backup`: the file that is written first. */

@@ -109,7 +109,10 @@ export class RandomHistory {
     await this.#replaceHost(() => rmSync(gate));
   }
 
-  /** All of it happens between two turns of the archive. A restore flushes before it asks, and the user declines. */
+  /**
+   * All of it happens between two reconciliations of the archive. A restore flushes before it asks, and the user
+   * declines.
+   */
   async flushAndLoseHost(): Promise<void> {
     const shop = this.#shop;
     await shop.isStored();

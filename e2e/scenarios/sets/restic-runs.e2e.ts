@@ -87,7 +87,7 @@ test('backups and restores start restic no more often than they must, and leave 
       assert.equal(await lab.must('h1', ['docker', 'ps', '--quiet', '--filter', 'name=swarm-restic']), '');
     });
 
-  await t.test('a WAL archive, whose turns run beside the commands', async (t) => {
+  await t.test('a WAL archive, whose reconciliations run beside the commands', async (t) => {
     await deploy('pg', DATABASE);
     await until('the database is protected', async () =>
       (await cluster.volumes()).some(

@@ -56,7 +56,7 @@ export async function livesWithStandby(t: TestContext, version: PostgresVersion)
     const after = await momentAfter('b');
     for (const [moment, notes, ...flags] of [
       [after, 'a a+ b'],
-      // The primary was lost before the next turn could ask whether the archive has all up to this moment.
+      // The primary was lost before the next reconciliation could ask whether the archive has all up to this moment.
       [before, 'a', '--allow-partial'],
     ] as const) {
       await hasBase();

@@ -44,7 +44,7 @@ test('backup: a target that is down stops no task, and its failures never apply 
   );
 });
 
-test('backup: a second pass that hangs ends at max_pause, and is not tried again before the next turn', async () => {
+test('backup: a second pass that hangs ends at max_pause, and is not tried again before the next scheduled run', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '@daily', max_pause: 30e9 });
   world.nodes.before = (_, request) => (isSecondPass(request) ? HOUR : undefined);
   await world.pass(DAY + 10_000);
@@ -171,7 +171,7 @@ test('schedule: nothing has a timer without one, or while no service uses the vo
   assert.deepEqual(world.nodes.calls, []);
 });
 
-test('schedule: each turn gives one backup, and so do all turns that were missed', async () => {
+test('schedule: each scheduled time gives one backup, and so do all times that were missed', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '@hourly' });
   await world.pass(2 * HOUR + MINUTE);
   assert.equal(world.nodes.good().length, 2);
@@ -180,7 +180,7 @@ test('schedule: each turn gives one backup, and so do all turns that were missed
   assert.equal(world.nodes.good().length, 3);
 });
 
-test('schedule: a turn waits for a node that is down, and shows as overdue', async () => {
+test('schedule: a run waits for a node that is down, and shows as overdue', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '0 3 * * *' });
   const problems = () =>
     volumeBackupProblems(world.cluster.volume(), world.cluster.clock.now()).map(({ kind }) => kind);
@@ -194,7 +194,7 @@ test('schedule: a turn waits for a node that is down, and shows as overdue', asy
   assert.deepEqual([problems(), world.nodes.good()], [[], ['rows']]);
 });
 
-test('schedule: a failed turn is tried three more times, with growing pauses', async () => {
+test('schedule: a failed run is tried three more times, with growing pauses', async () => {
   const world = await BackupWorld.withDatabase({ schedule: '@daily' });
   world.nodes.fail('backup-store');
   await world.pass(2 * DAY - MINUTE);

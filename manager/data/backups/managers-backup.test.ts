@@ -17,7 +17,7 @@ async function scheduled(prepare?: (world: BackupWorld) => void): Promise<Backup
 const problemsOf = ({ targets, cluster }: BackupWorld): string[] =>
   managersBackupProblems(targets.get('vault'), cluster.clock.now()).map(({ kind }) => kind);
 
-test("managers' backup: it is made at once and then at each turn, only on the leader's node", async () => {
+test("managers' backup: it is made at once and then at each scheduled time, only on the leader's node", async () => {
   const world = await scheduled();
   assert.deepEqual(world.nodes.good('c/_managers'), ['upload']);
   await world.changeLeader();
@@ -30,7 +30,7 @@ test("managers' backup: it is made at once and then at each turn, only on the le
   assert.deepEqual([world.nodes.requests('backup-confirm')[1]?.keep.last, problemsOf(world)], [2, []]);
 });
 
-test("managers' backup: a failure shows, and is tried three more times before the next turn", async () => {
+test("managers' backup: a failure shows, and is tried three more times before the next scheduled run", async () => {
   const world = await scheduled(({ nodes }) => nodes.fail('backup-store'));
   await world.pass(DAY - MINUTE);
   assert.deepEqual([world.nodes.requests('backup-store').length, problemsOf(world)], [4, ['failed']]);

@@ -32,7 +32,7 @@ import {
   withGoodBackup,
   withRepository,
 } from './repository.js';
-import { turnAfter, waitFor } from './schedule.js';
+import { nextRunAt, waitFor } from './schedule.js';
 
 export interface ManagersBackupOptions extends LoopOptions {
   callNode: CallNode;
@@ -46,7 +46,7 @@ const SETTLE: Millis = 15_000;
 /** Its keys are ids of targets. */
 export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
   readonly name = 'managers-backup';
-  /** The failures of the last turn, by the target's id. A new leader waits for the next turn. */
+  /** The failures of the last scheduled run, by the target's id. A new leader waits for the next scheduled run. */
   readonly #retries = new Map<string, { failures: number; at: Millis }>();
 
   override async stop(): Promise<void> {
@@ -60,10 +60,10 @@ export class ManagersBackup extends KeyedLoop<ManagersBackupOptions> {
     if (!target?.spec.managers_schedule) return void this.#retries.delete(id);
     const now = clock.now();
     // The first backup is made at once, since it disturbs nothing.
-    const turn = turnAfter(target.spec.managers_schedule, target.managers_status.last_turn, now) ?? now;
-    if (turn <= now) this.#retries.delete(id);
+    const runAt = nextRunAt(target.spec.managers_schedule, target.managers_status.last_turn, now) ?? now;
+    if (runAt <= now) this.#retries.delete(id);
     const { failures = 0, at: retry = Infinity } = this.#retries.get(id) ?? {};
-    const wait = waitFor(Math.min(turn, retry), now);
+    const wait = waitFor(Math.min(runAt, retry), now);
     if (wait === undefined) return;
     if (wait > 0) return this.enqueueAfter(id, wait);
     try {

@@ -6,9 +6,9 @@ import { isBeingBackedUp } from '../../../model/volume/activity.js';
 import { admits } from '../../../model/volume/arbiter.js';
 import { methodOf, runsCommands } from '../../../model/volume/methods/table.js';
 import type { BackupPolicy, BackupStatus, Volume, VolumeOperation } from '../../../proto/types.js';
+import { LOOK_AGAIN, settledUntil } from '../../rules/tasks/due-times.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import { endedWithService, hasEnded } from '../../rules/tasks/task.js';
-import { LOOK_AGAIN, settledUntil } from '../../rules/tasks/turns.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { withOperation } from '../../rules/volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
@@ -20,11 +20,11 @@ import { withStatus } from './repository.js';
 export const LOOK_SOON: Millis = 10_000;
 
 /**
- * Returns the first time of the schedule that has not been handled. All times that have passed count as one turn,
+ * Returns the first time of the schedule that has not been handled. All times that have passed count as one run,
  * however late. Undefined: no leader has followed the schedule, or only one whose clock was far ahead.
  */
-export function turnAfter(schedule: string, lastTurn: string, now: Millis): Millis | undefined {
-  const settled = lastTurn === '' ? undefined : settledUntil({ schedule, settled: lastTurn }, schedule, now);
+export function nextRunAt(schedule: string, lastRunAt: string, now: Millis): Millis | undefined {
+  const settled = lastRunAt === '' ? undefined : settledUntil({ schedule, settled: lastRunAt }, schedule, now);
   return settled === undefined ? undefined : nextTime(schedule, settled);
 }
 
@@ -43,24 +43,24 @@ export function followSchedule(
   const { view, now, newId } = context;
   const { backup: policy } = volume.policy;
   if (!policy || !isScheduled(volume) || !admits(view, volume, request)) return {};
-  const turn = turnAfter(policy.schedule, volume.backup_status.last_turn, now);
+  const runAt = nextRunAt(policy.schedule, volume.backup_status.last_turn, now);
   const handled = withStatus(volume, { last_turn: rfc3339(now) });
-  if (turn === undefined) return { next: handled };
+  if (runAt === undefined) return { next: handled };
   const own = volume.history.filter(({ stack }) => stack === '');
-  const due = Math.min(turn, retryAt(own, volume.backup_status, policy, now));
+  const due = Math.min(runAt, retryAt(own, volume.backup_status, policy, now));
   if (due > now) return { wait: waitFor(due, now) };
-  if (!volume.has_data) return turn <= now ? { next: handled } : {};
-  // The turn is kept for when the node is back.
+  if (!volume.has_data) return runAt <= now ? { next: handled } : {};
+  // The run stays due until the node is back.
   if (!isUp(view, volume.node_id) || volume.survey !== 'done') return {};
   if (methodOf(policy).stopsTasks && stopsService(view, policy.service)) return { wait: LOOK_SOON };
   if (awaitsStart(view, volume, policy)) return { wait: LOOK_SOON };
   const wish = { id: newId(), kind: 'backup', automatic: true } as const;
-  return { next: withOperation(context, turn <= now ? handled : volume, request, wish) };
+  return { next: withOperation(context, runAt <= now ? handled : volume, request, wish) };
 }
 
 type Attempt = Pick<VolumeOperation, 'kind' | 'state' | 'automatic' | 'requested_at' | 'ended_at' | 'paused'>;
 
-/** Returns when the backup of the last turn is tried again. Infinity: not at all. */
+/** Returns when the backup of the last scheduled run is tried again. Infinity: not at all. */
 export function retryAt(
   history: readonly Attempt[],
   status: BackupStatus,
@@ -83,7 +83,7 @@ function stopsService(view: StoreView, service: string): boolean {
     .some(({ policy: { backup } }) => backup?.service === service && methodOf(backup).stopsTasks);
 }
 
-/** Whether the backup runs commands in a service that is stopped, or has not come up since. Then it keeps its turn. */
+/** Whether the backup runs commands in a service that is stopped, or has not come up since. Then it stays due. */
 function awaitsStart(view: StoreView, volume: Volume, policy: BackupPolicy): boolean {
   if (!runsCommands(policy)) return false;
   const { service } = policy;

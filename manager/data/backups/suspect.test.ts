@@ -98,7 +98,7 @@ test('suspect: empty backups that an older version has confirmed are not accepte
   assert.match(await backUpWith(world, ''), SUSPECT);
 });
 
-test('suspect: it is not tried again, and is overdue only when the next turn is missed', async () => {
+test('suspect: it is not tried again, and is overdue only when the next scheduled run is missed', async () => {
   const world = await backedUp({ schedule: '@daily' });
   world.nodes.data.set('h1:data', '');
   await world.pass(2 * DAY + 5 * HOUR);

@@ -14,7 +14,7 @@ import type { StoreView } from '../../store/types.js';
 import { repositoryOf } from './choice.js';
 import { isUp } from './nodes.js';
 import { isNew, withStatus } from './repository.js';
-import { followSchedule, LOOK_SOON, turnAfter, waitFor } from './schedule.js';
+import { followSchedule, LOOK_SOON, nextRunAt, waitFor } from './schedule.js';
 
 type Step = ReturnType<typeof followSchedule>;
 
@@ -27,13 +27,13 @@ export function followTests(context: Context, volume: Volume): Step {
   if (operation && isScheduledTest(operation)) return giveWay(context, volume, operation);
   if (!admits(view, volume, 'scheduled test')) return {};
   if (!policy.backup || !hasTests(volume) || !hasGoodBackup(view, volume)) return {};
-  const turn = turnAfter(policy.backup.test_schedule, status.test_turn, now) ?? now;
-  const due = Math.min(turn, retryAt(volume, now));
+  const runAt = nextRunAt(policy.backup.test_schedule, status.test_turn, now) ?? now;
+  const due = Math.min(runAt, retryAt(volume, now));
   if (due > now) return { wait: waitFor(due, now) };
-  // The turn is kept for when the node is back.
+  // The run stays due until the node is back.
   if (!isUp(view, node_id) || volume.survey !== 'done') return {};
   if (!hasRoom(view, node_id)) return { wait: LOOK_SOON };
-  const test_turn = turn <= now ? rfc3339(now) : status.test_turn;
+  const test_turn = runAt <= now ? rfc3339(now) : status.test_turn;
   const handled = withStatus(volume, { test_turn, untested_since: status.untested_since || test_turn });
   return {
     next: withOperation(context, handled, 'scheduled test', { id: newId(), kind: 'test', automatic: true, node_id }),
@@ -48,7 +48,7 @@ function hasGoodBackup(view: StoreView, volume: Volume): boolean {
   return !isNew(status, repositoryOf(view, volume, makeBackupChoice()));
 }
 
-/** Returns when the test of the last turn is tried again. Infinity: not at all. */
+/** Returns when the test of the last scheduled run is tried again. Infinity: not at all. */
 function retryAt({ history, backup_status: status }: Volume, now: Millis): Millis {
   const tries = history.filter((past) => isScheduledTest(past) && past.requested_at >= status.test_turn);
   const last = tries.at(-1);

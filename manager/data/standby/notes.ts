@@ -53,7 +53,7 @@ export function withObservation(view: StoreView, volume: Volume, { found, failur
   const { node_id, failed_nodes } = standbyOf(volume);
   const examined = found ? withProof(view, volume, found.replica !== undefined) : volume;
   return withStandby(withClone(view, examined, found?.replica?.clone), {
-    // An exact figure would write to raft in each turn.
+    // An exact figure would write to raft in each reconciliation.
     lag_bytes: Math.floor((found?.lagBytes ?? 0) / 2 ** 20) * 2 ** 20,
     ...(found?.data && { logical_slots: found.logicalSlots }),
     ...(failure?.isLasting && { failed_nodes: { ...failed_nodes, [node_id]: failure.error } }),

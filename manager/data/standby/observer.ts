@@ -1,4 +1,4 @@
-/** What the leader remembers of a pair between turns, since it changes too often for raft. */
+/** What the leader remembers of a pair between reconciliations, since it changes too often for raft. */
 import type { Millis } from '../../../lib/clock.js';
 import { cut } from '../../../lib/cut.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
@@ -64,7 +64,7 @@ export class PairObserver {
   async #failure(volume: Volume, found: Examination | undefined, signal: AbortSignal): Promise<Observation['failure']> {
     const [{ view }, now] = [this.#options.store, this.#options.clock.monotonic()];
     const { id, node_id, phase, last_clone: clone } = standbyOf(volume);
-    // While the primary has a rule, commits wait for this turn.
+    // While the primary has a rule, commits wait for this reconciliation.
     if (!found || found.replica || found.rule || phase !== 'async' || !isUp(view, node_id))
       return (this.#silence = undefined);
     if (this.#silence?.id !== id) this.#silence = { id, since: now, readAt: -Infinity, error: '' };
@@ -78,7 +78,7 @@ export class PairObserver {
     const stalled = clone?.id === id ? now - silence.since : 0;
     const task = failed.at(-1) ?? (stalled >= limits.standby_trouble_ms ? tasks.at(-1) : undefined);
     if (!task) return undefined;
-    if (now - silence.readAt >= limits.standby_turn_ms)
+    if (now - silence.readAt >= limits.standby_interval_ms)
       Object.assign(silence, { readAt: now, error: (await this.#errorOf(task, signal)) || silence.error });
     const failures = failed.length > 0 ? Math.max(failed.length, task.crashes + 1) : 0;
     return {
@@ -93,7 +93,7 @@ export class PairObserver {
     if (!lines || areLastLinesOff(store.view.cluster()?.spec.labels ?? {})) return '';
     const late = (): Error => swarmError('CANCELLED', { why: 'no answer in time' });
     try {
-      const parts = await inTime(clock, { ms: limits.standby_turn_ms, late, signal: stopping }, (signal) =>
+      const parts = await inTime(clock, { ms: limits.standby_interval_ms, late, signal: stopping }, (signal) =>
         collect(lines.read(task, QUERY, signal)),
       );
       return errorIn(parts.flat().map(({ data }) => data.toString()));

@@ -17,7 +17,7 @@ import type { Examination } from './postgres/server.js';
 import { standbyOf } from './record.js';
 import { standbyTasks } from './service.js';
 
-/** What a turn knows beside the store. */
+/** What a reconciliation knows beside the store. */
 export interface Observation {
   found: Examination | undefined;
   /** Why the standby does not stream. `isLasting`: it is unlikely to recover on its node. */

@@ -15,35 +15,38 @@ import type { Node, Secret, Service, Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
 import { PairObserver } from './observer.js';
+import { Reconciliation, type ReconcileOptions } from './reconciliation.js';
 import { withStandby } from './record.js';
 import { serviceRemoval, ownerOf } from './service.js';
-import { Turn, type TurnOptions } from './turn.js';
 
 const isConcerned = (volume: Volume): boolean => volume.standby !== null || (wantsStandby(volume) && volume.has_data);
 
 /** Its keys are ids of volumes. */
-export class StandbyLoop extends KeyedLoop<TurnOptions> {
+export class StandbyLoop extends KeyedLoop<ReconcileOptions> {
   readonly name = 'standby';
   /** No failover may wait for the call to another database. */
   protected override readonly concurrency = Infinity;
-  /** Of the last turn of each volume. */
-  readonly #turns = new Map<string, { controller: AbortController; observer: PairObserver }>();
+  /** Of the last reconciliation of each volume. */
+  readonly #reconciliations = new Map<string, { controller: AbortController; observer: PairObserver }>();
 
   override async stop(): Promise<void> {
     await super.stop();
-    this.#turns.clear();
+    this.#reconciliations.clear();
   }
 
   protected async reconcile(id: string): Promise<void> {
     const { store } = this.options;
     while (serviceRemoval(store.view, id).length > 0) await store.update((view) => serviceRemoval(view, id));
     const volume = store.view.volumes.get(id);
-    if (!volume || !isConcerned(volume)) return void this.#turns.delete(id);
+    if (!volume || !isConcerned(volume)) return void this.#reconciliations.delete(id);
     const controller = new AbortController();
-    const last = this.#turns.get(id)?.observer;
+    const last = this.#reconciliations.get(id)?.observer;
     const observer = last?.generation === volume.generation ? last : new PairObserver(this.options, volume);
-    this.#turns.set(id, { controller, observer });
-    const next = await this.jobs.run((signal) => new Turn(this.options, volume, observer, signal).take(), controller);
+    this.#reconciliations.set(id, { controller, observer });
+    const next = await this.jobs.run(
+      (signal) => new Reconciliation(this.options, volume, observer, signal).run(),
+      controller,
+    );
     if (next !== 'on change') this.enqueueAfter(id, next);
   }
   protected enqueueAll(): void {
@@ -54,7 +57,7 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
   protected readonly watches: Watches = {
     volume: (event) => {
       if (!isConcerned(event.object)) return;
-      // The loop's own notes call for no turn.
+      // The loop's own notes call for no reconciliation.
       const isNote = event.action === 'update' && sameMessage(withoutNotes(event.old), withoutNotes(event.object));
       if (!isNote) this.enqueue(event.object.id);
     },
@@ -63,18 +66,19 @@ export class StandbyLoop extends KeyedLoop<TurnOptions> {
       const { object: node } = event;
       const old = event.action === 'update' ? event.old : undefined;
       if (old && sameMessage(standingOf(old), standingOf(node))) return;
-      for (const [id, turn] of this.#turns) {
+      for (const [id, reconciliation] of this.#reconciliations) {
         const volume = this.options.store.view.volumes.get(id);
         // A call to a host without power would take until its time limit.
         if (node.status.state === 'down' && [volume?.node_id, volume?.standby?.node_id].includes(node.id))
-          turn.controller.abort(swarmError('CANCELLED', { why: 'a node is down' }));
+          reconciliation.controller.abort(swarmError('CANCELLED', { why: 'a node is down' }));
         this.enqueue(id);
       }
     },
     task: ({ object: task }) => {
-      if (this.#turns.size === 0) return;
+      if (this.#reconciliations.size === 0) return;
       const used = volumesUsedBy(task, this.options.store.view).map(({ id }) => id);
-      for (const id of [...used, task.service_labels[STANDBY_LABEL] ?? '']) if (this.#turns.has(id)) this.enqueue(id);
+      for (const id of [...used, task.service_labels[STANDBY_LABEL] ?? ''])
+        if (this.#reconciliations.has(id)) this.enqueue(id);
     },
   };
 

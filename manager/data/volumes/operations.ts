@@ -80,7 +80,7 @@ export class VolumeOperations extends KeyedLoop<LoopOptions & { procedures: Proc
   }
 
   /**
-   * Scheduled backups and tests each have their own turns, so that no restore waits for them. An operation that has
+   * Scheduled backups and tests each have their own queue, so that no restore waits for them. An operation that has
    * begun may hold tasks.
    */
   #hasRoomFor(operation: VolumeOperation): boolean {

@@ -9,7 +9,7 @@ import type { OpenDb } from '../../../lib/history/sealed-db.js';
 import { HistoryStore, unlessUnavailable } from '../../../lib/history/store.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import { Turns } from '../../../lib/turns.js';
+import { Mutex } from '../../../lib/mutex.js';
 import { budgetOf, type Budget, type TimelineEntry } from '../../../model/timeline/types.js';
 import { entriesOf, type Head } from './pages.js';
 import { Partition, readPage, type Bounds, type Run } from './partition.js';
@@ -52,7 +52,7 @@ const LOOK_EVERY: Millis = 30_000;
 export class Archive {
   readonly #options: ArchiveOptions;
   readonly #store: HistoryStore<Record<Budget, Partition>>;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   /** Entries of both budgets, oldest first. A run that is being written does not change. */
   #waiting: Run[] = [];
   #growing: Run | undefined;
@@ -127,14 +127,14 @@ export class Archive {
   write(): Promise<void> {
     this.#isDue = false;
     this.#writeAfter(LOOK_EVERY);
-    return this.#turns.take(() => unlessUnavailable(this.#write()));
+    return this.#mutex.run(() => unlessUnavailable(this.#write()));
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancel();
     // A manager that could not start leaves its files alone.
-    await (this.#waiting.length > 0 ? this.write() : this.#turns.take(() => Promise.resolve()));
+    await (this.#waiting.length > 0 ? this.write() : this.#mutex.run(() => Promise.resolve()));
     await this.#store.db.close();
   }
 

@@ -6,7 +6,7 @@
  */
 import { MINUTE, SECOND } from '../../../lib/clock.js';
 import type { Fetcher } from '../../../lib/history/catch-up.js';
-import { Turns } from '../../../lib/turns.js';
+import { Mutex } from '../../../lib/mutex.js';
 import type { Budget } from '../../../model/timeline/types.js';
 import type { Archive } from './archive.js';
 import { BEGINNING, type Position } from './keys.js';
@@ -41,8 +41,8 @@ export function gapFetcher(archive: Archive, position: () => Position): Fetcher<
     async fetch(catchUp) {
       if ((await gaps()).length === 0) return true;
       // One after the other, so that each gap is fetched once.
-      const turns = new Turns();
-      await catchUp.withPeers((peer, signal) => turns.take(() => fillFrom(peer, signal)));
+      const mutex = new Mutex();
+      await catchUp.withPeers((peer, signal) => mutex.run(() => fillFrom(peer, signal)));
       await archive.write();
       return (await gaps()).length === 0;
     },

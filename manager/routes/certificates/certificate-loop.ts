@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { HOUR, parseTime, type Millis } from '../../../lib/clock.js';
-import { Turns } from '../../../lib/turns.js';
+import { Mutex } from '../../../lib/mutex.js';
 import { issuerAt } from '../../../model/route/certificate-report.js';
 import { formerSite } from '../../../model/route/former-certificate.js';
 import { servedRoutes } from '../../../model/route/hosts.js';
@@ -43,7 +43,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
   readonly #proofs = new Proofs(this.options);
   readonly #selfChecks = new SelfChecks(this.options, this.#proofs);
   /** By directory. */
-  readonly #turns = new Map<string, Turns>();
+  readonly #mutexes = new Map<string, Mutex>();
   #authority: { digest: string; client: Promise<Authority> } | undefined;
 
   override async stop(): Promise<void> {
@@ -81,7 +81,7 @@ export class CertificateLoop extends KeyedLoop<Options> {
       if (step.do === 'rest') return;
       // Timers do not follow a wall clock that is set, or a machine that sleeps.
       if (step.do === 'wait') return this.enqueueAfter(host, Math.min(step.until - this.options.clock.now(), HOUR));
-      const pause = await this.#inTurn(host, step);
+      const pause = await this.#exclusively(host, step);
       if (pause !== undefined) return this.enqueueAfter(host, pause);
     }
   }
@@ -98,12 +98,12 @@ export class CertificateLoop extends KeyedLoop<Options> {
   }
 
   /** Steps that change an issuer, or need much CPU, run one at a time. By its turn, a step may be needless. */
-  #inTurn(host: string, step: Work): Promise<Millis | undefined> {
+  #exclusively(host: string, step: Work): Promise<Millis | undefined> {
     if (step.do !== 'create_issuer' && step.do !== 'register' && step.do !== 'begin' && step.do !== 'sign')
       return this.#carryOut(step);
-    const turns = this.#turns.get(step.config.directory) ?? new Turns();
-    this.#turns.set(step.config.directory, turns);
-    return turns.take(async () => {
+    const mutex = this.#mutexes.get(step.config.directory) ?? new Mutex();
+    this.#mutexes.set(step.config.directory, mutex);
+    return mutex.run(async () => {
       const present = this.#decide(host);
       return present.do === step.do ? this.#carryOut(present) : undefined;
     });

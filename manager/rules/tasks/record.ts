@@ -13,11 +13,11 @@ import { isOnlyWatched, isUpdatePaused } from '../../../model/service/update-sta
 import { runsReady } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import { retryAt } from './due-times.js';
 import { headStartOf, holdOf } from './head-start.js';
 import type { Moment } from './plan.js';
 import { crashesUpTo, STEADY_MS } from './restart.js';
 import { endedByItself, hasEnded, isDirty, isDone } from './task.js';
-import { retryAt } from './turns.js';
 import { rulesOf } from './update-rules.js';
 import { waitsUntil } from './wait.js';
 

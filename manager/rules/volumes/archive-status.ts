@@ -58,7 +58,7 @@ export const withoutLeftNode = ({ left_nodes }: ArchiveStatus, nodeId: string): 
   left_nodes: left_nodes.filter((id) => id !== nodeId),
 });
 
-/** Returns when the chain's first base backup is tried next. Unlike a turn of the schedule, it is never given up. */
+/** Returns when the chain's first base backup is tried next. Unlike a scheduled run, it is never given up. */
 export function baseDueAt({ view, now }: Moment, volume: Volume): Millis {
   const { has_base, began_at } = statusOf(volume);
   if (has_base || !admits(view, volume, 'urgent backup')) return Infinity;

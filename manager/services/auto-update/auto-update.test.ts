@@ -357,7 +357,7 @@ test('auto-update: a login that is refused is shown with the remedy, until the u
   await updater.stop();
 });
 
-test('auto-update: a stopped service skips its turns, and its unfinished update holds up no other', async () => {
+test('auto-update: a stopped service skips its runs, and its unfinished update holds up no other', async () => {
   const { clock, store, registry, service, image, put, updater } = await setUp('web', 'api');
   await put('web', { stopped: true, update_status: begun({ view: store.view, now: clock.now() }, 'updating', '') });
   registry.version = 2;

@@ -23,7 +23,7 @@ import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { noVersions } from '../../rules/objects/versions.js';
 import { begun, changeOf } from '../../rules/specs/service-changes.js';
 import { withRevision } from '../../rules/specs/service-history.js';
-import { isTooLate, LOOK_AGAIN, nextTurn, retryAt, settledUntil } from '../../rules/tasks/turns.js';
+import { isTooLate, LOOK_AGAIN, nextDue, retryAt, settledUntil } from '../../rules/tasks/due-times.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import type { EventOf } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
@@ -71,18 +71,18 @@ export class AutoUpdater extends KeyedLoop<LoopOptions & TagCheckOptions> {
     if (settled === undefined) return this.#write(service, {}, now);
     const { problem = '', retry_at = '' } = service.auto_update_status ?? {};
     const retry = retry_at === '' ? Infinity : parseTime(retry_at);
-    const turn = nextTurn(schedule, settled, now);
-    const next = Math.min(turn.lookAgain ?? now, retry);
+    const scheduled = nextDue(schedule, settled, now);
+    const next = Math.min(scheduled.lookAgain ?? now, retry);
     if (next > now) return this.enqueueAfter(id, next - now);
     if (service.stopped) return this.#write(service, {}, now);
-    const due = turn.lookAgain === undefined ? turn.due : settled;
+    const due = scheduled.lookAgain === undefined ? scheduled.due : settled;
     if (due === undefined) return this.#write(service, { problem: TOO_LATE }, now);
     // Other updates were in progress when the retry was due.
     if (isTooLate(due, now)) return this.#write(service, { problem }, due);
     // Or earlier, when the end of that update enqueues all services.
     if ([...store.view.services.values()].some((other) => holdsUp(other, now)))
       return this.enqueueAfter(id, LOOK_AGAIN);
-    await this.#update(service, due, turn.lookAgain === undefined ? due : retry);
+    await this.#update(service, due, scheduled.lookAgain === undefined ? due : retry);
   }
 
   /** `since`: the time from which another service's answer from the registry will do. */

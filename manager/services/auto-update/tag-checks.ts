@@ -11,7 +11,7 @@ import { isRateLimited, wantsLogin } from '../../../lib/registry-refusal.js';
 import { inTime } from '../../../lib/within.js';
 import { digestOf, registryOf, withDigest } from '../../../model/image/reference.js';
 import type { Platform } from '../../../proto/types.js';
-import { isTooLate } from '../../rules/tasks/turns.js';
+import { isTooLate } from '../../rules/tasks/due-times.js';
 import { askRegistry, type Registry } from '../images/digests.js';
 
 export interface Tag {

@@ -5,7 +5,7 @@ import { rehearsalOf, stackPolicyOf } from '../../../model/stack/backup.js';
 import { stackAdmits } from '../../../model/volume/arbiter.js';
 import type { StackBackup, StackBackupPolicy } from '../../../proto/types.js';
 import { clusterIdOf } from '../../data/backups/repository.js';
-import { LOOK_SOON, retryAt, turnAfter, waitFor } from '../../data/backups/schedule.js';
+import { LOOK_SOON, retryAt, nextRunAt, waitFor } from '../../data/backups/schedule.js';
 import type { Context } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
 import { beginning, recordOf, withStatus, written } from './record.js';
@@ -29,7 +29,7 @@ export function followSchedules(context: Context, stack: string): ScheduleDecisi
       ? { wait: waitFor(until, now) }
       : { changes: [{ action: 'remove', kind: 'stack_backup', object: record }] };
   }
-  // Nothing changes in a stopped stack, and it keeps its turn for the start.
+  // Nothing changes in a stopped stack, and its backup stays due until the start.
   const backup = services.every(({ stopped }) => stopped) ? {} : followBackups(context, record, policy);
   const test = backup.changes ? backup : followTests(context, record, policy);
   const wait = Math.min(backup.wait ?? Infinity, test.wait ?? Infinity);
@@ -42,21 +42,21 @@ function followBackups(
   policy: StackBackupPolicy,
 ): ScheduleDecision {
   if (policy.schedule === '') return {};
-  const turn = turnAfter(policy.schedule, record.status.last_turn, now);
+  const runAt = nextRunAt(policy.schedule, record.status.last_turn, now);
   const handled = withStatus(record, { last_turn: rfc3339(now) });
-  if (turn === undefined) return { changes: [written(view, handled)] };
-  const due = Math.min(turn, retryAt(record.history, record.status, policy, now));
+  if (runAt === undefined) return { changes: [written(view, handled)] };
+  const due = Math.min(runAt, retryAt(record.history, record.status, policy, now));
   if (due > now) return { wait: waitFor(due, now) };
   const wish = { id: newId(), kind: 'backup', automatic: true } as const;
-  return { changes: beginning({ view, now }, turn <= now ? handled : record, 'scheduled backup', wish) };
+  return { changes: beginning({ view, now }, runAt <= now ? handled : record, 'scheduled backup', wish) };
 }
 
 /** The first test follows the first set. */
 function followTests({ view, now, newId }: Context, record: StackBackup, policy: StackBackupPolicy): ScheduleDecision {
   const { test_turn, untested_since, last_good_at } = record.status;
   if (policy.test_schedule === '' || last_good_at === '') return {};
-  const turn = turnAfter(policy.test_schedule, test_turn, now) ?? now;
-  if (turn > now) return { wait: waitFor(turn, now) };
+  const runAt = nextRunAt(policy.test_schedule, test_turn, now) ?? now;
+  if (runAt > now) return { wait: waitFor(runAt, now) };
   const copy = recordOf(view, rehearsalOf(record.id));
   if (!stackAdmits(copy, 'scheduled test')) return { wait: LOOK_SOON };
   const set = { stack: record.id, target: policy.target, cluster_id: clusterIdOf(view) };

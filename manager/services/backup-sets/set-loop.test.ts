@@ -195,7 +195,7 @@ test('a schedule makes sets and rehearses them. A failed test is a problem until
   );
 });
 
-test('a pause that is too short ends in time, and is not repeated before the next turn', async () => {
+test('a pause that is too short ends in time, and is not repeated before the next scheduled run', async () => {
   const world = await SetWorld.open({ schedule: '@daily', max_pause: 5e9 });
   world.nodes.before = (_, request) => ('onCue' in request ? MINUTE : undefined);
   while (!world.record().operation && world.record().history.length === 0) await world.cluster.clock.advance(MINUTE);

@@ -4,9 +4,9 @@ import { limits } from '../../../lib/limits.js';
 import { currentIteration, isGlobal, isOfCurrentRun } from '../../../model/service/job-runs.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { nodeName } from '../../rules/objects/resolve.js';
+import { nextDue, settledUntil } from '../../rules/tasks/due-times.js';
 import type { Moment, Plan } from '../../rules/tasks/plan.js';
 import { isAlive, takesTasks } from '../../rules/tasks/task.js';
-import { nextTurn, settledUntil } from '../../rules/tasks/turns.js';
 import { isUnderWay } from './reconcile-jobs.js';
 
 const UNDER_WAY = 'the run before it was not over';
@@ -28,7 +28,7 @@ export function followSchedule(plan: Plan, job: Service): boolean {
     plan.updateService({ ...job, schedule_status });
     return true;
   }
-  const { lookAgain, due } = nextTurn(schedule, settled, now);
+  const { lookAgain, due } = nextDue(schedule, settled, now);
   if (lookAgain !== undefined) {
     plan.wake(lookAgain);
     return false;

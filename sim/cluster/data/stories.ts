@@ -118,10 +118,12 @@ const putSnapshotBack: Story = async (site, user) => {
   await site.wait(5_000, 30_000);
   const ledger = site.ledgerOf(DB);
   const isExamined = (): boolean =>
-    cluster.members.every((each) => contacts.connectedFor(each) > 2 * limits.standby_turn_ms) &&
+    cluster.members.every((each) => contacts.connectedFor(each) > 2 * limits.standby_interval_ms) &&
     servers
       .running('primary')
-      .some(({ volume, startedAt }) => volume === DB && around.clock.now() - startedAt > 2 * limits.standby_turn_ms);
+      .some(
+        ({ volume, startedAt }) => volume === DB && around.clock.now() - startedAt > 2 * limits.standby_interval_ms,
+      );
   await ledger.during(async () => {
     site.faults.turnOff(host, 1_000);
     around.trace(`user: put back a snapshot of the database's volumes on ${host.id}`);

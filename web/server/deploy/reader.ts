@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { Turns } from '../../../lib/turns.js';
+import { Mutex } from '../../../lib/mutex.js';
 import { STATIC_FOLDER } from '../static-folder.js';
 import type { Reading, UploadToRead } from './read-upload.js';
 import type { ReaderAnswer } from './main.js';
@@ -22,11 +22,11 @@ interface Budget {
 const BUDGET: Budget = { ms: limits.page_reading_ms, mib: limits.page_reading_mib };
 
 /** One reader at a time, so that all tabs together take one processor at most. */
-const turns = new Turns();
+const mutex = new Mutex();
 
 /** Throws PAGE_STACK_TOO_LARGE and PAGE_FILES_UNREAD. Aborting `signal` ends the reader. */
 export const read = (upload: UploadToRead, clock: Clock, signal: AbortSignal, budget = BUDGET): Promise<Reading> =>
-  turns.take(() => readApart(upload, clock, signal, budget));
+  mutex.run(() => readApart(upload, clock, signal, budget));
 
 async function readApart(
   upload: UploadToRead,

@@ -1,4 +1,4 @@
-/** What follows from the answer to a call of a turn, or from its failure. Pure. */
+/** What follows from the answer to a call of a reconciliation, or from its failure. Pure. */
 import { parseTime } from '../../../../lib/clock.js';
 import { cut } from '../../../../lib/cut.js';
 import { limits } from '../../../../lib/limits.js';
@@ -17,7 +17,7 @@ export function afterAnswer(state: State, answer: Answer): Step {
       return { ...(fingerprint > status.fingerprint && { status: { fingerprint } }), memory: { isSealed: true } };
     }
     case 'examine':
-      return 'awaits' in answer.result ? waiting(state, answer.result.awaits) : { turn: { report: answer.result } };
+      return 'awaits' in answer.result ? waiting(state, answer.result.awaits) : { progress: { report: answer.result } };
     case 'ship':
       return afterShipment(state, answer);
     case 'clear':
@@ -36,9 +36,9 @@ export function afterAnswer(state: State, answer: Answer): Step {
 export const mayFail = ({ kind }: Call): boolean => kind === 'close' || kind === 'list' || kind === 'forget';
 
 /** `call`: undefined if a decision or a write has failed. */
-export function afterFailure({ view, volume, turn: { task } }: State, why: string, call?: Call): Step {
+export function afterFailure({ view, volume, progress: { task } }: State, why: string, call?: Call): Step {
   if (call && mayFail(call)) return {};
-  if (call?.kind === 'clear') return { turn: { failure: shortened(why) } };
+  if (call?.kind === 'clear') return { progress: { failure: shortened(why) } };
   // Without the fingerprint, nothing proves that the next task continues the chain.
   if (call?.kind === 'seal')
     return task ? { status: { identity: '', began_because: shortened(why) }, memory: { isSealed: true } } : {};
@@ -55,10 +55,10 @@ export function waiting({ memory, monotonic }: State, why: string): Step {
 }
 
 const shortened = (why: string): string => cut(why, limits.status_text_bytes_max);
-const failed = (why: string): Step => ({ status: { failure: shortened(why) }, next: limits.archive_turn_ms });
+const failed = (why: string): Step => ({ status: { failure: shortened(why) }, next: limits.archive_interval_ms });
 
 function afterShipment(state: State, { content, result }: Extract<Answer, { kind: 'ship' }>): Step {
-  const { report } = state.turn;
+  const { report } = state.progress;
   if (report?.receiver === 'current') {
     // The receiver has all that the database has, so the target's WAL is of a history that the database has left.
     if (result.lacksArchived) return { status: newChain(state, report, 'rewound'), next: 0 };
@@ -82,6 +82,6 @@ function afterListing({ volume, status, now }: State, { result }: Extract<Answer
   if (isOvertaken) return { status: { has_base: false, began_because: 'the target has a later backup of other data' } };
   return {
     status: { restorable_from: bases.find((base) => base.chain === chain)?.ended ?? '' },
-    ...(needless.length > 0 && { turn: { needless } }),
+    ...(needless.length > 0 && { progress: { needless } }),
   };
 }

@@ -147,7 +147,7 @@ test('archive: it begins with a receiver on another node and a base backup, and 
   assert.ok(world.cluster.clock.now() - Date.parse(shop.status.stored_until) < MINUTE);
 
   shop.written = 5;
-  await world.pass(limits.archive_turn_ms + 5000);
+  await world.pass(limits.archive_interval_ms + 5000);
   assert.equal(shop.status.next_segment, segment(5));
   const { id } = shop.receiver!;
   await world.changeLeader();
@@ -237,7 +237,7 @@ test('archive: the next task continues the chain, unless its version or its copy
 for (const [how, after] of [
   ['and is still behind', { written: 2, forkedAt: 2 }],
   ['and has written past the old position', { written: 7, forkedAt: 2 }],
-  ['by less than the last turn has seen', { written: 7, forkedAt: 5 }],
+  ['by less than the last reconciliation has seen', { written: 7, forkedAt: 5 }],
 ] as const)
   test(`archive: a database that has gone back in time ${how} begins a new chain`, async () => {
     const shop = await Shop.open();

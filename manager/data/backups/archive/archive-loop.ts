@@ -15,14 +15,14 @@ import { sameMessage } from '../../../../proto/objects.js';
 import type { Node, Secret, Service, Task, Volume } from '../../../../proto/types.js';
 import { KeyedLoop } from '../../../loops/keyed-loop.js';
 import type { Watches } from '../../../store/watches.js';
+import { wantsArchive } from './next-step.js';
 import { ownerOf, receiverRemoval } from './receiver.js';
-import { runTurn, type TurnOptions } from './run-turn.js';
+import { reconcileArchive, type ReconcileOptions } from './reconcile.js';
 import type { ArchiveMemory } from './state.js';
-import { wantsArchive } from './turn.js';
 
 const isConcerned = (volume: Volume): boolean => volume.backup_status.archive !== null || wantsArchive(volume);
 
-/** The parts of each kind of object whose change calls for a turn. Most writes of the loop itself do not. */
+/** The parts of each kind of object whose change calls for a reconciliation. Most writes of the loop itself do not. */
 const ofVolume = ({ in_use, policy, generation, backup_status }: Volume) => ({
   in_use,
   policy,
@@ -41,9 +41,9 @@ const changes = <Kind>(event: Event<Kind>, partOf: (object: Kind) => object): bo
   event.action !== 'update' || !sameMessage(partOf(event.object), partOf(event.old));
 
 /** Its keys are ids of volumes. */
-export class ArchiveLoop extends KeyedLoop<TurnOptions> {
+export class ArchiveLoop extends KeyedLoop<ReconcileOptions> {
   readonly name = 'archive';
-  protected override readonly concurrency = limits.archive_turns_max;
+  protected override readonly concurrency = limits.archive_reconciliations_max;
   readonly #memories = new Map<string, ArchiveMemory>();
 
   override async stop(): Promise<void> {
@@ -62,10 +62,10 @@ export class ArchiveLoop extends KeyedLoop<TurnOptions> {
     const memory = this.#memories.get(id) ?? {};
     this.#memories.set(id, memory);
     try {
-      const wait = await this.jobs.run((signal) => runTurn(this.options, volume, memory, signal));
+      const wait = await this.jobs.run((signal) => reconcileArchive(this.options, volume, memory, signal));
       if (wait !== 'on change') this.enqueueAfter(id, wait);
     } catch (error) {
-      if (error instanceof SwarmError) this.enqueueAfter(id, limits.archive_turn_ms);
+      if (error instanceof SwarmError) this.enqueueAfter(id, limits.archive_interval_ms);
       if (!hasCode(error, 'VOLUME_CHANGED')) throw error;
     }
   }

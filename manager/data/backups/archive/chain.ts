@@ -20,7 +20,7 @@ const BREAKS = {
 export type ChainBreak = keyof typeof BREAKS;
 
 /** Returns why the database cannot continue the chain. `own`: the repository of its base backups. */
-export function breakOf({ volume, status, turn }: State, report: Report, own: Repository): ChainBreak | undefined {
+export function breakOf({ volume, status, progress }: State, report: Report, own: Repository): ChainBreak | undefined {
   if (status.chain === '') return 'first';
   if (status.identity === '') return 'ended';
   if (status.generation !== volume.generation || status.identity !== report.identity) return 'data';
@@ -29,7 +29,7 @@ export function breakOf({ volume, status, turn }: State, report: Report, own: Re
   // The chain of an older version has no fingerprint yet.
   if (report.history === 'other' || report.segment < status.next_segment) return 'rewound';
   // Under a heavy load, a database that never stopped may have removed the segment that would prove it.
-  return report.history === 'unknown' && status.task_id !== turn.task?.id ? 'gap' : undefined;
+  return report.history === 'unknown' && status.task_id !== progress.task?.id ? 'gap' : undefined;
 }
 
 /** Returns the fields that a new chain begins with. */

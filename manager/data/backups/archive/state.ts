@@ -1,4 +1,7 @@
-/** The state of one turn of a WAL archive, and the steps that change it. turn.ts and answers.ts decide on these. */
+/**
+ * The state of one reconciliation of a WAL archive, and the steps that change it. next-step.ts and answers.ts decide on
+ * these.
+ */
 import type { Millis } from '../../../../lib/clock.js';
 import type { Random } from '../../../../lib/random.js';
 import type { ArchivePart } from '../../../../model/volume/calls/archive.js';
@@ -8,7 +11,7 @@ import type { ArchiveStatus, Task, Volume } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
 import type { Report, Wish } from '../driver.js';
 
-/** What a leader remembers from turn to turn. Without it, work is only repeated. */
+/** What a leader remembers between reconciliations. Without it, work is only repeated. */
 export interface ArchiveMemory {
   /** What the last shipment has stored. */
   shipped?: string;
@@ -19,8 +22,8 @@ export interface ArchiveMemory {
   tidied?: { at: Millis; snapshot: string };
 }
 
-/** What this turn has found out so far. */
-export interface ArchiveTurn {
+/** What this reconciliation has found out so far. */
+export interface ArchiveProgress {
   began: Millis;
   /** The task whose WAL is archived. Undefined: none serves, or the volume no longer wants that. */
   task: Task | undefined;
@@ -29,7 +32,7 @@ export interface ArchiveTurn {
   isJoined?: boolean;
   /** Parts that no base backup needs. */
   needless?: string[];
-  /** Of a call that the rest of the turn does not depend on. */
+  /** Of a call that the rest of the reconciliation does not depend on. */
   failure?: string;
   /** The calls that have ended, well or not. None is made twice. */
   called: readonly Call[];
@@ -40,7 +43,7 @@ export interface State {
   volume: Volume;
   /** That of the volume, or a blank one. */
   status: ArchiveStatus;
-  turn: ArchiveTurn;
+  progress: ArchiveProgress;
   memory: ArchiveMemory;
   now: Millis;
   monotonic: Millis;
@@ -73,9 +76,9 @@ export interface Step {
   /** Null removes it. */
   status?: Partial<ArchiveStatus> | null;
   changes?: StoreChange[];
-  turn?: Partial<ArchiveTurn>;
+  progress?: Partial<ArchiveProgress>;
   memory?: ArchiveMemory;
   call?: Call;
-  /** Ends the turn. The next one is due after this time, or only after a change in the store. */
+  /** Ends the reconciliation. The next one is due after this time, or only after a change in the store. */
   next?: Millis | 'on change';
 }

@@ -103,7 +103,7 @@ if mkdir $guard 2>/dev/null; then (
   while sleep 2; do
     silence=$((silence + 2000))
     [ ! -s $guard/fed ] || { : >$guard/fed; silence=0; }
-    [ $silence -gt ${2 * limits.standby_turn_ms} ] || continue
+    [ $silence -gt ${2 * limits.standby_interval_ms} ] || continue
     [ -n "$(rule)" ] || break
     has_standby || sql --command "${DISCONNECT}" || kill -TERM $(titled ' waiting for ')
   done

@@ -4,7 +4,7 @@
  */
 import { MINUTE, SECOND } from '../../../../lib/clock.js';
 import type { Fetcher } from '../../../../lib/history/catch-up.js';
-import { Turns } from '../../../../lib/turns.js';
+import { Mutex } from '../../../../lib/mutex.js';
 import type { UsageBlock } from '../../../../proto/gen/swarm/v1/UsageBlock.js';
 import type { UsagePlace } from '../../../../proto/gen/swarm/v1/UsagePlace.js';
 import type { Archive } from './archive.js';
@@ -32,10 +32,10 @@ export function blockFetcher(archive: Archive): Fetcher<UsageCalls> {
     pause: { first: 2 * SECOND, most: 30 * MINUTE },
     async fetch(catchUp) {
       // Blocks come from one manager after the other, so that each is fetched once.
-      const turns = new Turns();
+      const mutex = new Mutex();
       await catchUp.withPeers(async (peer, signal) => {
         const places = await peer.listBlocks(signal);
-        await turns.take(() => fetchBlocks(peer, places, signal));
+        await mutex.run(() => fetchBlocks(peer, places, signal));
       });
       return false;
     },

@@ -2,7 +2,7 @@
 import { HOUR, type Clock, type Millis } from '../../../../lib/clock.js';
 import { messageOf } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
-import { Turns } from '../../../../lib/turns.js';
+import { Mutex } from '../../../../lib/mutex.js';
 import type { AcmeSettings } from '../../../../proto/gen/swarm/v1/AcmeSettings.js';
 import { codeOf, exchange, type Reply, type Request } from '../../outbound/http.js';
 import { AuthorityFailure, type Account } from '../authority.js';
@@ -17,7 +17,7 @@ export class Session {
   readonly #settings: AcmeSettings;
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   #directory: { content: Promise<Directory>; until: Millis } | undefined;
   #nonce: string | undefined;
   #lastOutage: AuthorityFailure | undefined;
@@ -36,14 +36,14 @@ export class Session {
   }
 
   get(url: string): Promise<Reply> {
-    return this.#inTurn(() => this.#send(url, { method: 'GET' }));
+    return this.#exclusively(() => this.#send(url, { method: 'GET' }));
   }
 
   /** An account without a URL sends its key instead. A request without content only reads. */
   async post({ key, account_url: kid }: Account, url: string, content?: object): Promise<Reply> {
     const { newNonce } = await this.directory();
     const signer = kid === '' ? { jwk: publicJwk(key) } : { kid };
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       for (let tries = 1; ; tries++) {
         if (this.#nonce === undefined) this.#accepted(await this.#send(newNonce, { method: 'HEAD' }));
         const body = JSON.stringify(signedByAccount(key, { ...signer, url, nonce: this.#nonce }, content));
@@ -66,9 +66,9 @@ export class Session {
   }
 
   /** When the authority turns out to be unavailable, the requests that wait behind that one fail with it. */
-  #inTurn(request: () => Promise<Reply>): Promise<Reply> {
+  #exclusively(request: () => Promise<Reply>): Promise<Reply> {
     const known = this.#lastOutage;
-    return this.#turns.take(async () => {
+    return this.#mutex.run(async () => {
       if (this.#lastOutage && this.#lastOutage !== known) throw this.#lastOutage;
       try {
         return this.#accepted(await request());

@@ -1,4 +1,4 @@
-/** Takes the steps of one turn of a WAL archive: commits their writes, and makes their calls. It decides nothing. */
+/** Reconciles a WAL archive: commits the writes of the steps, and makes their calls. It decides nothing. */
 import type { Millis } from '../../../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../../../lib/errors.js';
 import { archiveOf } from '../../../../model/volume/archive.js';
@@ -13,23 +13,25 @@ import { withPool } from '../pool.js';
 import { clusterIdOf, ownRepository } from '../repository.js';
 import { afterAnswer, afterFailure, mayFail } from './answers.js';
 import { databaseIn, ship, targetNamed, type ArchiveCaller } from './flush.js';
+import { archivedTask, nextStep } from './next-step.js';
 import { spoolName } from './receiver.js';
-import type { Answer, Call, ArchiveMemory, State, Step, ArchiveTurn } from './state.js';
-import { archivedTask, nextStep } from './turn.js';
+import type { Answer, Call, ArchiveMemory, State, Step, ArchiveProgress } from './state.js';
 
-export type TurnOptions = LoopOptions & { callNode: CallNode };
+export type ReconcileOptions = LoopOptions & { callNode: CallNode };
 
-/** Returns when the next turn is due. Throws VOLUME_CHANGED if another copy becomes the true one meanwhile. */
-export const runTurn: typeof takeSteps = (options, volume, memory, signal) =>
+/**
+ * Returns when the next reconciliation is due. Throws VOLUME_CHANGED if another copy becomes the true one meanwhile.
+ */
+export const reconcileArchive: typeof takeSteps = (options, volume, memory, signal) =>
   withPool(options, `archive ${volume.id}`, (pooled) => takeSteps(pooled, volume, memory, signal));
 
 async function takeSteps(
-  { store, callNode, clock, random, log }: TurnOptions,
+  { store, callNode, clock, random, log }: ReconcileOptions,
   first: Volume,
   memory: ArchiveMemory,
   signal: AbortSignal,
 ): Promise<Millis | 'on change'> {
-  const turn: ArchiveTurn = { began: clock.now(), task: archivedTask(store.view, first), called: [] };
+  const progress: ArchiveProgress = { began: clock.now(), task: archivedTask(store.view, first), called: [] };
   let volume = first;
 
   const commit = async (decide: (state: State) => Step): Promise<Step> => {
@@ -38,11 +40,11 @@ async function takeSteps(
       const stored = view.volumes.get(first.id);
       if (stored?.generation !== first.generation) throw swarmError('VOLUME_CHANGED', { name: first.name });
       const time = { now: clock.now(), monotonic: clock.monotonic() };
-      step = decide({ view, volume: stored, status: statusOf(stored), turn, memory, random, ...time });
+      step = decide({ view, volume: stored, status: statusOf(stored), progress, memory, random, ...time });
       volume = step.status === undefined ? stored : withArchive(stored, step.status);
       return [...(sameMessage(volume, stored) ? [] : [updated(volume)]), ...(step.changes ?? [])];
     });
-    Object.assign(turn, step.turn);
+    Object.assign(progress, step.progress);
     Object.assign(memory, step.memory);
     return step;
   };
@@ -61,7 +63,7 @@ async function takeSteps(
     let step = await commit(nextStep).catch(recover);
     const { call } = step;
     if (call) {
-      turn.called = [...turn.called, call];
+      progress.called = [...progress.called, call];
       step = await perform({ view: store.view, callNode, clock, signal }, volume, call).then(
         (answer) => commit((state) => afterAnswer(state, answer)),
         (error: unknown) => recover(error, call),

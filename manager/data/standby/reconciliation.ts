@@ -1,4 +1,4 @@
-/** One turn for a database with a standby: asks the primary, and takes the step that step.ts decides. */
+/** One reconciliation for a database with a standby: asks the primary, and takes the step that step.ts decides. */
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { randomBase36 } from '../../../lib/id.js';
@@ -44,9 +44,9 @@ import {
 } from './record.js';
 import { afterAnswer, nextStep } from './step.js';
 
-export type TurnOptions = ObserverOptions & { callNode: CallNode };
+export type ReconcileOptions = ObserverOptions & { callNode: CallNode };
 
-/** When the next turn is due. */
+/** When the next reconciliation is due. */
 type Next = Millis | 'on change';
 
 const DEFAULT_PORT = 5432;
@@ -61,14 +61,14 @@ const basisOf = ({ generation, standby, survey, operation }: Volume) => ({
   operation: operation?.id,
 });
 
-export class Turn {
-  readonly #options: TurnOptions;
+export class Reconciliation {
+  readonly #options: ReconcileOptions;
   readonly #volume: Volume;
   readonly #view: StoreView;
   readonly #signal: AbortSignal;
   readonly #observer: PairObserver;
 
-  constructor(options: TurnOptions, volume: Volume, observer: PairObserver, signal: AbortSignal) {
+  constructor(options: ReconcileOptions, volume: Volume, observer: PairObserver, signal: AbortSignal) {
     this.#observer = observer;
     this.#options = options;
     this.#volume = volume;
@@ -76,7 +76,7 @@ export class Turn {
     this.#signal = signal;
   }
 
-  async take(): Promise<Next> {
+  async run(): Promise<Next> {
     try {
       return await this.#step();
     } catch (error) {
@@ -199,7 +199,7 @@ export class Turn {
       return withNote(dated, note, now);
     });
     if (wait === 'standby catches up' || isPromoting(volume)) return limits.standby_look_ms;
-    return found || note.trouble === 'cannot_take_over' ? limits.standby_turn_ms : 'on change';
+    return found || note.trouble === 'cannot_take_over' ? limits.standby_interval_ms : 'on change';
   }
 
   async #removeClone(): Promise<Next | undefined> {
@@ -209,7 +209,7 @@ export class Turn {
       if (!(await this.#hasTrueCopy())) return undefined;
       if (isUnproven(this.#volume, id))
         return this.#commit((stored, context) => withCloneKept(stored, id, nodeId, context));
-      await this.#call(nodeId, 'volume-remove', { name: cloneVolume(id, nodeId) }, limits.standby_turn_ms);
+      await this.#call(nodeId, 'volume-remove', { name: cloneVolume(id, nodeId) }, limits.standby_interval_ms);
     }
     return this.#commit((stored) => withoutClone(stored, id));
   }
@@ -221,7 +221,7 @@ export class Turn {
       node_id,
       'volume-survey',
       { names: [name], unread: [name] },
-      limits.standby_turn_ms,
+      limits.standby_interval_ms,
     );
     const finding = found[0]?.[1];
     return (
@@ -251,7 +251,7 @@ export class Turn {
   async #checkMarks(): Promise<void> {
     const { id, node_id: nodeId } = standbyOf(this.#volume);
     const names = [cloneVolume(id, nodeId)];
-    const { found } = await this.#call(nodeId, 'volume-survey', { names, unread: names }, limits.standby_turn_ms);
+    const { found } = await this.#call(nodeId, 'volume-survey', { names, unread: names }, limits.standby_interval_ms);
     if (found[0]?.[1].mark === undefined)
       throw failed(`swarmd on ${shownNode(this.#view, nodeId)} cannot reach the folder of the standby's volume`);
   }
@@ -297,7 +297,7 @@ export class Turn {
     return inTime(clock, { ms, late, signal: this.#signal }, (signal) => callNode(nodeId, name, request, { signal }));
   }
 
-  /** Writes nothing if the record has changed since the turn began. The next turn then decides again. */
+  /** Writes nothing if the record has changed since the reconciliation began. The next one then decides again. */
   async #commit(change: (stored: Volume, context: Context) => Volume): Promise<Next> {
     await this.#options.store.update((view) => {
       const stored = view.volumes.get(this.#volume.id);

@@ -10,33 +10,36 @@ import { majorityObstacle } from './majority.js';
 /** What was found on the host of a node. `status` is undefined if its daemon does not answer. */
 export type Visit<Survey> = { failure: string } | { survey: Survey; status: LocalStatus | undefined };
 
-export interface Turn {
+export interface NodeStep {
   /** As it was when the plan was made. */
   node: Node;
-  /** An earlier run has begun this turn. */
+  /** An earlier run has begun this step. */
   isBegun: boolean;
-  /** The command runs on that host, and does not survive the turn. */
+  /** The command runs on that host, and does not survive the step. */
   endsCommand?: boolean;
 }
 
-export interface Turns<T> {
+export interface RollingPlan<T> {
   /** In their order, unless another manager takes the lead meanwhile. */
   steps: T[];
   /** Why the round cannot begin. */
   obstacles: string[];
 }
 
-/** `turnOf` returns a node's turn, an obstacle, or undefined if there is nothing to do. */
-export function planTurns<T extends Turn>(view: SwarmView, turnOf: (node: Node) => T | string | undefined): Turns<T> {
+/** `stepOf` returns a node's step, an obstacle, or undefined if there is nothing to do. */
+export function planSteps<T extends NodeStep>(
+  view: SwarmView,
+  stepOf: (node: Node) => T | string | undefined,
+): RollingPlan<T> {
   const steps: T[] = [];
   const obstacles: string[] = [];
   for (const node of view.nodes) {
-    const outcome = turnOf(node);
+    const outcome = stepOf(node);
     if (typeof outcome === 'string') obstacles.push(`${nodeName(node)}: ${outcome}`);
     else if (outcome) steps.push(outcome);
   }
   if (obstacles.length > 0) obstacles.push('To leave a node as it is, add --skip NODE.');
-  // A manager whose turn has begun is well again before the next one restarts.
+  // A manager whose step has begun is well again before the next one restarts.
   const begun = steps.filter(({ isBegun }) => isBegun).map(({ node }) => node.id);
   const [majority] = steps.flatMap(({ node, isBegun }) => (isBegun ? [] : (majorityObstacle(view, node, begun) ?? [])));
   if (majority !== undefined) obstacles.push(majority);
@@ -61,24 +64,24 @@ export function foundOn<Survey>(
   return isOther ? `the host at its address is not this node. Run: ${relabel}` : visit;
 }
 
-/** Sorts turns: those that have begun, followers, the leader, workers. One that ends the command is the last. */
-export function inOrder<T extends Turn>(turns: readonly T[], { nodes }: SwarmView): T[] {
+/** Sorts steps: those that have begun, followers, the leader, workers. One that ends the command is the last. */
+export function inOrder<T extends NodeStep>(steps: readonly T[], { nodes }: SwarmView): T[] {
   const leader = nodes.find(({ manager_status }) => manager_status?.leader)?.id;
-  const rank = ({ node, isBegun, endsCommand }: Turn): number => {
+  const rank = ({ node, isBegun, endsCommand }: NodeStep): number => {
     if (isBegun) return 0;
     if (endsCommand) return 4;
     if (node.spec.role === 'worker') return 3;
     return node.id === leader ? 2 : 1;
   };
-  return turns.toSorted((a, b) => rank(a) - rank(b) || naturalOrder(nodeName(a.node), nodeName(b.node)));
+  return steps.toSorted((a, b) => rank(a) - rank(b) || naturalOrder(nodeName(a.node), nodeName(b.node)));
 }
 
 /** Returns a warning if the round takes away a manager that the swarm cannot spare. */
-export function pauseWarning(turns: readonly Turn[], view: SwarmView): string[] {
+export function pauseWarning(steps: readonly NodeStep[], view: SwarmView): string[] {
   const { length } = managersOf(view);
-  if (length > 2 || !turns.some(({ node }) => node.spec.role === 'manager')) return [];
+  if (length > 2 || !steps.some(({ node }) => node.spec.role === 'manager')) return [];
   const has = length === 1 ? 'one manager' : 'two managers';
   return [`With ${has}, changes of the swarm pause while a manager restarts.`];
 }
 
-export const roleOf = ({ node }: Turn): string => (node.manager_status?.leader ? 'leader' : node.spec.role);
+export const roleOf = ({ node }: NodeStep): string => (node.manager_status?.leader ? 'leader' : node.spec.role);

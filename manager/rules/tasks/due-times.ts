@@ -28,7 +28,7 @@ export function settledUntil(
  * - `lookAgain`: nothing before this time.
  * - `due`: the last of the times that have come. If both are undefined, it is too late for all of them.
  */
-export function nextTurn(schedule: string, settled: Millis, now: Millis): { lookAgain?: Millis; due?: Millis } {
+export function nextDue(schedule: string, settled: Millis, now: Millis): { lookAgain?: Millis; due?: Millis } {
   const next = nextTime(schedule, settled);
   if (next > now) return { lookAgain: Math.min(next, now + LOOK_AGAIN) };
   const due = lastTime(schedule, Math.max(settled, now - LATE_MAX - 1), now);

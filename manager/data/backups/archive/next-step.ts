@@ -1,6 +1,7 @@
 /**
- * The next step of a turn of a WAL archive. Pure: run-turn.ts takes the steps, and answers.ts says what follows from a
- * call. Each rule returns a step until its part of the state is as it should be. So any step may be the last one.
+ * The next step of a reconciliation of a WAL archive. Pure: reconcile.ts takes the steps, and answers.ts says what
+ * follows from a call. Each rule returns a step until its part of the state is as it should be. So any step may be the
+ * last one.
  */
 import { rfc3339 } from '../../../../lib/clock.js';
 import { swarmError } from '../../../../lib/errors.js';
@@ -54,14 +55,14 @@ export const archivedTask = (view: StoreView, volume: Volume): Task | undefined 
 
 /** Throws ARCHIVE_FAILED, and the errors with which a service is refused. */
 export function nextStep(state: State): Step {
-  const { view, volume, turn } = state;
+  const { view, volume, progress } = state;
   const { backup: policy } = volume.policy;
-  if (archivedTask(view, volume)?.id !== turn.task?.id) return { next: 0 };
-  return policy && turn.task ? follow(state, policy, turn.task) : idle(state);
+  if (archivedTask(view, volume)?.id !== progress.task?.id) return { next: 0 };
+  return policy && progress.task ? follow(state, policy, progress.task) : idle(state);
 }
 
 function follow(state: State, policy: BackupPolicy, task: Task): Step {
-  const { report } = state.turn;
+  const { report } = state.progress;
   const { secret } = receiverOf(state.view, state.volume.id);
   if (!secret) return createPassword(state);
   if (!report)
@@ -79,7 +80,7 @@ function follow(state: State, policy: BackupPolicy, task: Task): Step {
     noteReceived(state, report) ??
     ship(state, report) ??
     awaitReceiver(state, report) ??
-    record(state, { failure: state.turn.failure ?? '' }) ??
+    record(state, { failure: state.progress.failure ?? '' }) ??
     tidy(state) ??
     endOnSchedule(state)
   );
@@ -87,7 +88,7 @@ function follow(state: State, policy: BackupPolicy, task: Task): Step {
 
 /** No task serves, or its WAL is no longer wanted. */
 function idle(state: State): Step {
-  const { view, volume, status, turn } = state;
+  const { view, volume, status, progress } = state;
   const isWanted = wantsArchive(volume);
   const followed = view.tasks.get(status.task_id);
   const hasEnded = !followed || isTerminal(followed.status.state);
@@ -102,8 +103,8 @@ function idle(state: State): Step {
     (isWanted ? shipRest(state, hasEnded) : (record(state, receiverLeft(status)) ?? release(state))) ??
     clearLeftNode(state) ?? {
       ...SLEEP,
-      status: isOver ? null : { failure: turn.failure ?? '', ...(hasEnded && { task_id: '' }) },
-      ...(turn.failure && { next: limits.archive_turn_ms }),
+      status: isOver ? null : { failure: progress.failure ?? '', ...(hasEnded && { task_id: '' }) },
+      ...(progress.failure && { next: limits.archive_interval_ms }),
     }
   );
 }
@@ -113,8 +114,8 @@ const SLEEP: Step = { memory: { waitsSince: undefined }, next: 'on change' };
 const record = ({ status }: State, change: Partial<ArchiveStatus>): Maybe =>
   sameMessage({ ...status, ...change }, status) ? undefined : { status: change };
 
-const once = ({ turn }: State, call: Call): Maybe =>
-  turn.called.some(({ kind }) => kind === call.kind) ? undefined : { call };
+const once = ({ progress }: State, call: Call): Maybe =>
+  progress.called.some(({ kind }) => kind === call.kind) ? undefined : { call };
 
 function createPassword({ view, volume: { id }, random }: State): Step {
   if (view.secrets.byName(receiverName(id)))
@@ -123,7 +124,9 @@ function createPassword({ view, volume: { id }, random }: State): Step {
   return { changes: [{ action: 'create', kind: 'secret', object }] };
 }
 
-/** The receiver has got more than the last turn has seen. The next task must prove that it has all of that. */
+/**
+ * The receiver has got more than the last reconciliation has seen. The next task must prove that it has all of that.
+ */
 function seal(state: State): Maybe {
   const { view, volume, status, memory } = state;
   const node = view.nodes.get(status.node_id);
@@ -144,8 +147,8 @@ function examine({ view, volume, status }: State, policy: BackupPolicy, task: Ta
 
 /** From here on, base backups of the task are stored with this chain, and a receiver may follow it. */
 function joinChain(state: State, { target }: BackupPolicy, task: Task, report: Report): Maybe {
-  const { view, volume, status, turn, memory } = state;
-  if (turn.isJoined) return undefined;
+  const { view, volume, status, progress, memory } = state;
+  if (progress.isJoined) return undefined;
   const own = ownRepository(view, targetNamed(view, target), volume.id);
   const cause = breakOf(state, report, own);
   const hasRest = cause && isUp(view, status.node_id) && memory.shipped !== ALL_SHIPPED;
@@ -158,7 +161,7 @@ function joinChain(state: State, { target }: BackupPolicy, task: Task, report: R
         ...replacement(state, report),
         ...(cause && newChain(state, report, cause)),
       },
-      turn: { isJoined: true, report: cause ? withoutReceiver(report) : report },
+      progress: { isJoined: true, report: cause ? withoutReceiver(report) : report },
       memory: { isSealed: false, ...(task.id !== status.task_id && { shipped: '' }) },
     }
   );
@@ -167,12 +170,12 @@ function joinChain(state: State, { target }: BackupPolicy, task: Task, report: R
 /** What the database has said of its receiver does not hold for the next one. */
 const withoutReceiver = (report: Report): Report => ({ ...report, receiver: 'absent' });
 
-function clearLeftNode({ view, volume, status, turn }: State): Maybe {
+function clearLeftNode({ view, volume, status, progress }: State): Maybe {
   for (const nodeId of status.left_nodes) {
     if (!view.nodes.get(nodeId) || !view.backupTargets.byName(status.target))
       return { status: withoutLeftNode(status, nodeId) };
     const isFree = isUp(view, nodeId) && receiversOn(view, volume.id, nodeId).length === 0;
-    const wasTried = turn.called.some((call) => call.kind === 'clear' && call.nodeId === nodeId);
+    const wasTried = progress.called.some((call) => call.kind === 'clear' && call.nodeId === nodeId);
     if (isFree && !wasTried) return { call: { kind: 'clear', nodeId } };
   }
   return undefined;
@@ -181,7 +184,7 @@ function clearLeftNode({ view, volume, status, turn }: State): Maybe {
 function placeReceiver({ view, volume, status }: State, task: Task, report: Report): Maybe {
   const { id: node_id } = nodeForReceiver(view, volume, task, targetNamed(view, status.target));
   if (node_id === status.node_id) return undefined;
-  return { status: { ...receiverLeft(status), node_id }, turn: { report: withoutReceiver(report) } };
+  return { status: { ...receiverLeft(status), node_id }, progress: { report: withoutReceiver(report) } };
 }
 
 /** A receiver is never updated. It is removed, and the next one starts when its volume is free. */
@@ -210,9 +213,9 @@ function requestBase(state: State): Maybe {
 
 function noteReceived(state: State, { receiver, recordEnd }: Report): Maybe {
   if (receiver !== 'current') return undefined;
-  const { turn, status } = state;
+  const { progress, status } = state;
   return record(state, {
-    received_until: rfc3339(turn.began),
+    received_until: rfc3339(progress.began),
     received_position: recordEnd || status.received_position,
   });
 }
@@ -247,12 +250,12 @@ function awaitReceiver(state: State, report: Report): Maybe {
 
 /** Removes the parts that no base backup needs. */
 function tidy(state: State): Maybe {
-  const { view, volume, status, turn, memory, monotonic } = state;
+  const { view, volume, status, progress, memory, monotonic } = state;
   const { at = -Infinity, snapshot } = memory.tidied ?? {};
   const { last_snapshot: last } = volume.backup_status;
   const isDue = snapshot !== last || monotonic - at >= limits.archive_tidy_ms;
-  if (!status.has_base || !(isDue || turn.needless) || isAnyRead(view)) return undefined;
-  if (turn.needless) return once(state, { kind: 'forget', snapshots: turn.needless });
+  if (!status.has_base || !(isDue || progress.needless) || isAnyRead(view)) return undefined;
+  if (progress.needless) return once(state, { kind: 'forget', snapshots: progress.needless });
   const listing = once(state, { kind: 'list' });
   return listing && { ...listing, memory: { tidied: { at: monotonic, snapshot: last } } };
 }
@@ -261,9 +264,9 @@ function tidy(state: State): Maybe {
 const isAnyRead = (view: StoreView): boolean =>
   [...view.volumes.values()].some((volume) => !admits(view, volume, 'removal of WAL'));
 
-const endOnSchedule = ({ turn, now }: State): Step => ({
+const endOnSchedule = ({ progress, now }: State): Step => ({
   memory: { waitsSince: undefined },
-  next: Math.max(limits.archive_look_ms, Math.min(turn.began - now, 0) + limits.archive_turn_ms),
+  next: Math.max(limits.archive_look_ms, Math.min(progress.began - now, 0) + limits.archive_interval_ms),
 });
 
 /** The replication slot must go, or the database would keep its WAL for nobody. */
