@@ -106,13 +106,13 @@ test('update swarm: the external CAs are those in the client’s `CAConfig`, and
 });
 
 test('update swarm: a root that a client sends starts a rotation, unless it is the present one', async (t) => {
-  const wish = async (CAConfig: object) => {
+  const rotate = async (CAConfig: object) => {
     const { rotate_root: root } = await updated(t, CAConfig);
     return root && [root.certificate.toString(), root.key.toString()];
   };
   const [SigningCACert, SigningCAKey] = [pem('bmV3'), 'key'];
-  assert.deepEqual(await wish({ ForceRotate: 1, SigningCACert, SigningCAKey }), [SigningCACert, SigningCAKey]);
-  assert.deepEqual(await wish({ ForceRotate: 2 }), ['', '']);
-  assert.equal(await wish({ ForceRotate: 1 }), null);
-  assert.equal(await wish({ ForceRotate: 1, SigningCACert: pem('b2xk').trim(), SigningCAKey }), null);
+  assert.deepEqual(await rotate({ ForceRotate: 1, SigningCACert, SigningCAKey }), [SigningCACert, SigningCAKey]);
+  assert.deepEqual(await rotate({ ForceRotate: 2 }), ['', '']);
+  assert.equal(await rotate({ ForceRotate: 1 }), null);
+  assert.equal(await rotate({ ForceRotate: 1, SigningCACert: pem('b2xk').trim(), SigningCAKey }), null);
 });

@@ -85,7 +85,7 @@ async function buildOne(
     const exported = new ExportedImage(
       tools,
       () => engine.stream('GET', `${imagePath(inspected.Id)}/get`),
-      (wish) => withLocalEngine(io, (own) => readStore(own, inspected, wish)),
+      (request) => withLocalEngine(io, (own) => readStore(own, inspected, request)),
     );
     const tag = earlierTag(inspected) ?? contentTag(await exported.digest());
     const variant = { build: asBuild(platform), tag, inspected, exported };

@@ -11,7 +11,7 @@ import { swarmError } from '../../lib/errors.js';
 import type { Io } from '../app.js';
 import { LayerCache } from './layer-cache.js';
 import { Spool, type Spooled } from './spool.js';
-import type { ImageConfig, Reading, Wish } from './store/read-store.js';
+import type { ImageConfig, Reading, ReadRequest } from './store/read-store.js';
 
 export interface ExportTools {
   cache: LayerCache;
@@ -32,7 +32,7 @@ export async function withExportTools<Result>(
 }
 
 /** Resolves to undefined if the image must be exported. */
-export type ReadStore = (wish: Wish) => Promise<Reading | undefined>;
+export type ReadStore = (request: ReadRequest) => Promise<Reading | undefined>;
 
 /** Its methods throw ARCHIVE_UNREADABLE, FILE_UNWRITABLE, and errors of the local engine. */
 export class ExportedImage {
@@ -79,7 +79,7 @@ export class ExportedImage {
     return { files };
   }
 
-  async #read(isWanted: Wish['isWanted']): Promise<ImageConfig> {
+  async #read(isWanted: ReadRequest['isWanted']): Promise<ImageConfig> {
     const stored = await this.#readStore?.({ isWanted, spool: this.#tools.spool });
     if (!stored) this.#readStore = undefined;
     const { config, layers } = stored ?? (await this.#export(isWanted));
@@ -88,7 +88,7 @@ export class ExportedImage {
   }
 
   /** Keeps the wanted layers, and those that it cannot recognize yet: the list of layers comes last. */
-  async #export(isWanted: Wish['isWanted']): Promise<Reading> {
+  async #export(isWanted: ReadRequest['isWanted']): Promise<Reading> {
     const { cache, spool } = this.#tools;
     const [image, ...more] = await readImageArchive(await this.archive(), async (file) => {
       const id = cache.get('id', file.name);

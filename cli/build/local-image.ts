@@ -38,7 +38,7 @@ export async function findLocalImage(app: App, image: string): Promise<LocalImag
     const found = await findIn(ofDocker, image);
     return {
       ...found,
-      readStore: (wish) => withLocalEngine(app.io, (engine) => readStore(engine, found.inspected, wish)),
+      readStore: (request) => withLocalEngine(app.io, (engine) => readStore(engine, found.inspected, request)),
     };
   } catch (error) {
     if (!app.endpoint.isLocal || !NOT_IN_DOCKER.some((code) => hasCode(error, code))) throw error;

@@ -50,7 +50,7 @@ export const routeSettingFlags: readonly Flag<SettingsDraft>[] = grouped<Setting
   ],
 );
 
-/** An empty file must not count as the wish to remove the setting. */
+/** An empty file must not count as a request to remove the setting. */
 function contentOf({ readFile }: SettingsDraft, path: string, flag: string): string {
   const content = readFile(path).trim();
   if (content === '') throw swarmError('INVALID_FIELD', { field: flag, value: path, expected: 'it is empty' });

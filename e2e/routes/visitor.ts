@@ -20,10 +20,10 @@ export class Visitor {
   }
 
   /** Resolves when it is served. `server`: the name server. */
-  static async start(lab: Lab, host: string, wish: { name: string; server: string; timeoutMs: number }) {
-    const visitor = new Visitor(join(hostDir(lab.name, host), 'visits'), wish.timeoutMs);
+  static async start(lab: Lab, host: string, options: { name: string; server: string; timeoutMs: number }) {
+    const visitor = new Visitor(join(hostDir(lab.name, host), 'visits'), options.timeoutMs);
     writeFileSync(visitor.#file, '');
-    const args = [wish.name, wish.server, String(wish.timeoutMs), '/run/lab/visits'];
+    const args = [options.name, options.server, String(options.timeoutMs), '/run/lab/visits'];
     await lab.startProgram(host, 'visitor', [process.execPath, MAIN, ...args]);
     await visitor.served(0);
     return visitor;

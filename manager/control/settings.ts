@@ -107,13 +107,13 @@ export class SettingsApi {
   }
 
   /** Begins a rotation for the cluster at `version`, whose root signs the new one. */
-  async #rotation({ version, spec }: UpdateClusterRequest, wish: NewRoot): Promise<RootRotation> {
+  async #rotation({ version, spec }: UpdateClusterRequest, newRoot: NewRoot): Promise<RootRotation> {
     const { view } = this.#store;
     const cluster = stored(view);
     assertVersion(cluster, version, 'cluster');
     checkManagersRotate(view.nodes.values());
     const options = { now: this.#clock.now(), random: this.#random, identity: this.#identity.current };
-    return beginRotation({ ...cluster, spec: spec ?? cluster.spec }, wish, options);
+    return beginRotation({ ...cluster, spec: spec ?? cluster.spec }, newRoot, options);
   }
 }
 

@@ -6,17 +6,20 @@ import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
 import { makeNode } from '../../proto/objects.js';
 import type { CallNode } from '../access/tunnels/node-calls.js';
 import { HostPathSurveyor } from '../data/host-paths/surveyor.js';
-import { VolumeCluster, type Wish } from './volume-cluster.js';
+import { VolumeCluster, type SpecOverrides } from './volume-cluster.js';
 
 /** "/a" mounts a path, "/a:ro" read-only, and "/a:create" with `create_host_path`. "a" is a volume. */
-export function mounting(texts: string[], { constraints = [], image = 'app:1', ...wish }: Wish = {}): Wish {
+export function mounting(
+  texts: string[],
+  { constraints = [], image = 'app:1', ...overrides }: SpecOverrides = {},
+): SpecOverrides {
   const mounts = texts.map((text, at): MountInput => {
     const [source = '', option] = text.split(':');
     const mount = { source, target: `/${at}`, read_only: option === 'ro' };
     if (!source.startsWith('/')) return { ...mount, type: 'volume' };
     return { ...mount, type: 'bind', bind_options: { create_mountpoint: option === 'create' } };
   });
-  return { ...wish, task_template: { container_spec: { image, mounts }, placement: { constraints } } };
+  return { ...overrides, task_template: { container_spec: { image, mounts }, placement: { constraints } } };
 }
 
 export class Hosts {

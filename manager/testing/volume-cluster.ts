@@ -19,7 +19,7 @@ import { Scheduler } from '../services/scheduler/scheduler.js';
 import type { StoreChange } from '../store/types.js';
 import { VolumeStore } from './volumes.js';
 
-export interface Wish extends ServiceSpecInput {
+export interface SpecOverrides extends ServiceSpecInput {
   /** Sources of its mounts. Default: "data". ":ro" at the end mounts one read-only. */
   mounts?: string[];
   /** Whether its volumes start with the files of a project. */
@@ -34,8 +34,8 @@ export const START_FIRST = { update_config: { order: 'start_first', parallelism:
 const STEP_MS: Millis = 20;
 const WAY_UP: Partial<Record<TaskState, TaskState>> = { assigned: 'ready', ready: 'starting', starting: 'running' };
 
-export function specOf(name: string, wish: Wish = {}): ServiceSpec {
-  const { mounts: sources = ['data'], constraints = [], image = 'app:1', cpus = 0, isSeeded, ...spec } = wish;
+export function specOf(name: string, overrides: SpecOverrides = {}): ServiceSpec {
+  const { mounts: sources = ['data'], constraints = [], image = 'app:1', cpus = 0, isSeeded, ...spec } = overrides;
   const mounts = sources.map((text, at) => ({
     type: 'volume' as const,
     source: text.replace(/:ro$/, ''),
@@ -99,17 +99,17 @@ export class VolumeCluster extends VolumeStore {
   }
 
   /** Creates or updates the services in one commit. */
-  deployAll(wishes: Record<string, Wish>): Promise<void> {
-    const changes = Object.entries(wishes).map(([name, wish]): StoreChange => {
-      const [old, spec] = [this.view.services.byName(name), specOf(name, wish)];
+  deployAll(byService: Record<string, SpecOverrides>): Promise<void> {
+    const changes = Object.entries(byService).map(([name, overrides]): StoreChange => {
+      const [old, spec] = [this.view.services.byName(name), specOf(name, overrides)];
       if (!old) return { action: 'create', kind: 'service', object: makeService({ id: `s${++this.#created}`, spec }) };
       const change = changeOf({ view: this.view, now: this.clock.now() }, old, spec);
       return { action: 'update', kind: 'service', object: { ...old, ...change } };
     });
     return this.change(...changes);
   }
-  deploy(name: string, wish: Wish = {}): Promise<void> {
-    return this.deployAll({ [name]: wish });
+  deploy(name: string, overrides: SpecOverrides = {}): Promise<void> {
+    return this.deployAll({ [name]: overrides });
   }
   remove(name: string): Promise<void> {
     return this.change({ action: 'remove', kind: 'service', object: this.view.services.byName(name)! });

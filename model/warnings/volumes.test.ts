@@ -14,8 +14,8 @@ import { plainEngines } from './testing/cluster.js';
 const nodes = ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } }));
 const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
 
-type Wish = ServiceSpecInput & { on?: string; mount?: MountInput };
-function db({ on, mount, ...spec }: Wish = {}): ServiceSpec {
+type SpecOverrides = ServiceSpecInput & { on?: string; mount?: MountInput };
+function db({ on, mount, ...spec }: SpecOverrides = {}): ServiceSpec {
   const container_spec = { mounts: [{ type: 'volume' as const, source: 'data', target: '/d', ...mount }] };
   const placement = { constraints: on ? [`node.hostname==${on}`] : [] };
   return makeServiceSpec({ name: 'db', task_template: { container_spec, placement }, ...spec });
@@ -45,9 +45,9 @@ async function warnings(specs: ServiceSpec | ServiceSpec[], setting: Setting = {
   const call = { caller: { kind: 'local' as const }, signal: new AbortController().signal };
   return (await warningsAbout({ services, forecast }, { cluster, call })).map(({ text }) => text).join('\n');
 }
-const choosing = (on_loss: 'wait' | 'empty', source = 'data'): Wish => ({ volumes: [{ source, on_loss }] });
-const replicas = (count: number): Wish => ({ mode: { replicated: { replicas: count } } });
-const backedUp = (backup: BackupPolicyInput): Wish => ({ volumes: [{ source: 'data', backup }] });
+const choosing = (on_loss: 'wait' | 'empty', source = 'data'): SpecOverrides => ({ volumes: [{ source, on_loss }] });
+const replicas = (count: number): SpecOverrides => ({ mode: { replicated: { replicas: count } } });
+const backedUp = (backup: BackupPolicyInput): SpecOverrides => ({ volumes: [{ source: 'data', backup }] });
 
 test('an upgraded cluster names the services that would start empty, and the one command', async () => {
   const upgraded = { cluster: { spec: {} } };
@@ -80,8 +80,8 @@ test('a choice has no effect on tasks that use the copy of their node, or a driv
 });
 
 test('start-first does not apply to a task that writes to a volume for which it would wait', async () => {
-  const shared: Wish = { volumes: [{ source: 'data', shared_by_tasks: true }] };
-  const first: Wish = { update_config: { order: 'start_first' } };
+  const shared: SpecOverrides = { volumes: [{ source: 'data', shared_by_tasks: true }] };
+  const first: SpecOverrides = { update_config: { order: 'start_first' } };
   assert.match(await warnings(db(first)), /^db: updates stop the old task first/);
   for (const other of [choosing('empty'), { ...replicas(2), on: 'h1' }, { mount: { read_only: true } }])
     assert.equal(await warnings(db({ ...first, ...other })), '');

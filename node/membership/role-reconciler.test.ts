@@ -14,12 +14,12 @@ class FakeNode implements RoleActs {
   recorded: NodeRole;
   hasLog: boolean;
   running = false;
-  wish: NodeRole;
+  desired: NodeRole;
   /** Errors by step. */
   readonly broken = new Map<string, Error>();
 
   constructor(role: NodeRole) {
-    this.certified = this.recorded = this.wish = role;
+    this.certified = this.recorded = this.desired = role;
     this.hasLog = role === 'manager';
   }
   facts() {
@@ -28,7 +28,7 @@ class FakeNode implements RoleActs {
   }
   async renew(): Promise<NodeRole> {
     await this.#step('renew');
-    return (this.certified = this.wish);
+    return (this.certified = this.desired);
   }
   async record(role: NodeRole): Promise<void> {
     await this.#step(`record ${role}`);
@@ -67,11 +67,11 @@ async function start(t: TestContext, role: NodeRole) {
 test('role reconciler: promoted, demoted, promoted again', async (t) => {
   const { clock, node, reconciler } = await start(t, 'worker');
   for (let round = 0; round < 2; round++) {
-    node.wish = 'manager';
+    node.desired = 'manager';
     reconciler.told('manager');
     await clock.advance(0);
     assert.deepEqual(node.done.splice(0), ['renew', 'record manager', 'open']);
-    node.wish = 'worker';
+    node.desired = 'worker';
     reconciler.told('worker');
     await clock.advance(0);
     assert.deepEqual(node.done.splice(0), ['renew', 'close', 'record worker', 'wipe']);
@@ -83,7 +83,7 @@ test('role reconciler: promoted, demoted, promoted again', async (t) => {
 
 test('role reconciler: a failure is reported and retried with backoff, and the error is cleared on success', async (t) => {
   const { clock, node, reconciler } = await start(t, 'worker');
-  node.wish = 'manager';
+  node.desired = 'manager';
   node.broken.set('open', swarmError('ADDRESS_IN_USE', { addr: 'here', detail: 'taken' }));
   reconciler.told('manager');
   await clock.advance(0);
@@ -100,12 +100,12 @@ test('role reconciler: a failure is reported and retried with backoff, and the e
 
 test('role reconciler: a failing promotion ends when the managers withdraw it', async (t) => {
   const { clock, node, reconciler } = await start(t, 'worker');
-  node.wish = 'manager';
+  node.desired = 'manager';
   node.broken.set('open', new Error('the leader cannot call back'));
   reconciler.told('manager');
   await clock.advance(1_000);
   node.done.splice(0);
-  node.wish = 'worker';
+  node.desired = 'worker';
   reconciler.told('worker');
   await clock.advance(0);
   assert.deepEqual(node.done, ['renew', 'close', 'record worker']);
@@ -117,7 +117,7 @@ test('role reconciler: if a manager that lags behind certifies the old role, the
   reconciler.told('manager');
   await clock.advance(0);
   assert.equal(reconciler.error && 'code' in reconciler.error && reconciler.error.code, 'ROLE_UNSETTLED');
-  node.wish = 'manager';
+  node.desired = 'manager';
   await clock.advance(1_000);
   assert.ok(node.running);
 });
@@ -146,7 +146,7 @@ test('role reconciler: a manager that was removed from the group returns with an
   reconciler.expelled();
   await clock.advance(0);
   assert.deepEqual(node.done.splice(0), ['close', 'record worker', 'wipe', 'renew', 'record manager', 'open']);
-  node.wish = 'worker';
+  node.desired = 'worker';
   reconciler.expelled();
   await clock.advance(0);
   assert.deepEqual(node.done, ['close', 'record worker', 'wipe', 'renew']);
@@ -194,7 +194,7 @@ test('role reconciler: `until` checks after each step, and ends when the reconci
   void reconciler.until(() => node.running).then(() => (opened = true));
   await clock.advance(0);
   assert.equal(opened, false);
-  node.wish = 'manager';
+  node.desired = 'manager';
   reconciler.told('manager');
   await clock.advance(0);
   assert.equal(opened, true);

@@ -20,13 +20,13 @@ const manager: RoleFacts = {
   doubted: false,
 };
 
-/** Returns the facts after `step` has succeeded. `wish`: the role that the cluster certifies. */
-function after(step: RoleStep, facts: RoleFacts, wish: NodeRole): RoleFacts {
+/** Returns the facts after `step` has succeeded. `desired`: the role that the cluster certifies. */
+function after(step: RoleStep, facts: RoleFacts, desired: NodeRole): RoleFacts {
   switch (step) {
     case 'rest':
       return facts;
     case 'renew':
-      return { ...facts, certified: wish, doubted: false };
+      return { ...facts, certified: desired, doubted: false };
     case 'appoint':
       return { ...facts, recorded: 'manager' };
     case 'open':
@@ -44,13 +44,13 @@ function after(step: RoleStep, facts: RoleFacts, wish: NodeRole): RoleFacts {
 }
 
 /** Returns the steps from `facts` until nothing remains to be done. */
-function steps(facts: RoleFacts, wish: NodeRole): { taken: RoleStep[]; end: RoleFacts } {
+function steps(facts: RoleFacts, desired: NodeRole): { taken: RoleStep[]; end: RoleFacts } {
   const taken: RoleStep[] = [];
   let now = facts;
   for (let step = nextStep(now); step !== 'rest'; step = nextStep(now)) {
     assert.ok(taken.length < 20, `no end: ${taken.join()}`);
     taken.push(step);
-    now = after(step, now, wish);
+    now = after(step, now, desired);
   }
   return { taken, end: now };
 }
@@ -98,15 +98,15 @@ test('role: if the daemon is killed after any step, the next start completes the
     ['expelled, still wanted', { ...manager, manager: 'expelled' }, 'manager'],
     ['expelled and demoted', { ...manager, manager: 'expelled' }, 'worker'],
   ];
-  for (const [what, start, wish] of changes) {
-    const { taken } = steps(start, wish);
+  for (const [what, start, desired] of changes) {
+    const { taken } = steps(start, desired);
     for (let killedAfter = 0; killedAfter <= taken.length; killedAfter++) {
       let now = start;
-      for (const step of taken.slice(0, killedAfter)) now = after(step, now, wish);
+      for (const step of taken.slice(0, killedAfter)) now = after(step, now, desired);
       // At first, no manager contacts the node. Then one does.
-      const alone = steps(restarted(now), wish);
-      const { end } = steps({ ...alone.end, told: wish }, wish);
-      const expected = wish === 'manager' ? manager : resting;
+      const alone = steps(restarted(now), desired);
+      const { end } = steps({ ...alone.end, told: desired }, desired);
+      const expected = desired === 'manager' ? manager : resting;
       assert.deepEqual(end, expected, `${what}, killed after ${taken.slice(0, killedAfter).join() || 'nothing'}`);
     }
   }

@@ -17,7 +17,7 @@ export const DELAY_MAX: Millis = 15_000;
 
 export class Managers {
   pair: Pair;
-  wish: Facts['wish'] = 'standby';
+  desired: Facts['desired'] = 'standby';
   hasQuorum = true;
   /** Of a thousand calls and answers, so many are lost, and so many are delayed for long. */
   unreliability = 0;
@@ -85,7 +85,7 @@ export class Managers {
   }
 
   #store(pair: Pair): void {
-    if (pair.primary !== this.pair.primary && this.wish === 'switchover') this.wish = 'standby';
+    if (pair.primary !== this.pair.primary && this.desired === 'switchover') this.desired = 'standby';
     this.pair = pair;
     this.#backups.push(pair);
     this.#setting.trace?.('record', pair);
@@ -96,7 +96,7 @@ export class Managers {
     const silence = this.#silenceOf(this.#host(pair.standby?.node));
     const free = hosts.filter((host) => host.name !== pair.primary && this.#silenceOf(host) < DOWN_AFTER);
     return {
-      wish: this.wish,
+      desired: this.desired,
       primary: this.#askPrimary(pair),
       standby: silence < DOWN_AFTER ? 'up' : silence < UNFIT_AFTER ? 'down' : 'unfit',
       freeNode: dice.shuffled(free)[0]?.name,

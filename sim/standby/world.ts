@@ -59,7 +59,7 @@ class World implements Setting {
   /** Only a failover that works shows that the database is protected again. */
   heal(): void {
     this.#managers.unreliability = 0;
-    this.#managers.wish = 'standby';
+    this.#managers.desired = 'standby';
     this.#expectCommits(FAULT_MAX + DELAY_MAX + HEALING, 'no commit is confirmed after the faults');
     const [primary, ...others] = this.hosts.filter(({ server }) => server);
     if (others.length > 0) throw new Violation('a former primary still runs');
@@ -77,9 +77,9 @@ class World implements Setting {
       if (fault === 'off') host.stopServer();
       later(() => host.faults.delete(fault));
     };
-    const wish = (wish: Managers['wish']) => () => {
-      managers.wish = wish;
-      later(() => (managers.wish = 'standby'));
+    const request = (desired: Managers['desired']) => () => {
+      managers.desired = desired;
+      later(() => (managers.desired = 'standby'));
     };
     return {
       ...Object.fromEntries(HOST_FAULTS.map((fault) => [fault, onHost(fault)])),
@@ -91,8 +91,8 @@ class World implements Setting {
         managers.hasQuorum = false;
         later(() => (managers.hasQuorum = true));
       },
-      switchover: wish('switchover'),
-      'removed key': wish('no standby'),
+      switchover: request('switchover'),
+      'removed key': request('no standby'),
     };
   }
 

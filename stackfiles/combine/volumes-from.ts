@@ -86,9 +86,9 @@ class Rewrite {
   /** An anonymous volume belongs to one container. With a name, other tasks can mount it, and are placed beside it. */
   #named(mount: MountConfig, service: string): MountConfig {
     if (mount.type !== 'volume' || mount.source !== undefined) return mount;
-    const wish = `${service}${targetOf(mount).replaceAll('/', '.')}`.replace(/[^\w.-]/g, '-');
-    let source = wish;
-    for (let number = 2; Object.hasOwn(this.volumes, source); number++) source = `${wish}-${number}`;
+    const preferred = `${service}${targetOf(mount).replaceAll('/', '.')}`.replace(/[^\w.-]/g, '-');
+    let source = preferred;
+    for (let number = 2; Object.hasOwn(this.volumes, source); number++) source = `${preferred}-${number}`;
     this.volumes[source] = {};
     return this.#changed(mount, { source });
   }

@@ -20,7 +20,7 @@ export interface Reading {
   layers: Map<string, Spooled>;
 }
 
-export interface Wish {
+export interface ReadRequest {
   isWanted: (id: string) => boolean;
   spool: Spool;
 }
@@ -29,7 +29,7 @@ export interface Wish {
 export async function readStore(
   engine: EngineClient,
   image: Inspected,
-  { isWanted, spool }: Wish,
+  { isWanted, spool }: ReadRequest,
 ): Promise<Reading | undefined> {
   const ids = [...(image.RootFS?.Layers ?? [])];
   const wanted = new Map(ids.filter(isWanted).map((id) => [id, ids.indexOf(id)]));

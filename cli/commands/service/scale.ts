@@ -18,11 +18,11 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<WaitFlags>(async (operands, options) => {
       const wanted = parseSpecifiers(operands);
       const services: { id: string; name: string }[] = [];
-      const act = async ({ ref, replicas }: Wish): Promise<void> => {
+      const act = async ({ ref, replicas }: ScaleRequest): Promise<void> => {
         services.push(await scale(app, ref, replicas));
         app.io.out(`${ref} scaled to ${Number(replicas)}\n`);
       };
-      const prefix = ({ ref }: Wish, error: unknown): string => (hasCode(error, 'NOT_FOUND') ? '' : `${ref}: `);
+      const prefix = ({ ref }: ScaleRequest, error: unknown): string => (hasCode(error, 'NOT_FOUND') ? '' : `${ref}: `);
       const failed = await forEach(app, await inOrder(app, wanted), act, prefix);
       const hint = services.length === 1 ? `swarm service ps ${services[0]?.name ?? ''}` : 'swarm service ls';
       const converged = await converge(app, { services, hint }, options);
@@ -31,13 +31,13 @@ export const addCommand: AddCommand = (command, app) => {
   );
 };
 
-interface Wish {
+interface ScaleRequest {
   ref: string;
   replicas: string;
 }
 
 /** Throws USAGE for a wrong specifier, before anything is scaled. */
-function parseSpecifiers(operands: readonly string[]): Wish[] {
+function parseSpecifiers(operands: readonly string[]): ScaleRequest[] {
   return operands.map((text) => {
     const [ref, replicas] = splitPair(text);
     if (ref !== '' && replicas !== '') return { ref, replicas };
@@ -60,18 +60,18 @@ function rightForm(operands: readonly string[]): string {
  * Puts services that stop first, each before those that it depends on. The managers then stop them in this order.
  * Services that do not exist are reported in their turn.
  */
-async function inOrder(app: App, wanted: readonly Wish[]): Promise<readonly Wish[]> {
+async function inOrder(app: App, wanted: readonly ScaleRequest[]): Promise<readonly ScaleRequest[]> {
   const stopping = wanted.filter(({ replicas }) => Number(replicas) === 0);
   if (stopping.length < 2) return wanted;
   const found = await Promise.allSettled(stopping.map(({ ref }) => app.cluster.getService({ ref })));
   const ordered = dependentsFirst(
     found.flatMap((each, at) => {
-      const wish = stopping[at];
-      return each.status === 'fulfilled' && wish ? [{ wish, spec: each.value.spec }] : [];
+      const request = stopping[at];
+      return each.status === 'fulfilled' && request ? [{ request, spec: each.value.spec }] : [];
     }),
   );
-  const first = new Set(ordered.map(({ wish }) => wish));
-  return [...first, ...wanted.filter((wish) => !first.has(wish))];
+  const first = new Set(ordered.map(({ request }) => request));
+  return [...first, ...wanted.filter((request) => !first.has(request))];
 }
 
 async function scale(app: App, ref: string, replicas: string): Promise<{ id: string; name: string }> {

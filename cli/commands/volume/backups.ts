@@ -54,8 +54,8 @@ async function showStates(app: App, format: string): Promise<void> {
   app.io.err(asLines([...doubts.map(doubtLine), ...problems].map((line) => `Warning: ${line}`)));
 }
 
-async function showStored(app: App, wish: Required<Options> & { ref: string }): Promise<ExitCode> {
-  const { ref, target, cluster: cluster_id, format } = wish;
+async function showStored(app: App, options: Required<Options> & { ref: string }): Promise<ExitCode> {
+  const { ref, target, cluster: cluster_id, format } = options;
   const { repositories } = await app.cluster.listBackups({ ref, target, cluster_id }, THROUGH_NODE);
   const isOwn = ref !== '' && target + cluster_id === '' && repositories.length === 1;
   app.io.out(exact(renderSnapshots(repositories, { format, withOrigin: !isOwn }, app.io.clock.now())));

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { makeNode } from '../../../proto/objects.js';
 import { factsOf, type Facts } from './facts.js';
 import { addressesOfNewcomer, addressesOfNode, needsNat, portsBetween } from './peers.js';
-import { inWords, isNeeded, planFor, type Wishes } from './plan.js';
+import { inWords, isNeeded, planFor, type PlanOptions } from './plan.js';
 
 type Lines = Record<string, string | string[]>;
 
@@ -19,7 +19,11 @@ const FIT = {
 const BARE = { engine: '', program: ['apt', 'dnf', 'ip', 'tc', 'sysctl'] };
 const NO_CHOICE = { listen_addr: '', advertise_addr: '', data_path_addr: '' };
 const PORTS = portsBetween([], 0, NO_CHOICE);
-const WISHES: Wishes = { hasOwnEngine: false, runtime: undefined, peers: { addresses: ['10.0.0.1'], ports: PORTS } };
+const OPTIONS: PlanOptions = {
+  hasOwnEngine: false,
+  runtime: undefined,
+  peers: { addresses: ['10.0.0.1'], ports: PORTS },
+};
 
 const factsWith = (lines: Lines): Facts =>
   factsOf(
@@ -28,8 +32,8 @@ const factsWith = (lines: Lines): Facts =>
       .join('\n'),
   );
 
-function plan(lines: Lines, wishes: Partial<Wishes> = {}): string {
-  const { steps, obstacles } = planFor(factsWith(lines), { ...WISHES, ...wishes });
+function plan(lines: Lines, options: Partial<PlanOptions> = {}): string {
+  const { steps, obstacles } = planFor(factsWith(lines), { ...OPTIONS, ...options });
   return (obstacles.length > 0 ? obstacles.map((obstacle) => `No: ${obstacle}`) : steps.map(inWords)).join('\n');
 }
 
@@ -110,8 +114,8 @@ test('a node behind NAT is let in from anywhere, but not at the port of plain VX
 });
 
 test('a host that could join before needs no step now', () => {
-  const needs = (lines: Lines, runtime?: Wishes['runtime']) =>
-    planFor(factsWith(lines), { ...WISHES, runtime }).steps.some(isNeeded);
+  const needs = (lines: Lines, runtime?: PlanOptions['runtime']) =>
+    planFor(factsWith(lines), { ...OPTIONS, runtime }).steps.some(isNeeded);
   assert.ok(!needs({ program: ['apt', 'docker'], firewall: 'firewalld' }));
   assert.ok(needs(BARE));
   assert.ok(needs({}, { words: 'Node.js 24.1.0', needsLibatomic: false }));

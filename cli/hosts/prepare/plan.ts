@@ -30,7 +30,7 @@ export interface Peers {
   areBehindNat?: boolean;
 }
 
-export interface Wishes {
+export interface PlanOptions {
   /** The user has named an engine, which swarmd checks itself. */
   hasOwnEngine: boolean;
   /** The Node.js that comes with swarm-ts, if the host has none that fits. */
@@ -39,7 +39,7 @@ export interface Wishes {
 }
 
 /** The plan for a host that is to become a node. */
-export function planFor(facts: Facts, { hasOwnEngine, runtime, peers }: Wishes): Plan {
+export function planFor(facts: Facts, { hasOwnEngine, runtime, peers }: PlanOptions): Plan {
   if (facts.system !== 'Linux') return { steps: [], obstacles: [`It runs ${facts.system}, and a node needs Linux.`] };
   const need = hasOwnEngine ? {} : engineNeedOf(facts);
   const needsLibatomic = runtime?.needsLibatomic === true && facts.lacksLibatomic;

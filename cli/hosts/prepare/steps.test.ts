@@ -6,7 +6,7 @@ import { planFor } from './plan.js';
 import { carryOut } from './steps.js';
 
 const BARE = factsOf('system=Linux\nids=debian\nsystemd=yes\nprogram=apt');
-const WISHES = { hasOwnEngine: false, runtime: undefined, peers: { addresses: [], ports: [] } };
+const OPTIONS = { hasOwnEngine: false, runtime: undefined, peers: { addresses: [], ports: [] } };
 
 /** `answers`: the exit code and output of each script that contains a word. Returns the scripts that have run. */
 async function install(answers: Record<string, [number, string]>, ran: string[] = []): Promise<string[]> {
@@ -16,7 +16,7 @@ async function install(answers: Record<string, [number, string]>, ran: string[] 
     const [code, stdout] = Object.entries(answers).find(([word]) => args[0]?.includes(word))?.[1] ?? [0, ''];
     return Promise.resolve({ code, stdout, stderr: '' });
   };
-  const [step] = planFor(BARE, WISHES).steps;
+  const [step] = planFor(BARE, OPTIONS).steps;
   assert.ok(step);
   const done = carryOut({ host: { name: 'h1', shell: { run } }, clock, say: () => undefined }, step);
   await Promise.all([done, clock.advance(3_600_000)]);

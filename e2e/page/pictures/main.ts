@@ -17,7 +17,7 @@ const FOLDER = join(CHECKOUT, 'pictures');
 const HEIGHT_MAX = 2400;
 const README = { file: join(CHECKOUT, 'docs/page.png'), scenes: ['broken'], views: ['map'] };
 
-interface Wish {
+interface Options {
   scenes: Scene[];
   /** Undefined: all of them. */
   views: string[] | undefined;
@@ -25,7 +25,7 @@ interface Wish {
   isForReadme: boolean;
 }
 
-function readWish(): Wish {
+function readOptions(): Options {
   const list = { type: 'string', multiple: true } as const;
   const { values } = parseArgs({
     options: { scene: list, view: list, lab: { type: 'string' }, readme: { type: 'boolean', default: false } },
@@ -49,7 +49,7 @@ function chosen<Name extends string>(flag: string, given: string[] | undefined, 
   });
 }
 
-async function shoot(browser: Browser, { views, isForReadme }: Wish, scene: Scene, lab: Lab): Promise<void> {
+async function shoot(browser: Browser, { views, isForReadme }: Options, scene: Scene, lab: Lab): Promise<void> {
   const pictures = await takePictures(browser, lab, {
     folder: join(FOLDER, isForReadme ? 'readme' : scene),
     views: new Map([...viewsIn(scene)].filter(([name]) => views?.includes(name) ?? true)),
@@ -66,11 +66,12 @@ async function shoot(browser: Browser, { views, isForReadme }: Wish, scene: Scen
 }
 
 try {
-  const wish = readWish();
+  const options = readOptions();
   const browser = await launchBrowser();
   try {
-    if (wish.lab === undefined) await buildScenes(wish.scenes, (scene, lab) => shoot(browser, wish, scene, lab));
-    else for (const scene of wish.scenes) await shoot(browser, wish, scene, Lab.open(wish.lab));
+    if (options.lab === undefined)
+      await buildScenes(options.scenes, (scene, lab) => shoot(browser, options, scene, lab));
+    else for (const scene of options.scenes) await shoot(browser, options, scene, Lab.open(options.lab));
   } finally {
     await browser.close();
   }

@@ -129,7 +129,11 @@ export async function renewOwnCertificate(
 }
 
 /** Renews the certificate of a node, with its present role. Throws NODE_REMOVED, CSR_INVALID. */
-async function renewCertificate(dependencies: Dependencies, nodeId: string, request: Wish): Promise<IssuedCertificate> {
+async function renewCertificate(
+  dependencies: Dependencies,
+  nodeId: string,
+  request: SigningRequest,
+): Promise<IssuedCertificate> {
   const { store } = dependencies;
   const { certificate, answer } = await certify(dependencies, request, nodeId, roleOf(nodeIn(store.view, nodeId)));
   await store.update((view) => [
@@ -161,7 +165,7 @@ function earlyOf(caller: Caller, view: StoreView): Early | undefined {
 async function backdate(
   dependencies: Dependencies,
   { nodeId, notAfter }: Early,
-  request: Wish,
+  request: SigningRequest,
 ): Promise<IssuedCertificate> {
   const role = roleOf(nodeIn(dependencies.store.view, nodeId));
   return (await certify(dependencies, request, nodeId, role, notAfter)).answer;
@@ -172,12 +176,12 @@ function nodeToRenew(caller: Caller): string {
   throw (caller.kind === 'anonymous' ? caller.refused : undefined) ?? swarmError('TOKEN_INVALID', {});
 }
 
-type Wish = Pick<IssueNodeCertificateRequest, 'csr' | 'takes_chain'>;
+type SigningRequest = Pick<IssueNodeCertificateRequest, 'csr' | 'takes_chain'>;
 
 /** Returns the part of the certificate that is stored, and the answer for the node. */
 async function certify(
   { store, clock, random, identity }: Dependencies,
-  { csr, takes_chain }: Wish,
+  { csr, takes_chain }: SigningRequest,
   nodeId: string,
   role: NodeRole,
   end?: Millis,

@@ -191,8 +191,8 @@ test('rotation: a certificate that cannot be a root is refused with the reason',
     [/may not sign/, await company('p384', 10 * YEAR, undefined, false)],
     [/over the limit/, { ...good, certificate: Buffer.alloc(100_000, 'a') }],
   ];
-  for (const [message, wish] of rows)
-    await assert.rejects(beginRotation(cluster, wish, { now, random, identity: undefined }), {
+  for (const [message, newRoot] of rows)
+    await assert.rejects(beginRotation(cluster, newRoot, { now, random, identity: undefined }), {
       code: 'ROOT_INVALID',
       message,
     });

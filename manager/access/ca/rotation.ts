@@ -28,10 +28,10 @@ const LIFETIME_MIN: Millis = 365 * DAY;
 /**
  * Returns a rotation to the requested root. `cluster`: with its new specification. Throws ROOT_INVALID, EXTERNAL_CA.
  */
-export async function beginRotation(cluster: Cluster, wish: NewRoot, options: SignOptions): Promise<RootRotation> {
+export async function beginRotation(cluster: Cluster, newRoot: NewRoot, options: SignOptions): Promise<RootRotation> {
   const { now, random } = options;
-  const isGiven = wish.certificate.length > 0 || wish.key.length > 0;
-  const next = isGiven ? await givenRoot(cluster, wish, now) : await createRoot(cluster.id, now, random);
+  const isGiven = newRoot.certificate.length > 0 || newRoot.key.length > 0;
+  const next = isGiven ? await givenRoot(cluster, newRoot, now) : await createRoot(cluster.id, now, random);
   const crossSigned = await signNextRoot(cluster, next, options);
   return {
     certificate: Buffer.from(next.certificatePem),

@@ -45,24 +45,24 @@ export const repositoryOf = (view: StoreView, volume: Volume, choice: BackupChoi
 });
 
 /**
- * Finds a repository among those of a target. `wish.clusterId` may be the beginning of an id. Data of another cluster
+ * Finds a repository among those of a target. `wanted.clusterId` may be the beginning of an id. Data of another cluster
  * is never taken without the user's word. Throws BACKUP_NONE, which says what the target has instead.
  */
-export function findRepository(target: string, all: readonly RepositoryName[], wish: RepositoryName): RepositoryName {
-  const ofVolume = all.filter(({ volumeId }) => volumeId === wish.volumeId);
-  const found = ofVolume.filter(({ clusterId }) => clusterId.startsWith(wish.clusterId));
+export function findRepository(target: string, all: readonly RepositoryName[], wanted: RepositoryName): RepositoryName {
+  const ofVolume = all.filter(({ volumeId }) => volumeId === wanted.volumeId);
+  const found = ofVolume.filter(({ clusterId }) => clusterId.startsWith(wanted.clusterId));
   if (found[0] && found.length === 1) return found[0];
-  if (found.length > 1) throw ambiguous('cluster', wish.clusterId, found.length);
+  if (found.length > 1) throw ambiguous('cluster', wanted.clusterId, found.length);
   const suggestion =
     ofVolume.length > 0
       ? `. It has some from other clusters: use ${someOf(ofVolume.map(({ clusterId }) => `--cluster ${clusterId}`))}`
       : `. "swarm volume backups --target ${target}" shows what it has`;
-  const what = `backup of ${wish.volumeId} from the cluster ${wish.clusterId}`;
+  const what = `backup of ${wanted.volumeId} from the cluster ${wanted.clusterId}`;
   throw swarmError('BACKUP_NONE', { target, what }, { suggestion });
 }
 
 /** What a restore or its test asks for. */
-export type Wish = Pick<VolumeOperation, 'kind' | 'automatic' | 'node_id'> & { backup: BackupChoice };
+export type RestoreRequest = Pick<VolumeOperation, 'kind' | 'automatic' | 'node_id'> & { backup: BackupChoice };
 
 export interface Chosen {
   backup: StoredBackup;
@@ -75,9 +75,14 @@ type Suspect = Pick<StoredBackup, 'snapshot' | 'bytes'>;
  * `backups`: oldest first, with the suspect ones. If the last is suspect, only a user can know whether it or the last
  * good one has the right data. So that throws BACKUP_SUSPECT, unless the restore is automatic. Throws BACKUP_NONE.
  */
-export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backups: readonly StoredBackup[]): Chosen {
-  const repository = repositoryOf(view, volume, wish.backup);
-  const { snapshot, at } = wish.backup;
+export function chooseBackup(
+  view: StoreView,
+  volume: Volume,
+  request: RestoreRequest,
+  backups: readonly StoredBackup[],
+): Chosen {
+  const repository = repositoryOf(view, volume, request.backup);
+  const { snapshot, at } = request.backup;
   if (snapshot !== '') return { backup: findBackup(repository, backups, snapshot) };
   const good = backups.filter(({ suspect }) => !suspect);
   if (at !== '') return { backup: lastBefore(repository, good, at) };
@@ -89,8 +94,8 @@ export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backup
   // Within one chain, the log leads from both to the same data.
   if (!suspect || (full?.base && full.base.chain === listed?.base?.chain))
     return { backup: findBackup(repository, good, '') };
-  if (wish.automatic) return { backup: findBackup(repository, good, ''), passedOver: suspect };
-  const command = (backup: StoredBackup): string => restoreCommand(view, volume, wish, backup);
+  if (request.automatic) return { backup: findBackup(repository, good, ''), passedOver: suspect };
+  const command = (backup: StoredBackup): string => restoreCommand(view, volume, request, backup);
   const choices = [
     full
       ? `For the last good one, with ${bytesSize(full.bytes)} from ${toSecond(full.time)}, use ${command(full)}`
@@ -101,12 +106,12 @@ export function chooseBackup(view: StoreView, volume: Volume, wish: Wish, backup
   throw swarmError('BACKUP_SUSPECT', { name: repository.volumeId, size: bytesSize(suspect.bytes), choices });
 }
 
-/** Returns the command that asks for the same as `wish`, with this backup. */
-function restoreCommand(view: StoreView, volume: Volume, wish: Wish, { snapshot }: StoredBackup): string {
-  const { target, clusterId, volumeId } = repositoryOf(view, volume, wish.backup);
+/** Returns the command that asks for the same as `request`, with this backup. */
+function restoreCommand(view: StoreView, volume: Volume, request: RestoreRequest, { snapshot }: StoredBackup): string {
+  const { target, clusterId, volumeId } = repositoryOf(view, volume, request.backup);
   const words = [
-    ...(wish.kind === 'test' ? ['--test'] : []),
-    ...(wish.node_id === volume.node_id ? [] : ['--node', shownNode(view, wish.node_id)]),
+    ...(request.kind === 'test' ? ['--test'] : []),
+    ...(request.node_id === volume.node_id ? [] : ['--node', shownNode(view, request.node_id)]),
     ...(target.name === volume.policy.backup?.target ? [] : ['--target', target.name]),
     ...(clusterId === clusterIdOf(view) ? [] : ['--cluster', clusterId]),
     ...(volumeId === volume.id ? [] : ['--from', volumeId]),

@@ -25,8 +25,8 @@ export interface MethodDriver {
 
 /** The steps of archive/ that depend on the kind of database. Each can be repeated. They throw ARCHIVE_FAILED. */
 export interface Archiver {
-  /** With `wish`, it first makes the database admit the receiver, and keep its log for it. */
-  examine(database: Database, wish?: Wish): Promise<Report | { awaits: string }>;
+  /** With `settings`, it first makes the database admit the receiver, and keep its log for it. */
+  examine(database: Database, settings?: ReplicationSettings): Promise<Report | { awaits: string }>;
   /** Undoes that. */
   release(database: Database): Promise<void>;
   /** Returns the command of a task that writes the log into `folder`, for as long as it runs. */
@@ -43,7 +43,7 @@ export interface Database {
   run(command: string[], input: string): Promise<ResultOf<'archive-command'>>;
 }
 
-export interface Wish {
+export interface ReplicationSettings {
   password: string;
   /** As `max_log_size`. */
   logBytes: number;

@@ -10,17 +10,17 @@ import type { Context } from '../../rules/tasks/plan.js';
 import { pullRecordFor } from '../../rules/tasks/pulled-image.js';
 import { newTask } from '../../rules/tasks/task.js';
 import { boundServices } from '../../rules/volumes/find.js';
-import { originOf, withPolicyFor, type Wish } from './choice.js';
+import { originOf, withPolicyFor, type RestoreRequest } from './choice.js';
 
-/** The container is like a new task of a service, on the node of the wish. Throws RESTORE_IMPOSSIBLE. */
-export type LoaderOf = (context: Context, volume: Volume, wish: Wish) => Loader;
+/** The container is like a new task of a service, on the node of the request. Throws RESTORE_IMPOSSIBLE. */
+export type LoaderOf = (context: Context, volume: Volume, request: RestoreRequest) => Loader;
 
 const impossible = ({ name }: Volume, why: string): Error => swarmError('RESTORE_IMPOSSIBLE', { name, why });
 
-export const loaderOfDump: LoaderOf = (context, volume, wish) => {
+export const loaderOfDump: LoaderOf = (context, volume, request) => {
   const { view } = context;
   const refusal = (why: string): Error => impossible(volume, `its backup is a dump, ${why}`);
-  const model = withPolicyFor(view, volume, wish.backup);
+  const model = withPolicyFor(view, volume, request.backup);
   const policy = model.policy.backup;
   const service = policy && view.services.byName(policy.service);
   if (!service) throw refusal('which only its service can load. Deploy the stack first, with "load" in its x-backup');
@@ -30,17 +30,17 @@ export const loaderOfDump: LoaderOf = (context, volume, wish) => {
     );
   const closed = whyVolumeClosed(view, model.name) ?? whyVolumeClosed(view, volume.name);
   if (closed) throw refusal(`which a command in a container must load, but ${closed}`);
-  const loader = likeTaskOf(context, service, model, wish.node_id);
+  const loader = likeTaskOf(context, service, model, request.node_id);
   if (!loader) throw refusal(`but its service ${policy.service} no longer mounts it`);
   return { ...loader, ready: policy.ready, load: policy.load };
 };
 
 /** The volume's own service comes first, since that will use the data. A new copy has only that of its origin. */
-export const loaderOfBase: LoaderOf = (context, volume, wish) => {
+export const loaderOfBase: LoaderOf = (context, volume, request) => {
   const { view } = context;
-  for (const model of [volume, originOf(view, volume, wish.backup) ?? volume]) {
+  for (const model of [volume, originOf(view, volume, request.backup) ?? volume]) {
     const service = view.services.byName(model.policy.backup?.service ?? '') ?? boundServices(view, model)[0];
-    const loader = service && likeTaskOf(context, service, model, wish.node_id);
+    const loader = service && likeTaskOf(context, service, model, request.node_id);
     if (loader) return loader;
   }
   throw impossible(volume, 'only the image of its service can replay its WAL. Deploy the stack first');

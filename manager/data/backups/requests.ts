@@ -77,10 +77,10 @@ export class BackupApi {
     } = this.#options;
     const volume = recordOf(view, request.ref);
     const { id: node_id } = placeOf(view, volume, request);
-    const choice = await this.#choice(volume, wishOf(view, volume, request), node_id, signal);
-    const wish = { kind: request.test ? 'test' : 'restore', automatic: false, node_id, backup: choice } as const;
+    const choice = await this.#choice(volume, requestedBackup(view, volume, request), node_id, signal);
+    const restore = { kind: request.test ? 'test' : 'restore', automatic: false, node_id, backup: choice } as const;
     const { backup, log } = await withPool({ view, callNode, clock, signal }, `search ${request.ref}`, (pooled) =>
-      searchBackup(pooled, volume, wish),
+      searchBackup(pooled, volume, restore),
     );
     return {
       target: choice.target,
@@ -98,17 +98,17 @@ export class BackupApi {
     const known = recordOf(store.view, ref);
     // Refusals come before the question whether to replace data, and before the slow look at the target.
     const node = placeOf(store.view, known, request);
-    const backup = await this.#choice(known, wishOf(store.view, known, request), node.id, signal);
+    const backup = await this.#choice(known, requestedBackup(store.view, known, request), node.id, signal);
     const kind = test ? 'test' : 'restore';
     // The restore would fail in the same way, but only after the question.
     const mayFail =
       backup.at !== ''
         ? needsConsent(store.view, known, request)
         : known.backup_status.suspect && backup.snapshot === '';
-    const wish = { kind, automatic: false, node_id: node.id, backup } as const;
+    const restore = { kind, automatic: false, node_id: node.id, backup } as const;
     if (mayFail)
       await withPool({ view: store.view, callNode, clock, signal }, `search ${ref}`, (pooled) =>
-        searchBackup(pooled, known, wish),
+        searchBackup(pooled, known, restore),
       );
     return this.#write((view) => {
       const volume = recordOf(view, ref);
@@ -125,16 +125,22 @@ export class BackupApi {
     });
   }
   /** Completes a user's choice. Asks the target unless this cluster has made the repository. */
-  async #choice(volume: Volume, wish: BackupChoice, nodeId: string, signal: AbortSignal): Promise<BackupChoice> {
+  async #choice(volume: Volume, requested: BackupChoice, nodeId: string, signal: AbortSignal): Promise<BackupChoice> {
     const { view } = this.#options.store;
-    const repository = repositoryOf(view, volume, wish);
+    const repository = repositoryOf(view, volume, requested);
     const { name } = repository.target;
     if (repository.volumeId === MANAGERS)
       throw impossible(volume, 'the backups of the managers are for "swarm restore"');
-    const { clusterId, volumeId } = isNew((originOf(view, volume, wish) ?? volume).backup_status, repository)
+    const { clusterId, volumeId } = isNew((originOf(view, volume, requested) ?? volume).backup_status, repository)
       ? findRepository(name, await this.#repositoriesOf(repository.target, nodeId, signal), repository)
       : repository;
-    return { ...wish, target: name, cluster_id: clusterId, volume_id: volumeId, snapshot: wish.snapshot.toLowerCase() };
+    return {
+      ...requested,
+      target: name,
+      cluster_id: clusterId,
+      volume_id: volumeId,
+      snapshot: requested.snapshot.toLowerCase(),
+    };
   }
 
   list(request: ListBackupsRequest, signal: AbortSignal): Promise<ListBackupsResponse> {
@@ -245,40 +251,46 @@ function ofFormerCopies(view: StoreView, { id, name }: Volume, own: Repository):
 }
 
 /** The last backup of a copy that a user has chosen is that of its former record, until the volume has a later one. */
-function withUsualOrigin(view: StoreView, volume: Volume, wish: BackupChoice): BackupChoice {
+function withUsualOrigin(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const former = formerRecordOf(view, volume);
-  const mayMeanOwn = wish.snapshot + wish.at !== '' && volume.backup_status.last_good_at !== '';
-  return former && wish.volume_id + wish.cluster_id === '' && !mayMeanOwn ? { ...wish, volume_id: former.id } : wish;
+  const mayMeanOwn = requested.snapshot + requested.at !== '' && volume.backup_status.last_good_at !== '';
+  return former && requested.volume_id + requested.cluster_id === '' && !mayMeanOwn
+    ? { ...requested, volume_id: former.id }
+    : requested;
 }
 
 /**
  * Until a backup follows a restore, the last one has the data that the user has abandoned. So a plain restore after a
  * loss repeats that choice, as an automatic one does. While the data is there, it means the last backup.
  */
-function withLastChoice(view: StoreView, volume: Volume, wish: BackupChoice): BackupChoice {
+function withLastChoice(view: StoreView, volume: Volume, requested: BackupChoice): BackupChoice {
   const { restored, suspect } = volume.backup_status;
-  const { target, cluster_id, volume_id, snapshot, at, allow_partial } = wish;
+  const { target, cluster_id, volume_id, snapshot, at, allow_partial } = requested;
   const isLost = volume.missing !== 'present' || isGone(view, volume.node_id);
-  if (!restored || suspect || !isLost || target + cluster_id + volume_id + snapshot + at !== '') return wish;
+  if (!restored || suspect || !isLost || target + cluster_id + volume_id + snapshot + at !== '') return requested;
   return { ...restored, allow_partial: allow_partial || restored.allow_partial };
 }
 
 /** Returns the user's choice, with a revision as its moment. Throws INVALID_FIELD, USAGE and RESTORE_IMPOSSIBLE. */
-function wishOf(view: StoreView, volume: Volume, { backup, before_revision }: RestoreVolumeRequest): BackupChoice {
-  const wish = withUsualOrigin(view, volume, backup ?? makeBackupChoice());
-  if ([wish.snapshot, wish.at, before_revision].filter(Boolean).length > 1)
+function requestedBackup(
+  view: StoreView,
+  volume: Volume,
+  { backup, before_revision }: RestoreVolumeRequest,
+): BackupChoice {
+  const requested = withUsualOrigin(view, volume, backup ?? makeBackupChoice());
+  if ([requested.snapshot, requested.at, before_revision].filter(Boolean).length > 1)
     throw swarmError('USAGE', { why: 'give only one of a snapshot, a time and a revision' });
   if (before_revision > 0)
-    return { ...wish, at: beforeRevision(view, originOf(view, volume, wish) ?? volume, before_revision) };
-  if (wish.at === '') return withLastChoice(view, volume, wish);
-  const at = parseTime(wish.at);
+    return { ...requested, at: beforeRevision(view, originOf(view, volume, requested) ?? volume, before_revision) };
+  if (requested.at === '') return withLastChoice(view, volume, requested);
+  const at = parseTime(requested.at);
   if (Number.isNaN(at))
     throw swarmError('INVALID_FIELD', {
       field: 'time',
-      value: wish.at,
+      value: requested.at,
       expected: 'a time such as 2026-01-02T15:04:05Z',
     });
-  return { ...wish, at: rfc3339(at) };
+  return { ...requested, at: rfc3339(at) };
 }
 
 /** Returns the node for the restore. Throws VOLUME_BUSY and RESTORE_IMPOSSIBLE. */
@@ -286,9 +298,9 @@ function placeOf(view: StoreView, volume: Volume, { node: ref, test }: RestoreVo
   checkAdmits(view, volume, test ? 'test' : 'restore');
   if (volume.has_driver && !test)
     throw impossible(volume, 'it was created with a driver or options, so its data is not in a folder of a node');
-  const wish = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');
-  if (wish === '') return nodeForRestore(view, volume);
-  const node = resolveNode(view, wish);
+  const nodeRef = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');
+  if (nodeRef === '') return nodeForRestore(view, volume);
+  const node = resolveNode(view, nodeRef);
   // A test puts nothing in place, so any node that works is as good as the volume's own.
   const why = test ? whyUnusable(node) : whyUnfit(view, volume, node);
   if (why !== undefined) throw impossible(volume, why);

@@ -44,11 +44,11 @@ test('scheduled test: a failure is a problem, is tried twice more, and ends with
 });
 
 test('a failed test by hand is a problem until one passes, also without a schedule', async () => {
-  for (const wish of [{}, { node: 'h2' }, { backup: { snapshot: 'aaaaaaa2' } }]) {
+  for (const request of [{}, { node: 'h2' }, { backup: { snapshot: 'aaaaaaa2' } }]) {
     const world = await BackupWorld.withDatabase();
     await world.backUp();
     world.nodes.fail('backup-restore');
-    await world.restore({ test: true, ...wish });
+    await world.restore({ test: true, ...request });
     world.nodes.heal();
     await world.backUp();
     assert.match(problems(world).join(), /^test failed: .*the target is down/);

@@ -54,8 +54,8 @@ export function followSchedule(
   if (!isUp(view, volume.node_id) || volume.survey !== 'done') return {};
   if (methodOf(policy).stopsTasks && stopsService(view, policy.service)) return { wait: LOOK_SOON };
   if (awaitsStart(view, volume, policy)) return { wait: LOOK_SOON };
-  const wish = { id: newId(), kind: 'backup', automatic: true } as const;
-  return { next: withOperation(context, runAt <= now ? handled : volume, request, wish) };
+  const input = { id: newId(), kind: 'backup', automatic: true } as const;
+  return { next: withOperation(context, runAt <= now ? handled : volume, request, input) };
 }
 
 type Attempt = Pick<VolumeOperation, 'kind' | 'state' | 'automatic' | 'requested_at' | 'ended_at' | 'paused'>;

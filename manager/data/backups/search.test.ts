@@ -58,9 +58,9 @@ async function archive(level = FEATURE_LEVEL) {
         restore_failure,
       },
     });
-    const wish = { kind: 'restore', automatic, node_id: 'h3', backup: makeBackupChoice(choice) } as const;
+    const request = { kind: 'restore', automatic, node_id: 'h3', backup: makeBackupChoice(choice) } as const;
     const caller = { view: cluster.view, clock: cluster.clock, callNode, signal: NEVER };
-    const { backup, log } = await searchBackup(caller, volume, wish);
+    const { backup, log } = await searchBackup(caller, volume, request);
     return [backup.snapshot, ...(log?.replay.parts ?? []), log?.unflushed ?? ''].join(' ').trim();
   };
   return { cluster, target, search, callNode };
@@ -121,7 +121,7 @@ test('search: a chain was left at the failover, also if the next chain has begun
       history: [9, 13].map((hour) => ({ promotion: 'failover', state: 'succeeded', ended_at: at(hour) })),
       backup_status: { repository: '/backups/c/data', archive: { chain, generation: 1, began_at: at(14) } },
     });
-    const wish = { kind: 'restore', automatic: false, node_id: 'h3', backup: makeBackupChoice() } as const;
-    assert.equal((await searchBackup(caller, volume, wish)).log?.leftAt, at(13));
+    const request = { kind: 'restore', automatic: false, node_id: 'h3', backup: makeBackupChoice() } as const;
+    assert.equal((await searchBackup(caller, volume, request)).log?.leftAt, at(13));
   }
 });

@@ -19,7 +19,7 @@ import type { Volume } from '../../../proto/types.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { flushArchive, type ArchiveCaller } from './archive/flush.js';
-import { chooseBackup, originOf, repositoryOf, withPolicyFor, type Chosen, type Wish } from './choice.js';
+import { chooseBackup, originOf, repositoryOf, withPolicyFor, type Chosen, type RestoreRequest } from './choice.js';
 import { isUp, whyUnreadable } from './nodes.js';
 import { isNew } from './repository.js';
 
@@ -43,22 +43,22 @@ export interface FoundLog {
 }
 
 /** Throws BACKUP_NONE, BACKUP_SUSPECT, RESTORE_NO_MOMENT, RESTORE_IMPOSSIBLE, and the errors of the target. */
-export async function searchBackup(caller: ArchiveCaller, volume: Volume, wish: Wish): Promise<Found> {
+export async function searchBackup(caller: ArchiveCaller, volume: Volume, request: RestoreRequest): Promise<Found> {
   const { view, callNode, signal } = caller;
-  const repository = repositoryOf(view, volume, wish.backup);
-  const why = whyUnreadable(withPolicyFor(view, volume, wish.backup), resolveNode(view, wish.node_id));
+  const repository = repositoryOf(view, volume, request.backup);
+  const why = whyUnreadable(withPolicyFor(view, volume, request.backup), resolveNode(view, request.node_id));
   if (why !== undefined) throw swarmError('RESTORE_IMPOSSIBLE', { name: volume.name, why });
-  const { backups } = await callNode(wish.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
-  const found = { ...chooseBackup(view, volume, wish, backups), repository };
+  const { backups } = await callNode(request.node_id, 'backup-list', { repository, withSuspect: true }, { signal });
+  const found = { ...chooseBackup(view, volume, request, backups), repository };
   const { base } = found.backup;
   // Only a backup set names both a base backup and a moment.
-  if (!base || (wish.backup.snapshot !== '' && wish.backup.at === '')) return found;
-  return { ...found, log: await new LogSearch(caller, { volume, wish, repository, backups, base }).run() };
+  if (!base || (request.backup.snapshot !== '' && request.backup.at === '')) return found;
+  return { ...found, log: await new LogSearch(caller, { volume, request, repository, backups, base }).run() };
 }
 
 interface Sought {
   volume: Volume;
-  wish: Wish;
+  request: RestoreRequest;
   repository: Repository;
   backups: readonly StoredBackup[];
   base: Base;
@@ -73,13 +73,13 @@ class LogSearch {
   constructor(caller: ArchiveCaller, sought: Sought) {
     this.#caller = caller;
     this.#sought = sought;
-    const origin = originOf(caller.view, sought.volume, sought.wish.backup);
+    const origin = originOf(caller.view, sought.volume, sought.request.backup);
     this.#origin = origin && !isNew(origin.backup_status, sought.repository) ? origin : undefined;
   }
 
   async run(): Promise<FoundLog> {
-    const { volume, wish, backups, base } = this.#sought;
-    const { at, allow_partial } = wish.backup;
+    const { volume, request, backups, base } = this.#sought;
+    const { at, allow_partial } = request.backup;
     const stored = at === '' ? [] : await this.#parts();
     if (at !== '' && covers(spanOf(base, stored), at)) return this.#logOf(stored, '');
     const unflushed = await this.#flush();
@@ -100,8 +100,13 @@ class LogSearch {
 
   async #parts(): Promise<ArchivePart[]> {
     const { callNode, signal } = this.#caller;
-    const { wish, repository } = this.#sought;
-    const { parts } = await callNode(wish.node_id, 'archive-list', { repository: archiveOf(repository) }, { signal });
+    const { request, repository } = this.#sought;
+    const { parts } = await callNode(
+      request.node_id,
+      'archive-list',
+      { repository: archiveOf(repository) },
+      { signal },
+    );
     return withStoredUntil(parts, this.#origin?.backup_status.archive);
   }
 
@@ -123,15 +128,15 @@ class LogSearch {
 
   /** Commits that a restore leaves out cannot be added later. But without a user, the second attempt gives them up. */
   #isWorthWaiting(): boolean {
-    const { volume, wish } = this.#sought;
-    const isRepeated = wish.automatic && volume.backup_status.restore_failure !== '';
+    const { volume, request } = this.#sought;
+    const isRepeated = request.automatic && volume.backup_status.restore_failure !== '';
     const nodeId = this.#origin?.backup_status.archive?.node_id ?? '';
-    return wish.kind === 'restore' && !isRepeated && isUp(this.#caller.view, nodeId);
+    return request.kind === 'restore' && !isRepeated && isUp(this.#caller.view, nodeId);
   }
 
   #logOf(all: readonly ArchivePart[], unflushed: string): FoundLog {
-    const { wish, base } = this.#sought;
-    const { at } = wish.backup;
+    const { request, base } = this.#sought;
+    const { at } = request.backup;
     const { archive } = this.#origin?.backup_status ?? {};
     const parts = partsFor(base, all);
     const enough = parts.findIndex(({ until }) => parseTime(until) >= parseTime(at));

@@ -17,7 +17,7 @@ import type { BackupChoice, Volume } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { PullOrCopy } from '../../rules/tasks/pulled-image.js';
 import { progressOf, type VolumeRun } from '../volumes/run.js';
-import type { Wish } from './choice.js';
+import type { RestoreRequest } from './choice.js';
 import { completenessOf, type Completeness } from './completeness.js';
 import { loaderOfBase, loaderOfDump, type LoaderOf } from './loader.js';
 import { withPool } from './pool.js';
@@ -54,16 +54,16 @@ export const stage = (run: VolumeRun, options: StageOptions): Promise<Staged> =>
 /** For several volumes, whose caller has one pool for all of them. */
 export function stageInPool(run: VolumeRun, { callNode, random, pullOrCopy }: StageOptions): Promise<Staged> {
   const { volume, operation, view, clock } = run;
-  const wish = { ...operation, backup: operation.backup ?? makeBackupChoice() };
+  const restore = { ...operation, backup: operation.backup ?? makeBackupChoice() };
   return inTime(run.clock, timeLimit('restore', limits.restore_timeout_ms, run.signal), async (signal) => {
     run.report({ phase: 'searching', step: 'looking for the backup' });
-    const found = await searchBackup({ view, callNode, clock, signal }, volume, wish);
+    const found = await searchBackup({ view, callNode, clock, signal }, volume, restore);
     const { repository, backup, log } = found;
     const { step, loaderOf } = KINDS[backup.kind];
-    const loader = loaderOf?.({ view, now: clock.now(), newId: () => newId(random) }, volume, wish);
+    const loader = loaderOf?.({ view, now: clock.now(), newId: () => newId(random) }, volume, restore);
     const staging = stagingName(volume.name, operation);
     run.report({ step });
-    if (loader) await pullOrCopy?.(loader.task, wish.node_id, signal);
+    if (loader) await pullOrCopy?.(loader.task, restore.node_id, signal);
     const request = {
       repository,
       backup,
@@ -73,12 +73,12 @@ export function stageInPool(run: VolumeRun, { callNode, random, pullOrCopy }: St
       ...(log && { replay: log.replay }),
       ...(operation.kind === 'test' && { test: { query: volume.policy.backup?.test_query ?? '' } }),
     };
-    const { replayed, checked } = await callNode(wish.node_id, 'backup-restore', request, {
+    const { replayed, checked } = await callNode(restore.node_id, 'backup-restore', request, {
       signal,
       onProgress: progressOf(run),
     });
-    const completeness = judged(volume, wish, found, replayed);
-    return { ...found, ...completeness, staging, replayed, checked, choice: choiceOf(found, wish.backup) };
+    const completeness = judged(volume, restore, found, replayed);
+    return { ...found, ...completeness, staging, replayed, checked, choice: choiceOf(found, restore.backup) };
   });
 }
 
@@ -100,7 +100,12 @@ const choiceOf = ({ repository, backup, log }: Found, { allow_partial }: BackupC
 });
 
 /** Throws RESTORE_INCOMPLETE, unless the user has accepted that. */
-function judged({ name }: Volume, { kind, backup: choice }: Wish, found: Found, replayed?: Replayed): Completeness {
+function judged(
+  { name }: Volume,
+  { kind, backup: choice }: RestoreRequest,
+  found: Found,
+  replayed?: Replayed,
+): Completeness {
   const { backup, log } = found;
   if (!log || !replayed) return { moment: backup.time, shortfall: '' };
   const { moment, shortfall } = completenessOf(backup, log, replayed);

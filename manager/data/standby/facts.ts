@@ -45,7 +45,7 @@ export function factsOf(volume: Volume, seen: Observation, context: Context): Fa
   // The survey after a recovery has asked all nodes, and has made the copy with the highest epoch the true one.
   const latest = volume.missing === 'present' ? [{ node: volume.node_id, epoch: epochOf(volume.mark) }] : [];
   return {
-    wish: isWanted ? (isPromoting(volume) ? 'switchover' : 'standby') : 'no standby',
+    desired: isWanted ? (isPromoting(volume) ? 'switchover' : 'standby') : 'no standby',
     primary: found ?? absenceOf(view, volume),
     standby: fitnessOf(volume, seen, context),
     forced: clone ? { id: clone.id, node: clone.node_id, clone: clone.name } : undefined,

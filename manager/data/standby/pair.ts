@@ -45,7 +45,7 @@ export interface PrimaryReport {
 
 /** Any of these may be out of date, and `lost` and `down` may be wrong. That can cost time, but never a commit. */
 export interface Facts {
-  wish: 'standby' | 'switchover' | 'no standby';
+  desired: 'standby' | 'switchover' | 'no standby';
   /** `lost`: its node is down. `silent`: it should run, but has not answered. */
   primary: PrimaryReport | 'silent' | 'stopped' | 'lost';
   /** `unfit`: it should be replaced, as after a long absence. `blocked`: it runs, but no primary could start there. */

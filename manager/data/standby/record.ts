@@ -84,14 +84,14 @@ export interface Context {
 }
 
 export function withPromotion(volume: Volume, promotion: 'switchover' | 'failover', context: Context): Volume {
-  const wish = {
+  const input = {
     id: context.unusedId,
     kind: 'move',
     promotion,
     node_id: standbyOf(volume).node_id,
     automatic: true,
   } as const;
-  return withOperation(context, volume, promotion === 'failover' ? 'failover' : 'drain', wish);
+  return withOperation(context, volume, promotion === 'failover' ? 'failover' : 'drain', input);
 }
 
 /** Returns the record with the pair. An operation shows a promotion to users, and its hold stops the primary. */

@@ -12,7 +12,7 @@ const PROMOTING: Pair = {
 };
 const RESTORED: Pair = { ...PROMOTING, phase: { is: 'in_doubt' } };
 const FACTS: Facts = {
-  wish: 'standby',
+  desired: 'standby',
   primary: 'silent',
   standby: 'up',
   freeNode: undefined,

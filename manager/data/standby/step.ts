@@ -66,15 +66,15 @@ function withReport({ primary }: Facts, decide: (report: PrimaryReport) => Step)
 }
 
 function whileAsync(pair: Pair, facts: Facts, { rule, replica }: PrimaryReport): Step {
-  const { wish, standby, freeNode, unusedId } = facts;
+  const { desired, standby, freeNode, unusedId } = facts;
   // A delayed call has set it, or a restored record has forgotten it. All commits wait for it.
   if (rule) return leave(pair, rule);
   if (!pair.standby) {
-    if (wish === 'no standby') return { wait: 'not wanted' };
+    if (desired === 'no standby') return { wait: 'not wanted' };
     if (freeNode === undefined) return { wait: 'no free node' };
     return { record: { ...pair, standby: { id: unusedId, node: freeNode } } };
   }
-  if (wish === 'no standby' || standby === 'unfit') return { record: { ...pair, standby: undefined } };
+  if (desired === 'no standby' || standby === 'unfit') return { record: { ...pair, standby: undefined } };
   if (standby === 'down' || !replica?.isCaughtUp) return { wait: 'standby catches up' };
   return enter(pair, { is: 'joining', rule: { clone: replica.clone, token: unusedId } });
 }
@@ -89,17 +89,17 @@ function whileJoining(pair: Pair, phase: Phase & { is: 'joining' }, facts: Facts
 }
 
 function whileInSync(pair: Pair, rule: SyncRule, facts: Facts): Step {
-  const { wish, primary, standby } = facts;
+  const { desired, primary, standby } = facts;
   // With both away, the record stays, so that whichever returns first can serve.
   if (primary === 'lost') return standby === 'up' ? enter(pair, { is: 'promoting', rule }) : { wait: 'both lost' };
   const isBroken = typeof primary === 'object' && !(hasRule(primary, rule) && canServe(rule, facts, primary));
   if (isBroken) return leave(pair, rule);
-  if (wish === 'switchover' && standby === 'up') return enter(pair, { is: 'stopping', rule });
+  if (desired === 'switchover' && standby === 'up') return enter(pair, { is: 'stopping', rule });
   return { wait: typeof primary === 'object' ? 'protected' : 'primary does not answer' };
 }
 
-function whileStopping(pair: Pair, rule: SyncRule, { wish, primary, standby }: Facts): Step {
-  if (wish !== 'switchover' || standby !== 'up') return enter(pair, { is: 'in_sync', rule });
+function whileStopping(pair: Pair, rule: SyncRule, { desired, primary, standby }: Facts): Step {
+  if (desired !== 'switchover' || standby !== 'up') return enter(pair, { is: 'in_sync', rule });
   const hasEnded = primary === 'stopped' || primary === 'lost';
   return hasEnded ? enter(pair, { is: 'promoting', rule }) : { wait: 'primary stops' };
 }
@@ -123,5 +123,5 @@ function whileInDoubt(pair: Pair, { copies }: Facts): Step {
 
 const hasRule = (report: PrimaryReport, { token }: SyncRule): boolean => report.rule?.token === token;
 
-const canServe = ({ clone }: SyncRule, { wish, standby }: Facts, { replica }: PrimaryReport): boolean =>
-  wish !== 'no standby' && (standby === 'up' || standby === 'blocked') && replica?.clone === clone;
+const canServe = ({ clone }: SyncRule, { desired, standby }: Facts, { replica }: PrimaryReport): boolean =>
+  desired !== 'no standby' && (standby === 'up' || standby === 'blocked') && replica?.clone === clone;

@@ -34,13 +34,19 @@ export async function moveVolume(
     const moment = { view, now: clock.now() };
     const standby = standbyFor(view, answer, nodeId);
     if (standby) {
-      const wish = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: standby } as const;
-      answer = withOperation(moment, answer, 'move', wish);
+      const input = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: standby } as const;
+      answer = withOperation(moment, answer, 'move', input);
       return [updated(answer)];
     }
     const { volumes, nodeId: node_id } = planMove(view, answer, nodeId);
-    const wish = { id: newId(random), kind: 'move' as const, node_id, max_pause, volumes: volumes.map(({ id }) => id) };
-    const moving = volumes.map((volume) => withOperation(moment, volume, 'move', wish));
+    const input = {
+      id: newId(random),
+      kind: 'move' as const,
+      node_id,
+      max_pause,
+      volumes: volumes.map(({ id }) => id),
+    };
+    const moving = volumes.map((volume) => withOperation(moment, volume, 'move', input));
     answer = moving[0] ?? answer;
     return moving.map(updated);
   });

@@ -80,8 +80,8 @@ class World {
     const { state, message } = store.volume().history.at(-1)!;
     return `${state}: ${message}`;
   }
-  async move(...wish: Parameters<World['request']>): Promise<string> {
-    await this.request(...wish);
+  async move(...args: Parameters<World['request']>): Promise<string> {
+    await this.request(...args);
     return this.result();
   }
   get isRunning(): boolean {

@@ -11,7 +11,7 @@ import { plainEngines } from '../../../model/warnings/testing/cluster.js';
 import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { preview } from '../../services/scheduler/preview.js';
-import { specOf, VolumeCluster, type Wish } from '../../testing/volume-cluster.js';
+import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { planMove } from './move-plan.js';
 import { VolumeApi } from './requests.js';
 
@@ -21,13 +21,13 @@ const TWO = { mode: { replicated: { replicas: 2 } } };
 const READS = { mounts: ['data:ro'] };
 const on = (node: string) => ({ constraints: [`node.hostname==${node}`] });
 
-async function start(wishes: Record<string, Wish> = {}): Promise<VolumeCluster> {
+async function start(byService: Record<string, SpecOverrides> = {}): Promise<VolumeCluster> {
   const c = await VolumeCluster.start('wait', FEATURE_LEVEL);
   for (const node of [...c.view.nodes.values()]) {
     const object = makeNode({ ...node, description: { ...node.description, feature_level: FEATURE_LEVEL } });
     await c.change({ action: 'update', kind: 'node', object });
   }
-  for (const [name, wish] of Object.entries(wishes)) await c.deploy(name, wish);
+  for (const [name, overrides] of Object.entries(byService)) await c.deploy(name, overrides);
   await c.settle(60_000);
   return c;
 }
@@ -46,8 +46,8 @@ function accessTo({ view, clock }: VolumeCluster): RuleAccess {
       listServices: () => Promise.resolve({ services }),
       listTasks: () => Promise.resolve({ tasks: [...view.tasks.values()] }),
       preview: ({ specs, remove_services }) => {
-        const wish = { specs: specs.map(makeServiceSpec), remove_services };
-        return Promise.resolve({ ...atOnce(preview(view, wish, clock.now())), ingress_addresses_missing: 0 });
+        const input = { specs: specs.map(makeServiceSpec), remove_services };
+        return Promise.resolve({ ...atOnce(preview(view, input, clock.now())), ingress_addresses_missing: 0 });
       },
     },
     call: { caller: { kind: 'local' }, signal },
@@ -55,9 +55,9 @@ function accessTo({ view, clock }: VolumeCluster): RuleAccess {
 }
 
 /** Returns the warnings about these changes, one on each line. */
-async function plan(c: VolumeCluster, wishes: Record<string, Wish>): Promise<string> {
-  const services = Object.entries(wishes).map(([name, wish]) => ({
-    spec: specOf(name, wish),
+async function plan(c: VolumeCluster, byService: Record<string, SpecOverrides>): Promise<string> {
+  const services = Object.entries(byService).map(([name, overrides]) => ({
+    spec: specOf(name, overrides),
     before: c.view.services.byName(name)?.spec ?? null,
   }));
   return (await warningsAbout({ services }, accessTo(c))).map(({ text }) => text).join('\n');
@@ -75,7 +75,7 @@ test('plan: the first one warns of replicas that write to one name, and names th
   const jobs = { mode: { replicated_job: { max_concurrent: 2, total_completions: 2 } } };
   for (const web of [TWO, { autoscale: { min: 1, max: 3 } }, jobs])
     assert.match(await plan(c, { web }), /^web: its tasks write to the volume data, [^\n]*"x-shared: true"[^\n]*$/);
-  const harmless: Wish[] = [
+  const harmless: SpecOverrides[] = [
     { ...TWO, ...SHARED },
     { ...TWO, ...on('h1') },
     { ...TWO, ...READS },
@@ -121,8 +121,8 @@ test('plan: constraints that exclude all data of the replicas are named, also wh
 });
 
 test('plan: for x-shared on spread services, it names the copy that the leader then chooses', async () => {
-  const wishes = { nginx: READS, php: TWO };
-  const c = await start(wishes);
+  const byService = { nginx: READS, php: TWO };
+  const c = await start(byService);
   const shared = { nginx: { ...READS, ...SHARED }, php: { ...TWO, ...SHARED } };
   assert.equal(
     await plan(c, shared),
@@ -132,7 +132,7 @@ test('plan: for x-shared on spread services, it names the copy that the leader t
   await c.deployAll(shared);
   assert.deepEqual([c.shown('nginx'), c.shown('php')], ['running on h2', 'running on h2, running on h2']);
   assert.equal(await plan(c, shared), '');
-  assert.match(await plan(c, wishes), /^php: without x-shared, its tasks go on where they run[^\n]*$/);
+  assert.match(await plan(c, byService), /^php: without x-shared, its tasks go on where they run[^\n]*$/);
 });
 
 test('plan: x-shared that cannot hold, or changes nothing', async () => {
@@ -156,8 +156,8 @@ test('drain --move-volumes: it is refused if no replica of a service would have 
   await assert.rejects(check(c), refusal);
   await assert.rejects(check(await start({ php: {}, web: { ...TWO, ...READS, ...on('h1') } })), refusal);
   const cache = { volumes: [{ source: 'data', on_loss: 'empty' as const }], ...on('h1') };
-  for (const wish of [{}, SHARED, cache, { ...READS, ...on('h1') }])
-    await check(await start({ web: { ...TWO, ...wish } }));
+  for (const overrides of [{}, SHARED, cache, { ...READS, ...on('h1') }])
+    await check(await start({ web: { ...TWO, ...overrides } }));
 });
 
 test('move: the new node needs room for all replicas that share the volume', async () => {

@@ -91,8 +91,8 @@ export class VolumeApi {
   async promoteStandby(ref: string): Promise<Volume> {
     let volume = this.get(ref);
     await this.#store.update((view) => {
-      const wish = { id: newId(this.#options.random), automatic: false };
-      volume = withForcedFailover({ view, now: this.#clock.now() }, resolveVolume(view, ref), wish);
+      const input = { id: newId(this.#options.random), automatic: false };
+      volume = withForcedFailover({ view, now: this.#clock.now() }, resolveVolume(view, ref), input);
       return [updated(volume)];
     });
     return volume;

@@ -6,7 +6,7 @@ import type { Block } from '../../../lib/ip.js';
 import { eachInSteps, type Steps } from '../../../lib/slices.js';
 import { holdsAddresses, isUsable } from '../../../model/network/needs.js';
 import type { Network, Node, Service, Task } from '../../../proto/types.js';
-import { takenBy, wishOf, type Taken } from '../../rules/networks/network-state.js';
+import { takenBy, requestedBy, type Taken } from '../../rules/networks/network-state.js';
 import { hostAddressesOf } from '../../rules/networks/node-addresses.js';
 import { Pool } from '../../rules/networks/pool.js';
 import type { StoreEvent, StoreView } from '../../store/types.js';
@@ -19,7 +19,7 @@ export class AddressTable {
   readonly #pools = new Map<string, readonly Pool[]>();
   /** By the id of a network: what it has if it is usable, or else what it requests. */
   readonly taken = new Map<string, Taken>();
-  readonly wished = new Map<string, Taken>();
+  readonly requested = new Map<string, Taken>();
   /** By the id of a node: its addresses outside the cluster. */
   readonly hosts = new Map<string, readonly Block[]>();
   /** The ingress network and its extensions, and the usable networks in which nodes get ranges. */
@@ -87,19 +87,20 @@ export class AddressTable {
     if (event.kind !== 'network') return [];
     if (event.action !== 'remove') this.#putNetwork(event.object);
     else
-      for (const all of [this.#pools, this.taken, this.wished, this.mesh, this.attachable]) all.delete(event.object.id);
+      for (const all of [this.#pools, this.taken, this.requested, this.mesh, this.attachable])
+        all.delete(event.object.id);
     return [];
   }
   #putNetwork(network: Network): void {
     const { id, spec, state } = network;
     if (spec.ingress) this.mesh.set(id, network);
-    if (!state || !isUsable(network)) return void this.wished.set(id, wishOf(network));
+    if (!state || !isUsable(network)) return void this.requested.set(id, requestedBy(network));
     if (this.#pools.has(id)) return;
     this.#pools.set(
       id,
       state.ipam.map((config) => new Pool(config, spec.attachable)),
     );
-    this.wished.delete(id);
+    this.requested.delete(id);
     this.taken.set(id, takenBy(network));
     if (spec.attachable) this.attachable.add(id);
     this.lastVni = state.vni;

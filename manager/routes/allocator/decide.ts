@@ -64,9 +64,12 @@ class Decision implements Allocations {
     const mesh = [...table.mesh.values()];
     let cursor = { lastVni: table.lastVni, lastSubnet: table.lastSubnet };
     for (const network of open) {
-      const requested = [...table.wished].flatMap(([id, wish]) => (id === network.id ? [] : [wish]));
-      const wished = network.spec.extension ? [...requested, ...mesh.map(twinsOf)] : requested;
-      const object = { ...network, state: stateOf(network, view.cluster(), { taken, wished, hosts, routed }, cursor) };
+      const ofOthers = [...table.requested].flatMap(([id, request]) => (id === network.id ? [] : [request]));
+      const requested = network.spec.extension ? [...ofOthers, ...mesh.map(twinsOf)] : ofOthers;
+      const object = {
+        ...network,
+        state: stateOf(network, view.cluster(), { taken, requested, hosts, routed }, cursor),
+      };
       if (!sameMessage(object.state, network.state)) this.changes.push({ action: 'update', kind: 'network', object });
       if (!isUsable(object)) {
         this.short.push({ kind: 'networks', id: network.id, awaited: [SUBNETS] });

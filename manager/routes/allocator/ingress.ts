@@ -25,7 +25,7 @@ export function clusterWithIngress(
 ): StoreChange[] {
   const object: Cluster = { ...cluster, ingress_made: true };
   const network = ingressNetwork(newId(random), ipv6);
-  const others = founder && { taken: [], wished: [], ...founder };
+  const others = founder && { taken: [], requested: [], ...founder };
   const state = others ? stateOf(network, cluster, others, { lastVni: 0, lastSubnet: '' }) : null;
   return [{ action: 'create', kind: 'cluster', object }, created({ ...network, state })];
 }

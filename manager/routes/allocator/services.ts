@@ -21,13 +21,13 @@ import { NO_PORT_LEFT, type PortSearch } from './port-search.js';
 import type { Shortage } from './waiting.js';
 
 /** `shortages`: what is missing, and may become free later. */
-export interface EndpointWish {
+export interface EndpointAllocation {
   endpoint: Endpoint | null;
   shortages: Shortage[];
 }
 
 /** Returns the service's endpoint. Networks that are not usable yet get their virtual addresses later. */
-export function endpointOf(service: Service, view: StoreView, draft: Draft, search: PortSearch): EndpointWish {
+export function endpointOf(service: Service, view: StoreView, draft: Draft, search: PortSearch): EndpointAllocation {
   const shortages: Shortage[] = [];
   const ports = portsFor(service, view, search, shortages);
   const virtual_ips = virtualIpsFor(service, view, draft, shortages);

@@ -13,7 +13,7 @@ export function isWaiting(task: Task): boolean {
   return status.state === 'new' && (desired === 'ready' || desired === 'running') && !hasAddresses(task);
 }
 
-export interface TaskWish {
+export interface TaskAllocation {
   /** With its addresses, or with the reason why it has none. Undefined if nothing changes. */
   task: Task | undefined;
   /** What it waits for, if it gets no addresses. */
@@ -29,10 +29,10 @@ export function allocated(
   view: StoreView,
   draft: Draft,
   endpointOf: (service: Service) => { isReady: boolean; shortage: string },
-): TaskWish {
+): TaskAllocation {
   const service = view.services.get(task.service_id);
   // Without a message, it waits for something that will happen anyway.
-  const waits = (awaited: Awaited[], message = ''): TaskWish => ({
+  const waits = (awaited: Awaited[], message = ''): TaskAllocation => ({
     task: message === '' ? undefined : told(task, message),
     awaited: [task.service_id, ...awaited],
   });

@@ -7,15 +7,15 @@ import { isAddressRecord, recordKey } from '../../../model/dns/records.js';
 import type { DnsName } from '../../../proto/gen/swarm/v1/DnsName.js';
 import type { DnsZone } from '../../../proto/types.js';
 import type { Contents, Holdings } from './contents.js';
+import type { DesiredState } from './desired-states.js';
 import { markRecord } from './marks.js';
 import type { DnsRecord, RecordChange } from './provider.js';
-import type { Wish } from './wishes.js';
 
 export interface Situation {
   zone: DnsZone;
   /** The id of the cluster. */
   owner: string;
-  wishes: ReadonlyMap<string, Wish>;
+  desiredStates: ReadonlyMap<string, DesiredState>;
   contents: Contents;
   now: Millis;
 }
@@ -31,16 +31,17 @@ const UNCOVERED =
   "Cloudflare's free certificate covers only one level of subdomains, so HTTPS needs an advanced certificate there, or the proxy turned off";
 
 /** Names that the swarm has come first, and then those that it may take. No flood of others can displace them. */
-export function namesOf({ wishes, contents }: Situation): string[] {
-  const wished = (wish: Wish): string[] => [...wishes.keys()].filter((name) => wishes.get(name) === wish).sort();
-  return [...new Set([...contents.marked().sort(), ...wished('wanted'), ...wished('forbidden')])];
+export function namesOf({ desiredStates, contents }: Situation): string[] {
+  const namesWith = (desired: DesiredState): string[] =>
+    [...desiredStates.keys()].filter((name) => desiredStates.get(name) === desired).sort();
+  return [...new Set([...contents.marked().sort(), ...namesWith('wanted'), ...namesWith('forbidden')])];
 }
 
 export function planName(situation: Situation, name: string): NamePlan {
-  const { zone, wishes, contents } = situation;
+  const { zone, desiredStates, contents } = situation;
   const found = contents.of(name);
-  const wish = wishes.get(name);
-  if (wish === undefined || wish === 'unmanaged') return planUnwanted(situation, name, found, wish);
+  const desired = desiredStates.get(name);
+  if (desired === undefined || desired === 'unmanaged') return planUnwanted(situation, name, found, desired);
   const is = (state: DnsName['state'], detail: string, change = NOTHING): NamePlan => ({
     name,
     outcome: { name, state, detail, unused_since: '' },
@@ -53,7 +54,7 @@ export function planName(situation: Situation, name: string): NamePlan {
   if (!isTaken && !isOurs) {
     // Whoever has replaced all of our records has taken the name back.
     if (inTheWay.length > 0) return is('foreign', inWords(inTheWay, name), { remove: found.ownMarks, add: [] });
-    if (wish === 'forbidden') return is('forbidden', 'only the role deploy asks for it');
+    if (desired === 'forbidden') return is('forbidden', 'only the role deploy asks for it');
   }
   if (publishedIn(zone.status.addresses).length === 0) return is('waiting', 'no proxy serves yet');
   const others = isTaken || found.foreign.length === 0 ? '' : `it also has ${inWords(found.foreign, name)}`;
@@ -61,11 +62,16 @@ export function planName(situation: Situation, name: string): NamePlan {
   return is('kept', [others, uncovered].filter(Boolean).join('; '), changeTo(situation, name, found, isTaken));
 }
 
-function planUnwanted(situation: Situation, name: string, found: Holdings, wish: Wish | undefined): NamePlan {
+function planUnwanted(
+  situation: Situation,
+  name: string,
+  found: Holdings,
+  desired: DesiredState | undefined,
+): NamePlan {
   const { zone, now } = situation;
   const letGo = (remove: DnsRecord[]): NamePlan => ({ name, outcome: undefined, remove, add: [] });
   // A change of the settings must not take a site off the air.
-  if (wish === 'unmanaged' || zone.spec.keeps === 'nothing' || found.own.length === 0) return letGo(found.ownMarks);
+  if (desired === 'unmanaged' || zone.spec.keeps === 'nothing' || found.own.length === 0) return letGo(found.ownMarks);
   const unused_since = zone.status.names.find((one) => one.name === name)?.unused_since || rfc3339(now);
   if (now >= parseTime(unused_since) + limits.dns_unused_ms) return letGo([...found.own, ...found.ownMarks]);
   const outcome: DnsName = { name, state: 'unused', detail: 'no route has it, so its records go soon', unused_since };

@@ -15,10 +15,10 @@ import { servedRoutes } from '../../../model/route/hosts.js';
 import type { DnsZone, Node, Service } from '../../../proto/types.js';
 import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Watches } from '../../store/watches.js';
+import { desiredStatesOf, type DesiredState } from './desired-states.js';
 import { nextLook, nextPool, withCacheTimes } from './pool.js';
 import { DnsFailure, type ConnectDns, type DnsProvider } from './provider.js';
 import { runRound, type Round } from './round.js';
-import { wishesOf, type Wish } from './wishes.js';
 
 interface Options extends LoopOptions {
   connect: ConnectDns;
@@ -77,8 +77,9 @@ export class RecordLoop extends KeyedLoop<Options> {
     const { store, clock } = this.options;
     const zone = store.view.dnsZones.get(id);
     if (!zone) return void this.#contacts.delete(id);
-    const wishes = wishesOf(store.view, zone);
-    const isUsed = zone.status.names.length > 0 || [...wishes.values()].some((wish) => wish !== 'unmanaged');
+    const desiredStates = desiredStatesOf(store.view, zone);
+    const isUsed =
+      zone.status.names.length > 0 || [...desiredStates.values()].some((desired) => desired !== 'unmanaged');
     const addresses = isUsed
       ? nextPool(zone.status.addresses, standingsOf(store.view.nodes.values()), clock.now())
       : [];
@@ -88,10 +89,10 @@ export class RecordLoop extends KeyedLoop<Options> {
     const look = nextLook(addresses, clock.now()) - clock.now() + clock.monotonic();
 
     const contact = await this.#contactOf(zone);
-    const subject = [zone.spec, zone.takeovers, wishes, publishedIn(addresses)];
+    const subject = [zone.spec, zone.takeovers, desiredStates, publishedIn(addresses)];
     const isDue = clock.monotonic() >= contact.dueAt || !isDeepStrictEqual(subject, contact.subject);
     if (isDue && clock.monotonic() >= contact.notBefore) {
-      const pause = await this.#round(zone, wishes, contact);
+      const pause = await this.#round(zone, desiredStates, contact);
       Object.assign(contact, { subject, dueAt: clock.monotonic() + pause });
     }
     this.enqueueAfter(id, Math.max(0, Math.min(look, Math.max(contact.dueAt, contact.notBefore)) - clock.monotonic()));
@@ -107,11 +108,11 @@ export class RecordLoop extends KeyedLoop<Options> {
   }
 
   /** Returns the pause until the next one. */
-  async #round(zone: DnsZone, wishes: Map<string, Wish>, contact: Contact): Promise<Millis> {
+  async #round(zone: DnsZone, desiredStates: Map<string, DesiredState>, contact: Contact): Promise<Millis> {
     const { store, clock, log, confirmLead } = this.options;
     await confirmLead();
     try {
-      const given = { zone, wishes, owner: store.view.cluster()?.id ?? '' };
+      const given = { zone, desiredStates, owner: store.view.cluster()?.id ?? '' };
       const round = await this.jobs.run((signal) => runRound(contact.provider, given, { clock, signal }));
       await this.#write(zone.id, (present) => afterRound(present, zone, round));
       contact.failures = round.rest === 'refused' ? contact.failures + 1 : 0;

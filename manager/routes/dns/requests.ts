@@ -26,10 +26,10 @@ import type { Store, StoreView } from '../../store/types.js';
 import { digestOf } from '../outbound/digest.js';
 import { connectDns } from './connect.js';
 import { Contents } from './contents.js';
+import { desiredStatesOf } from './desired-states.js';
 import { planName } from './plan.js';
 import { DnsFailure, txt, type ConnectDns, type DnsRecord } from './provider.js';
 import { checkedSpec } from './settings.js';
-import { wishesOf } from './wishes.js';
 
 interface Options {
   store: Store;
@@ -127,15 +127,16 @@ export class DnsZoneApi {
     const refusal = (why: string): Error => swarmError('DNS_NOT_TAKEN', { name, why });
     const zone = zoneOf(name, store.view.dnsZones.values());
     if (!zone) throw refusal('it is in no zone of the swarm. Add one with "swarm dns add"');
-    const wishes = wishesOf(store.view, zone);
-    if (!wishes.has(name)) throw refusal('no route has this host, and the zone has no such --name');
-    if (wishes.get(name) === 'unmanaged') throw refusal(`the zone ${zone.spec.name} does not keep the hosts of routes`);
+    const desiredStates = desiredStatesOf(store.view, zone);
+    if (!desiredStates.has(name)) throw refusal('no route has this host, and the zone has no such --name');
+    if (desiredStates.get(name) === 'unmanaged')
+      throw refusal(`the zone ${zone.spec.name} does not keep the hosts of routes`);
     const provider = await this.#connect(zone.spec);
     const owner = store.view.cluster()?.id ?? '';
     const contents = new Contents(zone.spec.name, owner, await told('read', zone.spec, signal, provider.list(signal)));
     const { foreign, hidden } = contents.of(name);
     const takeover = { name, records: [...foreign, ...hidden] };
-    const situation = { zone: { ...zone, takeovers: [takeover] }, owner, wishes, contents, now: clock.now() };
+    const situation = { zone: { ...zone, takeovers: [takeover] }, owner, desiredStates, contents, now: clock.now() };
     const { outcome, remove, add } = planName(situation, name);
     if (outcome?.state !== 'kept') throw refusal(outcome?.detail ?? '');
     const plan = digestOf([name, ...takeover.records.map(recordKey).sort()]);

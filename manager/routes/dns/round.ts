@@ -22,7 +22,7 @@ export interface Round {
 /** Throws DnsFailure. */
 export async function runRound(
   provider: DnsProvider,
-  given: Pick<Situation, 'zone' | 'owner' | 'wishes'>,
+  given: Pick<Situation, 'zone' | 'owner' | 'desiredStates'>,
   { clock, signal }: { clock: Clock; signal: AbortSignal },
 ): Promise<Round> {
   const { spec, status } = given.zone;

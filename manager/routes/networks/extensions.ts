@@ -5,7 +5,7 @@ import { EXTENSIONS_LEVEL } from '../../../model/features/table.js';
 import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import { poolsOf } from '../../../model/network/pools.js';
 import type { Network } from '../../../proto/types.js';
-import { takenBy, wishOf } from '../../rules/networks/network-state.js';
+import { takenBy, requestedBy } from '../../rules/networks/network-state.js';
 import { hostAddressesOf } from '../../rules/networks/node-addresses.js';
 import { ingressSubnet } from '../../rules/networks/subnets.js';
 import { nameOf, nodeLevel } from '../../rules/objects/levels.js';
@@ -34,7 +34,7 @@ export function asExtension(view: StoreView, wanted: Network): Network {
 
 /** Throws NO_SUBNET_LEFT if the extension has no subnet, and the cluster's pools have none for it. */
 export function checkSubnetLeft(view: StoreView, extension: Network): void {
-  if (wishOf(extension).subnets.some(({ family }) => family === 4)) return;
+  if (requestedBy(extension).subnets.some(({ family }) => family === 4)) return;
   const taken = [...view.networks.values()].flatMap((network) => takenBy(network).subnets);
   const hosts = [...view.nodes.values()].flatMap(hostAddressesOf);
   if (ingressSubnet(view.cluster(), { taken: [...taken, ...hosts], routed: [] })) return;

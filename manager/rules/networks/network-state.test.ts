@@ -23,7 +23,7 @@ function given(
   return stateOf(
     makeNetwork({ id: 'n', spec: { name: 'n', ...spec } }),
     pools,
-    { taken: [], wished: [], hosts: [], routed: [], ...over },
+    { taken: [], requested: [], hosts: [], routed: [], ...over },
     cursor,
   );
 }
@@ -38,7 +38,7 @@ test('without any request: the first identifier, the second subnet of the pools,
   const defaults = stateOf(
     makeNetwork({ id: 'n' }),
     undefined,
-    { taken: [], wished: [], hosts: [], routed: [] },
+    { taken: [], requested: [], hosts: [], routed: [] },
     START,
   );
   assert.equal(subnetOf(defaults), '10.237.1.0/24');
@@ -83,9 +83,9 @@ test('subnets are cut one after the other, over all pools, and start again after
 
 test('what others have or request is skipped; when nothing is left, the error says so', () => {
   const taken = [has('a', 4096, '10.0.0.0/29')];
-  const wished = [has('b', 4097, '10.0.0.12/30')];
+  const requested = [has('b', 4097, '10.0.0.12/30')];
   assert.deepEqual(
-    [given({}, { taken, wished })].map((state) => [state.vni, subnetOf(state)]),
+    [given({}, { taken, requested })].map((state) => [state.vni, subnetOf(state)]),
     [[4098, '10.1.0.0/29']],
   );
   assert.deepEqual(given({}, { taken: [has('a', 5000, '10.0.0.0/8')] }), {
@@ -129,7 +129,7 @@ test('of two networks that request the same, one gets it, and the other gets an 
     given({ ipam }, { taken: [has('a', 1, '172.20.0.0/16')] }).err,
     'subnet 172.20.0.0/24 overlaps with network a (172.20.0.0/16)',
   );
-  assert.equal(given({ ipam }, { wished: [has('a', 1, '172.20.0.0/16')] }).err, '');
+  assert.equal(given({ ipam }, { requested: [has('a', 1, '172.20.0.0/16')] }).err, '');
   const driver_config = { options: { [NETWORK_OPTIONS.vxlanId]: '9000' } };
   assert.equal(
     given({ driver_config }, { taken: [has('a', 9000)] }).err,

@@ -40,7 +40,7 @@ export function takenBy({ spec, state }: Pick<Network, 'spec' | 'state'>): Taken
 }
 
 /** Returns what the user requests for the network. */
-export function wishOf({ spec }: Pick<Network, 'spec'>): Taken {
+export function requestedBy({ spec }: Pick<Network, 'spec'>): Taken {
   const subnets = (spec.ipam?.configs ?? []).flatMap(({ subnet }) => parseBlock(subnet) ?? []);
   return { vni: Number(spec.driver_config?.options[NETWORK_OPTIONS.vxlanId] ?? 0), name: spec.name, subnets };
 }
@@ -69,7 +69,7 @@ export interface Cursor {
 export interface Others {
   taken: readonly Taken[];
   /** Not given to networks that leave the choice open: networks without a state request it. */
-  wished: readonly Taken[];
+  requested: readonly Taken[];
   /** Likewise: nodes have these addresses outside the cluster. */
   hosts: readonly Block[];
   /** Avoided if possible: hosts have routes to these subnets, or connections with them. */
@@ -99,7 +99,7 @@ function vniOf({ spec }: Network, others: Others, last: number): number {
     if (owner) throw new Shortage(`VXLAN identifier ${wanted} is in use by network ${owner.name}`);
     return Number(wanted);
   }
-  const taken = new Set([...others.taken, ...others.wished].map(({ vni }) => vni));
+  const taken = new Set([...others.taken, ...others.requested].map(({ vni }) => vni));
   const start = last >= VNI_FIRST && last < VNI_LAST ? last + 1 : VNI_FIRST;
   for (let vni = start; vni <= VNI_LAST; vni++) if (!taken.has(vni)) return vni;
   for (let vni = VNI_FIRST; vni < start; vni++) if (!taken.has(vni)) return vni;
@@ -119,7 +119,7 @@ function ipamOf({ spec }: Network, pools: Pools | undefined, vni: number, others
 }
 
 function cut({ ingress }: NetworkSpec, cluster: Pools | undefined, others: Others, last: string): Block {
-  const taken = [...others.taken, ...others.wished].flatMap(({ subnets }) => subnets).concat(others.hosts);
+  const taken = [...others.taken, ...others.requested].flatMap(({ subnets }) => subnets).concat(others.hosts);
   const inUse = { taken, routed: others.routed };
   const found = ingress ? ingressSubnet(cluster, inUse) : nextSubnet(cluster, inUse, last);
   if (found) return found;

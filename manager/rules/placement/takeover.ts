@@ -48,7 +48,7 @@ export function whyNoTakeover(view: StoreView, volume: Volume, nodeId: string): 
 }
 
 /** Returns the volume with a forced failover, which the leader then begins. Throws STANDBY_FAILED, and as `checkAdmits`. */
-export function withForcedFailover(moment: Moment, volume: Volume, wish: { id: string; automatic: boolean }): Volume {
+export function withForcedFailover(moment: Moment, volume: Volume, input: { id: string; automatic: boolean }): Volume {
   const { view } = moment;
   const refused = (why: string): Error =>
     swarmError('STANDBY_FAILED', { why: `cannot promote the standby of ${volume.name}: ${why}` });
@@ -68,7 +68,7 @@ export function withForcedFailover(moment: Moment, volume: Volume, wish: { id: s
   if (why !== undefined) throw refused(why);
   if (standby.asOf === Infinity) throw refused('it is in sync, so the managers promote it as soon as it runs');
   return withOperation(moment, volume, 'forced failover', {
-    ...wish,
+    ...input,
     kind: 'move',
     promotion: 'failover',
     forced: true,

@@ -19,7 +19,7 @@ import { NETWORK_OPTIONS } from '../../../model/network/options.js';
 import type { IpamConfig, Network, NetworkSpec } from '../../../proto/types.js';
 import { ingressOf } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { overlapOf, takenBy, twinsOf, VNI_LAST, VNI_LEAST, wishOf } from '../networks/network-state.js';
+import { overlapOf, takenBy, twinsOf, VNI_LAST, VNI_LEAST, requestedBy } from '../networks/network-state.js';
 import { hostAddressesOf } from '../networks/node-addresses.js';
 import { dataPathPortOf } from '../networks/reserved-ports.js';
 import { nodeName } from '../objects/resolve.js';
@@ -141,14 +141,14 @@ export function checkNetworkFree(
   const ingress = spec.ingress && !spec.extension ? ingressOf(networks) : undefined;
   if (ingress) throw swarmError('INGRESS_EXISTS', { id: ingress.id });
   if (isEncrypted({ spec })) checkWireguardPort(view);
-  const wish = wishOf({ spec });
-  if (wish.vni === 0 && wish.subnets.length === 0) return;
+  const requested = requestedBy({ spec });
+  if (requested.vni === 0 && requested.subnets.length === 0) return;
   const others = networks
     .filter((network) => network.id !== id)
-    .map((network) => (isUsable(network) ? takenBy(network) : wishOf(network)));
-  const owner = others.find(({ vni }) => vni !== 0 && vni === wish.vni);
-  if (owner) throw problem(`VXLAN identifier ${wish.vni} is in use by network ${owner.name}`);
-  for (const block of wish.subnets) {
+    .map((network) => (isUsable(network) ? takenBy(network) : requestedBy(network)));
+  const owner = others.find(({ vni }) => vni !== 0 && vni === requested.vni);
+  if (owner) throw problem(`VXLAN identifier ${requested.vni} is in use by network ${owner.name}`);
+  for (const block of requested.subnets) {
     const text = subnetText(spec, block);
     const clash = overlapOf(block, others);
     if (clash)

@@ -41,10 +41,10 @@ export function formerRecordOf(view: StoreView, { id, name, backup_status: { res
   return origin?.name === name && origin.id !== id ? origin : undefined;
 }
 
-/** Returns an id for a new record: the wish, or that with a number. */
-export function freeId(wish: string, isTaken: (id: string) => boolean): string {
-  let id = wish;
-  for (let number = 2; isTaken(id); number++) id = `${wish}-${number}`;
+/** Returns an id for a new record: `preferred`, or that with a number. */
+export function freeId(preferred: string, isTaken: (id: string) => boolean): string {
+  let id = preferred;
+  for (let number = 2; isTaken(id); number++) id = `${preferred}-${number}`;
   return id;
 }
 

@@ -116,12 +116,12 @@ export class PathTerms {
     const beside = sharers.flatMap(({ service, path }) => presentNode(view, service, path) ?? []);
     const forAll = sharers.reduce((nodes, sharer) => nodes.filter(followableBy(sharer, view)), allowed);
     const filled = allowed.filter((node) => local.every(({ path }) => !isBare(findingOn(node, path))));
-    // Each wish narrows what the earlier ones have left, unless it would leave nothing.
+    // Each preference narrows what the earlier ones have left, unless it would leave nothing.
     const sets: Node[][] = [];
-    for (const wished of [homes, beside, forAll, filled]) {
+    for (const preferred of [homes, beside, forAll, filled]) {
       const before = sets[0] ?? allowed;
-      const left = before.filter((node) => wished.includes(node));
-      if (left.length > 0 && (left.length < before.length || (sets.length === 0 && wished === homes)))
+      const left = before.filter((node) => preferred.includes(node));
+      if (left.length > 0 && (left.length < before.length || (sets.length === 0 && preferred === homes)))
         sets.unshift(left);
     }
     return sets.map((nodes) => new Set(nodes.map(({ id }) => id)));

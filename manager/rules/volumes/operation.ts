@@ -35,12 +35,12 @@ export function withOperation(
   moment: Moment,
   volume: Volume,
   request: DataRequest,
-  wish: VolumeOperationInput & { id: string },
+  input: VolumeOperationInput & { id: string },
 ): Volume {
   const free = clearedFor(moment, volume, request);
   assert(!free.operation, 'a volume has one operation at a time');
   const progress = { step: 'waiting for its turn' };
-  return { ...free, operation: makeVolumeOperation({ ...wish, requested_at: rfc3339(moment.now), progress }) };
+  return { ...free, operation: makeVolumeOperation({ ...input, requested_at: rfc3339(moment.now), progress }) };
 }
 
 /** Returns the volume with its tasks free to run. */

@@ -5,24 +5,24 @@ import { limits } from '../../../lib/limits.js';
 import { atOnce } from '../../../lib/slices.js';
 import { whyNoRestart } from '../../data/backups/nodes.js';
 import { planMoves } from '../../services/rebalance/plan.js';
-import { JOB, START_FIRST, VolumeCluster, type Wish } from '../../testing/volume-cluster.js';
+import { JOB, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 const DAY = 24 * 3600_000;
 const STRANDED = 'running on h1: awaits_volume';
 const replicas = (count: number) => ({ mode: { replicated: { replicas: count } } });
 const updateOf = (c: VolumeCluster) => c.view.services.byName('db')?.update_status?.state;
 
-async function withDatabase(wish: Wish = {}, policy?: 'empty' | 'inherit'): Promise<VolumeCluster> {
+async function withDatabase(overrides: SpecOverrides = {}, policy?: 'empty' | 'inherit'): Promise<VolumeCluster> {
   const c = await VolumeCluster.start(policy);
-  await c.deploy('db', wish);
+  await c.deploy('db', overrides);
   await c.settle(60_000);
   assert.match(c.shown('db'), /^running on h1/);
   return c;
 }
 
 test('volumes: a task waits for its lost node without a limit, and continues there', async () => {
-  for (const wish of [{}, JOB]) {
-    const c = await withDatabase(wish);
+  for (const overrides of [{}, JOB]) {
+    const c = await withDatabase(overrides);
     const { id } = c.task('db');
     await c.setDown('h1');
     await c.settle(DAY);
@@ -271,7 +271,7 @@ test('scaling: another mode does not change which copy is true', async () => {
   await c.setDown('h1');
   await c.deploy('db');
   await c.setUp('h1');
-  for (const wish of [{ mode: { global: {} } }, {}]) await c.remove('db').then(() => c.deploy('db', wish));
+  for (const overrides of [{ mode: { global: {} } }, {}]) await c.remove('db').then(() => c.deploy('db', overrides));
   assert.deepEqual([c.shown('db'), c.records()], ['running on h2', ['data on h2 for db; split on h1; split on h3']]);
 });
 

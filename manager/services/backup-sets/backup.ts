@@ -86,7 +86,7 @@ async function requestVolumes(run: StackRun): Promise<void> {
       if (!areFree() && !isLate) return {};
       const members = volumesOf(view, stack);
       checkVolumes(view, stack, members);
-      const wish = {
+      const input = {
         id,
         stack,
         kind: 'backup' as const,
@@ -102,7 +102,7 @@ async function requestVolumes(run: StackRun): Promise<void> {
       });
       return {
         operation: { phase: 'copying', set, volumes, kept_sets: kept.map((each) => each.id) },
-        changes: members.map((volume) => updated(withOperation(run.context, anew(volume), 'urgent backup', wish))),
+        changes: members.map((volume) => updated(withOperation(run.context, anew(volume), 'urgent backup', input))),
       };
     });
   }

@@ -13,8 +13,8 @@ const set = (cluster_id: string, day: number, restored?: BackupSet) =>
     time: `2026-01-0${day}T03:00:00.500Z`,
     ...(restored && lineageAfter(restored, 'shop', cluster_id)),
   });
-const choice = (sets: BackupSet[], wish = {}, own = 'new') =>
-  chooseSet(sets, { stack: 'shop', target: 'vault', cluster_id: '', set: '', at: '', ...wish }, own);
+const choice = (sets: BackupSet[], overrides = {}, own = 'new') =>
+  chooseSet(sets, { stack: 'shop', target: 'vault', cluster_id: '', set: '', at: '', ...overrides }, own);
 const chosen = (...args: Parameters<typeof choice>) => choice(...args).set.id;
 
 test('a new cluster takes the last set of the only other one, or the one that is named', () => {

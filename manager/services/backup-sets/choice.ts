@@ -7,28 +7,28 @@ import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreSta
 import type { BackupSet } from '../../../proto/types.js';
 import { continues, forksOf, lastOfEachCluster, originText } from './lineage.js';
 
-type Wish = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
+type SetQuery = Pick<RestoreStackRequest, 'stack' | 'target' | 'cluster_id' | 'set' | 'at'>;
 
 /** `sets`: those of the stack, oldest first. Throws BACKUP_NONE, SET_AMBIGUOUS, AMBIGUOUS. */
 export function chooseSet(
   sets: readonly BackupSet[],
-  wish: Wish,
+  query: SetQuery,
   ownCluster: string,
 ): { set: BackupSet; warnings: string[] } {
-  const { stack, at } = wish;
+  const { stack, at } = query;
   const matching = sets
     .filter(
       ({ id, cluster_id }) =>
-        id.startsWith(wish.set.toLowerCase()) && cluster_id.startsWith(wish.cluster_id.toLowerCase()),
+        id.startsWith(query.set.toLowerCase()) && cluster_id.startsWith(query.cluster_id.toLowerCase()),
     )
     // Lists show whole seconds, and such a time must find its set.
     .filter(({ time }) => at === '' || parseTime(toSecond(time)) <= parseTime(at));
-  if (wish.set !== '' && matching.length > 1)
-    throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: wish.set, count: matching.length });
-  const good = wish.set === '' ? matching.filter(({ suspect }) => !suspect) : matching;
-  const isNamed = wish.set + wish.cluster_id !== '';
+  if (query.set !== '' && matching.length > 1)
+    throw swarmError('AMBIGUOUS', { kind: 'backup set', ref: query.set, count: matching.length });
+  const good = query.set === '' ? matching.filter(({ suspect }) => !suspect) : matching;
+  const isNamed = query.set + query.cluster_id !== '';
   const [set, ...others] = isNamed ? lastOfEachCluster(good) : contenders(good, sets, ownCluster);
-  if (!set) throw none(wish, sets.length > 0);
+  if (!set) throw none(query, sets.length > 0);
   if (others.length > 0) {
     const choices = [set, ...others].map((each) => choiceText(each, ownCluster)).join(' or ');
     throw swarmError('SET_AMBIGUOUS', { stack, choices });
@@ -77,7 +77,7 @@ function originWarnings(set: BackupSet, sets: readonly BackupSet[], ownCluster: 
     .map((parent) => `${origin(parent)}. If that was only a drill, use --cluster ${parent}`);
 }
 
-function none({ stack, target, cluster_id, set, at }: Wish, hasOthers: boolean): Error {
+function none({ stack, target, cluster_id, set, at }: SetQuery, hasOthers: boolean): Error {
   const what = [
     set === '' ? `${hasOthers ? 'good ' : ''}backup set` : `backup set ${set}`,
     `of the stack ${stack}`,

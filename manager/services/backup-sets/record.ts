@@ -37,10 +37,10 @@ export function beginning(
   moment: Moment,
   record: StackBackup,
   request: DataRequest,
-  wish: StackOperationInput,
+  input: StackOperationInput,
 ): StoreChange[] {
   checkStackAdmits(record, request);
-  const operation = makeStackOperation({ ...wish, requested_at: rfc3339(moment.now) });
+  const operation = makeStackOperation({ ...input, requested_at: rfc3339(moment.now) });
   return record.operation
     ? ending(moment, record, preemptedBy(request), operation)
     : [written(moment.view, { ...record, operation })];

@@ -57,10 +57,10 @@ export class BackupSetApi {
 
   async backUp({ stack, accept }: BackupStackRequest, { author = '' }: Asker): Promise<StackBackup> {
     const { store, clock, random } = this.#options;
-    const wish = { id: newOperationId(random), kind: 'backup', accept, author } as const;
+    const input = { id: newOperationId(random), kind: 'backup', accept, author } as const;
     await store.update((view) => {
       checkBackup(view, stack);
-      return beginning({ view, now: clock.now() }, recordOf(view, stack), 'backup', wish);
+      return beginning({ view, now: clock.now() }, recordOf(view, stack), 'backup', input);
     });
     return this.#shown(stack);
   }
@@ -85,7 +85,7 @@ export class BackupSetApi {
     const { set, replaces } = answer;
     if (request.dry_run || (replaces && !request.replace && !test)) return answer;
 
-    const wish = {
+    const input = {
       id: newOperationId(random),
       kind: test ? 'test' : 'restore',
       set,
@@ -93,8 +93,8 @@ export class BackupSetApi {
       drop_constraints,
       author,
     } as const;
-    await store.update((view) => beginning({ view, now: clock.now() }, recordOf(view, stack), 'restore', wish));
-    return { ...answer, operation_id: wish.id };
+    await store.update((view) => beginning({ view, now: clock.now() }, recordOf(view, stack), 'restore', input));
+    return { ...answer, operation_id: input.id };
   }
 
   /** With nothing else to cancel, it means the stack's test. */

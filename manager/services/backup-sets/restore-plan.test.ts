@@ -10,7 +10,7 @@ import { makeBackupTarget, makeCluster, makeNode, makeSecret, makeService } from
 import type { SetManifest } from '../../../proto/types.js';
 import { emptyTables } from '../../store/kinds.js';
 import type { BindKind } from './copy-binds.js';
-import { planRestore, type RestoreWish } from './restore-plan.js';
+import { planRestore, type RestoreOptions } from './restore-plan.js';
 
 const labels = { [STACK_LABEL]: 'shop' };
 const mounting = (...sources: string[]) => ({
@@ -49,13 +49,17 @@ function clusterOf(...hosts: string[]) {
       makeNode({ id, status: { state: 'ready' }, description: { hostname: id, feature_level: FEATURE_LEVEL } }),
     );
   let ids = 0;
-  const plan = (content: SetManifestInput, wish: Partial<RestoreWish> = {}, binds: Record<string, BindKind> = {}) =>
+  const plan = (
+    content: SetManifestInput,
+    overrides: Partial<RestoreOptions> = {},
+    binds: Record<string, BindKind> = {},
+  ) =>
     planRestore(
       { view, now: 0, newId: () => `id${++ids}` },
       codec<object, SetManifest>('SetManifest').canonical({ set: { stack: 'shop' }, ...content }),
       {
         ...{ stack: 'shop', allow_egress: false, drop_constraints: false },
-        ...wish,
+        ...overrides,
       },
       new Map(Object.entries(binds)),
     );

@@ -31,7 +31,7 @@ import { ObjectPlan, type RestoreStep } from './plan-objects.js';
 import { placeVolumes, takesTasks, type VolumePlacement } from './plan-volumes.js';
 
 /** `stack`: the one that is written. With another name than that of the set, it is a copy. */
-export type RestoreWish = { stack: string } & Pick<StackOperation, 'allow_egress' | 'drop_constraints'>;
+export type RestoreOptions = { stack: string } & Pick<StackOperation, 'allow_egress' | 'drop_constraints'>;
 
 export interface RestorePlan {
   /** Networks, secrets and configs. */
@@ -51,14 +51,14 @@ const impossible = (stack: string, why: string): Error => swarmError('STACK_REST
 export function planRestore(
   context: Context,
   original: SetManifest,
-  wish: RestoreWish,
+  options: RestoreOptions,
   binds: BindKinds = new Map(),
 ): RestorePlan {
   const { view } = context;
-  const { stack } = wish;
+  const { stack } = options;
   const isCopy = stack !== original.set.stack;
   const { manifest, warnings } = isCopy
-    ? asCopy(original, stack, wish.allow_egress, binds)
+    ? asCopy(original, stack, options.allow_egress, binds)
     : { manifest: original, warnings: [] };
   const live = servicesOf(view, stack);
   if (isCopy) checkOnlyCopies(view, stack, manifest);
@@ -73,7 +73,7 @@ export function planRestore(
       spec: objects.resolve(service.spec),
       run_skipped: skipsRun(service, manifest, original),
     }))
-    .map((service) => withNode(view, service, wish, warnings));
+    .map((service) => withNode(view, service, options, warnings));
   checkServices({ ...context, view: objects.view }, stack, services);
   const { placed: volumes, unplaced } = placeVolumes(view, stack, { ...manifest, services });
   for (const placement of volumes) checkVolume(view, stack, placement);
@@ -163,7 +163,7 @@ function skipsRun({ id, spec, run_skipped }: Service, manifest: SetManifest, ori
 function withNode(
   view: StoreView,
   service: Service,
-  { stack, drop_constraints }: RestoreWish,
+  { stack, drop_constraints }: RestoreOptions,
   warnings: string[],
 ): Service {
   const { name, mode, task_template: task } = service.spec;

@@ -43,13 +43,17 @@ export async function restore(run: StackRun): Promise<string> {
 async function prepare(run: StackRun): Promise<void> {
   const { view, stack, operation } = run;
   const set = operation.set.id === '' ? await lastSet(run, operation.set) : operation.set;
-  const wish = { ...operation, stack };
+  const planOptions = { ...operation, stack };
   const manifest = await readSet(view, run.caller, set, async (manifest, rest) => {
-    await unpackArtifacts(run, { ...manifest, services: planRestore(run.context, manifest, wish).services }, rest);
+    await unpackArtifacts(
+      run,
+      { ...manifest, services: planRestore(run.context, manifest, planOptions).services },
+      rest,
+    );
     return manifest;
   });
   const binds = await searchBinds(run.options, manifest, stack, run.signal);
-  const plan = (): RestorePlan => planRestore(run.context, manifest, wish, binds);
+  const plan = (): RestorePlan => planRestore(run.context, manifest, planOptions, binds);
   await recordFirstWrites(run, plan().services); // so that a refusal comes before the stop
   const warnings = await loadImages(
     run,
@@ -88,7 +92,7 @@ function volumeRequests(
     const services = [...new Set([...record.services, ...source.services])].filter(
       (name) => !record.spread_services.includes(name),
     );
-    const wish = {
+    const input = {
       id,
       stack,
       volumes,
@@ -100,7 +104,7 @@ function volumeRequests(
     return {
       action: view.volumes.get(record.id) ? 'update' : 'create',
       kind: 'volume',
-      object: withOperation(context, { ...record, services }, 'restore', wish),
+      object: withOperation(context, { ...record, services }, 'restore', input),
     };
   });
 }

@@ -47,8 +47,8 @@ function followBackups(
   if (runAt === undefined) return { changes: [written(view, handled)] };
   const due = Math.min(runAt, retryAt(record.history, record.status, policy, now));
   if (due > now) return { wait: waitFor(due, now) };
-  const wish = { id: newId(), kind: 'backup', automatic: true } as const;
-  return { changes: beginning({ view, now }, runAt <= now ? handled : record, 'scheduled backup', wish) };
+  const input = { id: newId(), kind: 'backup', automatic: true } as const;
+  return { changes: beginning({ view, now }, runAt <= now ? handled : record, 'scheduled backup', input) };
 }
 
 /** The first test follows the first set. */
@@ -61,6 +61,6 @@ function followTests({ view, now, newId }: Context, record: StackBackup, policy:
   if (!stackAdmits(copy, 'scheduled test')) return { wait: LOOK_SOON };
   const set = { stack: record.id, target: policy.target, cluster_id: clusterIdOf(view) };
   const handled = withStatus(record, { test_turn: rfc3339(now), untested_since: untested_since || rfc3339(now) });
-  const wish = { id: newId(), kind: 'test', automatic: true, set } as const;
-  return { changes: [written(view, handled), ...beginning({ view, now }, copy, 'scheduled test', wish)] };
+  const input = { id: newId(), kind: 'test', automatic: true, set } as const;
+  return { changes: [written(view, handled), ...beginning({ view, now }, copy, 'scheduled test', input)] };
 }

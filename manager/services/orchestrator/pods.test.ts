@@ -8,7 +8,7 @@ import type { OnLoss, TaskSpec, TaskState } from '../../../proto/types.js';
 import { companionsOf, nodeForRestore } from '../../data/backups/nodes.js';
 import { planMove } from '../../data/volumes/move-plan.js';
 import { checkNetworkOwner, checkPod } from '../../rules/validate/pods.js';
-import { JOB, specOf, START_FIRST, VolumeCluster, type Wish } from '../../testing/volume-cluster.js';
+import { JOB, specOf, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { previewDrain } from '../scheduler/drain-preview.js';
 import { preview } from '../scheduler/preview.js';
 
@@ -25,11 +25,11 @@ async function start(onLoss: OnLoss = 'wait'): Promise<VolumeCluster> {
   return c;
 }
 
-const owner = (wish: Wish = {}): Wish => ({ mounts: [], ...wish });
-function member(wish: Wish = {}, more: Partial<TaskSpec> = {}): Wish {
-  const { task_template } = specOf('', { mounts: [], ...wish });
+const owner = (overrides: SpecOverrides = {}): SpecOverrides => ({ mounts: [], ...overrides });
+function member(overrides: SpecOverrides = {}, more: Partial<TaskSpec> = {}): SpecOverrides {
+  const { task_template } = specOf('', { mounts: [], ...overrides });
   const depends_on = [{ service: 'vpn', condition: 'started', required: true } as const];
-  return { depends_on, ...wish, task_template: { ...task_template, network_owner: 'vpn', ...more } };
+  return { depends_on, ...overrides, task_template: { ...task_template, network_owner: 'vpn', ...more } };
 }
 
 /** Returns the nodes of the running pods by slot, and fails if a member is not in the namespace of a running owner. */
@@ -194,8 +194,8 @@ test('pods: global services pair by node, and a job joins any task of the owner'
 
 test('pods: the preview finds a pod that fits no node', async () => {
   const c = await start();
-  const reasons = (wishes: Record<string, Wish>): string => {
-    const specs = Object.entries(wishes).map(([name, wish]) => specOf(name, wish));
+  const reasons = (byService: Record<string, SpecOverrides>): string => {
+    const specs = Object.entries(byService).map(([name, overrides]) => specOf(name, overrides));
     const { services } = atOnce(preview(c.view, { specs, remove_services: [] }, c.clock.now()));
     return services.map(({ unplaced_reason }) => unplaced_reason).join('');
   };

@@ -41,16 +41,16 @@ import { awaitedUntil } from './unready.js';
 export function relocateService(plan: Plan, service: Service, slots: readonly Slot[], busy: () => number): void {
   const { view, now } = plan;
   if (!service.spec.mode.replicated) return;
-  const wishes = slots.flatMap((slot) => wishOf(slot, service, view) ?? []);
-  if (wishes.length === 0) return;
+  const candidates = slots.flatMap((slot) => candidateOf(slot, service, view) ?? []);
+  if (candidates.length === 0) return;
   plan.isAttentive = true;
   let free =
     readRules(service.spec, 'update_config').parallelism -
     busy() -
     slots.filter((slot) => isMoving(slot) || awaitsTakeover(plan, service, slot)).length;
   // The other tasks of that node would fail in the same way.
-  const givenUp = new Set(wishes.flatMap(({ task }) => (task.move_failure === '' ? [] : task.node_id)));
-  for (const { slot, task, cause } of wishes) {
+  const givenUp = new Set(candidates.flatMap(({ task }) => (task.move_failure === '' ? [] : task.node_id)));
+  for (const { slot, task, cause } of candidates) {
     if (plan.full) return;
     const own = versionFor(slot.tasks, service, view);
     const isOutdated = isDirty(task, own, view);
@@ -72,7 +72,11 @@ export function relocateService(plan: Plan, service: Service, slots: readonly Sl
 }
 
 /** Returns the slot's task that should move, if there is one. */
-function wishOf(slot: Slot, service: Service, view: StoreView): { slot: Slot; task: Task; cause: Cause } | undefined {
+function candidateOf(
+  slot: Slot,
+  service: Service,
+  view: StoreView,
+): { slot: Slot; task: Task; cause: Cause } | undefined {
   for (const task of slot.tasks) {
     const cause = isWanted(task) ? causeOf(task, service, view) : undefined;
     if (cause) return { slot, task, cause };

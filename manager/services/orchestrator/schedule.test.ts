@@ -262,7 +262,7 @@ test('schedule: a change of the job runs it only if it is forced, and a new sche
   for (let i = 0; i < 2; i++) {
     await w.rollBack('job');
     await rest(w);
-    assert.equal(runs(w), 2, 'neither a number that is missing nor a rollback is a wish for a run');
+    assert.equal(runs(w), 2, 'neither a number that is missing nor a rollback is a request for a run');
   }
   await w.setService('job', { schedule: '' });
   await rest(w);

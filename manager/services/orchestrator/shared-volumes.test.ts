@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { isWanted } from '../../../model/task/state.js';
-import { START_FIRST, VolumeCluster, type Wish } from '../../testing/volume-cluster.js';
+import { START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 
 const DAY = 24 * 3600_000;
 const SHARED = { volumes: [{ source: 'data', shared_by_tasks: true }] };
@@ -14,9 +14,9 @@ const idsOf = (c: VolumeCluster, name: string, node: string): string[] =>
 /** In an upgraded swarm, other volumes do not wait for their data. */
 const start = (): Promise<VolumeCluster> => VolumeCluster.start('inherit', FEATURE_LEVEL);
 
-async function withSite(wish: Wish = {}): Promise<VolumeCluster> {
+async function withSite(overrides: SpecOverrides = {}): Promise<VolumeCluster> {
   const c = await start();
-  await c.deploy('web', { ...SHARED, ...replicas(2), ...wish });
+  await c.deploy('web', { ...SHARED, ...replicas(2), ...overrides });
   await c.settle(60_000);
   assert.equal(c.shown('web'), running('h1', 'h1'));
   return c;
@@ -109,11 +109,11 @@ test('x-shared, turned on: the copy of a writer wins over that of a reader, whic
     ['php', 'nginx'],
   ] as const) {
     const c = await start();
-    const wishes = { nginx: { mounts: ['data:ro'] }, php: replicas(2) };
-    await c.deploy('nginx', wishes.nginx);
-    await c.deploy('php', wishes.php);
+    const byService = { nginx: { mounts: ['data:ro'] }, php: replicas(2) };
+    await c.deploy('nginx', byService.nginx);
+    await c.deploy('php', byService.php);
     assert.deepEqual([c.shown('nginx'), c.shown('php')], [running('h1'), running('h2', 'h3')]);
-    for (const name of order) await c.deploy(name, { ...wishes[name], ...SHARED });
+    for (const name of order) await c.deploy(name, { ...byService[name], ...SHARED });
     assert.deepEqual([c.shown('nginx'), c.shown('php')], [running('h2'), running('h2', 'h2')]);
     assert.match(c.records().join('\n'), /^data@h2 on h2 for \w+, \w+(; split on h[13]){2}$/);
   }

@@ -8,11 +8,15 @@ import type { NodeDescriptionInput } from '../../../proto/gen/swarm/v1/NodeDescr
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import { makeNetwork, makeNode } from '../../../proto/objects.js';
 import type { OnLoss } from '../../../proto/types.js';
-import { JOB, VolumeCluster, type Wish } from '../../testing/volume-cluster.js';
+import { JOB, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { RebootLoop } from './reboot-loop.js';
 import { servePlanReboot } from './requests.js';
 
-const web = (replicas: number, more: Wish = {}): Wish => ({ mounts: [], mode: { replicated: { replicas } }, ...more });
+const web = (replicas: number, more: SpecOverrides = {}): SpecOverrides => ({
+  mounts: [],
+  mode: { replicated: { replicas } },
+  ...more,
+});
 
 async function setUp(onLoss: OnLoss = 'wait') {
   const cluster = await VolumeCluster.start(onLoss, FEATURE_LEVEL);

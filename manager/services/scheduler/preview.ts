@@ -28,7 +28,7 @@ import { ClusterState } from './cluster-state.js';
 import { schedule, type Decision } from './schedule.js';
 import { successionOf, type Succession } from './succession.js';
 
-export interface PreviewWish {
+export interface PreviewInput {
   /** Complete and valid, in the form in which they would be created or, if the name exists, updated. */
   specs: readonly ServiceSpec[];
   /** Names of services. Missing ones are ignored. */
@@ -44,7 +44,7 @@ export interface PreviewWish {
  */
 export function* preview(
   view: StoreView,
-  { specs, remove_services, skips_jobs }: PreviewWish,
+  { specs, remove_services, skips_jobs }: PreviewInput,
   now: Millis,
 ): Steps<Pick<PreviewResponse, 'services'>> {
   const clock: Pick<Clock, 'now'> = { now: () => now };
@@ -52,18 +52,18 @@ export function* preview(
   const state = yield* ClusterState.of(draft, clock);
   const images = specs.flatMap(({ task_template: { container_spec: it } }) => (it.never_pull ? [it.image] : []));
   for (const info of state.nodes.values()) info.node = assumingImages(info.node, images);
-  const wishes: Change[] = [];
+  const proposed: Change[] = [];
   const inTheWay = new Map<Service, number>();
   let room: number = limits.preview_replicas_max;
   for (const [at, spec] of specs.entries()) {
-    const service = wishedService(view, spec, at);
+    const service = proposedService(view, spec, at);
     const isSkipped = skips_jobs && isOneOffJob(spec);
     // One task of each service is always tried, since it shows demands that no node meets.
     const succession = isSkipped
       ? removalOf(service, view)
       : yield* successionOf(service, view, now, Math.max(1, room));
     room -= Math.max(0, succession.coming.length - succession.restarted.length);
-    wishes.push({ service, succession });
+    proposed.push({ service, succession });
     inTheWay.set(service, tasksInTheWay(state, { service, succession }));
     yield;
   }
@@ -71,9 +71,9 @@ export function* preview(
     const service = view.services.byName(name);
     return service ? [{ service, succession: removalOf(service, view) }] : [];
   });
-  const all = [...wishes, ...removals];
+  const all = [...proposed, ...removals];
   for (const { succession } of all) yield* eachInSteps(succession.leaving, ({ id }) => state.restore(id, undefined));
-  for (const { service } of wishes) draft.services.put(service);
+  for (const { service } of proposed) draft.services.put(service);
   for (const { service } of removals) draft.services.remove(service.id);
   yield* draftVolumes(draft, all);
   const leaving = new Set(all.flatMap(({ succession }) => succession.leaving.map(({ id }) => id)));
@@ -158,7 +158,7 @@ function tasksInTheWay(state: ClusterState, { service, succession: { restarted, 
 /**
  * Returns the service as it would be stored with the spec. If the spec is unchanged, this is the stored service itself.
  */
-function wishedService(view: StoreView, spec: ServiceSpec, at: number): Service {
+function proposedService(view: StoreView, spec: ServiceSpec, at: number): Service {
   const stored = view.services.byName(spec.name);
   if (stored && sameMessage(stored.spec, spec)) return stored;
   const version = { index: view.index + 1 };

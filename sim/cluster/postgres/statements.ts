@@ -19,12 +19,12 @@ import {
 
 export const PORT = 5432;
 
-const WISH = { password: 'sample', logBytes: 0 };
+const REPLICATION = { password: 'sample', logBytes: 0 };
 const SAMPLES = {
   id: 'sampleid',
   clone: 'sampleclone',
   token: 'sampletoken',
-  verifier: archive.verifierOf(WISH.password),
+  verifier: archive.verifierOf(REPLICATION.password),
   segment: 'samplesegment',
   end: '7654321',
   digest: 'sampledigest',
@@ -128,12 +128,12 @@ const examineArchive: Effect = (servers, primary, args) => {
 const EFFECTS: [sample: string, effect: Effect][] = [
   [standby.READ_COMMIT_MODE + standby.examination(SAMPLES.id, undefined), examineStandby],
   [standby.READ_COMMIT_MODE + standby.examination(SAMPLES.id, FINGERPRINT), examineStandby],
-  [standby.admission(SAMPLES.id, WISH.password), admitStandby],
+  [standby.admission(SAMPLES.id, REPLICATION.password), admitStandby],
   [standby.requirement(SAMPLES), requireStandby],
   [standby.release(SAMPLES), releaseStandby],
   [standby.REMOVAL, dropSlots(STANDBY_ROLE)],
-  [archive.preparation({ ...WISH, keepFrom: '' }), prepareArchive],
-  [archive.preparation({ ...WISH, keepFrom: KEEP_FROM }), prepareArchive],
+  [archive.preparation({ ...REPLICATION, keepFrom: '' }), prepareArchive],
+  [archive.preparation({ ...REPLICATION, keepFrom: KEEP_FROM }), prepareArchive],
   [archive.examination(SAMPLES.id, undefined), examineArchive],
   [archive.examination(SAMPLES.id, FINGERPRINT), examineArchive],
   [archive.REMOVAL, dropSlots(RECEIVER)],

@@ -48,10 +48,10 @@ type Shipment = Partial<Omit<RequestOf<'archive-ship'>, 'repository' | 'create' 
 export async function ship(
   { view, callNode, signal }: ArchiveCaller,
   volume: Volume,
-  wish: Shipment = {},
+  shipment: Shipment = {},
 ): Promise<ResultOf<'archive-ship'>> {
   const status = statusOf(volume);
-  const { nodeId = status.node_id, ...rest } = wish;
+  const { nodeId = status.node_id, ...rest } = shipment;
   const request = {
     repository: archiveOf(ownRepository(view, targetNamed(view, status.target), volume.id)),
     // Later, one that is missing may be a folder that is not mounted.

@@ -141,8 +141,8 @@ function examine({ view, volume, status }: State, policy: BackupPolicy, task: Ta
   const mayFree = task.id === status.task_id && admits(view, volume, 'advance of the slot');
   const [oldest = ''] = [status.next_segment, parseFingerprint(status.fingerprint)?.segment].sort();
   const password = Buffer.from(secret.spec.data).toString();
-  const wish = { password, logBytes: policy.max_log_size, keepFrom: mayFree ? oldest : '' };
-  return { call: { kind: 'examine', task, wish } };
+  const settings = { password, logBytes: policy.max_log_size, keepFrom: mayFree ? oldest : '' };
+  return { call: { kind: 'examine', task, settings } };
 }
 
 /** From here on, base backups of the task are stored with this chain, and a receiver may follow it. */

@@ -80,7 +80,10 @@ async function perform(caller: ArchiveCaller, volume: Volume, call: Call): Promi
   const own = () => ownRepository(view, targetNamed(view, status.target), volume.id);
   switch (call.kind) {
     case 'examine':
-      return { ...call, result: await archiverOf(status).examine(databaseIn(caller, volume, call.task), call.wish) };
+      return {
+        ...call,
+        result: await archiverOf(status).examine(databaseIn(caller, volume, call.task), call.settings),
+      };
     case 'release':
       return { ...call, result: await archiverOf(status).release(databaseIn(caller, volume, call.task)) };
     case 'seal': {

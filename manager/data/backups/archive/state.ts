@@ -9,7 +9,7 @@ import type { StoredBackup } from '../../../../model/volume/calls/backup.js';
 import type { ResultOf } from '../../../../model/volume/calls/calls.js';
 import type { ArchiveStatus, Task, Volume } from '../../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../../store/types.js';
-import type { Report, Wish } from '../driver.js';
+import type { Report, ReplicationSettings } from '../driver.js';
 
 /** What a leader remembers between reconciliations. Without it, work is only repeated. */
 export interface ArchiveMemory {
@@ -53,7 +53,7 @@ export interface State {
 interface Calls {
   /** Fingerprints what the receiver has got from a task that has ended. */
   seal: { call: object; result: ResultOf<'archive-fingerprint'> };
-  examine: { call: { task: Task; wish: Wish }; result: Report | { awaits: string } };
+  examine: { call: { task: Task; settings: ReplicationSettings }; result: Report | { awaits: string } };
   /** Stores the end of a chain in its own target, before another chain begins. */
   close: { call: object; result: unknown };
   /** `content`: for `ArchiveMemory.shipped`. */

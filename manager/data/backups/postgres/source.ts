@@ -20,10 +20,10 @@ function failure({ code, output }: { code: number; output: string }): SwarmError
 }
 
 const archiver: Archiver = {
-  async examine(database, wish) {
+  async examine(database, settings) {
     const statements =
-      (wish ? preparation(wish) : '') + examination(database.receiver, parseFingerprint(database.fingerprint));
-    const answer = await database.run(shell(wish ? admitting(RECEIVER) : QUERY), statements);
+      (settings ? preparation(settings) : '') + examination(database.receiver, parseFingerprint(database.fingerprint));
+    const answer = await database.run(shell(settings ? admitting(RECEIVER) : QUERY), statements);
     if (answer.code === NOT_YET) return { awaits: answer.output };
     if (answer.code !== 0) throw failure(answer);
     return reportOf(database, parsed(answer.output));

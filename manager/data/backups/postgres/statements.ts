@@ -4,7 +4,7 @@ import { limits } from '../../../../lib/limits.js';
 import { PRINT_LIBC } from '../../../../model/image/libc.js';
 import { RECEIVER } from '../../../../model/volume/methods/postgres.js';
 import { FINGERPRINT_BYTES_MAX, rangeOf, type Fingerprint } from '../../../../model/volume/wal.js';
-import type { Wish } from '../driver.js';
+import type { ReplicationSettings } from '../driver.js';
 
 const MIB = 2 ** 20;
 export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
@@ -24,7 +24,7 @@ export function verifierOf(password: string): string {
 }
 
 /** Also limits all slots, so it must come before the role's slot. */
-export function replicationRole(name: string, { password, logBytes }: Omit<Wish, 'keepFrom'>): string {
+export function replicationRole(name: string, { password, logBytes }: Omit<ReplicationSettings, 'keepFrom'>): string {
   const role = `pg_authid WHERE rolname = '${name}'`;
   const verifier = literal(verifierOf(password));
   const byDisk = `greatest(${limits.archive_log_bytes_min / MIB}, least(${limits.archive_log_default_bytes / MIB}, :free_kb / 4096))`;
@@ -43,10 +43,10 @@ SELECT format('ALTER ROLE ${name} LOGIN REPLICATION PASSWORD %L', ${verifier}) F
   AND NOT (rolcanlogin AND rolreplication AND rolpassword IS NOT DISTINCT FROM ${verifier}) \\gexec`;
 }
 
-export function preparation({ keepFrom, ...wish }: Wish): string {
+export function preparation({ keepFrom, ...settings }: ReplicationSettings): string {
   return `
 \\o /dev/null
-${replicationRole(RECEIVER, wish)}
+${replicationRole(RECEIVER, settings)}
 SELECT pg_drop_replication_slot(slot_name) FROM ${SLOT} AND (wal_status = 'lost' OR restart_lsn IS NULL);
 SELECT pg_create_physical_replication_slot('${RECEIVER}', true) WHERE NOT EXISTS (SELECT FROM ${SLOT});
 ${/^[\dA-F]{24}$/.test(keepFrom) ? advance(keepFrom) : ''}

@@ -104,14 +104,16 @@ export class BackupWorld {
     return this.result(ref);
   }
   /** Only stores the request. */
-  async request(wish: Partial<Omit<RestoreVolumeRequest, 'backup'>> & { backup?: BackupChoiceInput }): Promise<void> {
-    const request = { ref: 'data', node: '', test: false, replace: false, before_revision: 0, ...wish };
-    await this.answer(this.backups.restore({ ...request, backup: makeBackupChoice(wish.backup) }, NEVER));
+  async request(
+    overrides: Partial<Omit<RestoreVolumeRequest, 'backup'>> & { backup?: BackupChoiceInput },
+  ): Promise<void> {
+    const request = { ref: 'data', node: '', test: false, replace: false, before_revision: 0, ...overrides };
+    await this.answer(this.backups.restore({ ...request, backup: makeBackupChoice(overrides.backup) }, NEVER));
   }
-  async restore(wish: Parameters<BackupWorld['request']>[0] = {}): Promise<string> {
-    await this.request(wish);
+  async restore(overrides: Parameters<BackupWorld['request']>[0] = {}): Promise<string> {
+    await this.request(overrides);
     await this.pass(10_000);
-    return this.result(wish.ref);
+    return this.result(overrides.ref);
   }
   /** Returns how the last operation has ended. */
   result(id = 'data'): string {

@@ -17,11 +17,11 @@ import type { DnsZone } from '../../../../proto/types.js';
 import type { StoreChange } from '../../../store/types.js';
 import { callAs } from '../../../testing/roles.js';
 import { localStore } from '../../../testing/store.js';
+import { desiredStatesOf } from '../desired-states.js';
 import type { DnsProvider } from '../provider.js';
 import { RecordLoop } from '../record-loop.js';
 import { DnsZoneApi } from '../requests.js';
 import { runRound } from '../round.js';
-import { wishesOf } from '../wishes.js';
 import { FakeProvider } from './fake-provider.js';
 
 type Condition = 'serving' | 'failed' | 'down' | 'leaving';
@@ -121,7 +121,7 @@ export class DnsWorld {
   /** Makes the leader's round at another provider, which takes real time. */
   async roundAt(provider: DnsProvider, change: Partial<DnsZone> = {}): Promise<void> {
     const zone = { ...this.zone, ...change };
-    const given = { zone, owner: 'c', wishes: wishesOf(this.store.view, zone) };
+    const given = { zone, owner: 'c', desiredStates: desiredStatesOf(this.store.view, zone) };
     await runRound(provider, given, { clock: this.clock, signal: new AbortController().signal });
   }
 }

@@ -11,7 +11,7 @@ import { FakeNodes } from '../../../data/backups/testing/fake-nodes.js';
 import { VolumeOperations } from '../../../data/volumes/operations.js';
 import { Allocator } from '../../../routes/allocator/allocator.js';
 import type { LeaderLoop } from '../../../store/types.js';
-import { VolumeCluster, type Wish } from '../../../testing/volume-cluster.js';
+import { VolumeCluster, type SpecOverrides } from '../../../testing/volume-cluster.js';
 import { Deployer } from '../../deploys/deployer.js';
 import { BackupSetApi } from '../requests.js';
 import { BackupSetLoop } from '../set-loop.js';
@@ -68,8 +68,8 @@ export class SetWorld {
     return world;
   }
 
-  deploy(wish: Wish): Promise<void> {
-    const usual = { labels: { [STACK_LABEL]: 'shop' }, stack_backup: { target: 'vault' }, ...wish };
+  deploy(overrides: SpecOverrides): Promise<void> {
+    const usual = { labels: { [STACK_LABEL]: 'shop' }, stack_backup: { target: 'vault' }, ...overrides };
     return this.cluster.deployAll(
       Object.fromEntries(VOLUMES.map((name) => [`shop_${name}`, { ...usual, mounts: [`shop_${name}`] }])),
     );
@@ -119,11 +119,11 @@ export class SetWorld {
   backUp(accept = false): Promise<string> {
     return this.beginBackup(accept).then(() => this.result());
   }
-  beginRestore(wish: Partial<RestoreStackRequest> = {}) {
+  beginRestore(overrides: Partial<RestoreStackRequest> = {}) {
     const request = codec<object, RestoreStackRequest>('RestoreStackRequest').canonical({
       stack: 'shop',
       replace: true,
-      ...wish,
+      ...overrides,
     });
     return this.answer(this.api.restore(request, { signal: NEVER }));
   }
