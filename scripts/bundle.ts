@@ -77,10 +77,24 @@ function split(entries: readonly Entry[], plugins: Plugin[] = []) {
     // When it is loaded, the package "long" compiles WebAssembly for divisions that nothing here makes. Without
     // WebAssembly, it uses JavaScript.
     define: { WebAssembly: 'undefined', COMMIT: JSON.stringify(COMMIT) },
-    plugins,
+    plugins: [reflectPolyfillFirst(), ...plugins],
     metafile: true,
     write: false,
   });
+}
+
+/**
+ * @peculiar/x509 throws if it is loaded before reflect-metadata. When esbuild splits a program, it does not keep the
+ * order of the imports in proto/x509.ts. So the library gets that import itself.
+ */
+function reflectPolyfillFirst(): Plugin {
+  return {
+    name: 'reflect polyfill first',
+    setup: (bundler) =>
+      bundler.onLoad({ filter: /node_modules\/@peculiar\/x509\/.*\.js$/ }, ({ path }) => ({
+        contents: `import 'reflect-metadata';\n${readFileSync(path, 'utf8')}`,
+      })),
+  };
 }
 
 async function writePrograms(entries: readonly Entry[], plugins?: Plugin[]): Promise<Metafile> {

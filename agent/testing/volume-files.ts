@@ -28,7 +28,7 @@ export const wholeOf = (folder: string): Buffer =>
 export async function fillWithOddFiles(folder: string): Promise<void> {
   execFileSync('bash', ['-ec', FILL, '-', folder]);
   const hidden = pack();
-  hidden.entry({ name: 'hidden', ...{ pax: HIDDEN } }, 'x');
+  hidden.entry({ name: 'hidden', pax: HIDDEN }, 'x');
   hidden.finalize();
   execFileSync('tar', ['x', '-C', folder, '--xattrs', '--xattrs-include=*', '--acls'], { input: await buffer(hidden) });
 }

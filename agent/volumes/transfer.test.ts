@@ -4,9 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
-import { pack, type Headers } from 'tar-stream';
+import { tarOf, type Packed } from '../../engine/testing/archives.js';
 import { SystemClock } from '../../lib/clock.js';
 import { silentLog as log } from '../../lib/log.js';
 import { FakeEngine } from '../testing/volume-engine.js';
@@ -140,11 +139,9 @@ test('transfer: a folder that only the engine can reach is refused', async (t) =
   await assert.rejects(pass(), { code: 'MOVE_UNREACHABLE', message: /swarm volume cp/ });
 });
 
-async function uploadOf(removed: string[], ...entries: Headers[]): Promise<Buffer[]> {
-  const archive = pack();
-  for (const entry of entries) archive.entry(entry, entry.type ? undefined : 'new');
-  archive.finalize();
-  return [Buffer.from([...removed, ''].map((path) => `${path}\0`).join('')), await buffer(archive)];
+async function uploadOf(removed: string[], ...entries: Packed[]): Promise<Buffer[]> {
+  const archive = await tarOf(entries.map((entry) => ({ ...entry, content: entry.type ? '' : 'new' })));
+  return [Buffer.from([...removed, ''].map((path) => `${path}\0`).join('')), archive];
 }
 
 test('transfer: an upload may end after its archive', async (t) => {
@@ -154,14 +151,14 @@ test('transfer: an upload may end after its archive', async (t) => {
 });
 
 test('transfer: nothing that the other node sends changes a file outside of the staging volume', async (t) => {
-  const link = (linkname: string): Headers => ({ name: 'out', type: 'symlink', linkname });
+  const link = (linkname: string): Packed => ({ name: 'out', type: 'symlink', linkname });
   const relative = '../../other/_data';
-  const cases = (absolute: string): [removed: string[], ...Headers[]][][] => [
+  const cases = (absolute: string): [removed: string[], ...Packed[]][][] => [
     [[[`./${relative}/file`]]],
     [[[`${absolute}/file`]]],
     [[[], { name: `${relative}/file` }]],
     [[[], { name: `${absolute}/file` }]],
-    ...[relative, absolute].flatMap((target): [string[], ...Headers[]][][] => [
+    ...[relative, absolute].flatMap((target): [string[], ...Packed[]][][] => [
       [[[], link(target), { name: 'out/file' }]],
       [
         [[], link(target)],

@@ -70,7 +70,7 @@ test('cp: content that cannot be read completely breaks the archive, so that it 
   const entry = { name: 'file', type: 'file', size: 10, mode: 0o600, uid: 0, gid: 0, mtime: new Date(0) } as const;
   const broken = new Readable({ read: () => void broken.destroy(new Error('the disk is broken')) });
   await assert.rejects(text(packedAs(entry, broken)), /the disk is broken/);
-  await assert.rejects(text(packedAs(entry, Readable.from(['short']))), /size mismatch/);
+  await assert.rejects(text(packedAs(entry, Readable.from(['short']))), /Size mismatch/);
 });
 
 test('cp: a terminal shows the progress, and the line is cleared at the end', async () => {

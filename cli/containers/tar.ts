@@ -1,10 +1,9 @@
 /** Archives of files on this host. */
 import { constants } from 'node:fs';
 import { PassThrough, type Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
-import { pack } from 'tar-stream';
 import type { Clock } from '../../lib/clock.js';
 import { pipeInto, runTar } from '../../engine/archives/tar.js';
+import { writeEntries } from '../../engine/archives/write-tar.js';
 
 /** The tar of macOS would add "._NAME" files, and attributes that an engine on Linux cannot set. */
 const ONLY_FILES = process.platform === 'darwin' ? ['--no-mac-metadata', '--no-xattrs'] : [];
@@ -56,7 +55,7 @@ export function archiveSize(entry: Entry): number | undefined {
 }
 const BLOCK = 512;
 
-/** The largest numbers that tar-stream writes into a plain header. It changes larger ones without an error. */
+/** The largest numbers that we leave to a plain header. tar-stream changes larger ids without an error. */
 const PLAIN_MAX = { size: 0o77777777777, uid: 0o777777, gid: 0o777777, mtime: 2 ** 31 - 1 };
 
 /** Returns the numbers that need a pax header (POSIX.1-2001), or undefined if there are none. */
@@ -69,7 +68,7 @@ function paxOf({ size, uid, gid, mtime }: Entry): Record<string, string> | undef
 
 function headerOf(entry: Entry): Entry & { pax: Record<string, string> | undefined } {
   const pax = paxOf(entry);
-  // Readers refuse a plain header with a minus sign, which tar-stream would write.
+  // tar-stream would write a negative or very late time with an extension of GNU.
   const mtime = pax?.['mtime'] === undefined ? entry.mtime : new Date(0);
   // tar-stream replaces a mode of 0 with its default. It does not write the bits above the permissions.
   return { ...entry, mode: entry.mode | constants.S_IFMT, mtime, pax };
@@ -77,14 +76,5 @@ function headerOf(entry: Entry): Entry & { pax: Record<string, string> | undefin
 
 /** Packs one file, folder or link, optionally under another name. */
 export function packedAs(entry: Entry, content?: Readable): Readable {
-  const packing = pack();
-  const archive = packing.pipe(new PassThrough()); // it breaks on an error, while `packing` only closes
-  const fail = (error: Error): void => void archive.destroy(error);
-  const writing = packing.entry(headerOf(entry), (error) => {
-    if (!error) packing.finalize();
-    else if (!content?.errored) fail(error); // otherwise the error of the content is reported below
-  });
-  if (content) pipeline(content, writing).catch(fail);
-  else writing.end();
-  return archive;
+  return writeEntries((add) => add(headerOf(entry), content));
 }

@@ -1,11 +1,10 @@
 /** The package of swarm-ts in the form that `npm pack` writes: a compressed tar file with one top folder. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { extract, pack } from 'tar-stream';
+import { pack } from 'tar-stream';
+import { readTar } from '../../engine/archives/read-tar.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { PROGRAMS } from './release.js';
 
@@ -27,17 +26,11 @@ export async function filesIn(archive: Uint8Array, what: string): Promise<Files>
 
 async function readEntries(archive: Uint8Array): Promise<Files> {
   const files = new Map<string, Buffer>();
-  const entries = extract();
-  entries.on('entry', ({ name, type }, content, next) => {
+  for await (const { name, data } of readTar(gunzipSync(archive, { maxOutputLength: PACKAGE_BYTES_MAX }))) {
     const parts = name.split('/').slice(1);
-    buffer(content)
-      .then((data) => {
-        if (parts.includes('..')) throw new Error(`${name} leads out of its folder`);
-        if (type === 'file') files.set(parts.join('/'), data);
-      })
-      .then(() => next(), next);
-  });
-  await pipeline(Readable.from([gunzipSync(archive, { maxOutputLength: PACKAGE_BYTES_MAX })]), entries);
+    if (parts.includes('..')) throw new Error(`${name} leads out of its folder`);
+    if (data) files.set(parts.join('/'), data);
+  }
   return files;
 }
 

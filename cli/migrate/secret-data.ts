@@ -4,11 +4,10 @@
  * removes the service.
  */
 import type { IncomingMessage } from 'node:http';
-import { Readable, Writable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
+import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { extract } from 'tar-stream';
 import { sleep, type Clock } from '../../lib/clock.js';
+import { readTar } from '../../engine/archives/read-tar.js';
 import type { EngineClient } from '../../engine/client.js';
 import { swarmError } from '../../lib/errors.js';
 import { newId } from '../../lib/id.js';
@@ -106,14 +105,7 @@ async function filesIn(engine: EngineClient, container: string): Promise<Map<str
 /** Returns files by name. */
 async function unpacked(archive: Buffer): Promise<Map<string, Buffer>> {
   const files = new Map<string, Buffer>();
-  const entries = extract();
-  entries.on('entry', ({ name, type }, content, next) => {
-    const note = (data: Buffer): void => {
-      if (type === 'file') files.set(name.replace(/^\.\//, ''), data);
-    };
-    buffer(content).then(note).then(next, next);
-  });
-  await pipeline(Readable.from([archive]), entries);
+  for await (const { name, data } of readTar(archive)) if (data) files.set(name.replace(/^\.\//, ''), data);
   return files;
 }
 

@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { pack } from 'tar-stream';
+import { textFile, writeTar } from '../../engine/archives/write-tar.js';
 import { CACHE } from './cache.js';
 import type { Layer } from './layer.js';
 
@@ -53,16 +53,14 @@ export async function archiveOf(image: Image): Promise<string> {
   if (existsSync(path)) return path;
   const files = image.layers.map(({ digest: layer }) => `${layer.replace('sha256:', '')}.tar`);
   const manifest = JSON.stringify([{ Config: `${hex}.json`, RepoTags: [tagged(image.name)], Layers: files }]);
-  const tar = pack();
+  const tar = writeTar(async (add) => {
+    for (const [index, { file, size }] of image.layers.entries())
+      await add({ name: files[index] ?? '', size, content: createReadStream(file) });
+    await add(textFile(`${hex}.json`, text));
+    await add(textFile('manifest.json', manifest));
+  });
   const draft = `${path}.${randomUUID()}`; // other callers, also in this process, may create the same archive
-  const written = pipeline(tar, createWriteStream(draft));
-  for (const [index, layer] of image.layers.entries()) {
-    await pipeline(createReadStream(layer.file), tar.entry({ name: files[index] ?? '', size: layer.size }));
-  }
-  tar.entry({ name: `${hex}.json` }, text);
-  tar.entry({ name: 'manifest.json' }, manifest);
-  tar.finalize();
-  await written;
+  await pipeline(tar, createWriteStream(draft));
   await rename(draft, path);
   return path;
 }

@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream, existsSync, readFileSync } from 'n
 import { mkdir, readdir, readFile, readlink, rename, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { pack, type Headers } from 'tar-stream';
+import { writeEntries, type AddEntry } from '../../engine/archives/write-tar.js';
 import { CACHE } from './cache.js';
 
 interface Place {
@@ -69,32 +69,24 @@ export async function layerOf(entries: readonly Entry[]): Promise<Layer> {
 async function write(base: string, entries: readonly Entry[]): Promise<void> {
   await mkdir(CACHE, { recursive: true });
   const draft = `${base}.${randomUUID()}`; // another process may create the same layer
-  const tar = pack();
-  const written = pipeline(tar, createWriteStream(draft));
-  for (const entry of entries) await add(tar, entry);
-  tar.finalize();
-  await written;
+  const tar = writeEntries(async (add) => {
+    for (const entry of entries) await writeEntry(add, entry);
+  });
+  await pipeline(tar, createWriteStream(draft));
   const about = { digest: `sha256:${digestOf(draft)}`, size: (await stat(draft)).size };
   await rename(draft, `${base}.tar`);
   await writeFile(`${draft}.json`, JSON.stringify(about));
   await rename(`${draft}.json`, `${base}.json`);
 }
 
-function add(tar: ReturnType<typeof pack>, entry: Entry): Promise<void> {
+async function writeEntry(add: AddEntry, entry: Entry): Promise<void> {
   const { path: name, uid = 0 } = entry;
-  const common: Headers = { name, uid, gid: uid, mtime: new Date(0) };
-  return new Promise((resolve, reject) => {
-    const done = (error?: Error | null): void => (error ? reject(error) : resolve());
-    if (entry.kind === 'link') tar.entry({ ...common, type: 'symlink', linkname: entry.to }, done);
-    else if (entry.kind === 'folder') tar.entry({ ...common, type: 'directory', mode: entry.mode }, done);
-    else if (entry.kind === 'text') tar.entry({ ...common, mode: entry.mode }, entry.text, done);
-    else {
-      stat(entry.from).then(({ size }) => {
-        const sink = tar.entry({ ...common, mode: entry.mode, size }, done);
-        createReadStream(entry.from).once('error', done).pipe(sink);
-      }, done);
-    }
-  });
+  const common = { name, uid, gid: uid, mtime: new Date(0) };
+  if (entry.kind === 'link') return add({ ...common, type: 'symlink', linkname: entry.to });
+  const header = { ...common, mode: entry.mode };
+  if (entry.kind === 'folder') return add({ ...header, type: 'directory' });
+  if (entry.kind === 'text') return add({ ...header, size: Buffer.byteLength(entry.text) }, [Buffer.from(entry.text)]);
+  return add({ ...header, size: (await stat(entry.from)).size }, createReadStream(entry.from));
 }
 
 /** Without a stream, which would cost more than the digest for each of thousands of small files. */

@@ -1,6 +1,6 @@
 /**
  * Reads the entries of a tar file from anybody (POSIX.1-2001, with GNU's long names and large numbers). tar-stream's
- * reader keeps an extended header of any size in memory, and follows negative sizes.
+ * reader has neither our limits nor our error codes.
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';

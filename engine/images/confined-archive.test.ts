@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { extract } from 'tar-stream';
 import { swarmError } from '../../lib/errors.js';
@@ -27,13 +26,11 @@ function checkName(name: string): void {
 
 /** Returns each entry of the new archive as its type, name and content. */
 async function confined(entries: Packed[]): Promise<string[]> {
-  const found: Promise<string>[] = [];
-  const reading = extract().on('entry', ({ type, name }, content, next) => {
-    found.push(text(content).then((all) => `${type} ${name} ${all}`));
-    next();
-  });
-  await once(confineArchive(inPieces(await tarOf(entries)), checkName).pipe(reading), 'finish');
-  return Promise.all(found);
+  const archive = await buffer(confineArchive(inPieces(await tarOf(entries)), checkName));
+  const found: string[] = [];
+  for await (const entry of extract().end(archive))
+    found.push(`${entry.header.type} ${entry.header.name} ${await text(entry)}`);
+  return found;
 }
 
 async function assertRefused(archive: Packed[] | Buffer, message: RegExp): Promise<void> {

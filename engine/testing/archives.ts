@@ -2,15 +2,16 @@
 import { createHash } from 'node:crypto';
 import { PassThrough, type Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { pack, type Headers } from 'tar-stream';
+import { pack } from 'tar-stream';
+import type { EntryHeader } from '../archives/write-tar.js';
 
-export type Packed = Headers & { content?: string | Buffer; pax?: Record<string, string> };
+export type Packed = EntryHeader & { content?: string | Buffer; pax?: Record<string, string> };
 
 export function tarOf(entries: readonly Packed[]): Promise<Buffer> {
   const packing = pack();
   for (const { content = '', ...header } of entries) packing.entry({ mtime: new Date(0), ...header }, content);
   packing.finalize();
-  return buffer(packing.pipe(new PassThrough()));
+  return buffer(packing);
 }
 
 /** Returns a stream of the bytes, in pieces that do not end where blocks do. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import Ajv from 'ajv';
+import { Ajv } from 'ajv';
 import { parse } from 'yaml';
 import { choicesOf, type Form } from '../../stackfiles/schema/form.js';
 import { StackFileError, type ProblemCode } from '../../stackfiles/problems.js';
@@ -12,7 +12,8 @@ import { loadFiles, web } from '../../stackfiles/testing/files.js';
 import { ROOT } from '../tidy/project.js';
 import { jsonSchema } from './json-schema.js';
 
-const ajv = new Ajv({ allErrors: true, jsonPointers: true });
+const FOR_EDITORS = ['doNotSuggest', 'errorMessage', 'patternErrorMessage'];
+const ajv = new Ajv({ allErrors: true, allowUnionTypes: true, keywords: FOR_EDITORS });
 const validate = ajv.compile(jsonSchema(stackFileForm));
 
 const errorsOf = (file: unknown) => (validate(file) === true ? [] : (validate.errors ?? []));
@@ -78,7 +79,7 @@ const MISTAKES: readonly [file: string, place: string][] = [
 test('schema: refuses typical mistakes at their place, as the readers do', () => {
   for (const [text, place] of MISTAKES) {
     assert.throws(() => loadFiles({ 'a.yml': text }), StackFileError, text);
-    const places = new Set(errorsOf(asEditorReads(text)).map(({ dataPath }) => dataPath));
+    const places = new Set(errorsOf(asEditorReads(text)).map(({ instancePath }) => instancePath));
     assert.deepEqual([...places], [place], text);
   }
 });
