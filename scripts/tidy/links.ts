@@ -1,10 +1,14 @@
 import { posix } from 'node:path';
+import { movedTo } from '../docs/moved.js';
 import type { Finding, ProjectFile } from './project.js';
 
 const LINK = /\]\(([^)\s]+)\)/g;
 const EXTERNAL = /^[a-z]+:/; // http:, mailto:
 
-/** Checks that every relative link in the documentation leads to an existing file, folder and heading. */
+/**
+ * Checks that every relative link in the documentation leads to an existing file, folder and heading. The stub of a
+ * renamed page is only for links from outside.
+ */
 export function checkLinks(files: readonly ProjectFile[]): Finding[] {
   const texts = new Map(files.map((file) => [file.path, file.text]));
   const folders = new Set(files.flatMap((file) => foldersOf(file.path)));
@@ -17,8 +21,10 @@ export function checkLinks(files: readonly ProjectFile[]): Finding[] {
         const [file = '', heading] = link.split('#');
         const target = file === '' ? path : posix.normalize(posix.join(posix.dirname(path), file)).replace(/\/$/, '');
         const there = texts.get(target);
+        const moved = movedTo(there ?? '');
         const find = (message: string): number => findings.push({ path, line: index + 1, message });
         if (there === undefined && !folders.has(target)) find(`links to ${target}, which does not exist`);
+        else if (moved) find(`links to ${target}, which has moved to ${posix.join(posix.dirname(target), moved)}`);
         else if (heading !== undefined && there !== undefined && !headingsOf(there).has(heading)) {
           find(`links to "${heading}" in ${target}, which has no such heading`);
         }
