@@ -18,7 +18,7 @@ export function errorsPage(): string {
   const rows = Object.entries(errorTable).map(([code, row]) => {
     const example = EXAMPLES[code as ErrorCode];
     const message = example === undefined ? cell(row.message) : `such as: ${cell(example)}`;
-    return `| \`${code}\` | ${message} | ${row.grpcStatus} | ${row.retryable ? 'yes' : 'no'} |`;
+    return `| \`${code}\` | ${message} | ${row.grpcStatus}${row.retryable ? ', retryable' : ''} |`;
   });
   return `# Errors
 
@@ -27,12 +27,12 @@ So to look up a message, search this page for some of its words.
 
 - Words in {braces} are filled in.
 - If the whole message varies, the table shows one example, after "such as".
-- "Try again" is "yes" if the cause may go away, so that the same call may succeed later.
+- An error is marked "retryable" if its cause may go away, so that the same call may succeed later.
 
 \`npm run docs\` makes this page from \`lib/errors/\`.
 
-| code | message | gRPC status | try again |
-|---|---|---|---|
+| code | message | gRPC status |
+|---|---|---|
 ${rows.join('\n')}
 `;
 }

@@ -1,16 +1,21 @@
 /** The reference of commands: what `--help` says, with one page for each group of commands. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { App } from '../../cli/app.js';
+import { TIMES_HELP } from '../../cli/flags/period.js';
 import { wholeProgram } from '../../cli/program.js';
 import { FakeSwarm } from '../../cli/testing/fake-swarm.js';
+import { must } from '../../lib/assert.js';
 import { code, codeBlock, escaped, link, page, paragraph, table } from './markdown.js';
+import { DESCRIBED_AT, divideFlags, type Flag } from './shared-flags.js';
 
 export const COMMANDS_FOLDER = 'docs/reference/commands';
 
 const GENERATED = '`npm run docs` makes this page from the texts of `--help`.';
 const BACK = `[All commands](README.md). ${GENERATED}`;
+const TIMES = paragraph(escaped(TIMES_HELP));
+const TIMES_HEADING = 'Time formats';
 
 /** Commands outside of the groups that get a page of their own, because one page for all would be too long. */
 const FOR_CONTAINERS = new Set(['attach', 'cp', 'exec', 'logs', 'port-forward', 'run', 'stats', 'top']);
@@ -32,7 +37,7 @@ export async function commandPages(): Promise<[path: string, text: string][]> {
     ['swarmd.md', page('# swarmd', BACK, codeBlock(daemonHelp()))],
     ...groups.map(({ file, title, commands }): [string, string] => [
       file,
-      page(`# ${title}`, BACK, ...commands.flatMap(commandSection)),
+      page(`# ${title}`, BACK, ...commands.flatMap((command) => commandSection(command, groups))),
     ]),
   ];
   return pages.map(([file, text]) => [`${COMMANDS_FOLDER}/${file}`, text]);
@@ -96,7 +101,7 @@ function indexPage(program: Command, groups: readonly Group[]): string {
     `${GENERATED}\nThe daemon has a page of its own: [swarmd](swarmd.md).`,
     codeBlock(program.createHelp().commandUsage(program)),
     'Every command has `--help`. These flags come before the command:',
-    ...flagTables(program),
+    ...flagTables(program, flagsOf(program)),
     ...groups.flatMap(({ file, title, commands }) => [
       `## ${title}`,
       table(
@@ -104,10 +109,12 @@ function indexPage(program: Command, groups: readonly Group[]): string {
         commands.map((one) => [link(code(fullName(one)), fullName(one), file), escaped(one.description())]),
       ),
     ]),
+    `## ${TIMES_HEADING}`,
+    TIMES,
   );
 }
 
-function commandSection(command: Command): string[] {
+function commandSection(command: Command, groups: readonly Group[]): string[] {
   const help = command.createHelp();
   const aliases = command.aliases().map(code).join(', ');
   const operands = command.registeredArguments
@@ -118,21 +125,52 @@ function commandSection(command: Command): string[] {
     paragraph(`${escaped(command.description()).replace(/\.?$/, '.')} ${aliases && `Also: ${aliases}.`}`),
     codeBlock(`${fullName(command)} ${command.usage()}`),
     table(['operand', 'meaning'], operands),
-    ...flagTables(command),
-    ...notesOf(command),
+    ...flagBlocks(command, groups),
+    ...notesOf(command).map((note) =>
+      note === TIMES ? `See the ${link('time formats', TIMES_HEADING, 'README.md')}.` : note,
+    ),
   ];
 }
 
-/** Returns a table for each heading that the help has. */
-function flagTables(command: Command): string[] {
+function flagsOf(command: Command): Flag[] {
   const help = command.createHelp();
-  const flags = help.visibleOptions(command).filter(({ long }) => long !== '--help');
-  const headingOf = (flag: Option): string => flag.helpGroupHeading ?? '';
-  const headings = new Set(['', ...command.options.map(headingOf)]);
+  return help
+    .visibleOptions(command)
+    .filter(({ long }) => long !== '--help')
+    .map((flag) => ({
+      name: flag.long ?? flag.flags,
+      usage: flag.flags,
+      meaning: help.optionDescription(flag),
+      heading: flag.helpGroupHeading ?? '',
+    }));
+}
+
+/** Names every flag, also one that another command describes, so that a search of the page finds it. */
+function flagBlocks(command: Command, groups: readonly Group[]): string[] {
+  const name = DESCRIBED_AT[fullName(command)];
+  if (name === undefined) return flagTables(command, flagsOf(command));
+  const all = groups.flatMap(({ file, commands }) => commands.map((other) => ({ file, other })));
+  const { file, other } = must(
+    all.find((one) => fullName(one.other) === name),
+    name,
+  );
+  const { own, same, withoutDefault } = divideFlags(flagsOf(command), flagsOf(other));
+  const list = (flags: Flag[], remark = ''): string =>
+    flags.length === 0
+      ? ''
+      : paragraph(
+          `Flags as for ${link(code(name), name, file)}${remark}: ${flags.map((flag) => code(flag.name)).join(', ')}.`,
+        );
+  return [list(same), list(withoutDefault, ', but without their defaults'), ...flagTables(command, own)];
+}
+
+/** Returns a table for each heading that the help has. */
+function flagTables(command: Command, flags: readonly Flag[]): string[] {
+  const headings = new Set(['', ...command.options.map((flag) => flag.helpGroupHeading ?? '')]);
   return [...headings].flatMap((heading) => {
     const rows = flags
-      .filter((flag) => headingOf(flag) === heading)
-      .map((flag) => [code(flag.flags), escaped(help.optionDescription(flag))]);
+      .filter((flag) => flag.heading === heading)
+      .map(({ usage, meaning }) => [code(usage), escaped(meaning)]);
     return rows.length === 0 ? [] : [heading, table(['flag', 'meaning'], rows)];
   });
 }
