@@ -1,13 +1,15 @@
 /** Earlier releases of swarm-ts, built from the history of this repository. */
-import { mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cached, SoftwareUnavailable } from './cache.js';
+import { extraRoots } from './extra-roots.js';
 import { CHECKOUT } from './programs.js';
 import { must, run } from './run.js';
 
 /**
- * Returns the folder with the packed programs of a commit. It is built with the packages of this checkout, so that
- * nothing is fetched. Throws SoftwareUnavailable in a shallow clone or an unpacked archive.
+ * Returns the folder with the packed programs of a commit. It is built with the packages of its own lock file, since
+ * its code may not work with later major versions. Throws SoftwareUnavailable in a shallow clone or an unpacked
+ * archive, and if npm cannot fetch the packages.
  */
 export async function releaseOf(commit: string): Promise<string> {
   const folder = await cached(`package-${commit}`, async (draft) => {
@@ -18,7 +20,10 @@ export async function releaseOf(commit: string): Promise<string> {
     await must(['git', 'archive', '--prefix', 'source/', '--output', archive, commit], { cwd: CHECKOUT });
     const unused = ['*.test.ts', '*.e2e.ts', 'source/sim', 'source/bench', 'source/e2e/scenarios'];
     await must(['tar', '-xf', archive, ...unused.map((pattern) => `--exclude=${pattern}`)], { cwd: draft });
-    symlinkSync(join(CHECKOUT, 'node_modules'), join(source, 'node_modules'));
+    const install = ['npm', 'ci', '--include=dev', '--prefer-offline', '--ignore-scripts'];
+    const installed = await run(install, { cwd: source, env: extraRoots() });
+    if (installed.code !== 0)
+      throw new SoftwareUnavailable(`npm cannot fetch the packages of commit ${commit}: ${installed.stderr.trim()}`);
     // Its types were checked when it was released, and that is most of the work of a build.
     await must(['sed', '-i', 's/"compilerOptions": {/& "noCheck": true,/', 'tsconfig.json'], { cwd: source });
     await must(['npm', 'run', '--silent', 'bundle'], { cwd: source });
