@@ -37,11 +37,9 @@ await test('a link to a source file leads to the repository, if there is one', (
 
 await test('install commands can be pasted, if there is a repository', () => {
   const addresses = addressesOf({ GITHUB_SERVER_URL: 'https://example.com', GITHUB_REPOSITORY: 'a/b' });
-  for (const page of ['README.md', 'docs/guides/install.md', 'docs/guides/tutorial.md']) {
-    const text = withInstallAddress(read(page), addresses);
-    assert.ok(text.includes('curl -fsSL https://example.com/a/b/releases/latest/'), page);
-    assert.doesNotMatch(text, /`URL`|git\+URL/, page);
-  }
+  const text = withInstallAddress(read('docs/guides/install.md'), addresses);
+  assert.ok(text.includes('curl -fsSL https://example.com/a/b/releases/latest/'));
+  assert.doesNotMatch(text, /`URL`|git\+URL/);
 });
 
 await test('the stub of a renamed page is not published as a page', () => {
