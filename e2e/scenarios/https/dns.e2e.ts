@@ -24,21 +24,22 @@ test('dns: the names of routes follow the nodes that work', async (t) => {
   const { cluster, knot } = site;
   const { lab } = cluster;
   const all = NODES.map((host) => lab.address(host));
-  const asPrinted = (mark: string, input = ''): Promise<string> =>
-    lab.must('h1', ['bash', '-ec', `cd /run/lab; exec 2>&1\n${printedIn('dns.md', mark)}`], { input });
+  const printed = (mark: string): string => printedIn('dns.md', mark);
+  const type = (commands: string, input = ''): Promise<string> =>
+    lab.must('h1', ['bash', '-ec', `cd /run/lab; exec 2>&1\n${commands}`], { input });
   const chapter = chapters(t);
   const losses: string[] = [];
 
   await chapter('one command, and a route has its records. Those of others stay until they are taken', async () => {
     await cluster.swarm(...createSite(SHOP, WWW));
-    const said = await asPrinted('With your own name server and a TSIG key:');
+    const said = await type(printed('With your own name server and a TSIG key:'));
     assert.match(said, /www\.example\.com has records of others \(A\), which stay/);
     await site.leadsTo(SHOP, all);
     assert.deepEqual(await knot.lookUp(WWW), ['192.0.2.80']);
 
     assert.equal((await cluster.trySwarm('dns', 'take', WWW)).code, 1, 'nobody has answered the question');
     assert.deepEqual(await knot.lookUp(WWW), ['192.0.2.80']);
-    const plan = await asPrinted('To hand it over:', 'y\n');
+    const plan = await type(printed('To hand it over:'), 'y\n');
     assert.match(plan, /- www\.example\.com A 192\.0\.2\.80[^]*\+ www\.example\.com A 10\.77\.0\.1[^]*now keeps/);
     await site.leadsTo(WWW, all);
     assert.deepEqual(await knot.lookUp(WWW, 'MX'), ['10 mail.example.com.']);
@@ -74,7 +75,7 @@ test('dns: the names of routes follow the nodes that work', async (t) => {
 
   await chapter('a revoked key is reported and replaced. Then a node behind NAT gets its public address', async () => {
     const keys = [knot.key, await knot.replaceKey()];
-    await asPrinted('in a label, with commas between them:');
+    await type(printed('## The addresses of nodes'));
     const status = async (): Promise<string> => (await cluster.trySwarm('status')).stdout;
     await until('the status says so', async () => /example\.com[^]*swarm dns/.test(await status()), { everyMs: 500 });
     const shown = [await status(), await lab.must('h1', ['sh', '-c', 'swarm dns ls 2>&1'])];

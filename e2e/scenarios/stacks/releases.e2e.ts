@@ -14,8 +14,8 @@ const printed = (mark: string, language?: string): string => printedIn('releases
 test('releases: the guide ships a good release, a bad one and a canary, and goes back', async (t) => {
   const cluster = await Cluster.up(t, 1);
   const home = dirname(folder(t)('shop.yml', printed('## 1. Describe the release', 'yaml')));
-  const type = async (mark: string): Promise<string> => {
-    const output = await cluster.lab.must('h1', ['bash', '-ec', `exec 2>&1; cd "$1"\n${printed(mark)}`, 'bash', home]);
+  const type = async (commands: string): Promise<string> => {
+    const output = await cluster.lab.must('h1', ['bash', '-ec', `exec 2>&1; cd "$1"\n${commands}`, 'bash', home]);
     await cluster.caughtUp();
     return output;
   };
@@ -25,20 +25,23 @@ test('releases: the guide ships a good release, a bad one and a canary, and goes
       .map(({ id }) => id)
       .sort();
 
-  assert.match(await type('## 2. Deploy'), /^shop 1$/m);
+  assert.match(await type(printed('## 2. Deploy')), /^shop 1$/m);
   const first = web();
 
-  const bad = await type('## 3. A bad release is rolled back');
+  const bad = await type(printed('## 3. A bad release is rolled back'));
   assert.match(bad, /environment\.VERSION: "?1"? -> "?2/);
   assert.match(bad, /migrating to 2[^]*^exit code 1\nshop 1$/m);
   assert.deepEqual(web(), first);
 
-  assert.match(await type('## 4. Try a good release on a canary'), /^exit code 3$[^]*\(canary\)[^]*migrating to 3/m);
+  assert.match(
+    await type(printed('## 4. Try a good release on a canary')),
+    /^exit code 3$[^]*\(canary\)[^]*migrating to 3/m,
+  );
   assert.equal(web().filter((id) => !first.includes(id)).length, 1);
-  assert.match(await type('promote it:'), /^shop 3$/m);
+  assert.match(await type(printed('promote it:')), /^shop 3$/m);
 
   const runs = (await cluster.swarm('service', 'ps', '--quiet', 'shop_web-pre-deploy')).trim();
-  const back = await type('## 5. View the history, and roll back');
+  const back = await type(printed('## 5. View the history, and roll back'));
   assert.match(back, /^2 .*failed/m);
   assert.match(back, /^shop 1$/m);
   assert.equal((await cluster.swarm('service', 'ps', '--quiet', 'shop_web-pre-deploy')).trim(), runs);
