@@ -1,5 +1,5 @@
 /** The same as in package.json. A test compares them. */
-export const VERSION = '0.18.0';
+export const VERSION = '0.18.1';
 
 /** In the bundle, this is the commit that it was built from: see scripts/bundle.ts. */
 declare const COMMIT: string | undefined;
