@@ -8,6 +8,7 @@ import { routePortsOf } from '../route/ports.js';
 import { wantsNoTasks } from '../service/stopped.js';
 import { addTallies, bothSides, errorShare, NO_REQUESTS, type Period, type Tally } from '../usage/requests.js';
 import { SAMPLE_EVERY } from '../usage/use.js';
+import { blameOnMove } from './data-moves.js';
 import { percent } from './nodes.js';
 import type { Facts, Finding } from './problem.js';
 import { withoutRestarts } from './restarts.js';
@@ -37,6 +38,8 @@ export const requestsFail =
     const figures = `${percent(errorShare(tally))} of ${Math.round(tally.requests)}`;
     const text = `${title}: in the last ${formatSpan(now - from)}, ${figures} got an answer from 500 to 599`;
     const until = endOf(periods);
+    const move = blameOnMove(service, periods, LEAST_ERRORS, facts);
+    if (move) return { title, text, until, ...move };
     // Errors that are over need no rollback.
     const found = { title, text, since: beginningOf(periods, from), until, suspectsChange: until === undefined };
     if (tally.timed > 0 || up === 0) return { ...found, advice: `Use "swarm service logs ${name}" to see why` };

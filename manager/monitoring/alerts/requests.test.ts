@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Millis } from '../../../lib/clock.js';
+import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { NO_REQUESTS, type Period } from '../../../model/usage/requests.js';
 import { SAMPLE_EVERY } from '../../../model/usage/use.js';
 import type { ProxyStatus } from '../../../proto/gen/swarm/v1/ProxyStatus.js';
+import { makeVolume } from '../../../proto/objects.js';
 import { AlertWorld } from '../../testing/alerts.js';
 import { shop } from '../../testing/deploys.js';
 import { ROUTED } from '../../testing/requests.js';
@@ -49,6 +50,29 @@ test('a deploy after the first errors is not told as the change before them', as
   await world.deploy([shop('web', 'web:2', ROUTED)]);
   await world.pass(6 * MINUTE);
   assert.match(world.notices[0]?.text ?? '', /before, \S+ created it/);
+});
+
+test('errors that begin with a switchover are not blamed on the last release, unlike earlier ones', async () => {
+  const toldWith = async (errorsBefore: number) => {
+    const world = await serving(100, (time) => (time < 2 * MINUTE ? errorsBefore : 100));
+    await world.pass(2 * MINUTE - SAMPLE_EVERY);
+    const now = rfc3339(world.clock.now());
+    const move = {
+      kind: 'move',
+      promotion: 'switchover',
+      state: 'succeeded',
+      requested_at: now,
+      ended_at: now,
+    } as const;
+    const object = makeVolume({ id: 'db', name: 'db', node_id: 'n1', services: ['web'], history: [move] });
+    await world.store.update(() => [{ action: 'create', kind: 'volume', object }]);
+    await world.pass(3 * MINUTE);
+    return world.notices.at(-1)?.text ?? '';
+  };
+  const told = await toldWith(0.1);
+  assert.match(told, /began when volume db moved/);
+  assert.doesNotMatch(told, /before, /);
+  assert.match(await toldWith(10), /before, \S+ created it/);
 });
 
 test('a site with few visitors gets an alert too', async () => {
