@@ -43,7 +43,7 @@ export function lossAdvice(nodes: readonly Node[], steps: readonly string[], { v
   const named = nodes.slice(0, NAMED_MAX);
   const names = named.map((node) => nodeArgument(node, view.nodes)).join(' ');
   const removal = named.some(({ manager_status }) => manager_status)
-    ? `use "swarm node rm --force ${names}", and then promote another node`
+    ? `use "swarm node rm --force ${names}", and then add or promote a manager`
     : `use "swarm node rm ${names}"`;
   const check =
     nodes.length > 1

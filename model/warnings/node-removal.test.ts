@@ -30,6 +30,11 @@ test('the data of scaled and removed services is named, and so are split copies'
   assert.match(others ?? '', /: removed \(no service uses it now\), cache \(tasks go on .*\), forked \(a split copy/);
 });
 
+test('the former primary of a failover is not said to have other data', () => {
+  const copies = [{ node_id: 'h1', state: 'split', cause: 'failed_over' } as const];
+  assert.match(removal(record('db', { node_id: 'h2', copies }))[0] ?? '', /: db \(a former primary, /);
+});
+
 test('a node without data of its own gets no warning', () => {
   const moved = record('moved', { node_id: 'h2', copies: [{ node_id: 'h1', state: 'stale' }] });
   assert.deepEqual(removal(moved, record('new', { has_data: false }), record('nfs', { has_driver: true })), []);

@@ -1,6 +1,6 @@
 /** Names the data that the swarm forgets with a node. The words fit before and after its removal. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Node, Volume } from '../../proto/types.js';
+import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { onLossOf } from '../volume/binding.js';
 import { isFollowed } from '../volume/copies.js';
@@ -21,7 +21,7 @@ export function removalWarnings(node: Node, { cluster, volumes, nodes }: VolumeF
     ...volumes.flatMap((volume) =>
       volume.copies
         .filter(({ node_id, state }) => node_id === node.id && state === 'split')
-        .map((copy) => `${copy.name || volume.name} (a split copy, which may have data that the true one lacks)`),
+        .map((copy) => `${copy.name || volume.name} (${splitText(copy)})`),
     ),
   ];
   if (needed.length + others.length === 0) return [];
@@ -36,6 +36,10 @@ export function removalWarnings(node: Node, { cluster, volumes, nodes }: VolumeF
   ];
 }
 
+const splitText = ({ cause }: VolumeCopy): string =>
+  cause === 'failed_over'
+    ? 'a former primary, whose synchronous commits are all in the true copy'
+    : 'a split copy, which may have data that the true one lacks';
 const fateOf = ({ in_use }: Volume): string => (in_use ? 'tasks go on without this data' : 'no service uses it now');
 
 /** Returns how to save the data of a node whose removal was refused, if that is still possible. */

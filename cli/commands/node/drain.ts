@@ -107,7 +107,7 @@ export async function awaitDrain(app: App, { ref, id, time, before }: Drain): Pr
     const unreplaced = verdict.is === 'moving' ? verdict.unreplaced : [];
     const lines = [
       ...drainLines(node, tasks, (nodeId) => names.get(nodeId) ?? nodeId),
-      ...unreplaced.map((task) => `${taskName(task)}: has stopped; waiting until its replacement runs well`),
+      ...unreplaced.map((task) => `${taskName(task)}: has stopped; waiting until its replacement is healthy`),
     ];
     return { done: false, lines };
   };

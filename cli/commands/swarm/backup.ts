@@ -17,7 +17,7 @@ export const addCommand: AddCommand = (command, app) => {
       'after',
       '\nThe file contains the key of the root CA, and all secrets: keep it secret. Run this on any manager while a majority of the managers answers.\n' +
         '\nThe data of volumes is not in it. Save that with x-backup at the top of each stack file.\n' +
-        '\nExamples:\n  swarm backup /backups/swarm-monday\n  swarm backup - | ssh vault "cat > swarm-monday"',
+        '\nExamples:\n  swarm backup /backups/swarm-monday\n  swarm backup - | ssh vault "umask 077; cat > swarm-monday"',
     )
     .action(
       app.action(async ([file = '']) => {

@@ -99,7 +99,7 @@ class SetBackup {
       stopping.map((backup) => cued(run.clock, (cues) => about(backup.run.volume, backup.secondPass(signal, cues)))),
     );
     for (const volume of held) checkStoppable(run.view, volume);
-    run.report({ step: 'storing what has changed, while the writers are stopped' });
+    if (held.length > 0) run.report({ step: 'storing what has changed, while the writers are stopped' });
     const limit = Math.max(...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause));
     await run.hold(maxPauseOf({ max_pause: limit }), held);
     const moment = rfc3339(run.clock.now());

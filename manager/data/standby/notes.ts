@@ -81,7 +81,7 @@ const waitText = (wait: Wait, volume: Volume): string =>
     protected: '',
     'not wanted': '',
     'primary stops': '',
-    'no free node': 'no other node can run a standby',
+    'no free node': 'no other node can run a standby: add a node, or deploy without x-standby',
     'standby catches up': `its standby has not caught up. "swarm service logs ${standbyName(standbyOf(volume).id)}" shows what it does`,
     'primary does not answer': 'its primary does not answer',
     'primary lost, standby not in sync': 'its primary is lost, and no standby has all confirmed commits',

@@ -65,7 +65,7 @@ test('a lost worker is to be removed, and a lost manager to be replaced', async 
   assert.match(world.notices.at(-1)!.text, /gone for good, use "swarm node rm n1"/);
   await world.lose('m2');
   await world.pass(20 * MINUTE);
-  assert.match(world.notices.at(-1)!.text, /use "swarm node rm --force m2", and then promote another node/);
+  assert.match(world.notices.at(-1)!.text, /use "swarm node rm --force m2", and then add or promote a manager/);
 });
 
 for (const at of [10_000, 40_000, 300_000]) {

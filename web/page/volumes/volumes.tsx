@@ -31,7 +31,7 @@ const COLUMNS: Column<VolumeSummary>[] = [
       home && !hasDriver ? (
         <TrueCopy home={home} isMissing={isMissing} />
       ) : (
-        <span class="soft">{hasDriver ? 'shared' : 'none yet'}</span>
+        <span class="soft">{hasDriver ? 'by its driver' : 'none yet'}</span>
       ),
   },
   {

@@ -12,7 +12,7 @@ import type { State } from './state.js';
 const BREAKS = {
   first: '',
   ended: undefined,
-  data: 'its data was replaced',
+  data: 'the database runs on another copy of its data',
   target: 'its target has changed',
   rewound: 'the database has gone back in time',
   gap: 'a part of its WAL is lost',
