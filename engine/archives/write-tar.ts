@@ -43,7 +43,7 @@ export function writeEntries(write: (add: AddEntry) => Promise<void>): Readable 
   const result = new PassThrough();
   const written = write((header, content = []) => addEntry(packing, header, content))
     .then(() => packing.finalize())
-    .catch((error: Error) => void result.destroy(error));
+    .catch((error: Error) => result.destroy(error));
   // The `pipe` of streamx would break the result before `write` has cleaned up and given its own error.
   packing.on('error', (error) => void written.then(() => result.destroy(error)));
   packing.on('data', (piece) => {
