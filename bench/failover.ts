@@ -5,17 +5,19 @@ import { must } from '../lib/assert.js';
 import { messageOf } from '../lib/errors.js';
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
 import { EngineApi } from '../e2e/lab/engine-api.js';
-import { Lab } from '../e2e/lab/lab.js';
+import type { Lab } from '../e2e/lab/lab.js';
 import { until } from '../e2e/lab/run.js';
-import { stopSignal } from '../e2e/lab/signals.js';
+import { withLab } from '../e2e/lab/with-lab.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import { Control } from '../proto/load.js';
 import { connect, unary } from '../proto/rpc/client.js';
+import { killPeersLeaders, killTimed } from './peers/failover.js';
+import { ownVersion } from './peers/own-version.js';
 import { Writers } from './writers.js';
 
 /*
  * Measures how long the cluster accepts no writes after its leader fails:
- * `npm run bench:failover -- --kills 50 --cuts 50 --rests 20 --load-minutes 10`.
+ * `npm run bench:failover -- --kills 50 --cuts 50 --rests 20 --load-minutes 10 --peer-rounds 5`.
  *
  * Uses three lab hosts. All are managers, and also run a service. Four clients write continuously, through any manager
  * that answers. Then these tests run repeatedly:
@@ -28,6 +30,10 @@ import { Writers } from './writers.js';
  * A time runs from just before the signal or the cut to the first acknowledgement of a write that started after it, as
  * the client sees it. At the end, every acknowledged write must be stored, and every container must be the same one,
  * without a restart. Exit code 1 if any of this fails, or if a time is above its limit.
+ *
+ * Then Docker Swarm and Nomad, with their defaults, get the test "kill" on new lab hosts, with as many tasks and
+ * clients. The signal goes to the leader's dockerd, or to its Nomad agent. The clients change a service or job without
+ * replicas, through the HTTP API of the followers. The peers' writes and containers are not checked afterwards.
  */
 
 const HOSTS = ['h1', 'h2', 'h3'] as const;
@@ -76,9 +82,7 @@ class Bench {
   async kill(): Promise<number> {
     const leader = await this.leader();
     this.#leave(leader);
-    const script = 'pid=$(cat /run/lab/swarmd.pid); echo $EPOCHREALTIME; kill -9 $pid';
-    const killed = await this.#lab.must(leader, ['bash', '-c', script]);
-    const since = Number(killed.trim().replace(',', '.')) * 1000;
+    const since = await killTimed(this.#lab, leader, 'swarmd');
     const time = (await this.writers.firstAfter(since)) - since;
     await until(`swarmd of ${leader} has ended`, () => !this.#lab.isRunning(leader, 'swarmd'));
     await this.#lab.startSwarmd(leader);
@@ -244,11 +248,13 @@ interface Plan {
   cuts: number;
   rests: number;
   loadMinutes: number;
+  peerRounds: number;
 }
 
 async function run(lab: Lab, { kills, cuts, rests, loadMinutes }: Plan): Promise<boolean> {
   const bench = new Bench(lab);
   try {
+    console.log(await ownVersion(lab));
     await bench.makeCluster();
     const killed: number[] = [];
     const cutOff: number[] = [];
@@ -293,6 +299,7 @@ function plan(): Plan {
       cuts: { type: 'string', default: '50' },
       rests: { type: 'string', default: '20' },
       'load-minutes': { type: 'string', default: '10' },
+      'peer-rounds': { type: 'string', default: '5' },
     },
   });
   const { kills, cuts, rests } = values;
@@ -301,22 +308,22 @@ function plan(): Plan {
     cuts: Number(cuts),
     rests: Number(rests),
     loadMinutes: Number(values['load-minutes']),
+    peerRounds: Number(values['peer-rounds']),
   };
 }
 
 async function main(): Promise<void> {
-  const stopped = stopSignal();
-  const lab = await Lab.up({ name: `failover-${process.pid}`, hosts: HOSTS.length, owned: true });
-  try {
-    const outcome = await Promise.race([run(lab, plan()), stopped]);
-    if (typeof outcome === 'string') throw new Error(`ended by ${outcome}`);
-    if (!outcome) process.exitCode = 1;
-  } catch (error) {
-    for (const { name } of lab.hosts) console.error(`${name}, end of swarmd.log:\n${lab.log(name, 'swarmd')}`);
-    throw error;
-  } finally {
-    await lab.down();
-  }
+  const planned = plan();
+  await withLab({ name: `failover-${process.pid}`, hosts: HOSTS.length }, async (lab) => {
+    try {
+      if (!(await run(lab, planned))) process.exitCode = 1;
+    } catch (error) {
+      for (const { name } of lab.hosts) console.error(`${name}, end of swarmd.log:\n${lab.log(name, 'swarmd')}`);
+      throw error;
+    }
+  });
+  if (planned.peerRounds > 0)
+    await killPeersLeaders({ kills: planned.peerRounds, writers: WRITERS, replicas: REPLICAS });
 }
 
 try {

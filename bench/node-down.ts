@@ -4,18 +4,21 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { emptyObserved, observe, type Observed } from '../model/convergence/observed.js';
 import { LOCAL_IMAGE } from '../e2e/lab/image.js';
-import { Lab } from '../e2e/lab/lab.js';
-import { stopSignal } from '../e2e/lab/signals.js';
+import type { Lab } from '../e2e/lab/lab.js';
+import { withLab } from '../e2e/lab/with-lab.js';
 import { must } from '../lib/assert.js';
 import { messageOf } from '../lib/errors.js';
 import type { ControlClient } from '../proto/gen/swarm/v1/Control.js';
 import type { WatchEvent } from '../proto/gen/swarm/v1/WatchEvent.js';
 import { Control } from '../proto/load.js';
 import { connect, unary } from '../proto/rpc/client.js';
+import { lastStart } from './peers/engines.js';
+import { cutPeersNodes } from './peers/node-down.js';
+import { ownVersion } from './peers/own-version.js';
 
 /*
  * Measures how soon a dead node is noticed and its tasks run elsewhere:
- * `npm run bench:node-down -- --rounds 10 --load-minutes 10`.
+ * `npm run bench:node-down -- --rounds 10 --load-minutes 10 --peer-rounds 1 --patience 330`.
  *
  * Uses four lab hosts, three of them managers. All run tasks of one service. Each round disconnects the network cable
  * of a worker, and then that of the leading manager, which also runs tasks. So no packet announces their end. A time
@@ -23,6 +26,11 @@ import { connect, unary } from '../proto/rpc/client.js';
  * running on other nodes. Then the cable is connected again, and the service is redistributed. At the end, four
  * processes keep both cores busy for some minutes, during which no node may be reported as down. Exit code 1 if a limit
  * is exceeded.
+ *
+ * Then Docker Swarm and Nomad get the same cuts, each cut in a new cluster of the same shape. With their defaults, they
+ * mostly wait, so these cuts overlap. With short heartbeats, the cuts come in turns. Peers are not tested under load.
+ * A peer's manager is asked ten times a second whether the node is down, for `--patience` seconds: Nomad's default
+ * after an election is five minutes. For all systems, the engines tell when the last container started elsewhere.
  */
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4'] as const;
@@ -34,6 +42,11 @@ const LIMITS = { worker: { seen: 3_000, replaced: 5_000 }, leader: { seen: 6_000
 
 type Host = (typeof HOSTS)[number];
 type Victim = keyof typeof LIMITS;
+
+const STAGES = { seen: 'down', started: 'containers started elsewhere', replaced: 'all tasks elsewhere' };
+type Stage = keyof typeof STAGES;
+/** Milliseconds since the cut. */
+type Times = Record<Stage, number>;
 
 /** The event stream of one manager, and the state that it has shown so far. */
 class Vantage {
@@ -114,8 +127,7 @@ async function makeCluster(lab: Lab): Promise<void> {
   await lab.swarm('h1', ['service', 'create', ...flags, LOCAL_IMAGE, 'sleep', '1000000']);
 }
 
-/** Returns the milliseconds until the node is reported as down, and until all replicas run elsewhere. */
-async function round(lab: Lab, victim: Victim): Promise<{ seen: number; replaced: number }> {
+async function round(lab: Lab, victim: Victim): Promise<Times> {
   const first = new Vantage(lab, 'h1');
   await first.until('all nodes are ready', () => first.allReady);
   const host: Host = victim === 'worker' ? 'h4' : await first.leader();
@@ -132,10 +144,12 @@ async function round(lab: Lab, victim: Victim): Promise<{ seen: number; replaced
     await lab.cut(host);
     const down = await vantage.until(`${host} is down`, () => vantage.seen.nodes.get(id)?.status.state === 'down');
     const moved = await vantage.until('its tasks run elsewhere', () => vantage.runningOff(id) === REPLICAS);
+    const others = HOSTS.filter((other) => other !== host);
+    const started = await lastStart(lab, others, REPLICAS);
     await lab.heal(host);
     await vantage.until('all nodes are ready', () => vantage.allReady);
     await lab.swarm('h1', ['service', 'update', '--force', '--quiet', '--update-parallelism', '0', 'app']);
-    return { seen: down - since, replaced: moved - since };
+    return { seen: down - since, started: started - since, replaced: moved - since };
   } finally {
     vantage.close();
   }
@@ -163,53 +177,51 @@ async function load(lab: Lab, minutes: number, expected: number): Promise<number
   return downs(lab) - before;
 }
 
-function report(victim: Victim, what: 'seen' | 'replaced', times: readonly number[]): boolean {
-  const sorted = [...times].sort((a, b) => a - b);
+function report(victim: Victim, stage: Stage, times: readonly Times[]): boolean {
+  const sorted = times.map((each) => each[stage]).sort((a, b) => a - b);
   const [median, most] = [sorted[sorted.length >> 1] ?? 0, sorted.at(-1) ?? 0];
-  const limit = LIMITS[victim][what];
-  const said = what === 'seen' ? 'down' : 'all tasks elsewhere';
+  const limit = LIMITS[victim][stage === 'seen' ? 'seen' : 'replaced'];
   console.log(
-    `${victim} cut off, ${said}: median ${median} ms, longest ${most} ms of ${times.length} (limit ${limit})`,
+    `${victim} cut off, ${STAGES[stage]}: median ${median} ms, longest ${most} ms of ${times.length} (limit ${limit})`,
   );
   return most <= limit;
 }
 
 async function run(lab: Lab, plan: { rounds: number; loadMinutes: number }): Promise<boolean> {
+  console.log(await ownVersion(lab));
   await makeCluster(lab);
-  const times = { worker: { seen: [], replaced: [] }, leader: { seen: [], replaced: [] } } as Record<
-    Victim,
-    { seen: number[]; replaced: number[] }
-  >;
+  const times: Record<Victim, Times[]> = { worker: [], leader: [] };
+  const stages = Object.keys(STAGES) as Stage[];
   for (let i = 1; i <= plan.rounds; i++) {
     for (const victim of ['worker', 'leader'] as const) {
-      const { seen, replaced } = await round(lab, victim);
-      console.log(`round ${i}, ${victim}: down after ${seen} ms, all tasks elsewhere after ${replaced} ms`);
-      times[victim].seen.push(seen);
-      times[victim].replaced.push(replaced);
+      const took = await round(lab, victim);
+      const texts = stages.map((stage) => `${STAGES[stage]} after ${took[stage]} ms`);
+      console.log(`round ${i}, ${victim}: ${texts.join(', ')}`);
+      times[victim].push(took);
     }
   }
   const falseAlarms = plan.loadMinutes > 0 ? await load(lab, plan.loadMinutes, 2 * plan.rounds) : 0;
   if (plan.loadMinutes > 0) console.log(`full load for ${plan.loadMinutes} min: ${falseAlarms} nodes taken for down`);
   const good = (['worker', 'leader'] as const).flatMap((victim) =>
-    (['seen', 'replaced'] as const).map((what) => report(victim, what, times[victim][what])),
+    stages.map((stage) => report(victim, stage, times[victim])),
   );
   return falseAlarms === 0 && good.every(Boolean);
 }
 
 async function main(): Promise<void> {
   const { values } = parseArgs({
-    options: { rounds: { type: 'string', default: '10' }, 'load-minutes': { type: 'string', default: '10' } },
+    options: {
+      rounds: { type: 'string', default: '10' },
+      'load-minutes': { type: 'string', default: '10' },
+      'peer-rounds': { type: 'string', default: '1' },
+      patience: { type: 'string', default: '330' },
+    },
   });
-  const stopped = stopSignal();
-  const lab = await Lab.up({ name: `down-${process.pid}`, hosts: HOSTS.length, owned: true });
-  try {
-    const plan = { rounds: Number(values.rounds), loadMinutes: Number(values['load-minutes']) };
-    const outcome = await Promise.race([run(lab, plan), stopped]);
-    if (typeof outcome === 'string') throw new Error(`ended by ${outcome}`);
-    if (!outcome) process.exitCode = 1;
-  } finally {
-    await lab.down();
-  }
+  const plan = { rounds: Number(values.rounds), loadMinutes: Number(values['load-minutes']) };
+  const isGood = await withLab({ name: `down-${process.pid}`, hosts: HOSTS.length }, (lab) => run(lab, plan));
+  if (!isGood) process.exitCode = 1;
+  const rounds = Number(values['peer-rounds']);
+  if (rounds > 0) await cutPeersNodes({ rounds, replicas: REPLICAS, patienceMs: 1000 * Number(values.patience) });
 }
 
 try {
