@@ -5,7 +5,9 @@ import { Lab } from '../e2e/lab/lab.js';
 import { releaseOf } from '../e2e/lab/release.js';
 import { stopSignal } from '../e2e/lab/signals.js';
 import { messageOf } from '../lib/errors.js';
-import { TICKS_PER_SECOND, useOf, type Use } from './use.js';
+import { hasNomad, Nomad } from './peers/nomad.js';
+import { ownVersion } from './peers/own-version.js';
+import { TICKS_PER_SECOND, useOf, type Program, type Use } from './use.js';
 
 /*
  * Measures what a cluster costs at rest, and while it deploys: `npm run bench:idle -- --seconds 60`.
@@ -13,9 +15,14 @@ import { TICKS_PER_SECOND, useOf, type Use } from './use.js';
  * Our cluster and a Docker Swarm run side by side. Each has four lab hosts, three of them managers, and twelve tasks
  * in a network behind a published port. For each host it prints the processor time of `swarmd` with the programs that
  * it starts, and of the engine (`dockerd`, `containerd` and its shims), both in percent of one core. It also prints
- * their resident memory, and how often `swarmd` woke up per second. Then it repeats this while our service is updated.
+ * their resident memory, and how often `swarmd` woke up per second. Then it repeats this while our service is updated,
+ * unless `--only-rest` is given.
  *
- * With `--beside COMMIT`, an earlier version takes the place of Docker Swarm. Runs at different times differ too much to
+ * A Nomad of the same shape runs beside them, and its daemon is the agent with its processes for logs. Its tasks have
+ * a port of their host each, but no overlay network and no load balancer. Resident memory counts a program's file again
+ * in each of its processes, so the last column has only the anonymous memory of daemon and engine.
+ *
+ * With `--beside COMMIT`, an earlier version takes the place of both peers. Runs at different times differ too much to
  * compare versions.
  */
 
@@ -29,6 +36,12 @@ interface Cluster {
   commands: { swarm: readonly string[]; other: readonly string[] };
 }
 
+interface Row {
+  host: string;
+  label: string;
+  daemon: Program;
+}
+
 const OURS: Cluster = {
   name: 'swarm-ts',
   hosts: ['h1', 'h2', 'h3', 'h4'],
@@ -39,7 +52,9 @@ const DOCKERS: Cluster = {
   hosts: ['h5', 'h6', 'h7', 'h8'],
   commands: { swarm: ['docker', 'swarm'], other: ['docker'] },
 };
-/** Both clusters collect the garbage of their start in this time. */
+const NOMAD_HOSTS = ['h9', 'h10', 'h11', 'h12'] as const;
+const REPLICAS = 12;
+/** The clusters collect the garbage of their start in this time. */
 const SETTLING_MS = 60_000;
 
 const ask = (lab: Lab, { hosts: [first], commands }: Cluster, ...args: string[]): Promise<string> =>
@@ -54,8 +69,16 @@ async function form(lab: Lab, cluster: Cluster): Promise<void> {
     await on(host, 'join', '--token', token.trim(), `${lab.address(first)}:2377`);
   }
   await ask(lab, cluster, 'network', 'create', '--driver', 'overlay', 'net');
-  const flags = ['--name', 'web', '--network', 'net', '--replicas', '12', '--publish', '8080:80', '--no-resolve-image'];
-  await ask(lab, cluster, 'service', 'create', '--quiet', ...flags, LOCAL_IMAGE, 'sleep', '100000');
+  const flags = ['--name', 'web', '--network', 'net', '--replicas', `${REPLICAS}`, '--publish', '8080:80'];
+  const task = ['--no-resolve-image', LOCAL_IMAGE, 'sleep', '100000'];
+  await ask(lab, cluster, 'service', 'create', '--quiet', ...flags, ...task);
+}
+
+async function formNomad(lab: Lab): Promise<Nomad> {
+  const nomad = await Nomad.form(lab, NOMAD_HOSTS);
+  await nomad.runService(REPLICAS, 80);
+  console.log(await nomad.version());
+  return nomad;
 }
 
 async function update(lab: Lab, cluster: Cluster): Promise<void> {
@@ -65,55 +88,75 @@ async function update(lab: Lab, cluster: Cluster): Promise<void> {
 }
 
 /** Returns the hosts, each with its cluster and its role. */
-async function labelsOf(lab: Lab, cluster: Cluster): Promise<[host: string, label: string][]> {
+async function rowsOf(lab: Lab, cluster: Cluster): Promise<Row[]> {
   const listed = await ask(lab, cluster, 'node', 'ls', '--format', '{{.Hostname}} {{.ManagerStatus}}');
   const roles = new Map(listed.split('\n').map((line) => line.split(' ') as [string, string]));
   const names: Record<string, string> = { Leader: 'leader', Reachable: 'follower' };
-  return cluster.hosts.map((host) => [host, `${cluster.name}, ${names[roles.get(host) ?? ''] ?? 'worker'}`]);
+  const roleOf = (host: string): string => names[roles.get(host) ?? ''] ?? 'worker';
+  return cluster.hosts.map((host) => ({ host, label: `${cluster.name}, ${roleOf(host)}`, daemon: 'swarmd' }));
 }
 
-/** Prints what each host of these clusters has used during `work`. */
-async function measure(lab: Lab, clusters: readonly Cluster[], title: string, work: () => Promise<unknown>) {
-  const hosts = (await Promise.all(clusters.map((cluster) => labelsOf(lab, cluster)))).flat();
-  const look = (host: string) => ({ swarmd: useOf(lab, host, 'swarmd'), engine: useOf(lab, host, 'engine') });
-  const starts = hosts.map(([host, label]) => ({ host, label, was: look(host) }));
+async function rowsOfNomad(nomad: Nomad): Promise<Row[]> {
+  const leader = await nomad.settled();
+  const roleOf = (host: string): string =>
+    host === leader ? 'leader' : host === NOMAD_HOSTS.at(-1) ? 'worker' : 'follower';
+  return NOMAD_HOSTS.map((host) => ({ host, label: `Nomad, ${roleOf(host)}`, daemon: 'nomad' }));
+}
+
+/** Prints what each host has used during `work`. */
+async function measure(lab: Lab, rows: readonly Row[], title: string, work: () => Promise<unknown>) {
+  const look = ({ host, daemon }: Row) => ({ daemon: useOf(lab, host, daemon), engine: useOf(lab, host, 'engine') });
+  const starts = rows.map((row) => ({ row, was: look(row) }));
   const since = performance.now();
   await work();
   const seconds = (performance.now() - since) / 1000;
+  const mebibytes = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(0)} MiB`;
   const cells = (ticks: number, bytes: number): string[] => [
     `${((100 * ticks) / TICKS_PER_SECOND / seconds).toFixed(2)} %`,
-    `${(bytes / 2 ** 20).toFixed(0)} MiB`,
+    mebibytes(bytes),
   ];
   const print = (label: string, row: string[]): void =>
     console.log(label.padEnd(24), ...row.map((cell) => cell.padStart(8)));
   console.log(`\n${title}, ${seconds.toFixed(0)} s`);
-  print('host', ['swarmd', 'memory', 'wakes/s', 'engine', 'memory', 'both', 'memory']);
-  for (const { host, label, was } of starts) {
-    const now = look(host);
+  print('host', ['daemon', 'memory', 'wakes/s', 'engine', 'memory', 'both', 'memory', 'anon']);
+  for (const { row, was } of starts) {
+    const now = look(row);
     const used = (program: keyof typeof now): Use => ({
+      ...now[program],
       ticks: now[program].ticks - was[program].ticks,
       wakes: now[program].wakes - was[program].wakes,
-      memory: now[program].memory,
     });
-    const [swarmd, engine] = [used('swarmd'), used('engine')];
-    print(label, [
-      ...cells(swarmd.ticks, swarmd.memory),
-      (swarmd.wakes / seconds).toFixed(0),
+    const [daemon, engine] = [used('daemon'), used('engine')];
+    print(row.label, [
+      ...cells(daemon.ticks, daemon.memory),
+      // Only the main thread's are counted, which say little about a program in Go.
+      row.daemon === 'swarmd' ? (daemon.wakes / seconds).toFixed(0) : '-',
       ...cells(engine.ticks, engine.memory),
-      ...cells(swarmd.ticks + engine.ticks, swarmd.memory + engine.memory),
+      ...cells(daemon.ticks + engine.ticks, daemon.memory + engine.memory),
+      mebibytes(daemon.anonymous + engine.anonymous),
     ]);
   }
 }
 
-async function run(lab: Lab, other: Cluster, seconds: number): Promise<void> {
+interface Plan {
+  other: Cluster;
+  withNomad: boolean;
+  seconds: number;
+  onlyRest: boolean;
+}
+
+async function run(lab: Lab, { other, withNomad, seconds, onlyRest }: Plan): Promise<void> {
+  console.log(await ownVersion(lab));
   const clusters = [OURS, other];
   const earlier = other.release === undefined ? [] : other.hosts;
   for (const host of earlier) lab.install(host, other.release);
   await Promise.all([...OURS.hosts, ...earlier].map((host) => lab.startSwarmd(host)));
   await Promise.all(clusters.map((cluster) => form(lab, cluster)));
+  const nomad = withNomad ? await formNomad(lab) : undefined;
   await sleep(SETTLING_MS);
-  await measure(lab, clusters, 'at rest', () => sleep(seconds * 1000));
-  await measure(lab, [OURS], 'three updates of all tasks', () => update(lab, OURS));
+  const rows = await Promise.all([rowsOf(lab, OURS), rowsOf(lab, other), nomad ? rowsOfNomad(nomad) : []]);
+  await measure(lab, rows.flat(), 'at rest', () => sleep(seconds * 1000));
+  if (!onlyRest) await measure(lab, await rowsOf(lab, OURS), 'three updates of all tasks', () => update(lab, OURS));
 }
 
 async function clusterOf(commit: string): Promise<Cluster> {
@@ -121,13 +164,21 @@ async function clusterOf(commit: string): Promise<Cluster> {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { seconds: { type: 'string', default: '60' }, beside: { type: 'string' } } });
+  const { values } = parseArgs({
+    options: {
+      seconds: { type: 'string', default: '60' },
+      beside: { type: 'string' },
+      'only-rest': { type: 'boolean', default: false },
+    },
+  });
   const other = values.beside === undefined ? DOCKERS : await clusterOf(values.beside);
+  const withNomad = other === DOCKERS && (await hasNomad());
   const stopped = stopSignal();
-  const hosts = OURS.hosts.length + other.hosts.length;
+  const hosts = OURS.hosts.length + other.hosts.length + (withNomad ? NOMAD_HOSTS.length : 0);
   const lab = await Lab.up({ name: `idle-${process.pid}`, hosts, owned: true });
   try {
-    const signal = await Promise.race([run(lab, other, Number(values.seconds)), stopped]);
+    const plan = { other, withNomad, seconds: Number(values.seconds), onlyRest: values['only-rest'] };
+    const signal = await Promise.race([run(lab, plan), stopped]);
     if (signal !== undefined) throw new Error(`ended by ${signal}`);
   } finally {
     await lab.down();

@@ -1,6 +1,10 @@
 /**
- * Deploys a changed variable to three hosts of ours and to three of a Docker Swarm, in turns. Ours also gets 20 requests
- * a second, and the exit code is 1 if one fails. Docker's routing mesh needs IPVS, which a lab's kernel may lack.
+ * Deploys a changed variable to three hosts each of ours, of Docker Swarm and of Nomad, in turns. Ours also gets 20
+ * requests a second, and the exit code is 1 if one fails. Docker's routing mesh needs IPVS, which a kernel may lack.
+ *
+ * A stack is one job of Nomad, with a group for each service. Nomad has three servers, where the swarms have one
+ * manager. It has no overlay network or load balancer to update, and runs no migration. Its agent makes the checks.
+ * Nomad has no start-first: only a canary starts before an old task stops.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { haproxyImage } from '../e2e/images/haproxy.js';
@@ -8,17 +12,32 @@ import { loadImage } from '../e2e/images/load.js';
 import { Load, PATIENT } from '../e2e/load/load.js';
 import type { Cluster } from '../e2e/scenarios/cluster.js';
 import { EngineClient } from '../engine/client.js';
+import { DockerSwarm } from './peers/docker-swarm.js';
+import { lastStart } from './peers/engines.js';
+import { jobOf, type Group } from './peers/nomad-job.js';
+import { Nomad } from './peers/nomad.js';
+import { ownVersion } from './peers/own-version.js';
 
-const DOCKER = { manager: 'h4', workers: ['h5', 'h6'] };
+const HOSTS = { ours: ['h1', 'h2', 'h3'], docker: ['h4', 'h5', 'h6'], nomad: ['h7', 'h8', 'h9'] } as const;
+const [DOCKER_MANAGER] = HOSTS.docker;
 const SITE = 'shop.example.com';
 const POLL_MS = 500;
 const DEPLOY = ['stack', 'deploy', '--resolve-image', 'never', '-c', '-'];
+const SERVER = ['sh', '-c', 'echo ok > /tmp/index.html; exec httpd -f -p 8080 -h /tmp'];
+
+type Update = NonNullable<Group['update']>;
+/** Nomad's defaults, and the settings that come closest to start-first with the swarms' `monitor`. */
+const NOMAD_UPDATES: Record<string, Update> = {
+  Nomad: { canaries: 0, minHealthySeconds: 10 },
+  'Nomad, a canary, healthy for 5 s': { canaries: 1, minHealthySeconds: 5 },
+};
 
 interface Stack {
   name: string;
   /** How many tasks and services a new version replaces, without jobs. */
   changes: { tasks: number; services: number };
   services: (version: number, isOurs: boolean) => object;
+  groups: (version: number) => Group[];
   target: { port: number; site?: string };
   /** One row of ours for each. */
   flags: string[][];
@@ -28,7 +47,7 @@ const app = (version: number): object => ({
   image: 'busybox',
   init: true,
   environment: { VERSION: `${version}` },
-  command: ['sh', '-c', 'echo ok > /tmp/index.html; exec httpd -f -p 8080 -h /tmp'],
+  command: SERVER,
 });
 const replicated = (version: number): object => ({
   ...app(version),
@@ -36,6 +55,15 @@ const replicated = (version: number): object => ({
 });
 const checkedEvery = (interval: string): object => ({
   healthcheck: { test: 'wget -q -O /dev/null http://127.0.0.1:8080/', interval },
+});
+const group = (name: string, count: number, version: number, checkSeconds?: number): Group => ({
+  name,
+  count,
+  command: SERVER,
+  init: true,
+  env: { VERSION: `${version}` },
+  port: checkSeconds === undefined ? undefined : 8080,
+  checkSeconds,
 });
 
 const STACKS: Stack[] = [
@@ -46,6 +74,7 @@ const STACKS: Stack[] = [
       const each = { ...replicated(version), ...checkedEvery('5s') };
       return { web: { ...each, ports: ['8080:8080'] }, api: each, admin: each };
     },
+    groups: (version) => ['web', 'api', 'admin'].map((name) => group(name, 2, version, 5)),
     target: { port: 8080 },
     flags: [[]],
   },
@@ -67,12 +96,13 @@ const STACKS: Stack[] = [
         db: { ...app(0), ...checkedEvery('2s') },
       };
     },
+    groups: (version) => [group('web', 2, version, 2), group('worker', 1, version), group('db', 1, 0, 2)],
     target: { port: 80, site: SITE },
     flags: [[], ['--rollback-on-failure']],
   },
 ];
 
-/** Seconds from the start of the command. Both systems report a task as running only when its checks have passed. */
+/** Seconds from the start of the command. Both swarms report a task as running only when its checks have passed. */
 interface Times {
   healthy: number;
   ended: number;
@@ -102,9 +132,9 @@ interface DockerTask {
 
 /** Docker 20.10 does not wait for a stack, so its end is that of the last update. */
 async function deployDockers({ lab }: Cluster, stack: Stack, version: number): Promise<Times> {
-  const client = new EngineClient(`unix://${lab.engineSocket(DOCKER.manager)}`);
+  const client = new EngineClient(`unix://${lab.engineSocket(DOCKER_MANAGER)}`);
   const began = Date.now();
-  await lab.must(DOCKER.manager, ['docker', ...DEPLOY, stack.name], fileOf(stack, version, false));
+  await lab.must(DOCKER_MANAGER, ['docker', ...DEPLOY, stack.name], fileOf(stack, version, false));
   for (; Date.now() < began + 120_000; await sleep(POLL_MS)) {
     const starts = (await client.get<DockerTask[]>('/tasks'))
       .filter(
@@ -120,18 +150,41 @@ async function deployDockers({ lab }: Cluster, stack: Stack, version: number): P
   throw new Error(`Docker Swarm has not deployed the stack ${stack.name}`);
 }
 
-export async function compareWithDocker(cluster: Cluster, rounds: number): Promise<void> {
+/** Nomad declares a task healthy when its checks have passed for the minimum time, so that time is subtracted. */
+async function deployNomads(nomad: Nomad, stack: Stack, version: number, update: Update): Promise<Times> {
+  // In the swarms too, only the services with several replicas are start-first.
+  const groups = stack
+    .groups(version)
+    .map((each) => ({ ...each, update: each.count > 1 ? update : { ...update, canaries: 0 } }));
+  const began = Date.now();
+  await nomad.deploy(jobOf(stack.name, groups));
+  const ended = (Date.now() - began) / 1000;
+  return { healthy: ((await nomad.lastHealthy(stack.name)) - began) / 1000 - update.minHealthySeconds, ended };
+}
+
+interface Plan {
+  rounds: number;
+  peerRounds: number;
+  withNomad: boolean;
+}
+
+export async function compareWithPeers(cluster: Cluster, { rounds, peerRounds, withNomad }: Plan): Promise<void> {
   const { lab } = cluster;
-  const docker = (host: string, ...args: string[]): Promise<string> => lab.must(host, ['docker', ...args]);
-  await loadImage(lab, await haproxyImage(), ['h1', 'h2', 'h3']);
-  await docker(DOCKER.manager, 'swarm', 'init', '--advertise-addr', lab.address(DOCKER.manager));
-  const token = (await docker(DOCKER.manager, 'swarm', 'join-token', '-q', 'worker')).trim();
-  for (const host of DOCKER.workers)
-    await docker(host, 'swarm', 'join', '--token', token, `${lab.address(DOCKER.manager)}:2377`);
+  const [nomad] = await Promise.all([
+    withNomad ? Nomad.form(lab, HOSTS.nomad) : undefined,
+    DockerSwarm.form(lab, HOSTS.docker, { managers: 1 }),
+    haproxyImage().then((image) => loadImage(lab, image, HOSTS.ours)),
+  ]);
+  console.log(await ownVersion(lab));
+  if (nomad) console.log(await nomad.version());
 
   for (const stack of STACKS) {
     let version = 1;
-    await Promise.all([deployOurs(cluster, stack, version, []), deployDockers(cluster, stack, version)]);
+    await Promise.all([
+      deployOurs(cluster, stack, version, []),
+      deployDockers(cluster, stack, version),
+      nomad && deployNomads(nomad, stack, version, { canaries: 0, minHealthySeconds: 0 }),
+    ]);
     const { port, ...site } = stack.target;
     const load = await Load.start(lab, 'h2', {
       url: `http://${lab.address('h1')}:${port}/`,
@@ -139,17 +192,34 @@ export async function compareWithDocker(cluster: Cluster, rounds: number): Promi
       rate: 20,
       ...PATIENT,
     });
-    const print = (who: string, { healthy, ended }: Times): void =>
-      console.log(`  ${who.padEnd(32)}healthy after ${healthy.toFixed(1)} s, ends after ${ended.toFixed(1)} s`);
+    /** For all systems, the engines tell when the last new container started. */
+    const measure = async (who: string, hosts: readonly string[], deploy: () => Promise<Times>): Promise<void> => {
+      version++;
+      const began = Date.now();
+      const { healthy, ended } = await deploy();
+      const started = ((await lastStart(lab, hosts, stack.changes.tasks, `VERSION=${version}`)) - began) / 1000;
+      const times = Object.entries({ started, healthy, ends: ended });
+      console.log(`  ${who.padEnd(34)}${times.map(([what, time]) => `${what} after ${time.toFixed(1)} s`).join(', ')}`);
+    };
     console.log(`stack "${stack.name}":`);
-    for (let round = 0; round < rounds; round++) {
-      print('Docker Swarm', await deployDockers(cluster, stack, ++version));
-      for (const flags of stack.flags)
-        print(['swarm-ts', ...flags].join(' '), await deployOurs(cluster, stack, ++version, flags));
+    for (let round = 0; round < Math.max(rounds, peerRounds); round++) {
+      if (round < peerRounds) await measure('Docker Swarm', HOSTS.docker, () => deployDockers(cluster, stack, version));
+      if (round < peerRounds && nomad) {
+        for (const [who, update] of Object.entries(NOMAD_UPDATES))
+          await measure(who, HOSTS.nomad, () => deployNomads(nomad, stack, version, update));
+      }
+      if (round < rounds) {
+        for (const flags of stack.flags)
+          await measure(['swarm-ts', ...flags].join(' '), HOSTS.ours, () => deployOurs(cluster, stack, version, flags));
+      }
     }
     const { failed, sent } = await load.stop();
     console.log(`  ${failed} of ${sent} requests to swarm-ts failed`);
     if (failed > 0) process.exitCode = 1;
-    await Promise.all([cluster.swarm('stack', 'rm', stack.name), docker(DOCKER.manager, 'stack', 'rm', stack.name)]);
+    await Promise.all([
+      cluster.swarm('stack', 'rm', stack.name),
+      lab.must(DOCKER_MANAGER, ['docker', 'stack', 'rm', stack.name]),
+      nomad?.remove(stack.name),
+    ]);
   }
 }

@@ -9,11 +9,12 @@ import { Load, PATIENT } from '../e2e/load/load.js';
 import { loadProbeImage, PROBE_IMAGE } from '../e2e/load/probe-image.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { Laptop } from '../e2e/scenarios/laptop.js';
-import { compareWithDocker } from './rollout-peer.js';
+import { hasNomad } from './peers/nomad.js';
+import { compareWithPeers } from './rollout-peer.js';
 
 /*
- * `npm run bench:rollout` times deploys beside a Docker Swarm (rollout-peer.ts). With `--steps`, it traces
- * `swarm stack deploy` from the command to its exit.
+ * `npm run bench:rollout -- --rounds 2 --peer-rounds 2` times deploys beside Docker Swarm and Nomad (rollout-peer.ts).
+ * With `--steps`, it traces `swarm stack deploy` from the command to its exit.
  *
  * The service is the tutorial's: two replicas with a route, a readiness check and start-first, on two lab hosts, with
  * 20 requests a second. Its image is on the nodes. Prints each line of the command and each step of a task with its
@@ -39,13 +40,19 @@ services:
   app: { image: busybox, command: sleep 1d, stop_signal: SIGKILL, volumes: ['./src:/src'] }
 `;
 
-const { values } = parseArgs({ options: { steps: { type: 'boolean' }, rounds: { type: 'string', default: '2' } } });
+const { values } = parseArgs({
+  options: { steps: { type: 'boolean' }, rounds: { type: 'string', default: '2' }, 'peer-rounds': { type: 'string' } },
+});
 if (values.steps) {
   await inCluster(3, 2, async (cluster) => {
     await measure(cluster);
     await measureProjectFiles(cluster);
   });
-} else await inCluster(6, 3, (cluster) => compareWithDocker(cluster, Number(values.rounds)));
+} else {
+  const peerRounds = Number(values['peer-rounds'] ?? values.rounds);
+  const plan = { rounds: Number(values.rounds), peerRounds, withNomad: peerRounds > 0 && (await hasNomad()) };
+  await inCluster(plan.withNomad ? 9 : 6, 3, (cluster) => compareWithPeers(cluster, plan));
+}
 
 async function inCluster(hosts: number, joined: number, work: (cluster: Cluster) => Promise<void>): Promise<void> {
   const cleanups: (() => unknown)[] = [];

@@ -9,9 +9,10 @@ export const TICKS_PER_SECOND = 100; // sysconf(3), _SC_CLK_TCK: the same on eve
 
 const PROGRAMS = {
   swarmd: /\/node\/main\.js/,
+  nomad: /^(\S*\/)?nomad\s/, // the agent, and its processes for the logs of each task
   engine: /^(\S*\/)?(dockerd|containerd|containerd-shim\S*)\s/,
 } as const;
-type Program = keyof typeof PROGRAMS;
+export type Program = keyof typeof PROGRAMS;
 
 export interface Use {
   /** Clock ticks, and how often a thread gave up its processor, since the program started. */
@@ -19,6 +20,8 @@ export interface Use {
   wakes: number;
   /** Resident memory in bytes. */
   memory: number;
+  /** The part of `memory` that no file backs. The rest counts again in each process of the same program. */
+  anonymous: number;
 }
 
 /** Counts the program with those that it has started: `swarmd` starts most of them through shells that stay. */
@@ -30,7 +33,7 @@ export function useOf(lab: Lab, host: string, program: Program): Use {
     for (const { pid } of found) found.push(...all.filter((each) => each.parent === pid && !found.includes(each)));
   }
   const sum = (key: keyof Use): number => found.reduce((total, each) => total + each[key], 0);
-  return { ticks: sum('ticks'), wakes: sum('wakes'), memory: sum('memory') };
+  return { ticks: sum('ticks'), wakes: sum('wakes'), memory: sum('memory'), anonymous: sum('anonymous') };
 }
 
 /** Undefined if the process has ended in the meantime. */
@@ -40,7 +43,11 @@ function read(pid: number): (Use & { pid: number; parent: number; command: strin
     const status = readFileSync(`/proc/${pid}/status`, 'utf8');
     const field = (name: string): number => Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0);
     const times = processTimes(`/proc/${pid}`);
-    const use = { wakes: field('voluntary_ctxt_switches'), memory: field('VmRSS') * 1024 };
+    const use = {
+      wakes: field('voluntary_ctxt_switches'),
+      memory: field('VmRSS') * 1024,
+      anonymous: field('RssAnon') * 1024,
+    };
     return times && { pid, parent: times.parent, command, ticks: times.own + times.children, ...use };
   } catch (error) {
     if (/ENOENT|ESRCH/.test(messageOf(error))) return undefined;
