@@ -79,9 +79,9 @@ const STACKS: Stack[] = [
     flags: [[]],
   },
   {
-    // The tutorial's settings, with busybox for its programs. Docker has no migration and no order, and gets a health
+    // A site, a worker and a database, played by busybox. Docker has no migration and no order, and gets a health
     // check at the interval of `x-ready`.
-    name: 'tutorial',
+    name: 'shop',
     changes: { tasks: 3, services: 2 },
     services: (version, isOurs) => {
       const own = {

@@ -16,7 +16,7 @@ import { compareWithPeers } from './rollout-peer.js';
  * `npm run bench:rollout -- --rounds 2 --peer-rounds 2` times deploys beside Docker Swarm and Nomad (rollout-peer.ts).
  * With `--steps`, it traces `swarm stack deploy` from the command to its exit.
  *
- * The service is the tutorial's: two replicas with a route, a readiness check and start-first, on two lab hosts, with
+ * The service has two replicas with a route, a readiness check and start-first, on two lab hosts, with
  * 20 requests a second. Its image is on the nodes. Prints each line of the command and each step of a task with its
  * time, for a changed service and for an unchanged one. Then a laptop deploys a project that mounts 2,000 files of
  * 10 kB, by ssh. Exit code 1 if a request fails, or if an unchanged deploy is above its limit.

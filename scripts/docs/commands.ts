@@ -8,7 +8,7 @@ import { wholeProgram } from '../../cli/program.js';
 import { FakeSwarm } from '../../cli/testing/fake-swarm.js';
 import { must } from '../../lib/assert.js';
 import { code, codeBlock, escaped, link, page, paragraph, table } from './markdown.js';
-import { DESCRIBED_AT, divideFlags, type Flag } from './shared-flags.js';
+import { DESCRIBED_AT, divideFlags, type FlagHelp } from './shared-flags.js';
 
 export const COMMANDS_FOLDER = 'docs/reference/commands';
 
@@ -132,7 +132,7 @@ function commandSection(command: Command, groups: readonly Group[]): string[] {
   ];
 }
 
-function flagsOf(command: Command): Flag[] {
+function flagsOf(command: Command): FlagHelp[] {
   const help = command.createHelp();
   return help
     .visibleOptions(command)
@@ -155,7 +155,7 @@ function flagBlocks(command: Command, groups: readonly Group[]): string[] {
     name,
   );
   const { own, same, withoutDefault } = divideFlags(flagsOf(command), flagsOf(other));
-  const list = (flags: Flag[], remark = ''): string =>
+  const list = (flags: FlagHelp[], remark = ''): string =>
     flags.length === 0
       ? ''
       : paragraph(
@@ -165,7 +165,7 @@ function flagBlocks(command: Command, groups: readonly Group[]): string[] {
 }
 
 /** Returns a table for each heading that the help has. */
-function flagTables(command: Command, flags: readonly Flag[]): string[] {
+function flagTables(command: Command, flags: readonly FlagHelp[]): string[] {
   const headings = new Set(['', ...command.options.map((flag) => flag.helpGroupHeading ?? '')]);
   return [...headings].flatMap((heading) => {
     const rows = flags

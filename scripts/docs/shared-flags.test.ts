@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DESCRIBED_AT, divideFlags, type Flag } from './shared-flags.js';
+import { DESCRIBED_AT, divideFlags, type FlagHelp } from './shared-flags.js';
 
-const flag = (usage: string, meaning: string): Flag => ({ name: usage, usage, meaning, heading: '' });
+const flag = (usage: string, meaning: string): FlagHelp => ({ name: usage, usage, meaning, heading: '' });
 
 test('shared flags: a flag keeps its row if its value, its meaning or its default differs', () => {
   const described = [

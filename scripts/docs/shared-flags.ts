@@ -1,6 +1,6 @@
 /** Flags that related commands share are described once, at one of them. */
 
-export interface Flag {
+export interface FlagHelp {
   name: string;
   /** With its short form and its value. */
   usage: string;
@@ -32,9 +32,9 @@ const DEFAULT = / \(default[^()]*\)$/;
 
 /** Divides `flags` by how they compare with those that are `described` elsewhere. */
 export function divideFlags(
-  flags: readonly Flag[],
-  described: readonly Flag[],
-): Record<'own' | 'same' | 'withoutDefault', Flag[]> {
+  flags: readonly FlagHelp[],
+  described: readonly FlagHelp[],
+): Record<'own' | 'same' | 'withoutDefault', FlagHelp[]> {
   const divided: ReturnType<typeof divideFlags> = { own: [], same: [], withoutDefault: [] };
   for (const flag of flags) {
     const meaning = described.find(({ usage }) => usage === flag.usage)?.meaning;
