@@ -1,4 +1,5 @@
 /** A real manager on h1, with many simulated workers that run the stacks of workload.ts. */
+import { mapConcurrently } from '../../lib/map-concurrently.js';
 import type { ControlClient } from '../../proto/gen/swarm/v1/Control.js';
 import { Control } from '../../proto/load.js';
 import { storedNode } from '../../proto/objects.js';
@@ -24,6 +25,8 @@ export interface LargeCluster {
 
 export const FULL_SIZE: Size = { nodes: 100, tasks: 5000 };
 const NODES_DOWN = 2;
+/** Each plan polls the engines until its timeouts, since simulated nodes open no tunnels. */
+const CONCURRENT_DEPLOYS = 10;
 
 /** Resolves when all tasks run, and all nodes send samples. */
 export async function largeCluster(lab: Lab, size: Size, progress: (line: string) => void): Promise<LargeCluster> {
@@ -37,7 +40,7 @@ export async function largeCluster(lab: Lab, size: Size, progress: (line: string
   const fleet = await startFleet(lab, 'h1', nodes);
   await withControl(lab, (control) => labelZones(control, nodes));
   progress(`deploying ${stacks.length} stacks`);
-  for (const stack of stacks) await deployData(lab, stack, stackFile(stack), '--detach');
+  await mapConcurrently(stacks, CONCURRENT_DEPLOYS, (stack) => deployData(lab, stack, stackFile(stack), '--detach'));
   await untilRunning(fleet, stacks.length * TASKS_PER_STACK);
   await fleet('sample-with-past');
   return { fleet, nodes, stacks };
