@@ -29,7 +29,8 @@ import { Writers } from './writers.js';
  *   rest   Like cut, but nobody has written for seconds, so raft rests. One client writes right after the cut.
  * A time runs from just before the signal or the cut to the first acknowledgement of a write that started after it, as
  * the client sees it. At the end, every acknowledged write must be stored, and every container must be the same one,
- * without a restart. Exit code 1 if any of this fails, or if a time is above its limit.
+ * without a restart. Exit code 1 if any of this fails, or if a time is above its limit. The machine must be idle: a
+ * killed daemon that restarts slowly is declared down, and its containers are replaced.
  *
  * Then Docker Swarm and Nomad, with their defaults, get the test "kill" on new lab hosts, with as many tasks and
  * clients. The signal goes to the leader's dockerd, or to its Nomad agent. The clients change a service or job without
