@@ -122,7 +122,7 @@ try {
   await unhealthy(cluster, web);
   await cutOff(cluster, web);
   for (const [what, all] of times) {
-    const longest = Math.round(Math.max(...all));
+    const longest = Math.ceil(Math.max(...all));
     console.log(`${what}: at most ${longest} ms, of ${all.length} (limit ${LIMITS[what]})`);
     if (longest > LIMITS[what]) process.exitCode = 1;
   }

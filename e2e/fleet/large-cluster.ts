@@ -25,7 +25,7 @@ export interface LargeCluster {
 
 export const FULL_SIZE: Size = { nodes: 100, tasks: 5000 };
 const NODES_DOWN = 2;
-/** Each plan polls the engines until its timeouts, since simulated nodes open no tunnels. */
+/** Deploys mostly wait: each plan polls the nodes until it times out, since simulated nodes open no tunnels. */
 const CONCURRENT_DEPLOYS = 10;
 
 /** Resolves when all tasks run, and all nodes send samples. */
