@@ -4,45 +4,39 @@
  */
 import { Backoff } from '../lib/backoff.js';
 import { must } from '../lib/assert.js';
-import type { Clock, Millis } from '../lib/clock.js';
+import type { Millis } from '../lib/clock.js';
 import { isDockersSocket } from '../engine/docker-socket.js';
-import type { DiskSpace } from '../lib/disk.js';
 import { hasCode, messageOf } from '../lib/errors.js';
-import type { Log } from '../lib/log.js';
-import type { Random } from '../lib/random.js';
 import { isTerminal } from '../model/task/state.js';
-import type { OwnListener } from '../proto/gen/swarm/v1/OwnListener.js';
-import { DataPathFinder, type DataPath } from './data-path.js';
+import type { Task } from '../proto/types.js';
+import { DataPathFinder } from './data-path.js';
 import { describeNode } from './description.js';
 import { NODE_LABEL } from '../engine/labels.js';
-import type { Engine, EngineInfo } from './engine/engine.js';
+import { checkNoForeignServer, checkNoNewerWrites } from './directories/start-guard.js';
+import { WriteJournal } from './directories/write-journal.js';
+import type { EngineInfo } from './engine/engine.js';
 import { watchEngine } from './engine/watch.js';
-import type { Databases } from './database.js';
 import { TaskFolder, type TaskFiles } from './dependencies/folder.js';
 import { DependencyStore } from './dependencies/store.js';
 import { proxyCalls } from './ingress/calls.js';
-import type { CreateProxy, Proxy } from './ingress/proxy.js';
-import { KeptLogs, type LogHost } from './kept-logs/kept-logs.js';
+import type { Proxy } from './ingress/proxy.js';
+import { KeptLogs } from './kept-logs/kept-logs.js';
 import { Logs } from './logs.js';
-import type { Commands } from './network/commands.js';
 import { NameServer } from './network/dns/server.js';
 import { EngineNames } from './network/engine-names.js';
-import { Networks, type NetworksOptions } from './network/networks.js';
+import { Networks } from './network/networks.js';
 import { flushNeighbour } from './neighbour.js';
 import { NetworkTalk } from './network-talk.js';
-import type { AgentOwner } from './owner.js';
-import type { Probes } from './ready/checker.js';
+import type { AgentOptions } from './options.js';
 import { removeAllContainers } from './remove-all.js';
 import { Reporter } from './reporter.js';
-import type { CreateTunnels, Tunnels } from './tunnels.js';
+import type { Tunnels } from './tunnels.js';
 import { Sessions, type Reply } from './session.js';
 import { AgentState } from './state.js';
 import { Preparer } from './task/prepare.js';
-import type { Transport } from './transport.js';
 import { RoomForImages } from './disk/room-for-images.js';
-import { Shortcomings, type FindShortcomings } from './shortcomings.js';
+import { Shortcomings } from './shortcomings.js';
 import type { Measured } from './usage/measured.js';
-import type { Meter } from './usage/meter.js';
 import { SampleOutbox } from './usage/outbox.js';
 import { Sampler } from './usage/sampler.js';
 import { Withdrawal } from './withdrawal.js';
@@ -53,68 +47,6 @@ import { Worker } from './worker.js';
  * stops, and the containers with it.
  */
 export type StopReason = 'restart' | 'shutdown';
-
-export interface AgentOptions {
-  nodeId: string;
-  /** Connects to managers: `grpcTransport(identity)`. */
-  transport: Transport;
-  /** Addresses (host:port) of the known managers. Called before each attempt. */
-  managers: () => readonly string[];
-  engine: Engine;
-  /** Makes the readiness checks of tasks: `hostProbes(…)`. */
-  probes: Probes;
-  /** The agent keeps its record in `<stateDir>/agent`. */
-  stateDir: string;
-  /** Default: a database on the host's disk. */
-  databases?: Databases;
-  /** Folder for the files of tasks' secrets and configs. A tmpfs is mounted there if it is not one yet. */
-  tasksDir: string;
-  /** Default: the files in `tasksDir`. */
-  taskFiles?: TaskFiles;
-  /** Path of the Docker API's socket on this host. Undefined: there is none. */
-  dockerApi?: string | undefined;
-  /** Where this host serves that API over the network as a manager, as "address:port". Undefined: nowhere. */
-  apiAt?: string | undefined;
-  /** See NodeDescription.page. */
-  pageAt?: string | undefined;
-  /** See NodeDescription.boot_id. */
-  bootId?: string;
-  /** See NodeDescription.listeners. */
-  listeners?: readonly OwnListener[];
-  /** What tasks may do beyond a plain container. See model/service/opt-ins.ts. */
-  allowed: readonly string[];
-  /** Returns what this host lacks to be a node. */
-  shortcomings?: FindShortcomings | undefined;
-  /** Returns the space on the disk that contains a folder. Undefined: no images are removed to free space. */
-  disk?: (folder: string) => DiskSpace;
-  /** Reads what the host and its containers use. Undefined: the node takes no samples. */
-  meter?: Meter | undefined;
-  /** Undefined: the node keeps no lines of its tasks. */
-  logHost?: LogHost | undefined;
-  /** Default: one that answers containers at the gateways of their networks. */
-  nameServer?: NetworksOptions['nameServer'];
-  /** Undefined: the node does not probe its paths to other nodes. */
-  sendProbe?: NetworksOptions['sendProbe'];
-  sendSyn?: NetworksOptions['sendSyn'];
-  /** Runs the system's programs that configure networks. */
-  commands: Commands;
-  /**
-   * The TCP port on which this node listens as a manager. No service can use it on this node. Undefined: the node is no
-   * manager. Called repeatedly.
-   */
-  ownPort: () => number | undefined;
-  /** Finds the address of this node's end of overlay networks. Called until there is one. */
-  dataPath: () => Promise<DataPath>;
-  clock: Clock;
-  random: Random;
-  log: Log;
-  /** Creates this node's end of the managers' tunnels: `nodeTunnels(…)`. Undefined: their requests are ignored. */
-  tunnels?: CreateTunnels | undefined;
-  /** Creates the proxy that serves routes: a `ProxyOnDemand`. Undefined: the node serves none. */
-  proxy?: CreateProxy | undefined;
-  /** Learns what the managers say about this node. Undefined: the agent runs alone. */
-  owner?: AgentOwner;
-}
 
 /**
  * Pauses between attempts to reach the engine, and between rounds of attempts to reach managers (route.ts). The latter
@@ -133,6 +65,7 @@ export class Agent {
   #worker: Worker | undefined;
   #networks: Networks | undefined;
   readonly #room: RoomForImages;
+  readonly #journal: WriteJournal;
   #proxy: Proxy | undefined;
   #sessions: Sessions | undefined;
   #withdrawal: Withdrawal | undefined;
@@ -150,7 +83,14 @@ export class Agent {
     this.#room = new RoomForImages({ ...options, isNeeded: (digest) => this.#worker?.needsImage(digest) ?? true });
     const host = { nodeId, engine, puller: this.#room, allowed, taskFiles: this.#folder };
     const calls = { ...this.#kept?.calls, ...this.#room.calls, ...proxyCalls(() => this.#proxy) };
-    this.#tunnels = options.tunnels?.((id) => this.#worker?.hasContainer(id) ?? false, host, calls);
+    const onVolumeRemoved = (): Promise<void> => this.#journal.prune();
+    this.#tunnels = options.tunnels?.((id) => this.#isTask(id), host, calls, onVolumeRemoved);
+    this.#journal = new WriteJournal({
+      hasVolume: (name) => this.#hasVolume(name),
+      onChange: () => this.#describe(),
+      clock,
+      log,
+    });
   }
 
   /**
@@ -222,7 +162,21 @@ export class Agent {
       projectMounts: this.#tunnels?.projectMounts,
       chownClone: this.#tunnels?.chownClone,
     };
-    const preparer = new Preparer({ nodeId, allowed, info, store, networks, dockerApi, ...volumes, ...files });
+    const checkDirectories = async (task: Task): Promise<void> => {
+      checkNoNewerWrites(task, this.#journal.records);
+      await checkNoForeignServer(task, engine, (id) => this.#isTask(id));
+    };
+    const preparer = new Preparer({
+      nodeId,
+      allowed,
+      info,
+      store,
+      networks,
+      dockerApi,
+      checkDirectories,
+      ...volumes,
+      ...files,
+    });
     const reporter = new Reporter({ clock });
     const worker: Worker = new Worker(
       {
@@ -236,6 +190,7 @@ export class Agent {
         log,
         state,
         logs: this.#kept,
+        journal: this.#journal,
         keptVolumes: this.#tunnels?.keptVolumes,
         onStatus: (taskId, status) => reporter.report(taskId, status),
         onForgotten: (taskId) => reporter.forget(taskId),
@@ -329,6 +284,7 @@ export class Agent {
           proxy: proxy?.status,
           paths: networks.paths.status,
           dataPathMtu: networks.paths.mtu,
+          writeRecords: this.#journal.records,
         }),
       );
     };
@@ -346,7 +302,7 @@ export class Agent {
         clock,
         backoff: new Backoff({ ...RECONNECT, random }),
         log,
-        beforeUp: () => this.#prepare(),
+        beforeUp: (told) => this.#prepare(told),
         onUp: (told, containers) => {
           // The engine may have fixed a problem, or its absence may have been one.
           if (facts || shortcomings?.known.length) shortcomings?.lookAgain();
@@ -436,6 +392,7 @@ export class Agent {
     await this.#talking;
     await this.#proxy?.stop();
     await this.#kept?.close();
+    await this.#journal.close();
     await this.#networks?.close();
     await this.#state?.close();
     this.#state = undefined;
@@ -474,12 +431,26 @@ export class Agent {
   }
 
   /** Runs each time the engine becomes reachable. Tasks wait while this throws. */
-  async #prepare(): Promise<void> {
+  async #prepare({ rootDir }: EngineInfo): Promise<void> {
     try {
       await this.#tunnels?.volumeWork.removeLeft();
     } catch (error) {
       if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
       this.#options.log.error({ err: messageOf(error) }, 'cannot make the engine ready for tasks');
+    }
+    await this.#journal.open(this.#options.journalStorage?.(rootDir));
+  }
+
+  #isTask(containerId: string): boolean {
+    return this.#worker?.hasContainer(containerId) ?? false;
+  }
+  async #hasVolume(name: string): Promise<boolean> {
+    try {
+      await this.#tunnels?.volumeWork.check(name, { mustExist: true });
+      return true;
+    } catch (error) {
+      if (hasCode(error, 'ENGINE_UNREACHABLE')) throw error;
+      return !hasCode(error, 'VOLUME_MISSING');
     }
   }
 

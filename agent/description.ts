@@ -8,7 +8,7 @@ import { cut } from '../lib/cut.js';
 import { limits } from '../lib/limits.js';
 import { BUILD, FEATURE_LEVEL } from '../lib/version.js';
 import { makeNodeDescription } from '../proto/objects.js';
-import type { NodeDescription } from '../proto/types.js';
+import type { NodeDescription, WriteRecord } from '../proto/types.js';
 import type { EngineInfo } from './engine/engine.js';
 import type { EncryptionStatus } from '../proto/gen/swarm/v1/EncryptionStatus.js';
 
@@ -42,6 +42,7 @@ export interface OwnFacts {
   proxy?: ProxyStatus | undefined;
   dataPathMtu?: number;
   paths?: PathStatus | undefined;
+  writeRecords?: readonly WriteRecord[];
 }
 
 export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
@@ -85,6 +86,7 @@ export function describeNode(info: EngineInfo, own: OwnFacts): NodeDescription {
     proxy: own.proxy ?? null,
     data_path_mtu: own.dataPathMtu ?? 0,
     paths: own.paths ?? null,
+    write_records: [...(own.writeRecords ?? [])],
   });
 }
 

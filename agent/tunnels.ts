@@ -29,9 +29,13 @@ export type CreateTunnels = (
   isTasks: (containerId: string) => boolean,
   host: TaskHost,
   calls?: Partial<CallHandlers>,
+  onVolumeRemoved?: () => Promise<void>,
 ) => Tunnels;
 
 /** The real tunnels, over TLS and to a real engine. */
-export function nodeTunnels(options: Omit<NodeTunnelsOptions, 'isTasks' | 'host' | 'calls'>): CreateTunnels {
-  return (isTasks, host, calls = {}) => new NodeTunnels({ ...options, isTasks, host, calls });
+export function nodeTunnels(
+  options: Omit<NodeTunnelsOptions, 'isTasks' | 'host' | 'calls' | 'onVolumeRemoved'>,
+): CreateTunnels {
+  return (isTasks, host, calls = {}, onVolumeRemoved) =>
+    new NodeTunnels({ ...options, isTasks, host, calls, onVolumeRemoved });
 }

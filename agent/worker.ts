@@ -21,6 +21,7 @@ import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
+import type { WriteJournal } from './directories/write-journal.js';
 import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
 import { NO_ERROR } from '../model/reasons.js';
 import type { DependencyStore } from './dependencies/store.js';
@@ -49,6 +50,7 @@ export interface WorkerOptions extends RemovalHooks {
   log: Log;
   state: Pick<AgentState, 'put' | 'remove'>;
   logs?: TaskLogs | undefined;
+  journal?: Pick<WriteJournal, 'noteTask'>;
   /** Called with each status for the manager. Only the latest of each task matters. */
   onStatus: (taskId: string, status: TaskStatus) => void;
   /** Called when no further status of a task is needed. */
@@ -240,7 +242,7 @@ export class Worker {
     });
   }
   #start(entry: Entry): void {
-    const { engine, preparer, probes, clock, random, log, state, logs, keptVolumes } = this.#options;
+    const { engine, preparer, probes, clock, random, log, state, logs, keptVolumes, journal } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
       if (this.#halted) return;
       entry.status = status;
@@ -253,7 +255,7 @@ export class Worker {
     const obstacle = (of: Task): string => this.#obstacle(of);
     const onFreed = (): void => [...this.#runners()].forEach((runner) => runner.freed());
     const gates = { gate: this.#gate, checkGate: this.#checkGate };
-    const shared = { engine, preparer, probes, images: this.#images, ...gates, clock, log, obstacle, onFreed };
+    const shared = { engine, preparer, probes, images: this.#images, ...gates, clock, log, obstacle, onFreed, journal };
     const { task, status, isConfirmed } = entry;
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };

@@ -6,9 +6,9 @@ import { swarmError } from '../lib/errors.js';
 import type { Cluster } from '../proto/types.js';
 
 /** The values of the setting, oldest first. Each includes those before it. */
-export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18'] as const;
+export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19'] as const;
 type Version = (typeof DEFAULTS_VERSIONS)[number];
-export const LATEST_DEFAULTS: Version = '0.18';
+export const LATEST_DEFAULTS: Version = '0.19';
 
 /** Each default, with the version that brings it. */
 const SINCE = {
@@ -17,6 +17,8 @@ const SINCE = {
   unset_variables_refused: '0.18',
   migration_tries_once: '0.18',
   routes_await_release: '0.18',
+  copies_count_as_servers: '0.19',
+  older_data_refused: '0.19',
 } satisfies Record<string, Version>;
 
 export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];

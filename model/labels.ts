@@ -40,6 +40,9 @@ export const areLastLinesOff = (labels: Record<string, string>): boolean =>
 /** On a service: paths of the hosts, with commas between them, below which all nodes have the same files. */
 export const SHARED_PATHS_LABEL = 'swarm.shared-paths';
 
+/** On a service: the targets of mounts, with commas between them, that several servers may write to at once. */
+export const MULTI_WRITER_LABEL = 'swarm.multi-writer';
+
 /** For filters: `key` matches a label with that name, and `key=value` one with that value. */
 export function hasLabel(labels: Record<string, string>, wanted: string): boolean {
   const at = wanted.indexOf('=');

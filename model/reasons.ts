@@ -18,6 +18,8 @@ const TASK_REASONS = [
   'awaits_node', // its node is down, and it waits a while before it moves
   'awaits_volume', // it needs the data of a volume or a host folder, and cannot run on the node that has it
   'awaits_path', // no node that could run it has the source of its bind mount, or the data in it
+  'directory_in_use', // it would be a second server on a data directory
+  'older_data', // it would start on older data than its service has last written, and no user has accepted that
   'volume_held', // it is stopped or waits, since a move, a backup or a restore needs its volume for a moment
   'volume_replaced', // it is stopped, since another copy of its volume has become the true one
   'node_unfit', // it is stopped, since its node no longer meets its constraints
@@ -99,6 +101,10 @@ export function updateReason(status: OfOther | null): UpdateReason | undefined {
   const { message, reason_code: code } = status;
   return code === '' ? lookUp(OLDER_UPDATE_MESSAGES, message) : known(UPDATE_REASONS, code);
 }
+
+/** Whether the task waits because its start would put data at risk. Only a user can end that. */
+export const isHeldForData = ({ reason_code }: Pick<OfTask, 'reason_code'>): boolean =>
+  reason_code === 'directory_in_use' || reason_code === 'older_data';
 
 /** Returns the names of the services that a task or an update with the reason `awaits_dependencies` waits for. */
 export function awaitedServices(status: TaskStatus | UpdateStatus): readonly string[] {

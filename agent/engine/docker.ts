@@ -52,7 +52,9 @@ import type {
   NetworkContainer,
   NetworkEnd,
   NetworkEvent,
+  RunningContainer,
 } from './engine.js';
+import { listRunningContainers } from './running-containers.js';
 import type { EngineUnit } from './unit.js';
 
 export interface EngineTimeouts {
@@ -251,6 +253,10 @@ export class DockerEngine implements Engine {
       this.#looking.get<ContainerInfo[]>('/containers/json', query),
     );
     return found.map(({ Id, Names, Labels }) => ({ id: Id, name: ownName(Names), labels: Labels }));
+  }
+
+  listRunningContainers(isWanted: (id: string) => boolean): Promise<RunningContainer[]> {
+    return this.#call({ action: 'listing containers failed' }, () => listRunningContainers(this.#looking, isWanted));
   }
 
   watchEvents(

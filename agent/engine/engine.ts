@@ -126,6 +126,16 @@ export interface ContainerSummary {
   labels: Record<string, string>;
 }
 
+/** What a container runs, and on which directories. */
+export interface RunningContainer {
+  name: string;
+  image: string;
+  /** The entrypoint and its arguments. */
+  words: string[];
+  env: string[];
+  mounts: { type: 'bind' | 'volume'; source: string; target: string; read_only: boolean }[];
+}
+
 /** A network of the engine, with any driver. */
 export interface EngineNetwork {
   id: string;
@@ -251,6 +261,8 @@ export interface Engine {
   removeContainer(id: string, how?: { keepVolumes: boolean }): Promise<void>;
   /** Returns containers in any state that have all of these labels. */
   listContainers(labels: Record<string, string>): Promise<ContainerSummary[]>;
+  /** Returns those that have a volume or a bind mount. `isWanted` selects them before the details are requested. */
+  listRunningContainers(isWanted: (id: string) => boolean): Promise<RunningContainer[]>;
   /**
    * Calls `listener` for all further events of containers with these labels. Resolves when no more events can be
    * missed. An event may come twice. `onEnd` is called once if the engine ends the stream.

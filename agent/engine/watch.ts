@@ -28,7 +28,7 @@ export interface EngineWatchOptions {
   backoff: Backoff;
   log: Log;
   /** Runs before `onUp`. If it throws, the engine counts as gone. */
-  beforeUp?: () => Promise<void>;
+  beforeUp?: (info: EngineInfo) => Promise<void>;
   onUp: (info: EngineInfo, containers: readonly ContainerSummary[]) => void;
   /** Called when its facts have changed while it is up. */
   onInfo: (info: EngineInfo) => void;
@@ -81,7 +81,7 @@ async function subscription(options: EngineWatchOptions, signal: AbortSignal): P
     };
     if (engine.unit) cancels.push(await engine.unit.delayStop(beforeStop));
     const [info, containers] = await Promise.all([engine.info(), engine.listContainers(labels)]);
-    await options.beforeUp?.();
+    await options.beforeUp?.(info);
     if (signal.aborted) return signal.reason;
     backoff.reset();
     log.info({ engine: engine.addr, version: info.version, containers: containers.length }, 'the engine answers');

@@ -24,7 +24,9 @@ export function hostPathCalls(engine: Engine, clock: Clock): CallHandlers<keyof 
       return {
         found: paths.map((path) => {
           const sight = sights.get(path);
-          return sight ? { content: sight.content, shared: isOnSharedMount(sight.real, mounts) } : UNKNOWN;
+          if (!sight) return UNKNOWN;
+          const { content, real } = sight;
+          return { content, shared: isOnSharedMount(real, mounts), ...(real !== path && { real_path: real }) };
         }),
       };
     },

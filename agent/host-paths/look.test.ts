@@ -33,10 +33,10 @@ test('host paths: what is at a path', async (t) => {
     [at('db')]: { content: 'files', real: at('db') },
     [at('link')]: { content: 'files', real: at('db') },
     [at('app.conf')]: { content: 'file', real: at('app.conf') },
-    [at('link/new/deep')]: { content: 'missing', real: at('db') },
-    [at('app.conf/below')]: { content: 'missing', real: at('app.conf') },
-    [at('broken')]: { content: 'missing', real: at() },
-    '/no-such-folder': { content: 'missing', real: '/' },
+    [at('link/new/deep')]: { content: 'missing', real: at('db/new/deep') },
+    [at('app.conf/below')]: { content: 'missing', real: at('app.conf/below') },
+    [at('broken')]: { content: 'missing', real: at('broken') },
+    '/no-such-folder': { content: 'missing', real: '/no-such-folder' },
     '/dev/null': { content: 'special', real: '/dev/null' },
   };
   assert.deepEqual(Object.fromEntries(await new Looker(new SimClock()).look(Object.keys(expected))), expected);

@@ -7,11 +7,12 @@ import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { trySystemCall } from '../../lib/system-errors.js';
 import { resolvesWithin } from '../../lib/within.js';
+import { cleanPath } from '../../model/host-paths/entries.js';
 import type { HostPath } from '../../proto/types.js';
 
 export interface Sight {
   content: HostPath['content'];
-  /** The path without symbolic links, or its nearest parent that exists. */
+  /** The path without symbolic links, as far as it exists. */
   real: string;
 }
 
@@ -50,7 +51,7 @@ look() {
   elif [ -s "$at" ]; then content=file
   else content=empty
   fi
-  printf '%s %s %s\0' "$1" "$content" "$(readlink -f "${'$'}{at:-/}")"
+  printf '%s %s %s\0' "$1" "$content" "$(readlink -f "${'$'}{at:-/}")${'$'}{2#"$at"}"
 }
 index=0
 for path; do
@@ -85,7 +86,7 @@ export class Looker {
     const isDone = await resolvesWithin(this.#clock, this.#probe.ms, closed);
     const sights = new Map<string, Sight>();
     for (const [, index, content, real = ''] of output.matchAll(RECORD))
-      sights.set(asked[Number(index)] ?? '', { content: content as Sight['content'], real });
+      sights.set(asked[Number(index)] ?? '', { content: content as Sight['content'], real: cleanPath(real) });
     if (isDone || child.pid === undefined) return sights;
 
     const late = asked.filter((path) => !sights.has(path));

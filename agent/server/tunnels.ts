@@ -51,6 +51,8 @@ export interface NodeTunnelsOptions {
   projectFiles: { folder: string; fetch: FetchFileset; faults?: Faults | undefined };
   /** Calls that other parts of the agent serve. */
   calls?: Partial<CallHandlers>;
+  /** Called before a manager learns that its request has removed a volume. */
+  onVolumeRemoved?: (() => Promise<void>) | undefined;
   /** Returns the address at which this host reaches a manager. Its own may have another address for others. */
   reachedAt: (managerAddr: string) => string;
   clock: Clock;
@@ -94,9 +96,15 @@ export class NodeTunnels {
     const parts = { client: this.#engine.client, work, staging: this.#staging, projectMounts: this.projectMounts };
     this.#backups = new Backups({ ...options, ...options.host, ...parts });
     const builtImages = new BuiltImages(this.#engine.client, options);
-    const handlers = {
+    const survey = surveyCalls(work, options.clock, (volume) => seeded.isWritten(volume));
+    const handlers: Partial<CallHandlers> = {
       ...builtImages.calls,
-      ...surveyCalls(work, options.clock, (volume) => seeded.isWritten(volume)),
+      ...survey,
+      'volume-remove': async (request, context) => {
+        const result = await survey['volume-remove'](request, context);
+        await options.onVolumeRemoved?.();
+        return result;
+      },
       ...seeded.calls,
       ...this.anonymousVolumes.calls,
       ...composeCalls(this.#engine.client),

@@ -40,6 +40,8 @@ export interface PreparerOptions {
   driverOptions?: () => TaskMounts | undefined;
   projectMounts?: TaskProjectMounts | undefined;
   chownClone?: ChownClone | undefined;
+  /** Throws if the task must not start on its data directories. */
+  checkDirectories?: (task: Task) => Promise<void>;
 }
 
 /** The part of the node's networks that tasks use (agent/network/networks.ts). */
@@ -113,13 +115,15 @@ export class Preparer {
   /**
    * Writes the task's files again if they have disappeared since the container was created, as when the host was turned
    * off: they are in memory. `unpack` writes links to the Docker API's socket into a container that mounts Docker's
-   * socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to one of its volumes has begun since then.
+   * socket. Throws VOLUME_AWAITED or VOLUME_UNFILLED if a copy to one of its volumes has begun since then, and
+   * DIRECTORY_IN_USE or OLDER_DATA.
    */
   async beforeStart(task: Task, unpack: (archive: Buffer) => Promise<void>): Promise<void> {
     const { dockerApi } = this.#options;
     const expanded = this.#expanded(task);
     await this.#checkConfined(task); // now the container keeps its volumes from being replaced
     await this.#checkVolumes(task, expanded);
+    await this.#options.checkDirectories?.(task);
     await this.markVolumes(task); // the agent may have ended right after it created the container
     for (const mount of expanded.mounts) await this.#options.driverOptions?.()?.beforeStart(mount, task.id);
     if (!(await this.hasFiles(task))) await this.#write(task, expanded);

@@ -1,4 +1,5 @@
 /** Decides which containers on this node must end before a task's container starts. Pure functions. */
+import { describeWorkload, findOverlaps } from '../../model/directories/sharing.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { ContainerSpec, Task } from '../../proto/types.js';
 
@@ -8,10 +9,13 @@ type Mount = ContainerSpec['mounts'][number];
  * Whether `task` must wait until the container of `earlier` has ended. The task `earlier` is over, but its container
  * may still run. Two versions of one service may overlap, because updates control that: start-first wants both. But
  * nothing else controls a container that was started again after its task's end, or one that still uses the volume of a
- * service which was removed and created again.
+ * service which was removed and created again. Nor do restored managers know the server that is being stopped.
  */
 export function hasToWaitFor(task: Task, earlier: Task, earlierState: Task['status']['state']): boolean {
-  if (task.id === earlier.id || task.service_name !== earlier.service_name) return false;
+  if (task.id === earlier.id) return false;
+  const overlaps = findOverlaps(describeWorkload(task), describeWorkload(earlier));
+  if (overlaps.some(({ verdict }) => verdict === 'server' || verdict === 'copy')) return true;
+  if (task.service_name !== earlier.service_name) return false;
   if (task.service_id === earlier.service_id) return task.slot === earlier.slot && isTerminal(earlierState);
   const used = new Set(writtenBy(earlier));
   return writtenBy(task).some((source) => used.has(source));

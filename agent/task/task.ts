@@ -16,6 +16,7 @@ import { assertForward, isAtLeast, isTerminal } from '../../model/task/state.js'
 import { sameMessage } from '../../proto/objects.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import { needsFiles } from '../dependencies/task-files.js';
+import type { WriteJournal } from '../directories/write-journal.js';
 import type { Container, EngineEvent } from '../engine/engine.js';
 import { taskReason, type TaskReason } from '../../model/reasons.js';
 import { WriteWatch } from '../project/write-watch.js';
@@ -49,6 +50,7 @@ export interface TaskDeps extends EffectDeps, QuickDeps {
   /** Called when the container of an ended task no longer runs. */
   onFreed: () => void;
   pods: Pods;
+  journal?: Pick<WriteJournal, 'noteTask'> | undefined;
 }
 
 /** What is known about a task when its runner starts. */
@@ -259,6 +261,7 @@ export class TaskRunner implements PodTask {
       lingered = this.lingers;
       pods.note(this);
       this.#tendChecks();
+      this.#noteWrites();
       const step =
         this.#assignment === 'removed' ? nextRemoval(this.#watch.observed, this.#past.hasFiles) : this.#next();
       if (step.do === 'done') return;
@@ -294,6 +297,10 @@ export class TaskRunner implements PodTask {
       this.#writes.begin(this.#task);
       this.#deps.preparer.followProjectFiles(this.#task);
     }
+  }
+  #noteWrites(): void {
+    const isRunning = this.#status.state === 'running' && this.container?.state === 'running';
+    this.#deps.journal?.noteTask(this.#task, this.#status, isRunning);
   }
   async #endChecks(): Promise<void> {
     this.#writes.end();
@@ -357,6 +364,7 @@ export class TaskRunner implements PodTask {
       } else {
         const lasts = this.#hindrance.met(effect, error.message);
         if (hasCode(error, 'IMAGE_COPY_AWAITED')) this.#explain(error.message, 'awaits_image');
+        else if (hasCode(error, 'DIRECTORY_IN_USE')) this.#explain(error.message, 'directory_in_use');
         else if (lasts && isStarting) this.#explain(error.message);
         this.#learn({ is: 'outdated' });
         if (hasCode(error, 'ADDRESS_STILL_USED')) backoff.reset(); // this passes quickly, and the service waits for it

@@ -25,7 +25,9 @@ import type {
   NetworkContainer,
   NetworkEnd,
   NetworkEvent,
+  RunningContainer,
 } from '../engine/engine.js';
+import { describeConfig } from './running-container.js';
 import { FakeNetworks } from './fake-engine-networks.js';
 
 export interface ImageBehaviour {
@@ -337,6 +339,14 @@ export class FakeEngine implements Engine {
       this.containers
         .filter((c) => carries(c.labels, labels))
         .map((c) => ({ id: c.id, name: c.config.name, labels: c.labels })),
+    );
+  }
+  listRunningContainers(isWanted: (id: string) => boolean): Promise<RunningContainer[]> {
+    return this.#call('list', () =>
+      this.containers
+        .filter(({ id, state }) => state === 'running' && isWanted(id))
+        .map(({ config }) => describeConfig(config))
+        .filter(({ mounts }) => mounts.length > 0),
     );
   }
   watchEvents(

@@ -29,7 +29,6 @@ export const projectFiles = {
     'a service has not stopped for the copy of its folders, or was started meanwhile',
     'ABORTED',
   ),
-  FOLDER_CONVERTED: row('service {name} cannot return to its folder: {why}', 'FAILED_PRECONDITION'),
   PROJECT_FOLDER_IN_VOLUME: row(
     '"x-folder" makes {path} the new volume {volume}, which would hide what tasks have written there: that is in {holder}, with the rest of {parent}. Name {parent} in "x-folder" instead, or first fill the new volume with "swarm volume cp"',
     'FAILED_PRECONDITION',

@@ -8,8 +8,14 @@ export const releases = {
   ),
   DEPLOY_FAILED: row('{what} has failed: {why}', 'FAILED_PRECONDITION'),
   DEPLOY_SUPERSEDED: row('{what} was {how}', 'ABORTED'),
-  VOLUME_HAS_SERVER: row(
-    'volume {volume} is in use by {other} of stack {stack}, and {name} would be a second server of the same image on its files. For separate data, give the volume another "name", or none. If the program can share its files, give the volume "x-shared: true"',
+  VOLUME_HAS_SERVER: row('{conflict}', 'FAILED_PRECONDITION'),
+  DIRECTORY_IN_USE: row(
+    '{directory} is in use by the container {container}, which is no task of this node. Two servers on the same files destroy them. To start this task, stop that container',
+    'FAILED_PRECONDITION',
+    true,
+  ),
+  OLDER_DATA: row(
+    '{changes}. What was written since would be missing. To go on with the older data, use the swarm command with --accept-older-data',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_UNSET: row(

@@ -20,6 +20,14 @@ export const hostPaths = {
   host_path_recheck_ms: 300_000,
   /** Folders that no task mounts any more, in the record of one node. Others are found again by their content. */
   host_paths_unused_max: 1000,
+  /** A node keeps this many records of which service has written to which directory. It drops the oldest unused ones. */
+  write_records_max: 500,
+  /** Their size as JSON. They are a part of the node's description, which is stored whenever it changes. */
+  write_records_bytes_max: 96 * 1024,
+  /** A data epoch is a time in milliseconds. This leaves room to count on from the highest one that a node may report. */
+  data_epoch_max: 2 ** 52,
+  /** No event reports that a user has removed a volume, so a node checks the unused ones of its records this often. */
+  write_records_prune_ms: 60_000,
   /** The conversion of a folder to a volume leaves this much of the disk to the tasks and the raft log. */
   conversion_free_bytes_min: 256 * 2 ** 20,
   /** A plan waits this long for the size of a folder, which may have millions of files. */

@@ -254,6 +254,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     excused: task.excused,
     move_failure: task.move_failure,
     expects_image: task.expects_image,
+    data_epoch: task.data_epoch,
     oom_killed_at: task.oom_killed_at,
     not_ready_since: task.not_ready_since,
     confinement: task.confinement,

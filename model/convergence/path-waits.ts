@@ -1,8 +1,8 @@
-/** Finds tasks that wait for the source of a bind mount. Only a user can end that wait, so a command does not join it. */
+/** Finds tasks that wait for the source of a bind mount, or may not use their data. Only a user can end that wait, so a command does not join it. */
 import type { Clock, Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Task } from '../../proto/types.js';
-import { taskReason } from '../reasons.js';
+import { isHeldForData, taskReason } from '../reasons.js';
 import { isWanted } from '../task/state.js';
 
 export interface PathWait {
@@ -25,7 +25,7 @@ export class PathWaits {
     const now = this.#clock.monotonic();
     const waits = tasks.flatMap((task) => {
       const { id, status } = task;
-      if (!isWanted(task) || taskReason(status) !== 'awaits_path') {
+      if (!isWanted(task) || (taskReason(status) !== 'awaits_path' && !isHeldForData(status))) {
         this.#since.delete(id);
         return [];
       }

@@ -166,6 +166,20 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'the undo of stack rm', level: 17, indicators: ['Change.removed_object', 'StackRevision.removal'] },
   { name: 'the records of pulled images', level: 17, indicators: ['Service.pulled_images'] },
+  {
+    name: '--accept-older-data',
+    level: 18,
+    indicators: [
+      'Service.data_epoch',
+      ...[
+        'StackRevision',
+        'DeployStackRequest',
+        'RestoreStackRequest',
+        'CreateServiceRequest',
+        'UpdateServiceRequest',
+      ].map((message) => `${message}.accept_older_data`),
+    ],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -248,3 +262,5 @@ export const MIGRATION_SERVICES_LEVEL = 17;
 export const FORMER_ROUTES_LEVEL = 17;
 /** From this level on, the removal of a stack can be undone. */
 export const REMOVALS_LEVEL = 17;
+/** From this level on, nodes report which services have written to which directories, and services have a data epoch. */
+export const WRITE_RECORDS_LEVEL = 18;

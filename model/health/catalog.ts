@@ -39,6 +39,8 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   oom_kills: 'the kernel has killed a process of a task for lack of memory, and the task has survived',
   crash_loop: `${LOOP_MIN} tasks in a row have failed, each within ${formatSpan(SHORT_LIFE)} of its start`,
   job_failed: 'a job has given up, or keeps failing',
+  older_data: 'after a recovery of the managers, a task would start on older data than its service has written',
+  directory_conflict: 'two servers have one data directory, so one of them waits, or both run',
   awaits_data: 'a task cannot run where its volume is',
   no_task: 'no task of a service is ready',
   too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${formatSpan(START_MAX)}`,

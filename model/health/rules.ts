@@ -14,6 +14,7 @@ import { namesIn, volumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
 import { backupRule, type BackupState } from './backups.js';
 import { clockWrong } from './clocks.js';
+import { findDirectoryConflict, findOlderDataWait } from './directories.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
 import { dnsDenied, dnsFailing, dnsNameFailed, dnsStale } from './dns.js';
 import { drainBlocked } from './drains.js';
@@ -80,6 +81,8 @@ const SERVICE_RULES = [
   { code: 'out_of_memory', topic: 'failures', severity: 'critical', waits: 1, find: outOfMemory },
   { code: 'crash_loop', topic: 'failures', severity: 'critical', waits: 1, find: crashLoop },
   { code: 'job_failed', topic: 'failures', severity: 'warning', waits: 1, find: jobFailed },
+  { code: 'older_data', topic: 'tasks', severity: 'critical', waits: 1, find: findOlderDataWait },
+  { code: 'directory_conflict', topic: 'tasks', severity: 'critical', waits: 1, find: findDirectoryConflict },
   { code: 'awaits_data', topic: 'tasks', severity: 'critical', waits: 1, find: awaitsData },
   { code: 'no_task', topic: 'tasks', severity: 'critical', waits: 1, find: noTask },
   { code: 'too_few_tasks', topic: 'tasks', severity: 'warning', waits: 4, find: tooFewTasks },

@@ -3,7 +3,7 @@ import { parseTime, type Millis, type Nanos } from '../../lib/clock.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { Service, Task } from '../../proto/types.js';
 import { slotOf } from '../convergence/observed.js';
-import { taskReason } from '../reasons.js';
+import { isHeldForData, taskReason } from '../reasons.js';
 import { isUp } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { wantedReplicas, wantsNoTasks } from '../service/stopped.js';
@@ -19,7 +19,7 @@ const PORT_MAX: Millis = 60_000;
 const REST_MIN: Nanos = 30e9;
 
 /** The slot lacks a task, and nobody has planned that. */
-const HURT = ['lost', 'awaits_data', 'no_place', 'not_ready', 'failed', 'slow'] as const;
+const HURT = ['lost', 'awaits_data', 'held', 'no_place', 'not_ready', 'failed', 'slow'] as const;
 
 export interface Slot {
   /** `starting`: as planned, such as in an update, a drain or a hold. `idle`: it needs no task at present. */
@@ -84,6 +84,7 @@ export const hasEndedByItself = ({ status }: Task): boolean => isOwnEnd(status.s
 export const hasFailed = (task: Task): boolean => hasEndedByItself(task) && task.status.state !== 'complete';
 export const hasNoPlace = ({ status }: Task): boolean =>
   status.err !== '' &&
+  !isHeldForData(status) &&
   (status.state === 'pending'
     ? taskReason(status) !== 'volume_held' && taskReason(status) !== 'awaits_volume'
     : taskReason(status) === 'awaits_addresses');
@@ -105,6 +106,7 @@ function slotWith(tasks: readonly Task[], facts: Facts): Slot | undefined {
   if (task.slot === 0 && (!node || node.status.state === 'down' || node.spec.availability === 'drain'))
     return slot('idle', task);
   if (taskReason(task.status) === 'awaits_volume') return slot('awaits_data', task);
+  if (isWanted(task) && isHeldForData(task.status)) return slot('held', task);
   if (isDone(task)) return slot('idle', task);
   if (isOnLostNode(task, facts)) return slot('lost', task);
   if (hasEndedByItself(task)) return slot('failed', task);

@@ -189,7 +189,7 @@ export function taskPending({ service, slots, up }: ServiceState, { now }: Facts
 
 function whyHurt({ state, task }: Slot, { view }: Facts): string {
   if (state === 'awaits_data') return 'a task waits for its data';
-  if (state === 'no_place') return cut(task.status.err, REASON_BYTES_MAX);
+  if (state === 'no_place' || state === 'held') return cut(task.status.err, REASON_BYTES_MAX);
   if (state === 'slow') return `a task does not get beyond the state ${task.status.state}`;
   if (state === 'not_ready' && awaitsPort(task)) return cut(task.status.err, REASON_BYTES_MAX);
   if (state === 'not_ready') return task.status.not_ready ? 'a task is not ready' : 'a task is being stopped';

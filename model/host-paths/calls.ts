@@ -1,6 +1,6 @@
 import type { HostPath } from '../../proto/types.js';
 
-export type PathFinding = Pick<HostPath, 'content' | 'shared'>;
+export type PathFinding = Pick<HostPath, 'content' | 'shared'> & Partial<Pick<HostPath, 'real_path'>>;
 
 export const UNKNOWN: PathFinding = { content: 'unknown', shared: false };
 

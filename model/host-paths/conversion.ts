@@ -22,18 +22,6 @@ export const volumeMountsOf = ({ task_template }: ServiceSpec, { volume }: Conve
 export const convertedBy = ({ conversion, steps_done }: StackRevision): ConvertedFolder[] =>
   conversion && steps_done > 0 ? conversion.folders : [];
 
-export const convertedSince = (history: readonly StackRevision[], number: number): ConvertedFolder[] =>
-  history.filter((revision) => revision.number > number).flatMap(convertedBy);
-
-/** Returns why a service must not return to this specification. */
-export const staleOriginals = (
-  spec: Pick<ServiceSpec, 'task_template'>,
-  converted: readonly ConvertedFolder[],
-): string[] =>
-  converted
-    .filter((folder) => mountsOriginal(spec, folder))
-    .map(({ volume, path }) => `its data is in the volume ${volume} now, and ${path} lacks what was written since`);
-
 /** Throws FOLDER_NO_SPACE. The services still run during the copy, and most often write to the same disk. */
 export function checkRoomForCopy(paths: readonly string[], bytes: number, free: number): void {
   const needed = bytes + limits.conversion_free_bytes_min;

@@ -45,20 +45,6 @@ export function isReproducible(task: Pick<Task, 'spec'>, spec: Pick<ServiceSpec,
 }
 
 /**
- * Returns why a service must not roll back. A folder that `x-folder` has turned into a volume is still on its host, so a
- * database would start on old data.
- */
-export function staleFolders(current: ServiceSpec, restored: ServiceSpec): string[] {
-  const { mounts, project_mounts } = current.task_template.container_spec;
-  return restored.task_template.container_spec.mounts.flatMap(({ type, source, target }) => {
-    const now = mounts.find((mount) => mount.target === target && !mount.read_only);
-    if (type !== 'bind' || !now || !project_mounts.some(({ volume }) => volume !== '' && volume === now.source))
-      return [];
-    return `its data is in the volume ${now.source} now, and ${source} lacks what was written since`;
-  });
-}
-
-/**
  * For a second container of a database, which may need its settings from the project. It gets read-only copies, so that
  * nothing is merged into a real volume. The volume `kept` stays.
  */

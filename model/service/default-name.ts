@@ -1,6 +1,7 @@
 /** A service without a name gets that of its image: "nginx", then "nginx-2", "nginx-3" and so on. */
 import { hasCode } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
+import type { CreateServiceRequestInput } from '../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { Service } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
@@ -24,12 +25,13 @@ export async function defaultName(
 export async function createWithDefaultName(
   access: ClusterAccess<'listServices' | 'createService'>,
   spec: ServiceSpecInput,
+  more: Omit<CreateServiceRequestInput, 'spec'> = {},
 ): Promise<Service> {
   const refused: string[] = [];
   for (;;) {
     const name = await defaultName(access, spec.task_template?.container_spec?.image ?? '', refused);
     try {
-      return await access.cluster.createService({ spec: { ...spec, name } }, access.call);
+      return await access.cluster.createService({ ...more, spec: { ...spec, name } }, access.call);
     } catch (error) {
       if (!hasCode(error, 'NAME_CONFLICT')) throw error;
       refused.push(name);

@@ -1,6 +1,7 @@
 /** What changes of services would do to their tasks, by the managers' current state. */
 import { SwarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
+import type { DataProblem } from '../../proto/gen/swarm/v1/DataProblem.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import type { Node, ServiceSpec, Task } from '../../proto/types.js';
@@ -14,17 +15,25 @@ export interface Forecast {
   nodes: ReadonlyMap<string, Node>;
   /** How many more addresses the ingress network would need. */
   ingressShortage: number;
+  dataProblems: readonly DataProblem[];
 }
 export type ForecastAccess = ClusterAccess<'preview' | 'listTasks' | 'listNodes'>;
 
-export const NO_EFFECT: Forecast = { previews: [], restarted: [], nodes: new Map(), ingressShortage: 0 };
+export const NO_EFFECT: Forecast = {
+  previews: [],
+  restarted: [],
+  nodes: new Map(),
+  ingressShortage: 0,
+  dataProblems: [],
+};
 
 /** Changes nothing. Throws the error with which the managers would refuse the changes. */
 export async function forecastOf(request: PreviewRequest, { cluster, call }: ForecastAccess): Promise<Forecast> {
   if (request.specs.length + request.remove_services.length + request.networks.length === 0) return NO_EFFECT;
-  const { services: previews, ingress_addresses_missing: ingressShortage } = await cluster.preview(request, call);
+  const answer = await cluster.preview(request, call);
+  const { services: previews, ingress_addresses_missing: ingressShortage, data_problems: dataProblems } = answer;
   const ids = new Set(previews.flatMap(({ restarted_task_ids }) => restarted_task_ids));
-  if (ids.size === 0) return { ...NO_EFFECT, previews, ingressShortage };
+  if (ids.size === 0) return { ...NO_EFFECT, previews, ingressShortage, dataProblems };
   const names = previews.filter(({ restarted_task_ids }) => restarted_task_ids.length > 0).map(({ name }) => name);
   const [tasks, nodes] = await Promise.all([
     cluster.listTasks({ filters: { service: { values: names } } }, call).then(({ tasks }) => collect(tasks)),
@@ -35,6 +44,7 @@ export async function forecastOf(request: PreviewRequest, { cluster, call }: For
     restarted: tasks.filter(({ id }) => ids.has(id)),
     nodes: new Map(nodes.map((node) => [node.id, node])),
     ingressShortage,
+    dataProblems,
   };
 }
 

@@ -8,11 +8,11 @@ import { anonymousVolumeWarnings } from './anonymous-volumes.js';
 import { bindMountWarnings } from './bind-mounts.js';
 import { firstVersionWarnings } from './canary.js';
 import { composeWarnings } from './compose.js';
+import { dataDirectoryWarnings } from './data-directories.js';
 import { databasePasswordWarnings } from './database-password.js';
 import { dependencyWarnings } from './dependencies.js';
 import { dockerSocketWarnings } from './docker-socket.js';
 import { encryptionWarnings } from './encryption.js';
-import { foreignVolumeWarnings } from './foreign-volumes.js';
 import { hostPortWarning } from './host-ports.js';
 import { inheritedMaintenanceWarnings } from './maintenance.js';
 import { monitorWarning } from './monitor.js';
@@ -62,7 +62,7 @@ const RULES = {
   ingress: ingressRoomWarnings,
   unshared: unsharedVolumeWarnings,
   shared: sharedVolumeWarnings,
-  foreign: foreignVolumeWarnings,
+  directories: dataDirectoryWarnings,
   drivers: eachUpdate(droppedOptionWarnings),
   volumes: volumeWarnings,
   anonymous: anonymousVolumeWarnings,

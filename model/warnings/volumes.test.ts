@@ -120,7 +120,7 @@ test('new constraints move a task away from its data only under "empty". Otherwi
   const setting = {
     before,
     record: {},
-    forecast: { previews, ingressShortage: 0, restarted: [task], nodes: new Map() },
+    forecast: { previews, ingressShortage: 0, dataProblems: [], restarted: [task], nodes: new Map() },
   };
   assert.match(
     await warnings(db({ on: 'h2' }), setting),

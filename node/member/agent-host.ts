@@ -5,6 +5,7 @@
  * Writes: the managers' addresses and the permission to read, in node.json.
  */
 import { Agent, type StopReason } from '../../agent/agent.js';
+import { createJournalFile } from '../../agent/directories/journal-file.js';
 import { ContentsMeter, meterClient } from '../../agent/disk/contents-meter.js';
 import { ProxyOnDemand } from '../../agent/ingress/on-demand.js';
 import type { CreateProxy } from '../../agent/ingress/proxy.js';
@@ -74,6 +75,7 @@ export class AgentHost implements Part, AgentOwner {
       engine: options.engine,
       probes: hostProbes(options.engine, options.clock),
       stateDir: options.stateDir,
+      journalStorage: (engineFolder) => createJournalFile(engineFolder, options.stateDir),
       tasksDir: options.tasksDir,
       dockerApi: options.dockerSocket,
       apiAt: options.apiAt && formatAddr(options.apiAt),

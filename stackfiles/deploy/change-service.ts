@@ -2,6 +2,7 @@ import { hasCode } from '../../lib/errors.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import { sameMessage } from '../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
+import { encodeConsent, type DataConsent } from './consent.js';
 
 /**
  * An update in progress writes its status to the service from time to time. A few attempts are enough to get in
@@ -18,13 +19,14 @@ export async function changeService(
   { cluster, call }: ClusterAccess<'getService' | 'updateService'>,
   read: Service,
   spec: ServiceSpec,
+  consent: DataConsent = {},
 ): Promise<Service> {
   let present = read;
   for (let tries = 1; ; tries++) {
     try {
       const change = { ref: read.id, version: present.version.index, spec: followed(spec, read.spec, present.spec) };
       return await cluster.updateService(
-        { ...change, rollback: false, registry_auth_from: 'spec', note_reapplied: false },
+        { ...change, ...encodeConsent(consent), rollback: false, registry_auth_from: 'spec', note_reapplied: false },
         call,
       );
     } catch (error) {

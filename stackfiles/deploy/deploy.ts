@@ -45,7 +45,7 @@ export async function deploy(
   const operations = await prepareObjects(context, planned, report);
   const deployed =
     (history.unavailable === undefined ? await byLeader(context, planned, operations, options, report) : undefined) ??
-    (await byCommand(context, operations, report));
+    (await byCommand(context, operations, options, report));
   const isStored = deployed.revision ? deployed.isStored : !deployed.interrupted;
   if (isStored) await removeUnused(context, plan, report);
   return deployed;
@@ -60,7 +60,10 @@ export async function checkPlan(
   const { unavailable } = planned.history;
   if (unavailable !== undefined) checkNeedsNoRevision(planned, options, unavailable);
   if (options.rollbackWithin) checkRollbackWithinAvailable(await context.cluster.getCluster({}, context.call));
-  return (await outlookOf(context, planned)).warnings;
+  const { warnings, olderData = [] } = await outlookOf(context, planned);
+  if (olderData.length > 0 && !options.acceptOlderData)
+    throw swarmError('OLDER_DATA', { changes: olderData.join('. ') });
+  return warnings;
 }
 
 function checkNeedsNoRevision(
@@ -78,8 +81,13 @@ function checkNeedsNoRevision(
 const specsOf = (operations: readonly ServiceOperation[]): ServiceSpec[] =>
   operations.flatMap(({ spec }) => spec ?? []);
 
-async function byCommand(context: Context, operations: readonly ServiceOperation[], report: Report): Promise<Deployed> {
-  const services = await changeStepByStep(context, operations, report);
+async function byCommand(
+  context: Context,
+  operations: readonly ServiceOperation[],
+  options: DeployOptions,
+  report: Report,
+): Promise<Deployed> {
+  const services = await changeStepByStep(context, operations, report, options);
   return { specs: specsOf(operations), interrupted: !services, revision: null, services: services ?? [] };
 }
 

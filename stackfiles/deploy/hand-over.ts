@@ -9,11 +9,12 @@ import type { DeployStackRequest } from '../../proto/gen/swarm/v1/DeployStackReq
 import { sameMessage } from '../../proto/objects.js';
 import type { StackRevision } from '../../proto/types.js';
 import type { ServiceOperation } from '../plan/operations.js';
+import { encodeConsent, type DataConsent } from './consent.js';
 import type { Context } from './context.js';
 import type { Planned } from './make-plan.js';
 import { obstacleOf } from './obstacle.js';
 
-export interface DeployOptions {
+export interface DeployOptions extends DataConsent {
   rollbackOnFailure?: boolean;
   /** How long after the deploy a fault still rolls it back. It implies `rollbackOnFailure`. */
   rollbackWithin?: Nanos;
@@ -34,7 +35,7 @@ export async function handOver(
   context: Context<'deployStack'>,
   { plan, sources, history: { revisions } }: Planned,
   operations: readonly ServiceOperation[],
-  { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0 }: DeployOptions,
+  { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0, ...consent }: DeployOptions,
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
   const wanted = operations.filter((one) => one.action !== 'remove');
   checkStackSize({ stack: plan.stack, services: wanted.map(({ spec }) => spec) });
@@ -60,6 +61,7 @@ export async function handOver(
     sources: sources ?? null,
     name: message,
     timeout,
+    ...encodeConsent(consent),
   };
   const revision = await send(context, request);
   return { revision, isOwn: revision?.request_id === request.id };

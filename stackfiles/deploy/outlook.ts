@@ -1,9 +1,9 @@
+import { swarmError } from '../../lib/errors.js';
 import { nodeName } from '../../model/node/name.js';
 import { checkRoutesAvailable } from '../../model/route/available.js';
 import { forecastOf, type Forecast } from '../../model/service/forecast.js';
 import { localVolumes } from '../../model/service/local-volumes.js';
 import { taskName } from '../../model/task/name.js';
-import { checkNoSecondServer } from '../../model/warnings/foreign-volumes.js';
 import type { RuleAccess } from '../../model/warnings/proposal.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
 import { volumeFacts } from '../../model/warnings/volume-facts.js';
@@ -31,7 +31,9 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const routes = specs.flatMap((spec) => spec.routes);
   if (routes.length > 0) checkRoutesAvailable(await access.cluster.getCluster({}, access.call), routes);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
-  await checkNoSecondServer({ services }, stored, access);
+  const conflict = forecast.dataProblems.find(({ kind }) => kind === 'second_server');
+  if (conflict) throw swarmError('VOLUME_HAS_SERVER', { conflict: conflict.text });
+  const olderData = forecast.dataProblems.flatMap(({ kind, text }) => (kind === 'older_data' ? text : []));
   const filled = (plan.converted ?? []).map(({ volume }) => volume);
   const warnings = await warningsAbout({ services, removed, filled, networks, forecast }, access);
   const hasVolumes = services.some(({ spec }) => localVolumes(spec.task_template).length > 0);
@@ -39,7 +41,13 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const backups = backupOutlook(plan, stored, facts?.volumes ?? []);
   return {
     services: serviceOutlooks(forecast),
-    warnings: [...planWarnings(plan, stored), ...warnings.map(({ text }) => text), ...backups.warnings],
+    warnings: [
+      ...olderData.map((text) => `${text}. What was written since will be missing (--accept-older-data)`),
+      ...planWarnings(plan, stored),
+      ...warnings.map(({ text }) => text),
+      ...backups.warnings,
+    ],
+    olderData,
     notes: backups.notes,
   };
 }

@@ -5,6 +5,7 @@ import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
 import { isSameVersion, restoredSpec } from '../../model/revision/version.js';
 import { differsInPolicies } from '../../model/volume/policy.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
+import { encodeConsent, type DataConsent } from './consent.js';
 
 export interface ServiceRollback {
   service: Service;
@@ -59,9 +60,16 @@ export function planServiceRollback(
 export function rollBackService(
   { cluster, call }: ClusterAccess<'updateService'>,
   { service, number, target }: ServiceRollback,
+  consent: DataConsent = {},
 ): Promise<Service> {
   // The managers ignore the specification. If their answer is lost, it tells the client what to look for.
-  const request = { ref: service.id, version: service.version.index, spec: target, rollback: true };
+  const request = {
+    ref: service.id,
+    version: service.version.index,
+    spec: target,
+    rollback: true,
+    ...encodeConsent(consent),
+  };
   return cluster.updateService(
     { ...request, ...(number && { to_revision: number }), registry_auth_from: 'spec', note_reapplied: false },
     call,

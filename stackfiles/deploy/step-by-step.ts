@@ -8,6 +8,7 @@ import { portGivers } from '../../model/stack/port-order.js';
 import type { Service } from '../../proto/types.js';
 import { stepOf, type ServiceOperation } from '../plan/operations.js';
 import { changeService } from './change-service.js';
+import { encodeConsent, type DataConsent } from './consent.js';
 import type { Context, Report } from './context.js';
 import { waitForDependents } from './dependents.js';
 import { waitForServices } from './wait.js';
@@ -20,6 +21,7 @@ export async function changeStepByStep(
   context: Context,
   operations: readonly ServiceOperation[],
   report: Report,
+  consent: DataConsent = {},
 ): Promise<{ id: string; name: string }[] | undefined> {
   const givers = portGivers(operations.filter((one) => one.action !== 'remove'));
   const services: { id: string; name: string }[] = [];
@@ -32,7 +34,7 @@ export async function changeStepByStep(
         : await waitForPorts(context, awaited, report);
     if (interrupted) return undefined;
     report({ type: 'step', step: stepOf(operation) });
-    const id = await perform(context, operation);
+    const id = await perform(context, operation, consent);
     if (operation.action === 'remove') removed.push(operation.current);
     else services.push({ id, name: operation.name });
   }
@@ -50,9 +52,10 @@ async function waitForPorts(
 }
 
 /** Returns the id of the service. */
-async function perform(context: Context, operation: ServiceOperation): Promise<string> {
+async function perform(context: Context, operation: ServiceOperation, consent: DataConsent): Promise<string> {
   const { cluster, call } = context;
-  if (operation.action === 'create') return (await cluster.createService({ spec: operation.spec }, call)).id;
+  if (operation.action === 'create')
+    return (await cluster.createService({ spec: operation.spec, ...encodeConsent(consent) }, call)).id;
   const { id } = operation.current;
   if (operation.action === 'remove') {
     await cluster.removeService({ ref: id }, call).catch(unlessGone);
@@ -62,7 +65,7 @@ async function perform(context: Context, operation: ServiceOperation): Promise<s
   // Credentials are never shown, so only the managers can tell whether they are new. No task restarts for them, but a
   // job would run again.
   const hasCredentials = spec.task_template.container_spec.pull_options !== null && !isJob(spec);
-  if (operation.action === 'update' || hasCredentials) await changeService(context, operation.current, spec);
+  if (operation.action === 'update' || hasCredentials) await changeService(context, operation.current, spec, consent);
   return id;
 }
 

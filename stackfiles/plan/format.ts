@@ -12,6 +12,8 @@ import { stepOf, type Action, type Operation, type Plan, type Step } from './ope
 export interface Outlook {
   services: ReadonlyMap<string, ServiceOutlook>;
   warnings: readonly string[];
+  /** The switches to older data to which a user must agree. They are among the warnings too. */
+  olderData?: readonly string[];
   /** For those who read the plan. A deploy does not print them. */
   notes?: readonly string[];
 }

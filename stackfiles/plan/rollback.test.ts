@@ -80,15 +80,3 @@ test('everything that prevents a rollback is named at once', () => {
   job: no deploy has succeeded with this version of the job, and a rollback does not run it`,
   });
 });
-
-test('a rollback does not return to the folder of a host that has become a volume', () => {
-  const db = (mount: object, project_mounts: object[] = []) =>
-    spec('db', '', {}, { container_spec: { mounts: [{ target: '/db', ...mount }], project_mounts } });
-  const back = (read_only: boolean) =>
-    lines(
-      [revision(1, [db({ type: 'bind', source: '/srv/db', read_only })])],
-      [db({ type: 'volume', source: 'st_project.db', read_only }, [{ path: './db', volume: 'st_project.db' }])],
-    );
-  assert.throws(() => back(false), /db: its data is in the volume st_project\.db now, and \/srv\/db lacks/);
-  assert.match(back(true).join(), /type: volume -> bind/);
-});

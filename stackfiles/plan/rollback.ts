@@ -1,10 +1,8 @@
 /** Determines the operations that bring a stack back to one of its revisions. Pure. */
 import { swarmError } from '../../lib/errors.js';
 import { FEATURE_LEVEL } from '../../lib/version.js';
-import { convertedSince, staleOriginals } from '../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../model/labels.js';
 import { storedNetworks } from '../../model/network/needs.js';
-import { staleFolders } from '../../model/project/mounts.js';
 import { keptPolicyWarnings } from '../../model/revision/kept-policies.js';
 import { hasProvedItself, hasVersion, removalAfter } from '../../model/revision/stack-history.js';
 import { objectIdsOf } from '../../model/revision/successors.js';
@@ -95,12 +93,7 @@ function obstacles(current: Service | null, spec: ServiceSpec, input: RollbackIn
   if (current && modeOf(current.spec) !== modeOf(spec))
     return [`it was ${modeOf(spec).replace('_', '-')}, and the mode of a service cannot change: remove it first`];
   if (current && hasVersion([current.spec], spec)) return [];
-  const stale = staleOriginals(spec, convertedSince(input.revisions, input.target.number));
-  return [
-    ...missingObjects(spec, input),
-    ...(current && stale.length === 0 ? staleFolders(current.spec, spec) : stale),
-    ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : []),
-  ];
+  return [...missingObjects(spec, input), ...(mayNeverHaveRun(spec, input) ? [UNFINISHED_JOB] : [])];
 }
 
 /** Another object with the same name does not count, since it may have other content. */

@@ -20,7 +20,7 @@ export interface Deployed {
   stack: string;
   /** The stack's services. */
   specs: readonly ServiceSpec[];
-  /** Names of the volumes that have a record. */
+  /** Names of the volumes that have a record, in the store or on a node. */
   records: ReadonlySet<string>;
 }
 

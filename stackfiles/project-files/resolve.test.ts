@@ -50,6 +50,7 @@ function rig(t: TestContext, files: Record<string, string | Buffer> = {}) {
     listNodes: () => ({ nodes: ['h1', 'h2'].map((id) => makeNode({ id, description: { hostname: id } })) }),
     findProjectVolumes: ({ names }: { names: string[] }) => ({
       wanted: [],
+      written_volumes: [],
       volumes: [...state.volumes, ...state.unrecorded].filter(({ name }) => names.includes(name)),
     }),
     listStackRevisions: () => ({ revisions: state.revisions }),

@@ -192,7 +192,7 @@ async function resolveOwnPaths(access: Access, input: Input): Promise<ProjectFil
 }
 
 async function readDeployed({ cluster, call }: Access, stack: string): Promise<Deployed> {
-  const [listed, { volumes }, { wanted }] = await Promise.all([
+  const [listed, { volumes }, { wanted, written_volumes }] = await Promise.all([
     cluster.listServices({ filters: { label: { values: [`${STACK_LABEL}=${stack}`] } } }, call),
     cluster.listVolumes({}, call),
     cluster.findProjectVolumes({ stack, names: [] }, call),
@@ -202,7 +202,7 @@ async function readDeployed({ cluster, call }: Access, stack: string): Promise<D
     .map(({ service }) => service)
     .sort((a, b) => b.spec_version.index - a.spec_version.index)
     .map(({ spec }) => withFolderVersions(spec, wanted));
-  return { stack, specs, records: new Set(volumes.map(({ name }) => name)) };
+  return { stack, specs, records: new Set([...volumes.map(({ name }) => name), ...written_volumes]) };
 }
 
 async function readHosts({ cluster, call }: Access, paths: string[]): Promise<Omit<HostFacts, 'isHere'>> {

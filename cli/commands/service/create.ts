@@ -5,6 +5,7 @@ import { makeServiceSpec } from '../../../proto/objects.js';
 import { createWithDefaultName, defaultName } from '../../../model/service/default-name.js';
 import { isJob } from '../../../model/service/mode.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
+import { encodeConsent, type DataConsent } from '../../../stackfiles/deploy/consent.js';
 import type { Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { settleFailureAction } from '../../flags/auto-update.js';
@@ -19,12 +20,13 @@ import { readEnvFile } from '../../flags/pairs.js';
 import { createLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
+import { createOlderDataOption } from '../older-data.js';
 import type { AddCommand } from '../shared.js';
 import { settleOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { submit } from './submit.js';
 
-interface Options extends WaitFlags, ModeFlags, ImageFlags {
+interface Options extends WaitFlags, ModeFlags, ImageFlags, DataConsent {
   name?: string;
   envFile?: string[];
 }
@@ -41,7 +43,8 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--mode <string>', `Service mode (${MODES}) (default "replicated")`)
     .option('--replicas <uint>', 'Number of tasks')
     .option('--max-concurrent <uint>', 'Number of job tasks to run concurrently (default equal to --replicas)')
-    .option('--env-file <list>', 'Read in a file of environment variables', collect);
+    .option('--env-file <list>', 'Read in a file of environment variables', collect)
+    .addOption(createOlderDataOption());
   addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, createFlags))));
   addLeftOut(command, ['credential-spec', 'isolation']);
   command.addHelpText(
@@ -75,8 +78,10 @@ Examples:
       const context = contextOf(app);
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await defaultName(context, image); // warnings need it before the service is created
-      const send = (): Promise<Service> =>
-        isNamed ? app.cluster.createService({ spec }) : createWithDefaultName(context, spec);
+      const send = (_: ServiceSpec, consent: DataConsent): Promise<Service> =>
+        isNamed
+          ? app.cluster.createService({ spec, ...encodeConsent(consent) })
+          : createWithDefaultName(context, spec, encodeConsent(consent));
       return submit(app, { draft, send }, options);
     }),
   );

@@ -1,5 +1,6 @@
 import { swarmError } from '../../../lib/errors.js';
 import { droppedRuleWarnings } from '../../../model/warnings/route-rules.js';
+import type { DataConsent } from '../../../stackfiles/deploy/consent.js';
 import {
   historyForRollback,
   planServiceRollback,
@@ -12,16 +13,18 @@ import { rollbackLines } from '../../render/service-history.js';
 import { asLines } from '../../render/visible.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { reportingDisruptions } from '../disruptions.js';
+import { createOlderDataOption, runWithConsent } from '../older-data.js';
 import { listNetworks, type AddCommand } from '../shared.js';
 
-interface Options extends WaitFlags {
+interface Options extends WaitFlags, DataConsent {
   to?: string;
 }
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<service>', 'name, id or the beginning of an id')
-    .option('--to <revision>', 'Return to this revision of "swarm service history", with the present replicas');
+    .option('--to <revision>', 'Return to this revision of "swarm service history", with the present replicas')
+    .addOption(createOlderDataOption());
   command.addHelpText(
     'after',
     `
@@ -51,7 +54,7 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
       app.io.err(`${spec.name} already has the version of revision ${number}. Nothing was changed.\n`);
     return exitCodes.done;
   }
-  const stored = await rollBackService(context, rollback);
+  const stored = await runWithConsent(app, options, (consent) => rollBackService(context, rollback, consent));
   app.io.out(`${ref}\n`);
   if (!options.quiet) app.io.err(asLines(rollbackLines({ from: spec, to: stored.spec, history, networks })));
   for (const text of droppedRuleWarnings({ services: [{ spec: stored.spec, before: spec }] }))

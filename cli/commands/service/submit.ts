@@ -3,11 +3,13 @@ import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { warningsAbout } from '../../../model/warnings/rules.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { DataConsent } from '../../../stackfiles/deploy/consent.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import type { Draft } from '../../flags/draft.js';
 import { converge, type WaitFlags } from '../await-services.js';
+import { runWithConsent } from '../older-data.js';
 import { tellWhereServed } from '../route/served.js';
 import { prepareImage, resolveReferences, type ImageFlags } from './prepare.js';
 import { resolveNetworks } from './resolve-networks.js';
@@ -17,7 +19,7 @@ interface Submission {
   /** The service to update. Undefined if the command creates one. */
   before?: Service;
   /** Sends the specification, and returns the stored service. */
-  send: (spec: ServiceSpec) => Promise<Service>;
+  send: (spec: ServiceSpec, consent: DataConsent) => Promise<Service>;
   /** What the command prints instead of the id. */
   ref?: string;
 }
@@ -26,7 +28,7 @@ interface Submission {
 export async function submit(
   app: App,
   { draft, before, send, ref }: Submission,
-  flags: WaitFlags & ImageFlags,
+  flags: WaitFlags & ImageFlags & DataConsent,
 ): Promise<ExitCode> {
   const { spec } = draft;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => app.io.err(`Warning: ${text}\n`));
@@ -40,7 +42,7 @@ export async function submit(
   // A service that is refused takes no port from another program.
   const ofPorts = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
   warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));
-  const stored = await send(spec);
+  const stored = await runWithConsent(app, flags, (consent) => send(spec, consent));
   warn([...ofPorts, ...draft.warnings, ...unresolved]);
   const [id, name] = [stored.id, stored.spec.name];
   app.io.out(`${ref ?? id}\n`);

@@ -5,6 +5,7 @@ import { checkAutoscaled } from '../../../model/service/scaling.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { changeService } from '../../../stackfiles/deploy/change-service.js';
+import type { DataConsent } from '../../../stackfiles/deploy/consent.js';
 import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import type { ExitCode } from '../../exit-codes.js';
@@ -21,6 +22,7 @@ import { updateLists } from '../../flags/service-edits.js';
 import { commonFlags } from '../../flags/service-flags.js';
 import { parseWords } from '../../flags/words.js';
 import { reportingDisruptions } from '../disruptions.js';
+import { createOlderDataOption } from '../older-data.js';
 import { settleOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { rollBack } from './rollback.js';
@@ -54,14 +56,15 @@ const updateFlags: readonly Flag<Draft>[] = [
   ...commonFlags,
 ];
 
-interface Options extends WaitFlags, ImageFlags {
+interface Options extends DataConsent, WaitFlags, ImageFlags {
   rollback?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<service>', 'name, id or the beginning of an id')
-    .option('--rollback', 'Roll back to the previous specification');
+    .option('--rollback', 'Roll back to the previous specification')
+    .addOption(createOlderDataOption());
   addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, updateFlags))));
   addLeftOut(command, ['credential-spec', 'isolation']);
   withoutDefaults(command);
@@ -104,7 +107,8 @@ async function update(app: App, command: Command, ref: string, options: Options)
   settleVolumePolicies(draft.spec);
   await settleOrder(app, draft, command, service.spec);
   settleFailureAction(draft, command, service.spec);
-  const send = (spec: ServiceSpec): Promise<Service> => changeService(contextOf(app), service, spec);
+  const send = (spec: ServiceSpec, consent: DataConsent): Promise<Service> =>
+    changeService(contextOf(app), service, spec, consent);
   const resolveImage = options.resolveImage && isGiven(command, image);
   return reportingDisruptions(app, [service], options, () =>
     submit(app, { draft, before: service, send, ref }, { ...options, resolveImage }),
@@ -112,7 +116,7 @@ async function update(app: App, command: Command, ref: string, options: Options)
 }
 
 function othersGiven(command: Command): boolean {
-  const alone = new Set(['rollback', 'detach', 'quiet']);
+  const alone = new Set(['rollback', 'detach', 'quiet', 'acceptOlderData']);
   return command.options.some((option) => {
     const name = option.attributeName();
     return !option.hidden && !alone.has(name) && command.getOptionValueSource(name) === 'cli';

@@ -11,6 +11,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { printProgress } from '../../progress/deploy.js';
 import { addTimeoutOption, addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { reportingDisruptions } from '../disruptions.js';
+import { runWithConsent } from '../older-data.js';
 import { awaitRevision, warnOfFault } from './await-revision.js';
 import { showLastLines } from './last-lines.js';
 
@@ -43,11 +44,9 @@ async function deployAndWait(app: App, planned: Planned, flags: DeployFlags): Pr
   const { io } = app;
   const { stack, restores } = planned.plan;
   const began = io.clock.now();
-  const deployed = await deploy(
-    contextOf(app),
-    planned,
-    flags,
-    printProgress(app, { isBrief: flags.focus !== undefined }),
+  const report = printProgress(app, { isBrief: flags.focus !== undefined });
+  const deployed = await runWithConsent(app, flags, (consent) =>
+    deploy(contextOf(app), planned, { ...flags, ...consent }, report),
   );
   const { revision, interrupted, specs } = deployed;
   const hasWork = revision !== null || planned.plan.operations.some(({ action }) => action !== 'unchanged');

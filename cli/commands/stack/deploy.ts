@@ -8,6 +8,7 @@ import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { parseDuration } from '../../flags/units.js';
 import { printProgress } from '../../progress/deploy.js';
+import { createOlderDataOption } from '../older-data.js';
 import { tellWhereServed } from '../route/served.js';
 import type { AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
@@ -28,7 +29,7 @@ export const addCommand: AddCommand = (command, app) => {
   });
   addResultFormat(addDetailOptions(command), app);
   command.addOption(new Option('--dry-run', 'Show what would change, and do not deploy'));
-  addDeployOptions(command);
+  addDeployOptions(command).addOption(createOlderDataOption());
   command.option('--rollback-on-failure', 'If the deploy fails, roll back the whole stack to its last good revision');
   command.option(
     '--rollback-within <duration>',
@@ -49,7 +50,8 @@ With --build, no registry is needed. Each image is named by its files and settin
 with the same result restarts no task.
 
 With --convert-folders, paths such as ./data leave their host, so that backups cover them. Their
-services pause for the end of the copy, and the originals stay. No rollback undoes it.
+services pause for the end of the copy, and the originals stay. A return to them needs
+--accept-older-data.
 
 Examples:
   swarm stack deploy --build shop

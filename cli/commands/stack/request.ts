@@ -47,8 +47,9 @@ export async function readRequest(
   if (builds.length === 0) return requestWith([]);
   const { buildStack, presentImages } = await import('../../build/build-stack.js');
   // A build may take minutes. So the managers first check the plan with the images that it has without one.
+  // The question about older data comes with the real plan.
   const unbuilt = { ...requestWith(await presentImages(app, stack, builds)), resolveImage: 'never' } as const;
-  await checkPlan(context, await makePlan(context, unbuilt, () => undefined), options);
+  await checkPlan(context, await makePlan(context, unbuilt, () => undefined), { ...options, acceptOlderData: true });
   return requestWith(await buildStack(app, stack, builds, options));
 }
 

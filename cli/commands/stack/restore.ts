@@ -4,17 +4,19 @@ import { rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import { encodeConsent, type DataConsent } from '../../../stackfiles/deploy/consent.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { parseMoment, TIMES_HELP } from '../../flags/period.js';
 import { sameAs } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
 import { THROUGH_NODE } from '../backup-target/options.js';
+import { createOlderDataOption, runWithConsent } from '../older-data.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
 import { followOperation } from './follow-operation.js';
 
-interface Options extends FollowFlags {
+interface Options extends FollowFlags, DataConsent {
   set?: string;
   at?: string;
   cluster?: string;
@@ -39,6 +41,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--drop-constraints', 'Drop the placement constraints that no node meets')
     .option('--replace', 'Do not ask before replacing services and data')
     .addOption(sameAs('-y, --yes', 'replace'))
+    .addOption(createOlderDataOption())
     .addHelpText(
       'after',
       `
@@ -53,7 +56,14 @@ Examples:
   swarm stack restore --at "yesterday 14:05" --dry-run shop
   swarm stack restore --as copy shop`,
     )
-    .action(app.action<Options>(([stack = ''], options) => restore(app, requestOf(app, stack, options), options)));
+    .action(
+      app.action<Options>(([stack = ''], options) => {
+        const request = requestOf(app, stack, options);
+        return runWithConsent(app, options, (consent) =>
+          restore(app, { ...request, ...encodeConsent(consent) }, options),
+        );
+      }),
+    );
 };
 
 function requestOf({ io }: App, stack: string, options: Options): RestoreStackRequest {

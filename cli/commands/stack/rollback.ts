@@ -9,6 +9,7 @@ import type { App } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
+import { createOlderDataOption } from '../older-data.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addDeployOptions, carryOut, type DeployFlags } from './carry-out.js';
 import { checkStackName } from '../../../model/stack/name.js';
@@ -26,6 +27,7 @@ export const addCommand: AddCommand = (command, app) => {
     .argument('[revision]', 'its number in "swarm stack history" (default: the last other good one)')
     .addOption(new Option('--dry-run', 'Show what would change, and do not roll back'))
     .option('-y, --yes', 'Do not ask before returning to a release that was rolled back')
+    .addOption(createOlderDataOption())
     .addOption(new Option('--with-registry-auth', 'Send registry authentication details to the nodes'));
   addResultFormat(addDetailOptions(command), app);
   addDeployOptions(command).addHelpText(

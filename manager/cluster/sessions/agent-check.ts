@@ -61,6 +61,7 @@ import type { TaskStatus } from '../../../proto/gen/swarm/v1/TaskStatus.js';
 import type { TaskStatusUpdate } from '../../../proto/gen/swarm/v1/TaskStatusUpdate.js';
 import type { TlsInfo } from '../../../proto/gen/swarm/v1/TlsInfo.js';
 import type { TunnelDetour } from '../../../proto/gen/swarm/v1/TunnelDetour.js';
+import type { WriteRecord } from '../../../proto/gen/swarm/v1/WriteRecord.js';
 import { parseListenAddr } from '../../../proto/rpc/address.js';
 import { sample } from './sample-check.js';
 
@@ -109,7 +110,19 @@ const path = fields<NetworkPath>({
 const faultText = bytes(SENTENCE_BYTES);
 const fault = fields<NodeFault>({ code: word, text: faultText, detail: faultText, advice: faultText });
 
+const writeRecord = fields<WriteRecord>({
+  service: anything,
+  target: anything,
+  volume: anything,
+  path: anything,
+  is_project_folder: anything,
+  epoch: whole(0, limits.data_epoch_max),
+  last_write: time,
+  in_use: anything,
+});
+
 const description = fields<NodeDescription>({
+  write_records: all(size, list(writeRecord, limits.write_records_max)),
   hostname: word,
   platform: optional(fields<Platform>({ architecture: word, os: word })),
   resources: optional(

@@ -15,6 +15,7 @@ import type { PreviewFilesetRequest } from '../../../proto/gen/swarm/v1/PreviewF
 import type { PreviewFilesetResponse } from '../../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { UploadFilesetRequest } from '../../../proto/gen/swarm/v1/UploadFilesetRequest.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { listNodeWrites } from '../../rules/directories/older-data.js';
 import { wantedVersions } from '../../rules/objects/folder-versions.js';
 import { hasStarted, shownNode } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -130,7 +131,14 @@ export class FilesetApi {
       if (deciding.length === 0) return [];
       return { name, has_data: withData.length > 0, is_seeded: deciding.every(({ is_seeded }) => is_seeded) };
     });
-    return { volumes, wanted: wantedVersions(view, stack) };
+    const written = listNodeWrites(view).filter(
+      ({ is_project_folder, service }) => is_project_folder && service.startsWith(`${stack}_`),
+    );
+    return {
+      volumes,
+      wanted: wantedVersions(view, stack),
+      written_volumes: [...new Set(written.map(({ volume }) => volume))],
+    };
   }
 
   /** Returns undefined if no manager that answers has it. */

@@ -5,6 +5,7 @@ import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { inTime, unlessAborted } from '../../../lib/within.js';
 import { UNKNOWN, type PathFinding } from '../../../model/host-paths/calls.js';
+import { cleanPath } from '../../../model/host-paths/entries.js';
 import { nodeName } from '../../../model/node/name.js';
 import type { Node } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
@@ -68,5 +69,11 @@ const CONTENTS: readonly PathFinding['content'][] = ['missing', 'empty', 'files'
 /** A worker may answer anything, and findings are stored. */
 const checked = (finding: Partial<PathFinding> | undefined): PathFinding =>
   finding?.content && CONTENTS.includes(finding.content)
-    ? { content: finding.content, shared: finding.shared === true }
+    ? { content: finding.content, shared: finding.shared === true, real_path: checkRealPath(finding.real_path) }
     : UNKNOWN;
+
+/** PATH_MAX of Linux. */
+const PATH_LENGTH_MAX = 4096;
+
+const checkRealPath = (path: unknown): string =>
+  typeof path === 'string' && path.startsWith('/') && path.length < PATH_LENGTH_MAX ? cleanPath(path) : '';

@@ -114,7 +114,14 @@ const merged = (one: Need, other: Need | undefined): Need => ({
   isAwaited: one.isAwaited || (other?.isAwaited ?? false),
 });
 
-const blank = (path: string): HostPath => ({ path, ...UNKNOWN, written: false, services: [], asked_after: 0 });
+const blank = (path: string): HostPath => ({
+  path,
+  ...UNKNOWN,
+  real_path: '',
+  written: false,
+  services: [],
+  asked_after: 0,
+});
 
 /** Without an answer, the last one stays. But a folder that a task writes to may have been filled since. */
 export function answered(node: Node, path: string, answer: PathFinding, specVersion: number): HostPath {

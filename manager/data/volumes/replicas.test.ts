@@ -47,7 +47,11 @@ function accessTo({ view, clock }: VolumeCluster): RuleAccess {
       listTasks: () => Promise.resolve({ tasks: [...view.tasks.values()] }),
       preview: ({ specs, remove_services }) => {
         const input = { specs: specs.map(makeServiceSpec), remove_services };
-        return Promise.resolve({ ...atOnce(preview(view, input, clock.now())), ingress_addresses_missing: 0 });
+        return Promise.resolve({
+          ...atOnce(preview(view, input, clock.now())),
+          ingress_addresses_missing: 0,
+          data_problems: [],
+        });
       },
     },
     call: { caller: { kind: 'local' }, signal },

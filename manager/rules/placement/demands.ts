@@ -2,6 +2,7 @@ import { knownFeatures } from '../../../model/features/features.js';
 import type { Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { pathTermsOf } from '../volumes/host-path-terms.js';
+import { getDirectoryTerms } from './directory-terms.js';
 import { available, staying } from './filters/available.js';
 import { constraints } from './filters/constraints.js';
 import { featureLevel } from './filters/features.js';
@@ -52,11 +53,12 @@ export class Demands {
   readonly #ofNode: readonly Demand[];
   readonly #ofTasks: readonly Demand[];
 
-  /** Includes those of the task's bind mounts, and of the swarm. `ofPod`: what its members demand. */
+  /** Includes those of the task's mounts, and of the swarm. `ofPod`: what its members demand. */
   static of(task: Task, view: StoreView, ofPod?: Demand): Demands {
     const paths = pathTermsOf(task, view);
     return new Demands(task, view.networks, [
       paths && hostPaths(paths),
+      getDirectoryTerms(task, view),
       ofPod,
       requiredEncryption(task, view.cluster()),
     ]);

@@ -15,6 +15,7 @@ export class NodeInfo {
   #node!: Node;
   readonly #tally: Tally<NodeInfo>;
   readonly #ports = new Map<string, number>();
+  readonly #withMounts = new Map<string, Task>();
   #reservedCpus = 0;
   #reservedMemory = 0;
 
@@ -62,6 +63,10 @@ export class NodeInfo {
     if (isEveryAddress(port.host_ip)) return this.#ports.has(anywhere);
     return this.#ports.has(there) || this.#ports.has(portKeys({ ...port, host_ip: '' })[1]);
   }
+  /** Their statuses may be out of date. */
+  tasksWithMounts(): Iterable<Task> {
+    return this.#withMounts.values();
+  }
   /** Returns the generic resources that the task would get here. The node must have room for it. */
   assign(task: Task): GenericResource[] {
     const reservations = task.spec.resources?.reservations;
@@ -77,6 +82,8 @@ export class NodeInfo {
       if (holders === 0) this.#ports.delete(key);
       else this.#ports.set(key, holders);
     }
+    if (sign < 0) this.#withMounts.delete(task.id);
+    else if (task.spec.container_spec.mounts.length > 0) this.#withMounts.set(task.id, task);
     if (!isWanted(task)) return;
     this.activeTasks += sign;
     this.#tally.count(task.service_id, this, sign);

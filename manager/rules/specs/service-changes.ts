@@ -5,7 +5,6 @@
 import { rfc3339 } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { staleFolders } from '../../../model/project/mounts.js';
 import { withRouteLabelOf } from '../../../model/route/service-routes.js';
 import { awaitsPromotion } from '../../../model/service/canary.js';
 import { isJob, modeOf } from '../../../model/service/mode.js';
@@ -16,7 +15,6 @@ import { sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, UpdateStatus } from '../../../proto/types.js';
 import type { Moment } from '../tasks/plan.js';
 import { statusWithLeftImage } from '../tasks/record.js';
-import { whyVersionStale } from '../tasks/stale-version.js';
 import { problem } from '../validate/problem.js';
 import { goodVersion, standingOf } from './good-version.js';
 import { withLastLogin } from './service-history.js';
@@ -42,9 +40,6 @@ export function returnTo(
   earlier: ServiceSpec,
   isAutomatic = false,
 ): Change & Pick<Service, 'auto_update_status'> {
-  const why = whyVersionStale(moment.view, stored.spec, earlier);
-  if (why !== undefined) throw swarmError('FOLDER_CONVERTED', { name: stored.spec.name, why });
-  if (!isAutomatic) checkNoStaleFolder(stored.spec, earlier);
   const spec = withLastLogin(moment.view, stored, earlier);
   // A second rollback must not put aborted canaries into all slots.
   const previous_spec = standingOf(moment, stored) === 'failed' || awaitsPromotion(stored) ? null : stored.spec;
@@ -52,12 +47,6 @@ export function returnTo(
   // A job has no rolling updates. It runs again with its earlier specification, or at the next time of its schedule.
   const update_status = isJob(spec) ? null : begun(moment, 'rollback_started', message);
   return { spec, previous_spec, update_status, auto_update_status: statusWithLeftImage(stored, spec) };
-}
-
-/** Only a deploy that fails goes back to such a folder, since the volume has then never served. */
-export function checkNoStaleFolder(current: ServiceSpec, earlier: ServiceSpec): void {
-  const [why] = staleFolders(current, earlier);
-  if (why !== undefined) throw problem(`service ${current.name} cannot be rolled back: ${why}`);
 }
 
 const unforced = ({ task_template: task }: ServiceSpec, before: ServiceSpec): ServiceSpec['task_template'] => ({
@@ -99,10 +88,7 @@ export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): C
     };
     return { spec, previous_spec, update_status: stored.update_status };
   }
-  if (!sameMessage(spec, stored.spec)) {
-    const good = goodVersion(moment, stored, spec);
-    return { spec, previous_spec: whyVersionStale(moment.view, spec, good) ? null : good, update_status };
-  }
+  if (!sameMessage(spec, stored.spec)) return { spec, previous_spec: goodVersion(moment, stored, spec), update_status };
   if (!isPaused && stored.update_status?.state !== 'rollback_completed') return undefined;
   return { spec, previous_spec: stored.previous_spec, update_status };
 }

@@ -9,6 +9,13 @@ import { wantsNoTasks } from '../../../model/service/stopped.js';
 import { makeServiceRevision, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
+import {
+  checkNoOlderData,
+  computeNextEpoch,
+  findUnacceptedData,
+  hasDirectories,
+  hasSameDirectories,
+} from '../directories/older-data.js';
 import { clusterLevel } from '../objects/levels.js';
 import type { Moment } from '../tasks/plan.js';
 import { lastOutcomeOf } from './outcome.js';
@@ -20,13 +27,15 @@ export interface Origin extends Partial<
   cause: ServiceRevision['cause'];
   /** The writer knows that the version before has failed. */
   hasFailed?: boolean;
+  /** A user agrees that the service gets older data than it has last written. */
+  acceptsOlderData?: boolean | undefined;
 }
 
 export const keepsRevisions = (view: StoreView): boolean => clusterLevel(view) >= REVISIONS_LEVEL;
 
 /**
  * Returns the write of `next`, and that of its revision if it has a new version. They must be one transaction. Whoever
- * may change the version of a service writes it through here. `stored`: undefined for a new service.
+ * may change the version of a service writes it through here. `stored`: undefined for a new service. Throws OLDER_DATA.
  */
 export function withRevision(
   moment: Moment,
@@ -35,7 +44,7 @@ export function withRevision(
   origin: Origin,
 ): StoreChange[] {
   const history = moment.view.serviceRevisions.byService(wanted.id);
-  const next = withAuthority(moment.view, stored, wanted, origin);
+  const next = withDataEpoch(moment, stored, withAuthority(moment.view, stored, wanted, origin), origin);
   const write = (object: Service): StoreChange => ({ action: stored ? 'update' : 'create', kind: 'service', object });
   const isNew = !stored || !isSameVersion(stored.spec, next.spec);
   // The tasks that show the outcome would be gone before the recorder looks.
@@ -56,6 +65,19 @@ export function withRevision(
     ...(closed ? [closed] : []),
     { action: 'create', kind: 'service_revision', object: revision },
   ];
+}
+
+/** A new epoch tells the scheduler that the service's directories were checked against all writes so far. */
+function withDataEpoch(
+  moment: Moment,
+  stored: Service | undefined,
+  next: Service,
+  { acceptsOlderData }: Origin,
+): Service {
+  if (!acceptsOlderData) checkNoOlderData(moment, [next.spec]);
+  const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : hasDirectories(next.spec);
+  const isRenewed = isChanged || (acceptsOlderData && findUnacceptedData(moment.view, next).length > 0);
+  return isRenewed ? { ...next, data_epoch: computeNextEpoch(moment, stored) } : next;
 }
 
 /** Returns `wanted` with the record of what in it the role `deploy` has caused. */

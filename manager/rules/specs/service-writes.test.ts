@@ -33,10 +33,10 @@ test('no rollback returns to the folder of a host that has become a volume', asy
   });
   await w.live(
     mounting({ type: 'bind', source: '/srv/db' }),
-    mounting({ type: 'volume', source: 'db' }, [{ path: './db', volume: 'db' }]),
+    mounting({ type: 'volume', source: 'db' }, [{ path: './db', volume: 'db', is_data: true }]),
   );
-  await assert.rejects(w.undo(), /its data is in the volume db now/);
-  await assert.rejects(w.undo(2), /its data is in the volume db now/);
+  await assert.rejects(w.undo(), { code: 'OLDER_DATA', message: /folder \/srv\/db .* volume db / });
+  await assert.rejects(w.undo(2), { code: 'OLDER_DATA', message: /folder \/srv\/db .* volume db / });
 });
 
 test('a revision whose secret, network or port is gone is refused before anything changes', async (t) => {

@@ -13,6 +13,7 @@ import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.j
 import { makeService, makeServiceSpec, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreChange } from '../../store/types.js';
+import { findUnacceptedData } from '../directories/older-data.js';
 import { noVersions } from '../objects/versions.js';
 import type { Moment } from '../tasks/plan.js';
 import { checkAgainstStored, withStoredIds } from '../validate/against-stored.js';
@@ -27,7 +28,7 @@ const BLANK = makeService({});
 const SKIPPED = { run_skipped: true, update_status: null };
 
 /** Who asks for a change. */
-type Asker = Pick<Origin, 'author' | 'stack_revision' | 'confinement'>;
+type Asker = Pick<Origin, 'author' | 'stack_revision' | 'confinement' | 'acceptsOlderData'>;
 
 /**
  * `skipsRun`: the service is a job or migration that has done its work in this version, and does not run.
@@ -61,7 +62,7 @@ export function creation(
   return withRevision(moment, undefined, service, { ...by, cause: 'created' });
 }
 
-/** Returns no change if the service has this specification, and no update to continue. */
+/** Returns no change if the service has this specification, no update to continue, and no data to accept. */
 export function update(
   moment: Moment,
   stored: Service,
@@ -70,7 +71,10 @@ export function update(
 ): StoreChange[] {
   checkCapabilityNames(spec.task_template.container_spec, stored.spec.task_template.container_spec);
   const change = changeOf(moment, stored, withStoredIds(moment.view, spec));
-  return change ? write(moment, stored, { ...change, ...(by.skipsRun && SKIPPED) }, { ...by, cause: 'updated' }) : [];
+  const origin = { ...by, cause: 'updated' } as const;
+  if (change) return write(moment, stored, { ...change, ...(by.skipsRun && SKIPPED) }, origin);
+  const endsWait = by.acceptsOlderData && findUnacceptedData(moment.view, stored).length > 0;
+  return endsWait ? withRevision(moment, stored, stored, origin) : [];
 }
 
 /** Undoes the last change, as `docker service rollback` does. */
@@ -95,7 +99,7 @@ export function rollbackTo(moment: Moment, stored: Service, number: number, by: 
   try {
     return restoration(moment, stored, revision.spec, { ...by, restores: number });
   } catch (error) {
-    if (!(error instanceof SwarmError)) throw error;
+    if (!(error instanceof SwarmError) || error.code === 'OLDER_DATA') throw error;
     throw swarmError('SERVICE_REVISION_UNUSABLE', { name, number, why: error.message }, { cause: error });
   }
 }

@@ -17,8 +17,8 @@ import { makeRoute } from '../../../proto/objects.js';
 import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
+import { mayRunWithoutConsent } from '../directories/older-data.js';
 import { hasTakenOver } from './head-start.js';
-import { whyVersionStale } from './stale-version.js';
 import { isDirty, isRefused, serves } from './task.js';
 
 /** What a task is made from. */
@@ -26,7 +26,7 @@ type Source = Pick<Task, 'spec' | 'spec_version' | 'ports' | 'route_ports' | 'co
 
 /**
  * Returns the service in the version that the slot with these tasks should run. If a secret, config or network of an
- * earlier version was removed, or one of its folders was converted to a volume, it is the present one.
+ * earlier version was removed, or it would get older data, it is the present one.
  * `service` must be the stored one, and no result of this function.
  */
 export function versionFor(tasks: readonly Task[], service: Service, view: StoreView): Service {
@@ -101,7 +101,8 @@ function stableSource(service: Service, view: StoreView): Source | undefined {
 
 function asMadeFrom(source: Source, service: Service, view: StoreView): Service | undefined {
   const { spec, spec_version, ports, confinement } = source;
-  if (!hasReferences(spec, view) || whyVersionStale(view, service.spec, { task_template: spec })) return undefined;
+  if (!hasReferences(spec, view) || !mayRunWithoutConsent(view, service, { ...service.spec, task_template: spec }))
+    return undefined;
   const versions = earlier.get(service) ?? new Map<number, Service>();
   earlier.set(service, versions);
   const known = versions.get(spec_version.index);

@@ -1,4 +1,5 @@
 /** What the records of volumes mean for tasks that have a node. The scheduler decides about the others. Pure. */
+import { describeWorkload, findOverlaps, isConflict } from '../../../model/directories/sharing.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isWanted } from '../../../model/task/state.js';
@@ -54,13 +55,22 @@ export function overrulesHistory(task: Task, nodeId: string, service: Service, v
 }
 
 /**
- * Whether the next task of the slot must write to the same copy of a volume as `old`, and so cannot run beside it.
- * `x-shared` says that it can.
+ * Whether the next task of the slot must write to the same copy of a volume as `old`, or is a server on the same data
+ * directory, and so cannot run beside it. `x-shared` says that it can.
  */
 export function sharesCopy(old: Task, service: Service, view: StoreView): boolean {
+  if (old.spec.container_spec.mounts.length === 0) return false;
   const next = nextOf(old, service);
-  return needsOf(next, service, view).some(
-    ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
+  const overlaps = findOverlaps(
+    describeWorkload(next, service.spec),
+    describeWorkload(old, service.spec),
+    view.nodes.get(old.node_id),
+  );
+  return (
+    overlaps.some((overlap) => isConflict(overlap, view.cluster())) ||
+    needsOf(next, service, view).some(
+      ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
+    )
   );
 }
 

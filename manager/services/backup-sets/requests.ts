@@ -25,6 +25,7 @@ import { checkBindSources } from './bind-sources.js';
 import { listSets, targetsFor } from './catalog.js';
 import { chooseSet } from './choice.js';
 import { checkVolumes, policyOf, volumesOf } from './contents.js';
+import { checkDirectories } from './directories.js';
 import { laterWalWarnings } from './later-wal.js';
 import { beginning, newOperationId, recordOf, volumesAtWork, withoutWork, written } from './record.js';
 import { searchBinds } from './socket-search.js';
@@ -124,8 +125,16 @@ export class BackupSetApi {
     const context = { view, now: clock.now(), newId: () => newId(random) };
     const { steps, replaces, ...plan } = planRestore(context, manifest, { ...request, stack }, binds);
     await checkBindSources(this.#options, { stack, services: plan.services }, caller.signal);
+    const ofData = await checkDirectories(this.#options, request, { stack, ...plan }, caller.signal);
     const ofWal = stack === set.stack ? await laterWalWarnings(view, caller, plan.volumes) : [];
-    return { set, stack, steps, replaces, warnings: [...warnings, ...plan.warnings, ...ofWal], operation_id: '' };
+    return {
+      set,
+      stack,
+      steps,
+      replaces,
+      warnings: [...warnings, ...plan.warnings, ...ofData, ...ofWal],
+      operation_id: '',
+    };
   }
 
   async #choose(request: RestoreStackRequest, caller: Caller): Promise<ReturnType<typeof chooseSet>> {

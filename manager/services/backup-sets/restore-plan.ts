@@ -4,7 +4,7 @@ import { bytesSize } from '../../../lib/human.js';
 import { bindsOf, isUsersPath } from '../../../model/host-paths/binds.js';
 import { commandToSupply } from '../../../model/image/built.js';
 import { COPY_LABEL, STACK_LABEL } from '../../../model/labels.js';
-import { isReproducible, staleFolders } from '../../../model/project/mounts.js';
+import { isReproducible } from '../../../model/project/mounts.js';
 import { checkStackSize } from '../../../model/revision/stack-size.js';
 import { matches, parseConstraint } from '../../../model/service/constraint.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -62,7 +62,6 @@ export function planRestore(
     : { manifest: original, warnings: [] };
   const live = servicesOf(view, stack);
   if (isCopy) checkOnlyCopies(view, stack, manifest);
-  else checkNoStaleFolders(stack, live, manifest);
   const objects = new ObjectPlan(context, stack, manifest);
   const services = manifest.services
     // A sidecar is checked against the service whose network it joins.
@@ -123,18 +122,6 @@ const outsidersOf = (view: StoreView, stack: string, volume: string): string[] =
   [...view.services.values()]
     .filter(({ spec }) => spec.labels[STACK_LABEL] !== stack && mountedNames(spec).includes(volume))
     .map(({ spec }) => spec.name);
-
-/** A set from before a conversion mounts the originals, and the next deploy would hide what is written there. */
-function checkNoStaleFolders(stack: string, live: readonly Service[], { services }: SetManifest): void {
-  for (const { spec } of services) {
-    const current = live.find((service) => service.spec.name === spec.name);
-    for (const why of current ? staleFolders(current.spec, spec) : [])
-      throw impossible(
-        stack,
-        `the set has ${spec.name} on a folder of its host, but ${why}. Choose a later set, or use "swarm volume restore" for single volumes`,
-      );
-  }
-}
 
 /** A copy may replace an earlier copy, and nothing else. */
 function checkOnlyCopies(view: StoreView, stack: string, { set, services }: SetManifest): void {
@@ -202,7 +189,7 @@ function checkServices({ view: stored, now }: Context, stack: string, services: 
         stack,
         `${spec.name} names a volume by its id, and would get a new one. Use "swarm volume restore"`,
       );
-    ofService(spec.name, () => creation({ view, now }, id, readSpec(spec), {}));
+    ofService(spec.name, () => creation({ view, now }, id, readSpec(spec), { acceptsOlderData: true }));
     view.services.put(service);
   }
 }

@@ -2,11 +2,13 @@
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
 import { isUnderWay, lastRequested } from '../../../model/revision/stack-history.js';
 import { stopTimeOf } from '../../../model/route/drain.js';
 import { toSecond } from '../../../model/volume/spans.js';
 import type { BackupSet, StackOperation, StackRevision, VolumeOperation } from '../../../proto/types.js';
 import { clusterIdOf } from '../../data/backups/repository.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import { variablesRestore } from '../../rules/objects/variables.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { hasEnded, isLost } from '../../rules/tasks/task.js';
@@ -198,6 +200,8 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
       lost_folders: [],
       sources: null,
       convert_folders: [],
+      // The request has had the consent, and the data has been replaced since.
+      accept_older_data: clusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
     },
     follows: lastRequested(moment.view.stackRevisions.byStack(stack))?.request_id ?? '',
     remove_services: servicesOf(moment.view, stack).map(({ spec }) => spec.name),

@@ -2,7 +2,7 @@
 import { swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
 import { assessStop } from '../../../model/convergence/stop.js';
-import { convertedBy, mountsOriginal, staleOriginals, volumeMountsOf } from '../../../model/host-paths/conversion.js';
+import { mountsOriginal, volumeMountsOf } from '../../../model/host-paths/conversion.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import type { ConvertedFolder } from '../../../proto/gen/swarm/v1/ConvertedFolder.js';
 import type { FolderConversion } from '../../../proto/gen/swarm/v1/FolderConversion.js';
@@ -12,7 +12,7 @@ import { checkedHostPath } from '../../data/host-paths/find.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 import { write } from './revision.js';
-import { observedOf, serviceOf, servicesOf } from './stack.js';
+import { observedOf, servicesOf } from './stack.js';
 
 const foldersOf = ({ conversion }: StackRevision): ConvertedFolder[] => conversion?.folders ?? [];
 
@@ -68,24 +68,13 @@ export function pausing(view: StoreView, revision: StackRevision): StoreChange[]
   return [withConversion(revision, { phase: 'pausing', paused }), ...running.map((one) => withStopped(one, true))];
 }
 
-/** Ends the pause, however the deploy has gone. A service that has missed the commit waits for the next deploy. */
+/** Ends the pause, however the deploy has gone. The scheduler holds a service that has missed the commit. */
 export function resuming(view: StoreView, revision: StackRevision): StoreChange[] {
   const { state, stack, conversion } = revision;
-  if (!conversion || (state === 'applying' && conversion.phase !== 'copying')) return [];
-  const paused = leftStopped(view, revision);
-  if (paused.length === conversion.paused.length) return [];
-  const due = servicesOf(view, stack).filter(
-    ({ stopped, spec: { name } }) => stopped && conversion.paused.includes(name) && !paused.includes(name),
-  );
-  return [withConversion(revision, { paused }), ...due.map((one) => withStopped(one, false))];
+  if (!conversion?.paused.length || (state === 'applying' && conversion.phase !== 'copying')) return [];
+  const due = servicesOf(view, stack).filter(({ stopped, spec }) => stopped && conversion.paused.includes(spec.name));
+  return [withConversion(revision, { paused: [] }), ...due.map((one) => withStopped(one, false))];
 }
-
-/** Returns the names of the paused services that would start on a stale original. */
-export const leftStopped = (view: StoreView, revision: StackRevision): string[] =>
-  (revision.conversion?.paused ?? []).filter((name) => {
-    const spec = serviceOf(view, revision.stack, name)?.spec;
-    return spec !== undefined && staleOriginals(spec, convertedBy(revision)).length > 0;
-  });
 
 const withStopped = (service: Service, stopped: boolean): StoreChange => ({
   action: 'update',

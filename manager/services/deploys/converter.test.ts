@@ -80,7 +80,7 @@ test('no rollback, paused update or earlier plan returns to the original of a co
         return !world.revisions.some(isUnderWay);
       });
     await neverStale();
-    await assert.rejects(world.begin([db('/srv/db')]), { code: 'FOLDER_CONVERTED' });
+    await assert.rejects(world.begin([db('/srv/db')]), { code: 'OLDER_DATA' });
     await world.begin([db('data', 'other:bad', more)], { rollback_on_failure: true });
     await neverStale();
     await world.pass(60_000);

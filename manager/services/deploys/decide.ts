@@ -3,12 +3,11 @@ import { nanosToMillis, parseTime, rfc3339, type Millis } from '../../../lib/clo
 import { cut } from '../../../lib/cut.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { someOf } from '../../../lib/some-of.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
 import type { StackRevision } from '../../../proto/types.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import type { StoreChange } from '../../store/types.js';
-import { awaitsCopy, leftStopped, resuming } from './conversion.js';
+import { awaitsCopy, resuming } from './conversion.js';
 import { firstAnswersOf, servicesToAsk, withAnswersBefore, type Evidence } from './faults.js';
 import { withRevertedFolders } from './folders.js';
 import { surplusOf } from './kept.js';
@@ -101,9 +100,7 @@ function withDeadline({ now }: Moment, revision: StackRevision, isOnHold: boolea
 
 /** A failure and its rollback are one transaction, so no change of leader can part them. */
 function ending(moment: Moment, revision: StackRevision, end: End): StoreChange[] {
-  const stopped = leftStopped(moment.view, revision);
-  const note = stopped.length > 0 ? `. Stopped until the next deploy: ${someOf(stopped)}` : '';
-  const message = cut(end.message, limits.status_text_bytes_max) + note;
+  const message = cut(end.message, limits.status_text_bytes_max);
   const over = ended(moment, revision, { ...end, message });
   const change = write('update', withRevertedFolders(moment, over) ?? over);
   const goesBack = end.state === 'failed' && revision.rollback_on_failure;

@@ -18,11 +18,11 @@ import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStack
 import type { Holder } from '../../../proto/rpc/caller.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
 import { confinementOf } from '../../access/roles/confined.js';
+import { checkNoOlderData } from '../../rules/directories/older-data.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
 import { readSpec } from '../../rules/specs/service-writes.js';
 import type { Moment } from '../../rules/tasks/plan.js';
-import { whyVersionStale } from '../../rules/tasks/stale-version.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { atLeastZero, invalid, ofService } from '../../rules/validate/problem.js';
 import { checkSites } from '../../rules/validate/routes.js';
@@ -51,7 +51,7 @@ interface Asker {
   holder?: Holder | undefined;
 }
 
-/** Throws DEPLOY_OVERTAKEN, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
+/** Throws DEPLOY_OVERTAKEN, OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
 export function accept(moment: Moment, request: DeployStackRequest, { author, holder }: Asker): Acceptance {
   const { view } = moment;
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
@@ -80,6 +80,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
     sources:
       clusterLevel(view) < SOURCES_LEVEL ? null : boundedSources(request.sources ?? sourcesOf(history, restored)),
     request_id: id,
+    accept_older_data: request.accept_older_data ?? false,
     restores,
     rollback_on_failure,
     timeout,
@@ -95,6 +96,11 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   if (!isNeeded(moment, plain, last)) return { changes: [], asked: plain };
   checkObjectsExist(moment, plain);
   checkConversion(view, plain);
+  if (!plain.accept_older_data)
+    checkNoOlderData(
+      moment,
+      work.changed.map(({ spec }) => spec),
+    );
   const target = rollback_on_failure ? rollbackTarget([...history, ...found, plain]) : undefined;
   // A deploy that this one supersedes may have removed a service already.
   const inherited = target && target === rollbackTarget(history) ? last?.former_logins : {};
@@ -151,9 +157,6 @@ function workOf(view: StoreView, request: DeployStackRequest, live: readonly Ser
       );
     }
     const current = byName.get(read.name) ?? null;
-    // A plan from the time of a conversion still has the originals.
-    const why = current && version === 0 ? whyVersionStale(view, current.spec, read) : undefined;
-    if (why !== undefined) throw swarmError('FOLDER_CONVERTED', { name: read.name, why });
     const spec = current && version > 0 ? assertServiceVersion(current, version).current(read) : read;
     return { current, spec, keeps_replicas, forces, run_skipped: run_skipped && current !== null };
   });

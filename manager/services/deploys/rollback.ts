@@ -1,13 +1,12 @@
 /** Makes the revision that undoes a failed deploy. Pure. */
-import { SwarmError, swarmError } from '../../../lib/errors.js';
-import { convertedSince, staleOriginals } from '../../../model/host-paths/conversion.js';
+import { SwarmError } from '../../../lib/errors.js';
 import { rollbackTarget } from '../../../model/revision/stack-history.js';
 import { withLoginOf } from '../../../model/revision/version.js';
 import { modeOf } from '../../../model/service/mode.js';
 import { dependentsFirst } from '../../../model/stack/dependency-order.js';
 import { inDeployOrder } from '../../../model/stack/deploy-order.js';
 import type { Service, ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { checkNoStaleFolder } from '../../rules/specs/service-changes.js';
+import { checkNoOlderData } from '../../rules/directories/older-data.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { checkNetworksExist } from '../../rules/validate/attachments.js';
 import { ofService } from '../../rules/validate/problem.js';
@@ -40,12 +39,7 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     name: target?.name ?? '',
   });
   try {
-    for (const spec of wanted) {
-      const [why] = staleOriginals(spec, convertedSince(history, blank.restores));
-      if (why !== undefined) throw swarmError('FOLDER_CONVERTED', { name: spec.name, why });
-    }
-    if (failed.state === 'succeeded')
-      for (const { current, spec } of changed) if (current) checkNoStaleFolder(current.spec, spec);
+    checkNoOlderData(moment, wanted);
     const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');
     // Who has caused the failed deploy has caused the way back too.
     const confinements = { ...target?.confinements, ...failed.confinements };

@@ -50,11 +50,11 @@ export class StackApi {
     return revision ? stackRevisionSummary(revision) : null;
   }
 
-  /** Logins and confinements are in no plan, so only the managers can tell whether they are new. */
+  /** Logins, confinements and accepted data are in no plan, so only the managers can tell whether they are new. */
   async #storeUnshown(asked: StackRevision): Promise<void> {
     const isNew = ({ service }: Step): boolean => {
       const live = this.#store.view.services.byName(service);
-      if (service in asked.logins || live?.unapproved_hosts.length) return true;
+      if (asked.accept_older_data || service in asked.logins || live?.unapproved_hosts.length) return true;
       return !sameMessage(live?.confinement, asked.confinements[service]);
     };
     for (const step of asked.steps.filter(isNew)) {

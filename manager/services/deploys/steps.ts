@@ -121,7 +121,12 @@ function writesOf(
   const live = serviceOf(view, revision.stack, step.service);
   const spec = specOf(revision, step);
   const login = revision.logins[step.service] ?? '';
-  const by = { author: revision.author, stack_revision: revision.number, confinement };
+  const by = {
+    author: revision.author,
+    stack_revision: revision.number,
+    confinement,
+    acceptsOlderData: revision.accept_older_data,
+  };
   const history = view.stackRevisions.byStack(revision.stack);
   const target = history.find(({ number }) => number === revision.restores);
   const hasRun = step.run_skipped || (target !== undefined && hasProvedItself(spec, target, history));

@@ -9,6 +9,7 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeNetwork, makeService, makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
+import { findDataProblems } from '../../rules/directories/problems.js';
 import { withCredentials } from '../../rules/specs/registry-auth.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { checkAttachable } from '../../rules/validate/attachments.js';
@@ -84,7 +85,8 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
   checkSites(view, { specs, removed: request.remove_services }, now);
   for (const spec of specs) checkDependencyCycle(spec, (name) => wanted.get(name) ?? view.services.byName(name)?.spec);
   const { services } = yield* preview(view, { ...request, specs }, now);
-  return { services, ingress_addresses_missing: yield* ingressShortage(view, specs, services) };
+  const data_problems = yield* findDataProblems({ view, now }, { ...request, specs });
+  return { services, data_problems, ingress_addresses_missing: yield* ingressShortage(view, specs, services) };
 }
 
 /** A route may move from a service that is updated or removed to another one in the same request. */

@@ -52,7 +52,10 @@ export class ServiceApi {
     await this.#store.update((view) => {
       const moment = { view, now: this.#clock.now() };
       checkClusterForStandby(view, spec);
-      return withSitesChecked(moment, creation(moment, id, spec, { author }));
+      return withSitesChecked(
+        moment,
+        creation(moment, id, spec, { author, acceptsOlderData: request.accept_older_data }),
+      );
     });
     return this.get(id);
   }
@@ -69,10 +72,11 @@ export class ServiceApi {
       const { current } = assertServiceVersion(stored, request.version);
       const moment = { view, now: this.#clock.now() };
       const { to_revision: number } = request;
-      if (!asked) return number ? rollbackTo(moment, stored, number, { author }) : rollback(moment, stored, { author });
+      const by = { author, acceptsOlderData: request.accept_older_data };
+      if (!asked) return number ? rollbackTo(moment, stored, number, by) : rollback(moment, stored, by);
       const wanted = withCredentials(current(asked), stored, request.registry_auth_from);
       checkClusterForStandby(view, wanted, stored.spec);
-      const changes = update(moment, stored, wanted, { author });
+      const changes = update(moment, stored, wanted, by);
       return changes.length > 0 ? withSitesChecked(moment, changes) : reapplied(stored, request);
     });
     return this.get(id);

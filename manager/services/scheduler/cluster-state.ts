@@ -6,6 +6,7 @@ import { isWanted, occupies } from '../../../model/task/state.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
 import type { Node, Task } from '../../../proto/types.js';
 import { Demands } from '../../rules/placement/demands.js';
+import { runsKnownServer } from '../../rules/placement/directory-terms.js';
 import { NodeInfo } from '../../rules/placement/node-info.js';
 import { Tally } from '../../rules/placement/tally.js';
 import { membersOf } from '../../rules/tasks/pods.js';
@@ -19,14 +20,14 @@ function isPlaceable(task: Task): boolean {
 /**
  * Returns a key for tasks that are placed alike: they belong to the same service and version, have the same volumes,
  * paths and networks, and the same node if they have one. If there is no version, the key contains their demands. The tasks
- * of a pod differ by slot.
+ * of a pod differ by slot, and so do database servers.
  */
 function groupKey(task: Task, view: StoreView): string {
   const { networks } = view;
   const has = [...volumeNamesOf(task), ...task.networks.map(({ network_id }) => network_id)];
   has.push(...bindsOf(task).map(({ path }) => path));
   if (task.owner_task) has.push(task.owner_task.id);
-  else if (membersOf(task.service_name, view).length > 0) has.push(String(task.slot));
+  else if (membersOf(task.service_name, view).length > 0 || runsKnownServer(task, view)) has.push(String(task.slot));
   const key = `${task.service_id}@${task.spec_version.index} ${task.node_id} ${task.replaces && 'moves'} ${has.join()}`;
   return task.spec_version.index === 0 ? `${key} ${new Demands(task, networks).key} ${preferencesOf(task)}` : key;
 }
@@ -43,6 +44,14 @@ function concernsPaths(event: StoreEvent): boolean {
   if (event.kind !== 'task') return event.kind === 'service' || event.kind === 'cluster';
   const task = event.object;
   return task.slot !== 0 && task.node_id !== '' && bindsOf(task).some(({ writes }) => writes);
+}
+
+function mayFreeDirectory(event: StoreEvent): boolean {
+  if (event.kind !== 'task') return event.kind === 'service' || event.kind === 'cluster';
+  const task = event.object;
+  return (
+    task.node_id !== '' && task.spec.container_spec.mounts.length > 0 && (event.action === 'remove' || !occupies(task))
+  );
 }
 
 /**
@@ -124,6 +133,8 @@ export class ClusterState {
   readonly owners = new Set<Group>();
   /** Waiting groups with bind mounts. The services and tasks that share their paths decide where they fit. */
   readonly withPaths = new Set<Group>();
+  /** Waiting groups with mounts. Any service or task that shares a directory with them may end their wait. */
+  readonly withMounts = new Set<Group>();
   /** Whether tasks wait while nodes are asked about their paths. A preview goes by what is known. */
   awaitsAnswers = true;
   /** A node was added, removed or changed. Waiting tasks may fit now, or wait for another reason. */
@@ -198,6 +209,7 @@ export class ClusterState {
   apply(event: StoreEvent, view: StoreView): void {
     if (this.owners.size > 0 && concernsMembers(event)) for (const group of this.owners) this.setDue(group);
     if (this.withPaths.size > 0 && concernsPaths(event)) for (const group of this.withPaths) this.setDue(group);
+    if (this.withMounts.size > 0 && mayFreeDirectory(event)) for (const group of this.withMounts) this.setDue(group);
     if (event.kind === 'node') {
       if (event.action === 'remove') this.#removeNode(event.object.id);
       else this.#putNode(event.object, view);
@@ -290,6 +302,7 @@ export class ClusterState {
       group = new Group(key, task);
       this.#groups.set(key, group);
       if (task.slot !== 0 && bindsOf(task).length > 0) this.withPaths.add(group);
+      if (task.spec.container_spec.mounts.length > 0) this.withMounts.add(group);
       for (const name of group.volumes)
         this.#byVolume.set(name, (this.#byVolume.get(name) ?? new Set<Group>()).add(group));
     }
@@ -320,6 +333,7 @@ export class ClusterState {
     }
     this.owners.delete(holder);
     this.withPaths.delete(holder);
+    this.withMounts.delete(holder);
     this.due.delete(holder);
     this.dueBound.delete(holder);
   }

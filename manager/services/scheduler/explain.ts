@@ -3,7 +3,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { formatWait } from '../../../lib/format.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { mapInSteps, type Steps } from '../../../lib/slices.js';
-import { taskReason } from '../../../model/reasons.js';
+import { isHeldForData, taskReason } from '../../../model/reasons.js';
 import { constraintText, isMet, parseConstraint } from '../../../model/service/constraint.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isOwnEnd, isTerminal, isWanted } from '../../../model/task/state.js';
@@ -126,6 +126,7 @@ function running({ running_since: since }: Task, on: string): string {
 
 function waitingForVolume({ status }: Task, { delay }: VolumeTerms): string {
   if (delay) return `The task cannot be placed yet: ${delay.text}`;
+  if (isHeldForData(status)) return `The task may not start: ${status.err}`;
   if (taskReason(status) === 'awaits_path') return `The task waits for a path of the host: ${status.err}`;
   return taskReason(status) === 'awaits_volume' ? `The task waits for its data: ${status.err}` : '';
 }

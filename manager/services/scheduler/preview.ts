@@ -16,6 +16,7 @@ import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.
 import { makeService, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { Demands } from '../../rules/placement/demands.js';
+import { runsKnownServer } from '../../rules/placement/directory-terms.js';
 import { assumingImages } from '../../rules/placement/filters/images.js';
 import { joined, ownerTaskFor } from '../../rules/tasks/pods.js';
 import { hasEnded } from '../../rules/tasks/task.js';
@@ -76,6 +77,8 @@ export function* preview(
   for (const { service } of proposed) draft.services.put(service);
   for (const { service } of removals) draft.services.remove(service.id);
   yield* draftVolumes(draft, all);
+  for (const task of all.flatMap(({ succession }) => succession.leaving))
+    if (runsKnownServer(task, view)) draft.tasks.put(markStopped(task));
   const leaving = new Set(all.flatMap(({ succession }) => succession.leaving.map(({ id }) => id)));
   for (const { service, succession } of all)
     yield* eachInSteps(succession.coming, (task) => state.restore(task.id, besideOwner(task, service, draft, leaving)));
@@ -119,7 +122,7 @@ export function* draftVolumes(draft: Draft, changes: readonly Change[]): Steps {
     const [stopping, starting] = [leaving.filter(hasVolumes), coming.filter(hasVolumes)];
     for (const task of stopping) {
       if (restarted.includes(task) && startsBesideOld([task], service, draft)) continue;
-      draft.tasks.put({ ...task, desired_state: 'shutdown', status: { ...task.status, state: 'shutdown' } });
+      draft.tasks.put(markStopped(task));
     }
     for (const task of starting) draft.tasks.put(task);
     for (const name of [...stopping, ...starting].flatMap(volumeNamesOf)) names.add(name);
@@ -134,6 +137,12 @@ export function* draftVolumes(draft: Draft, changes: readonly Change[]): Steps {
     yield;
   }
 }
+
+const markStopped = (task: Task): Task => ({
+  ...task,
+  desired_state: 'shutdown',
+  status: { ...task.status, state: 'shutdown' },
+});
 
 const hasVolumes = (task: Task): boolean => volumeNamesOf(task).length > 0;
 

@@ -8,6 +8,7 @@ import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import type { Node, Task, TaskStatus } from '../../../proto/types.js';
 import { Demands } from '../../rules/placement/demands.js';
+import { getDirectoryTerms } from '../../rules/placement/directory-terms.js';
 import { hasImage, isImageUnchecked } from '../../rules/placement/filters/images.js';
 import type { NodeInfo } from '../../rules/placement/node-info.js';
 import { podDemand } from '../../rules/placement/pod-demand.js';
@@ -97,7 +98,7 @@ class Pass {
   readonly #restricted: { group: Group; demands: Demands }[] = [];
   readonly #predecessors: Predecessors;
   readonly #keptRoom: KeptRoom;
-  /** The store with this pass's tasks that have volumes or paths, and with their claims. */
+  /** The store with this pass's tasks that have mounts, and with their claims. */
   readonly #draft: Draft;
   #isolated: ReadonlySet<string> | undefined;
 
@@ -182,7 +183,8 @@ class Pass {
       if (group.isEmpty) continue;
       const err = refusals.get(key) ?? this.#refusal(group, demands);
       refusals.set(key, err);
-      const error = this.#pathError(group.sample) ?? { err, reason_code: 'no_node' };
+      const error = this.#directoryError(group.sample) ??
+        this.#pathError(group.sample) ?? { err, reason_code: 'no_node' };
       yield* eachInSteps(group.tell(error.err), (task) => this.#tell(task, error));
       yield;
     }
@@ -192,7 +194,8 @@ class Pass {
         const terms = this.#termsOf(task);
         const ofPaths = terms.delay ? undefined : this.#pathError(task);
         const ofVolumes = terms.error((nodeId) => this.#refusalsOn(nodeId, task, demands));
-        const error = ofPaths?.reason_code === 'awaits_path' ? ofPaths : (ofVolumes ?? ofPaths);
+        const ofData = ofPaths?.reason_code === 'awaits_path' ? ofPaths : (ofVolumes ?? ofPaths);
+        const error = (terms.delay ? undefined : this.#directoryError(task)) ?? ofData;
         this.#tell(task, error ?? { err: this.#refusal(group, demands), reason_code: 'no_node' });
         yield;
       }
@@ -217,6 +220,23 @@ class Pass {
   /** Whether nodes are being asked about paths. Their answers change the nodes, so the task is due again. */
   #isUnchecked(task: Task): boolean {
     return this.#state.awaitsAnswers && this.#withMembers(task).some((one) => hasUncheckedPaths(one, this.#draft));
+  }
+
+  /** Undefined: neither another server nor older data is the cause of the task's wait. */
+  #directoryError(task: Task): TaskError | undefined {
+    const [error] = this.#withMembers(task).flatMap((one) => {
+      const directories = getDirectoryTerms(one, this.#draft);
+      if (!directories) return [];
+      const [demands, volumes] = [new Demands(one, this.#state.networks), this.#termsOf(one)];
+      const paths = pathTermsOf(one, this.#draft);
+      const isCandidate = (info: NodeInfo): boolean =>
+        [info.id, ''].includes(task.node_id) &&
+        demands.suits(info) &&
+        volumes.allows(info.id) &&
+        paths?.allows(info.node) !== false;
+      return directories.getError([...this.#state.nodes.values()].filter(isCandidate)) ?? [];
+    });
+    return error;
   }
 
   /** Undefined: no bind mount is the cause of the task's wait. */
@@ -332,9 +352,18 @@ class Pass {
     const writes = terms?.writes(info.id, this.#timestamp);
     const expected = writes && terms?.expectedOn(info.id, writes);
     const expects_image = hasImage(info.node, task) || pullRecordFor(this.#state.view, task) !== undefined;
-    const to = { ...task, node_id: info.id, assigned_generic_resources, expects_image, ...expected, status };
+    const data_epoch = getDirectoryTerms(task, this.#draft)?.computeEpoch(info.node) ?? 0;
+    const to = {
+      ...task,
+      node_id: info.id,
+      assigned_generic_resources,
+      expects_image,
+      data_epoch,
+      ...expected,
+      status,
+    };
     this.#state.reserve(to);
-    if (terms || bindsOf(task).length > 0) this.#draft.tasks.put(to);
+    if (task.spec.container_spec.mounts.length > 0) this.#draft.tasks.put(to);
     this.decisions.push({ from: task, to, node: info.node, ...(writes && { volumes: this.#claim(writes) }) });
   }
 

@@ -18,6 +18,8 @@ const BLOCKED: readonly (TaskReason | undefined)[] = [
   'awaits_node',
   'awaits_volume',
   'awaits_path',
+  'directory_in_use',
+  'older_data',
 ];
 
 /**

@@ -4,8 +4,11 @@ import type { ServiceSpecInput as _swarm_v1_ServiceSpecInput, ServiceSpec as _sw
 
 export interface CreateServiceRequestInput {
   'spec'?: (_swarm_v1_ServiceSpecInput | null);
+  'accept_older_data'?: (boolean);
+  '_accept_older_data'?: "accept_older_data";
 }
 
 export interface CreateServiceRequest {
   'spec': (_swarm_v1_ServiceSpec | null);
+  'accept_older_data'?: (boolean);
 }

@@ -19,6 +19,8 @@ export interface DeployStackRequestInput {
   'lost_folders'?: (string)[];
   'convert_folders'?: (_swarm_v1_ConvertedFolderInput)[];
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
+  'accept_older_data'?: (boolean);
+  '_accept_older_data'?: "accept_older_data";
 }
 
 export interface DeployStackRequest {
@@ -35,4 +37,5 @@ export interface DeployStackRequest {
   'lost_folders': (string)[];
   'convert_folders': (_swarm_v1_ConvertedFolder)[];
   'sources': (_swarm_v1_DeploySources | null);
+  'accept_older_data'?: (boolean);
 }

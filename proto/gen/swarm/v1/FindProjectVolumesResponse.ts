@@ -6,9 +6,11 @@ import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion 
 export interface FindProjectVolumesResponseInput {
   'volumes'?: (_swarm_v1_ProjectVolumeInput)[];
   'wanted'?: (_swarm_v1_FolderVersionInput)[];
+  'written_volumes'?: (string)[];
 }
 
 export interface FindProjectVolumesResponse {
   'volumes': (_swarm_v1_ProjectVolume)[];
   'wanted': (_swarm_v1_FolderVersion)[];
+  'written_volumes': (string)[];
 }

@@ -36,6 +36,7 @@ export interface HostPathInput {
   'written'?: (boolean);
   'services'?: (string)[];
   'asked_after'?: (number | string | Long);
+  'real_path'?: (string);
 }
 
 export interface HostPath {
@@ -45,4 +46,5 @@ export interface HostPath {
   'written': (boolean);
   'services': (string)[];
   'asked_after': (number);
+  'real_path': (string);
 }

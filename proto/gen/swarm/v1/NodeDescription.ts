@@ -11,6 +11,7 @@ import type { EncryptionStatusInput as _swarm_v1_EncryptionStatusInput, Encrypti
 import type { HostSubnetInput as _swarm_v1_HostSubnetInput, HostSubnet as _swarm_v1_HostSubnet } from '../../swarm/v1/HostSubnet.js';
 import type { PathStatusInput as _swarm_v1_PathStatusInput, PathStatus as _swarm_v1_PathStatus } from '../../swarm/v1/PathStatus.js';
 import type { NodeFaultInput as _swarm_v1_NodeFaultInput, NodeFault as _swarm_v1_NodeFault } from '../../swarm/v1/NodeFault.js';
+import type { WriteRecordInput as _swarm_v1_WriteRecordInput, WriteRecord as _swarm_v1_WriteRecord } from '../../swarm/v1/WriteRecord.js';
 
 export interface NodeDescriptionInput {
   'hostname'?: (string);
@@ -39,6 +40,7 @@ export interface NodeDescriptionInput {
   'paths'?: (_swarm_v1_PathStatusInput | null);
   'data_path_mtu'?: (number);
   'faults'?: (_swarm_v1_NodeFaultInput)[];
+  'write_records'?: (_swarm_v1_WriteRecordInput)[];
 }
 
 export interface NodeDescription {
@@ -68,4 +70,5 @@ export interface NodeDescription {
   'paths': (_swarm_v1_PathStatus | null);
   'data_path_mtu': (number);
   'faults': (_swarm_v1_NodeFault)[];
+  'write_records': (_swarm_v1_WriteRecord)[];
 }

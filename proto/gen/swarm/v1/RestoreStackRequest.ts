@@ -13,6 +13,8 @@ export interface RestoreStackRequestInput {
   'replace'?: (boolean);
   'dry_run'?: (boolean);
   'drop_constraints'?: (boolean);
+  'accept_older_data'?: (boolean);
+  '_accept_older_data'?: "accept_older_data";
 }
 
 export interface RestoreStackRequest {
@@ -27,4 +29,5 @@ export interface RestoreStackRequest {
   'replace': (boolean);
   'dry_run': (boolean);
   'drop_constraints': (boolean);
+  'accept_older_data'?: (boolean);
 }

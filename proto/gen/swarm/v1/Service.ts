@@ -39,6 +39,7 @@ export interface ServiceInput {
   'unapproved_hosts'?: (string)[];
   'former_routes'?: (_swarm_v1_FormerRoutesInput | null);
   'pulled_images'?: (_swarm_v1_PulledImageInput)[];
+  'data_epoch'?: (number | string | Long);
 }
 
 export interface Service {
@@ -66,4 +67,5 @@ export interface Service {
   'unapproved_hosts': (string)[];
   'former_routes': (_swarm_v1_FormerRoutes | null);
   'pulled_images': (_swarm_v1_PulledImage)[];
+  'data_epoch': (number);
 }

@@ -159,6 +159,7 @@ export interface StackRevisionInput {
   'routes_await'?: (string)[];
   'removal'?: (_swarm_v1_StackRemovalInput | null);
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
+  'accept_older_data'?: (boolean);
 }
 
 export interface StackRevision {
@@ -196,4 +197,5 @@ export interface StackRevision {
   'routes_await': (string)[];
   'removal': (_swarm_v1_StackRemoval | null);
   'sources': (_swarm_v1_DeploySources | null);
+  'accept_older_data': (boolean);
 }

@@ -123,6 +123,7 @@ export interface TaskInput {
   'oom_killed_at'?: (string);
   'checks_ports'?: (boolean);
   'quick_checks'?: (_swarm_v1_Task_QuickChecksInput);
+  'data_epoch'?: (number | string | Long);
   '_stop_grace_period'?: "stop_grace_period";
 }
 
@@ -168,4 +169,5 @@ export interface Task {
   'oom_killed_at': (string);
   'checks_ports': (boolean);
   'quick_checks': (_swarm_v1_Task_QuickChecks);
+  'data_epoch': (number);
 }

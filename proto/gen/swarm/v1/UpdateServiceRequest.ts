@@ -26,7 +26,9 @@ export interface UpdateServiceRequestInput {
   'registry_auth_from'?: (_swarm_v1_UpdateServiceRequest_RegistryAuthFromInput);
   'note_reapplied'?: (boolean);
   'to_revision'?: (number | string | Long);
+  'accept_older_data'?: (boolean);
   '_to_revision'?: "to_revision";
+  '_accept_older_data'?: "accept_older_data";
 }
 
 export interface UpdateServiceRequest {
@@ -37,4 +39,5 @@ export interface UpdateServiceRequest {
   'registry_auth_from': (_swarm_v1_UpdateServiceRequest_RegistryAuthFrom);
   'note_reapplied': (boolean);
   'to_revision'?: (number);
+  'accept_older_data'?: (boolean);
 }

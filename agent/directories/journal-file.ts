@@ -1,0 +1,37 @@
+import { access, constants, open, readFile, rename, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { fileError, isMissingFile } from '../../lib/files.js';
+import type { JournalStorage } from './write-journal.js';
+
+const FILE = 'swarm-writes.json';
+
+/**
+ * Keeps the journal in the engine's data folder, so that it lasts as long as the volumes, whatever becomes of the node's
+ * state. `stateDir` is for a daemon that cannot write there.
+ */
+export function createJournalFile(engineFolder: string, stateDir: string): JournalStorage {
+  const findPath = async (): Promise<string> => {
+    const [isWritable] = await Promise.allSettled([access(engineFolder, constants.W_OK)]);
+    return join(isWritable.status === 'fulfilled' ? engineFolder : stateDir, FILE);
+  };
+  return {
+    read: async () => {
+      const path = await findPath();
+      return readFile(path, 'utf8').catch((error: unknown) => {
+        if (isMissingFile(error)) return undefined;
+        throw fileError('FILE_UNREADABLE', path, error);
+      });
+    },
+    write: async (text) => {
+      const path = await findPath();
+      try {
+        await writeFile(`${path}.new`, text, { flush: true, mode: 0o600 });
+        await rename(`${path}.new`, path);
+        const folder = await open(dirname(path));
+        await folder.sync().finally(() => folder.close());
+      } catch (error) {
+        throw fileError('FILE_UNWRITABLE', path, error);
+      }
+    },
+  };
+}

@@ -1,0 +1,180 @@
+/**
+ * Remembers which services have run on this node with which writable directories. The node's description carries the
+ * records to the managers, so restored managers and a new swarm know them too.
+ *
+ * Never: keeps a task from running because its disk fails, or touches a directory.
+ */
+import { parseTime, rfc3339, type Cancel, type Clock } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import { Mutex } from '../../lib/mutex.js';
+import { compareByTime, listWrites } from '../../model/directories/older-data.js';
+import type { Task, TaskStatus, WriteRecord } from '../../proto/types.js';
+
+export interface JournalStorage {
+  /** Undefined: nothing was written yet. */
+  read(): Promise<string | undefined>;
+  /** Replaces the text, whole or not at all. */
+  write(text: string): Promise<void>;
+}
+
+export interface JournalOptions {
+  /** Whether the engine has the volume. */
+  hasVolume: (name: string) => Promise<boolean>;
+  /** Called when the managers need the records again. */
+  onChange: () => void;
+  clock: Clock;
+  log: Log;
+}
+
+const formatKey = ({
+  service,
+  target,
+  volume,
+  path,
+}: Pick<WriteRecord, 'service' | 'target' | 'volume' | 'path'>): string =>
+  JSON.stringify([service, target, volume, path]);
+
+export class WriteJournal {
+  readonly #options: JournalOptions;
+  readonly #records = new Map<string, WriteRecord>();
+  /** The keys of the records that each running task uses. */
+  readonly #running = new Map<string, readonly string[]>();
+  readonly #saving = new Mutex();
+  #storage: JournalStorage | undefined;
+  #isDirty = false;
+  #isClosed = false;
+  #cancelPrune: Cancel | undefined;
+
+  constructor(options: JournalOptions) {
+    this.#options = options;
+  }
+
+  /** The most recent ones, as far as a description can have them. */
+  get records(): WriteRecord[] {
+    let bytes = 0;
+    return [...this.#records.values()]
+      .sort((a, b) => compareByTime(b, a))
+      .slice(0, limits.write_records_max)
+      .filter((record) => (bytes += Buffer.byteLength(JSON.stringify(record))) <= limits.write_records_bytes_max);
+  }
+
+  /** Call it whenever the engine has come up, and before any task starts. Never rejects. */
+  async open(storage: JournalStorage | undefined): Promise<void> {
+    if (storage && !this.#storage) await this.#load(storage);
+    this.#storage = storage;
+    await this.prune();
+  }
+
+  /** Says whether the task's container runs at present, and is ready. Idempotent. */
+  noteTask(task: Task, status: TaskStatus, isRunning: boolean): void {
+    if (task.run || task.spec.container_spec.mounts.length === 0 || this.#isClosed) return;
+    const before = this.#running.get(task.id) ?? [];
+    const writes = isRunning ? listWrites(task, status.written_volumes) : [];
+    if (writes.length === before.length) return;
+    const keys = writes.map(formatKey);
+    if (keys.length > 0) this.#running.set(task.id, keys);
+    else this.#running.delete(task.id);
+
+    const isJob = task.job_iteration !== null;
+    const last_write = rfc3339(this.#options.clock.now());
+    const isNews = writes.some((write) => (this.#records.get(formatKey(write))?.epoch ?? -1) < task.data_epoch);
+    for (const write of writes) {
+      const epoch = Math.max(task.data_epoch, this.#records.get(formatKey(write))?.epoch ?? 0);
+      this.#records.set(formatKey(write), { ...write, epoch, last_write, in_use: !isJob });
+    }
+    const used = new Set([...this.#running.values()].flat());
+    for (const key of before.filter((one) => !used.has(one))) {
+      const record = this.#records.get(key);
+      if (record) this.#records.set(key, { ...record, last_write, in_use: false });
+    }
+    // A job may have thousands of short tasks, and each change of the description is a commit.
+    if (isNews || !isJob) this.#publish();
+  }
+
+  /** Forgets the volumes that no longer exist, since their data cannot be missed. Never rejects. */
+  async prune(): Promise<void> {
+    const { hasVolume, log } = this.#options;
+    const unused = [...this.#records].filter(([, record]) => isPrunable(record));
+    try {
+      for (const [key, record] of unused) {
+        if ((await hasVolume(record.volume)) || this.#records.get(key) !== record) continue;
+        this.#records.delete(key);
+        this.#publish();
+      }
+    } catch (error) {
+      log.debug({ err: messageOf(error) }, 'cannot check which volumes still exist');
+    }
+    this.#schedulePrune();
+  }
+
+  /** Resolves when the disk has all records. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#cancelPrune?.();
+    this.#isDirty ||= this.#running.size > 0;
+    await this.#save();
+  }
+
+  #publish(): void {
+    if (this.#isClosed) return;
+    const kept = new Set(this.records);
+    for (const [key, record] of this.#records) if (!kept.has(record)) this.#records.delete(key);
+    this.#isDirty = true;
+    void this.#save();
+    this.#schedulePrune();
+    this.#options.onChange();
+  }
+
+  #schedulePrune(): void {
+    if (this.#cancelPrune || this.#isClosed || ![...this.#records.values()].some(isPrunable)) return;
+    this.#cancelPrune = this.#options.clock.after(limits.write_records_prune_ms, () => {
+      this.#cancelPrune = undefined;
+      void this.prune();
+    });
+  }
+
+  async #load(storage: JournalStorage): Promise<void> {
+    const { clock, log } = this.#options;
+    try {
+      const text = await storage.read();
+      for (const record of text === undefined ? [] : parseJournal(text)) {
+        // The last daemon was killed, so the task may have written until now.
+        const last_write = record.in_use ? rfc3339(clock.now()) : record.last_write;
+        this.#records.set(formatKey(record), { ...record, last_write, in_use: false });
+      }
+    } catch (error) {
+      log.warn({ err: messageOf(error) }, 'cannot read which services have written to which directories');
+    }
+  }
+
+  #save(): Promise<void> {
+    const { clock, log } = this.#options;
+    return this.#saving.run(async () => {
+      if (!this.#isDirty) return;
+      this.#isDirty = false;
+      const ended = this.#isClosed && { in_use: false, last_write: rfc3339(clock.now()) };
+      const records = this.records.map((record) => (record.in_use ? { ...record, ...ended } : record));
+      await this.#storage?.write(`${JSON.stringify({ version: 1, records })}\n`).catch((error: unknown) => {
+        this.#isDirty = true;
+        log.warn({ err: messageOf(error) }, 'cannot store which services have written to which directories');
+      });
+    });
+  }
+}
+
+/** The export of a file server has no name in the engine. */
+const isPrunable = ({ volume, in_use }: WriteRecord): boolean => volume !== '' && !volume.includes(':') && !in_use;
+
+/** Managers refuse a description with an invalid record, so a damaged file must not get that far. */
+function parseJournal(text: string): WriteRecord[] {
+  const { records } = JSON.parse(text) as { records: Partial<Record<keyof WriteRecord, unknown>>[] };
+  return records.map(({ service, target, volume, path, is_project_folder, epoch, last_write, in_use }) => {
+    const hasTexts = [service, target, volume, path, last_write].every((value) => typeof value === 'string');
+    const hasEpoch = Number.isInteger(epoch) && Number(epoch) >= 0 && Number(epoch) <= limits.data_epoch_max;
+    if (!hasTexts || !hasEpoch || Number.isNaN(parseTime(String(last_write)))) throw new Error('a record is damaged');
+    const flags = { is_project_folder: is_project_folder === true, in_use: in_use === true };
+    return { service, target, volume, path, epoch, last_write, ...flags } as WriteRecord;
+  });
+}

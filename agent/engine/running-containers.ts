@@ -1,0 +1,27 @@
+/** Reads what the containers of an engine run, and on which directories. */
+import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
+import type { EngineClient } from '../../engine/client.js';
+import type { RunningContainer } from './engine.js';
+
+export async function listRunningContainers(
+  client: Pick<EngineClient, 'get' | 'find'>,
+  isWanted: (id: string) => boolean,
+): Promise<RunningContainer[]> {
+  const listed = await client.get<(Pick<ContainerInfo, 'Id'> & { Mounts: unknown[] | null })[]>('/containers/json');
+  const found: RunningContainer[] = [];
+  for (const { Id: id } of listed.filter(({ Id, Mounts }) => Mounts?.length && isWanted(Id))) {
+    const details = await client.find<ContainerInspectInfo>(`/containers/${id}/json`);
+    if (!details?.State.Running) continue;
+    const { Name: name, Config: config, Path: program, Args: args, Mounts: mounts } = details;
+    found.push({
+      name: name.replace(/^\//, ''),
+      image: config.Image,
+      words: [program, ...args],
+      env: config.Env ?? [],
+      mounts: mounts.flatMap(({ Type: type, Name: volume, Source: path, Destination: target, RW: isWritable }) =>
+        type === 'bind' || type === 'volume' ? { type, source: volume ?? path, target, read_only: !isWritable } : [],
+      ),
+    });
+  }
+  return found;
+}

@@ -1,0 +1,17 @@
+import type { ContainerConfig, RunningContainer } from '../engine/engine.js';
+
+/** Returns what an engine reports of a container with this configuration, if its image has no command. */
+export function describeConfig({
+  name,
+  Image = '',
+  Entrypoint = [],
+  Cmd = [],
+  Env = [],
+  HostConfig,
+}: ContainerConfig): RunningContainer {
+  const mounts = (HostConfig?.Mounts ?? []).flatMap(
+    ({ Type: type, Source: source, Target: target, ReadOnly = false }) =>
+      type === 'bind' || type === 'volume' ? { type, source, target, read_only: ReadOnly } : [],
+  );
+  return { name, image: Image, words: [Entrypoint, Cmd].flat(), env: Env, mounts };
+}

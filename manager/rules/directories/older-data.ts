@@ -1,0 +1,180 @@
+/** Applies the rule against older data (model/directories/older-data.ts) to the store. Pure. */
+import { parseTime, type Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { hasDefault } from '../../../model/defaults.js';
+import {
+  containsDirectory,
+  formatDirectory,
+  isHostFolder,
+  isSameDirectory,
+  type Directory,
+} from '../../../model/directories/directory.js';
+import {
+  describeOlderData,
+  findOlderData,
+  isConvertedOriginal,
+  listTrackedMounts,
+  listWrites,
+  type NodeWrite,
+  type OlderData,
+} from '../../../model/directories/older-data.js';
+import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
+import { convertedBy, volumeMountsOf } from '../../../model/host-paths/conversion.js';
+import { findingOn, isBare } from '../../../model/host-paths/entries.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { nodeName } from '../../../model/node/name.js';
+import { isUsedBy } from '../../../model/volume/copies.js';
+import { firstTaskOf } from '../../../model/volume/policy.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { clusterLevel, nodeLevel } from '../objects/levels.js';
+
+export interface Moment {
+  view: StoreView;
+  now: Millis;
+}
+
+/** Returns the write records of all nodes. It leaves out folders that have no data to lose, and single files. */
+export function listNodeWrites(view: StoreView): NodeWrite[] {
+  return [...view.nodes.values()].flatMap((node) =>
+    (node.description?.write_records ?? []).flatMap((record) => {
+      const found = isHostFolder(record) ? findingOn(node, record.path) : undefined;
+      const isVoid = found && (found.content === 'file' || (isBare(found) && !record.in_use));
+      const in_use = record.in_use && node.status.state === 'ready';
+      return isVoid ? [] : { ...record, in_use, node: nodeName(node) };
+    }),
+  );
+}
+
+/** Returns the older data that the specification mounts, whether or not a user has accepted it before. */
+function findInSpec(view: StoreView, spec: ServiceSpec, unrecorded: readonly NodeWrite[] = []): OlderData[] {
+  if (!spec.task_template.container_spec.mounts.some(({ read_only }) => !read_only)) return [];
+  const hasEarlierData = (directory: Directory, newer: NodeWrite): boolean =>
+    isHostFolder(directory)
+      ? newer.is_project_folder && [...view.nodes.values()].some((node) => !isBare(findingOn(node, directory.path)))
+      : [...view.volumes.byName(directory.volume)].some((volume) => volume.has_data && isUsedBy(volume, spec.name));
+  const task = firstTaskOf(spec, view.services.byName(spec.name)?.id);
+  const recorded = findOlderData(task, [...listNodeWrites(view), ...unrecorded], hasEarlierData);
+  const converted = findConvertedOriginals(view, spec);
+  return [
+    ...recorded,
+    ...converted.filter(({ directory }) => !recorded.some((one) => sameMessage(one.directory, directory))),
+  ];
+}
+
+/** The history of a stack knows its conversions before any task has run, and also those on nodes without records. */
+function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[] {
+  const { name: service, labels } = spec;
+  const history = view.stackRevisions.byStack(labels[STACK_LABEL] ?? '');
+  return history.flatMap((revision) =>
+    convertedBy(revision).flatMap((folder) => {
+      const { node_id, path, volume } = folder;
+      // A later deploy may have left the volume on purpose.
+      const versions = history.flatMap(({ number, state, services }) =>
+        number === revision.number || (number > revision.number && state === 'succeeded') ? services : [],
+      );
+      const last = versions.findLast(({ name }) => name === service);
+      const hasData = [...view.volumes.byName(volume)].some(({ has_data }) => has_data);
+      const [mount] = last && hasData ? volumeMountsOf(last, folder) : [];
+      if (!mount) return [];
+      const times = { epoch: parseTime(revision.created_at), last_write: revision.created_at, in_use: false };
+      const node = view.nodes.get(node_id);
+      const write = {
+        service,
+        target: mount.target,
+        node: node ? nodeName(node) : '',
+        is_project_folder: true,
+        ...times,
+      };
+      return listTrackedMounts(firstTaskOf(spec))
+        .filter(({ directory }) => containsDirectory({ volume: '', path }, directory))
+        .map(({ directory }) => ({ service, directory, older: undefined, newer: { ...write, volume, path: '/' } }));
+    }),
+  );
+}
+
+/**
+ * Returns the older data for which the tasks of a stored service wait. That is after a recovery of the managers: the
+ * nodes have seen a switch of which the store does not know.
+ */
+export const findUnacceptedData = (view: StoreView, service: Service): OlderData[] =>
+  findInSpec(view, service.spec).filter((found) => isUnknownSwitch(view, service, found));
+
+/** Returns the reason of such a task, and both ways to end its wait. */
+export function describeUnacceptedData(found: OlderData, { name, labels }: ServiceSpec): string {
+  const stack = labels[STACK_LABEL];
+  const newer =
+    stack === undefined
+      ? `mount the ${formatDirectory(found.newer)} in its place`
+      : `deploy the current file of stack ${stack} again`;
+  const older = `use "swarm service update --accept-older-data ${shellQuote(name)}"`;
+  return `${describeOlderData(found)}. To go on with the newer data, ${newer}. To go on without it, ${older}`;
+}
+
+const isUnknownSwitch = (view: StoreView, { data_epoch }: Service, { newer }: OlderData): boolean =>
+  newer.epoch > Math.max(data_epoch, view.services.byName(newer.service)?.data_epoch ?? 0);
+
+const listDirectories = (spec: ServiceSpec): Directory[] =>
+  listTrackedMounts(firstTaskOf(spec)).flatMap(({ directory, isWritable }) => (isWritable ? directory : []));
+
+export const hasDirectories = (spec: ServiceSpec): boolean => listDirectories(spec).length > 0;
+
+export const hasSameDirectories = (a: ServiceSpec, b: ServiceSpec): boolean =>
+  sameMessage(listDirectories(a), listDirectories(b));
+
+/** Returns the older data to which `spec` would switch a service. `stored`: undefined for a new one. */
+export function findSwitchToOlderData(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
+  if (stored && hasSameDirectories(stored.spec, spec)) return [];
+  const present = stored ? listDirectories(stored.spec) : [];
+  const isKept = ({ directory }: OlderData): boolean => present.some((one) => sameMessage(one, directory));
+  const unrecorded = stored ? inferWrites(view, stored, spec) : [];
+  return findInSpec(view, spec, unrecorded).filter(
+    (found) => !stored || !isKept(found) || isUnknownSwitch(view, stored, found),
+  );
+}
+
+/** Returns the writes to the directories that `next` drops, by tasks whose nodes are too old for records, or have yet to send them. */
+function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeWrite[] {
+  const kept = listDirectories(next);
+  return [...view.tasks.byService(stored.id)].flatMap((task) => {
+    const node = view.nodes.get(task.node_id);
+    const in_use = task.status.state === 'running' && node?.status.state === 'ready';
+    if (!node || task.running_since === '' || (!in_use && nodeLevel(node) >= WRITE_RECORDS_LEVEL)) return [];
+    return listWrites(task, task.status.written_volumes)
+      .filter((write) => !kept.some((directory) => isSameDirectory(directory, write)))
+      .map((write) => ({
+        ...write,
+        in_use,
+        epoch: task.data_epoch,
+        last_write: task.updated_at,
+        node: nodeName(node),
+      }));
+  });
+}
+
+/** The return to a converted folder is refused under all defaults. */
+export function needsConsent(view: StoreView, found: OlderData): boolean {
+  const cluster = view.cluster();
+  return isConvertedOriginal(found) || (cluster !== undefined && hasDefault(cluster, 'older_data_refused'));
+}
+
+export const mayRunWithoutConsent = (view: StoreView, stored: Service | undefined, spec: ServiceSpec): boolean =>
+  !findSwitchToOlderData(view, stored, spec).some((found) => needsConsent(view, found));
+
+/** Throws OLDER_DATA if one of the specifications needs a user's consent. */
+export function checkNoOlderData({ view, now }: Moment, specs: readonly ServiceSpec[]): void {
+  const found = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
+  const changes = found.filter((one) => needsConsent(view, one)).map((one) => describeOlderData(one, now));
+  if (changes.length > 0) throw swarmError('OLDER_DATA', { changes: changes.join('. ') });
+}
+
+/** Returns an epoch that follows all that the nodes remember, also if the leader's clock has gone back. */
+export function computeNextEpoch({ view, now }: Moment, stored: Service | undefined): number {
+  if (clusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
+  let epoch = Math.max(Math.floor(now), (stored?.data_epoch ?? 0) + 1);
+  for (const { description } of view.nodes.values())
+    for (const record of description?.write_records ?? []) epoch = Math.max(epoch, record.epoch + 1);
+  return epoch;
+}

@@ -1,0 +1,190 @@
+/** Finds what a change of services would do to data directories, so that plans can refuse it early. Pure. */
+import { groupBy } from '../../../lib/group-by.js';
+import { mapInSteps, type Steps } from '../../../lib/slices.js';
+import { someOf } from '../../../lib/some-of.js';
+import { hasDefault } from '../../../model/defaults.js';
+import { formatDirectory, isHostFolder, isSameDirectory } from '../../../model/directories/directory.js';
+import { describeOlderData } from '../../../model/directories/older-data.js';
+import {
+  adviseOnConflict,
+  adviseOnSharing,
+  describeConflict,
+  describeWorkload,
+  findOverlaps,
+  isConflict,
+  type Overlap,
+  type Workload,
+} from '../../../model/directories/sharing.js';
+import { occupies } from '../../../model/task/state.js';
+import { firstTaskOf } from '../../../model/volume/policy.js';
+import { nodesFor } from '../../../model/warnings/volume-facts.js';
+import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
+import type { Node, ServiceSpec } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import {
+  type Moment,
+  describeUnacceptedData,
+  findSwitchToOlderData,
+  findUnacceptedData,
+  hasSameDirectories,
+  needsConsent,
+} from './older-data.js';
+import { isSharedStorage } from './storage.js';
+
+export interface ServiceChange {
+  /** As they would be created or, by name, updated. */
+  specs: readonly ServiceSpec[];
+  remove_services: readonly string[];
+}
+
+/** A service after the change. */
+interface Candidate {
+  spec: ServiceSpec;
+  workload: Workload;
+  /** Undefined: it is new, or has no replicas at present. */
+  before: Workload | undefined;
+  /** Where its tasks may be. */
+  nodes: readonly Node[];
+}
+
+interface Finding {
+  own: Candidate;
+  other: Candidate;
+  overlap: Overlap;
+  /** The two services have such an overlap already. */
+  isPresent: boolean;
+}
+
+export function* findDataProblems(moment: Moment, change: ServiceChange): Steps<DataProblem[]> {
+  const ofSharing = yield* findSharingProblems(moment.view, change);
+  const ofAge = yield* mapInSteps(change.specs, (spec) => findAgeProblems(moment, spec));
+  return [...ofSharing, ...ofAge.flat()];
+}
+
+export function findAgeProblems({ view, now }: Moment, spec: ServiceSpec): DataProblem[] {
+  const stored = view.services.byName(spec.name);
+  if (stored && hasSameDirectories(stored.spec, spec))
+    return findUnacceptedData(view, stored).map((found) => ({
+      kind: 'warning',
+      text: describeUnacceptedData(found, spec),
+    }));
+  return findSwitchToOlderData(view, stored, spec).map((found) => {
+    const text = describeOlderData(found, now);
+    return needsConsent(view, found)
+      ? { kind: 'older_data', text }
+      : { kind: 'warning', text: `${text}. What was written since will be missing` };
+  });
+}
+
+export function* findSharingProblems(view: StoreView, { specs, remove_services }: ServiceChange): Steps<DataProblem[]> {
+  const isListed = (spec: ServiceSpec): boolean =>
+    spec.task_template.container_spec.mounts.length > 0 && hasReplicas(spec);
+  const proposed = yield* mapInSteps(specs.filter(isListed), (spec) => describeCandidate(view, spec));
+  if (proposed.length === 0) return [];
+  const replaced = new Set([...remove_services, ...specs.map(({ name }) => name)]);
+  const others = [...view.services.values()].filter(({ spec }) => isListed(spec) && !replaced.has(spec.name));
+  const staying = yield* mapInSteps(others, ({ spec }) => describeCandidate(view, spec));
+  // Of two proposed services, the one that runs already has the directory.
+  proposed.sort((a, b) => Number(a.before === undefined) - Number(b.before === undefined));
+  const found = yield* mapInSteps(proposed.entries(), ([at, own]) =>
+    [...staying, ...proposed.slice(0, at)].flatMap((other) => compareCandidates(own, other)),
+  );
+  const findings = found.flat();
+  const conflicts = findings.filter((finding) => isRefusable(view, finding));
+  const rest = findings.filter((finding) => !conflicts.includes(finding));
+  return [
+    ...conflicts.map(({ own, other, overlap, isPresent }): DataProblem => {
+      const sides = [own.workload, other.workload, overlap] as const;
+      return {
+        kind: isPresent ? 'warning' : 'second_server',
+        text: `${describeConflict(...sides)}. ${adviseOnConflict(...sides)}`,
+      };
+    }),
+    ...[...warnOfOtherStacks(rest), ...warnOfUnknownPrograms(rest)].map((text): DataProblem => ({
+      kind: 'warning',
+      text,
+    })),
+  ];
+}
+
+/** A stopped service counts, since it keeps its directories. */
+const hasReplicas = ({ mode }: ServiceSpec): boolean => mode.replicated?.replicas !== 0;
+
+function describeCandidate(view: StoreView, spec: ServiceSpec): Candidate {
+  const stored = view.services.byName(spec.name);
+  const describe = (one: ServiceSpec): Workload => describeWorkload(firstTaskOf(one, stored?.id), one);
+  const allowed = nodesFor(spec, { nodes: [...view.nodes.values()] });
+  const tasks = stored && hasSameDirectories(stored.spec, spec) ? [...view.tasks.byService(stored.id)] : [];
+  const present = allowed.filter(({ id }) => tasks.some((task) => task.node_id === id && occupies(task)));
+  return {
+    spec,
+    workload: describe(spec),
+    before: stored && hasReplicas(stored.spec) ? describe(stored.spec) : undefined,
+    nodes: present.length > 0 ? present : allowed,
+  };
+}
+
+function compareCandidates(own: Candidate, other: Candidate): Finding[] {
+  const isAtBoth = (node: Node): boolean => own.nodes.includes(node) && other.nodes.includes(node);
+  const common = own.nodes.filter(isAtBoth);
+  const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));
+  const compare = (a: Workload, b: Workload): Overlap[] => {
+    if (common.length > 0)
+      return (hasFolders ? common : common.slice(0, 1)).flatMap((node) => findOverlaps(a, b, node));
+    return findOverlaps(a, b).filter((overlap) => isSharedStorage(overlap, own.nodes, other.nodes));
+  };
+  const overlaps = compare(own.workload, other.workload);
+  const earlier = overlaps.length > 0 && own.before && other.before ? compare(own.before, other.before) : [];
+  const distinct = new Map(overlaps.map((one) => [`${one.verdict} ${one.own.target}`, one]));
+  return [...distinct.values()].map((overlap) => ({
+    own,
+    other,
+    overlap,
+    isPresent: earlier.some(
+      (one) => one.verdict === overlap.verdict && isSameDirectory(one.own.directory, overlap.own.directory),
+    ),
+  }));
+}
+
+const isOfOtherStack = ({ own, other }: Finding): boolean =>
+  own.workload.stack !== undefined && other.workload.stack !== undefined && own.workload.stack !== other.workload.stack;
+
+/** The defaults of 0.18 let plans refuse a copy in another stack, though the scheduler would place it. */
+function isRefusable(view: StoreView, finding: Finding): boolean {
+  const { overlap } = finding;
+  const cluster = view.cluster();
+  const isCopyOnVolume = overlap.verdict === 'copy' && isOfOtherStack(finding) && !isHostFolder(overlap.own.directory);
+  return (
+    isConflict(overlap, cluster) ||
+    (isCopyOnVolume && cluster !== undefined && hasDefault(cluster, 'one_server_per_volume'))
+  );
+}
+
+/** A fixed `name` or a relative path causes this, if one file is deployed twice. What is surely meant is named only once. */
+function warnOfOtherStacks(findings: readonly Finding[]): string[] {
+  const named = findings.filter((finding) => {
+    const { verdict, own, other } = finding.overlap;
+    if (!isOfOtherStack(finding) || !other.isWritable || (isHostFolder(own.directory) && !own.isWritable)) return false;
+    return !finding.isPresent || verdict !== 'shared' || (own.mayConflict && !isHostFolder(own.directory));
+  });
+  return [...groupBy(named, ({ overlap }) => formatDirectory(overlap.own.directory))].map(([directory, all]) => {
+    const writers = new Set(all.map(({ other: { workload } }) => `${workload.service} of stack ${workload.stack}`));
+    const risk = all.some(({ overlap }) => overlap.verdict !== 'shared')
+      ? ' Two servers on the same files can destroy them.'
+      : '';
+    const way = all.some(({ overlap }) => isHostFolder(overlap.own.directory))
+      ? 'deploy from another folder, or use a volume'
+      : 'give the volume another "name", or none';
+    return `${directory} is written by ${someOf([...writers])}.${risk} For separate data, ${way}`;
+  });
+}
+
+function warnOfUnknownPrograms(findings: readonly Finding[]): string[] {
+  return findings
+    .filter((finding) => !isOfOtherStack(finding) && !finding.isPresent && finding.overlap.verdict !== 'shared')
+    .map(
+      ({ own, other, overlap }) =>
+        `${own.spec.name} and ${other.spec.name} have the same image, and both write to the ${formatDirectory(overlap.own.directory)}. ` +
+        `Two servers on the same files can destroy them. ${adviseOnSharing(overlap.own)}`,
+    );
+}

@@ -1,0 +1,214 @@
+/** Keeps a task from becoming a second server on a data directory, and from starting on older data. Pure. */
+import { isHostFolder } from '../../../model/directories/directory.js';
+import { compareByTime, findLatest } from '../../../model/directories/older-data.js';
+import {
+  adviseOnConflict,
+  describeConflict,
+  describeWorkload,
+  findOverlaps,
+  hasServerData,
+  isConflict,
+  type Overlap,
+  type Workload,
+} from '../../../model/directories/sharing.js';
+import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
+import { fitsPlacement } from '../../../model/service/placement.js';
+import { isWanted } from '../../../model/task/state.js';
+import { firstTaskOf } from '../../../model/volume/policy.js';
+import type { Node, Service, Task, WriteRecord } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { describeUnacceptedData, findUnacceptedData, hasSameDirectories } from '../directories/older-data.js';
+import { isOnNetwork, isSharedStorage } from '../directories/storage.js';
+import { isAlive } from '../tasks/task.js';
+import { tasksOn } from '../volumes/find.js';
+import { nodes, type Demand } from './filters/filter.js';
+import type { NodeInfo } from './node-info.js';
+
+/** What has a directory that the task needs. */
+interface Holder {
+  workload: Workload;
+  overlap: Overlap;
+  /** Its task is being stopped, so the wait ends by itself. */
+  isLeaving: boolean;
+}
+
+/** Undefined: the task writes to no directory. A one-off run is meant to work beside its service. */
+export function getDirectoryTerms(task: Task, view: StoreView): DirectoryTerms | undefined {
+  if (task.run || !task.spec.container_spec.mounts.some(({ read_only }) => !read_only)) return undefined;
+  const workload = getWorkload(task, view);
+  return workload.mounts.some(({ isWritable }) => isWritable) ? new DirectoryTerms(task, workload, view) : undefined;
+}
+
+export const runsKnownServer = (task: Task, view: StoreView): boolean =>
+  task.spec.container_spec.mounts.length > 0 && hasServerData(getWorkload(task, view));
+
+/** Each placement compares its task with all others on the node. */
+const workloads = new WeakMap<Task, { service: Service | undefined; workload: Workload }>();
+
+function getWorkload(task: Task, view: StoreView): Workload {
+  const service = view.services.get(task.service_id);
+  const known = workloads.get(task);
+  if (known && known.service === service) return known.workload;
+  const workload = describeWorkload(task, service?.spec);
+  workloads.set(task, { service, workload });
+  return workload;
+}
+
+export class DirectoryTerms implements Demand {
+  readonly key: string;
+  readonly isOfNode = false;
+  readonly #task: Task;
+  readonly #workload: Workload;
+  readonly #view: StoreView;
+  readonly #mayConflict: boolean;
+  #olderData: string | undefined;
+  #volumeHolders: Holder[] | undefined;
+  #remoteTasks: Task[] | undefined;
+
+  constructor(task: Task, workload: Workload, view: StoreView) {
+    this.key = `${task.service_id}@${task.spec_version.index} ${task.slot}`;
+    this.#task = task;
+    this.#workload = workload;
+    this.#view = view;
+    this.#mayConflict = workload.mounts.some(
+      ({ mayConflict, isSoleTask, dataPath }) => mayConflict && (isSoleTask || dataPath !== undefined),
+    );
+  }
+
+  fits(info: NodeInfo): boolean {
+    return this.#describeOlderData() === '' && !this.#findHolder(info);
+  }
+  refusals(info: NodeInfo): string[] {
+    const holder = this.#findHolder(info);
+    const conflict = holder && describeConflict(this.#workload, holder.workload, holder.overlap);
+    return [this.#describeOlderData(), conflict ?? ''].filter((text) => text !== '');
+  }
+  explain(count: number): string {
+    return `${this.#describeOlderData() === '' ? 'data directory in use' : 'older data'} on ${nodes(count)}`;
+  }
+
+  /**
+   * Returns the status of a task that has found no node. Undefined: its directories are not the cause. `candidates`:
+   * the nodes that would take it otherwise.
+   */
+  getError(candidates: readonly NodeInfo[]): TaskError | undefined {
+    if (this.#describeOlderData() !== '') return { err: this.#describeOlderData(), reason_code: 'older_data' };
+    const holders = candidates.flatMap((info) => this.#findHolder(info) ?? []);
+    const [holder] = holders;
+    if (!holder) return undefined;
+    if (holders.some(({ isLeaving }) => isLeaving)) return NO_ERROR;
+    const sides = [this.#workload, holder.workload, holder.overlap] as const;
+    return { err: `${describeConflict(...sides)}. ${adviseOnConflict(...sides)}`, reason_code: 'directory_in_use' };
+  }
+
+  /** Returns the task's `data_epoch`. It covers the records that were checked, so its node only refuses it for others. */
+  computeEpoch(node: Node): number {
+    const { service_id, service_name } = this.#task;
+    const own = (node.description?.write_records ?? []).filter(({ service }) => service === service_name);
+    return Math.max(this.#view.services.get(service_id)?.data_epoch ?? 0, ...own.map(({ epoch }) => epoch));
+  }
+
+  /** A task of an earlier version is no sign of lost state: `versionFor` has chosen it. */
+  #describeOlderData(): string {
+    if (this.#olderData !== undefined) return this.#olderData;
+    const service = this.#view.services.get(this.#task.service_id);
+    const isPresent = service && hasSameDirectories(service.spec, { ...service.spec, task_template: this.#task.spec });
+    const [found] = isPresent ? findUnacceptedData(this.#view, service) : [];
+    return (this.#olderData = service && found ? describeUnacceptedData(found, service.spec) : '');
+  }
+
+  #findHolder(info: NodeInfo): Holder | undefined {
+    if (!this.#mayConflict) return undefined;
+    const holders = [
+      ...[...info.tasksWithMounts()].flatMap((task) => this.#compareTask(task, info.node)),
+      ...this.#findLastWriters(info.node),
+      ...this.#findOnTrueCopies(),
+      ...this.#findOnOtherNodes(info.node),
+    ];
+    return holders.find(({ isLeaving }) => !isLeaving) ?? holders[0];
+  }
+
+  #compareTask(other: Task, node: Node | undefined): Holder[] {
+    const { service_id, slot, node_id } = this.#task;
+    // The orchestrator orders the tasks of a slot, and those of a global service on one node.
+    if (other.service_id === service_id && (slot === 0 ? other.node_id === node_id : other.slot === slot)) return [];
+    const isLeaving = !isWanted(this.#view.tasks.get(other.id) ?? other) || !this.#view.services.get(other.service_id);
+    return this.#compare(getWorkload(other, this.#view), node, isLeaving);
+  }
+  #compare(workload: Workload, node: Node | undefined, isLeaving: boolean): Holder[] {
+    return findOverlaps(this.#workload, workload, node)
+      .filter((overlap) => isConflict(overlap, this.#view.cluster()))
+      .map((overlap) => ({ workload, overlap, isLeaving }));
+  }
+
+  /** A service keeps its directories between two of its tasks, and while it is stopped. */
+  #findLastWriters(node: Node): Holder[] {
+    const records = node.description?.write_records ?? [];
+    const findLastWrite = (name: string, { directory }: Overlap['own']): WriteRecord | undefined =>
+      findLatest(
+        records.filter(
+          ({ service, volume, path }) => service === name && volume === directory.volume && path === directory.path,
+        ),
+        compareByTime,
+      );
+    return [...new Set(records.map(({ service }) => service))].flatMap((name) => {
+      const service = name === this.#task.service_name ? undefined : this.#view.services.byName(name);
+      if (!service) return [];
+      return this.#compare(getServiceWorkload(service), node, false).filter(({ overlap }) => {
+        const [theirs, own] = [findLastWrite(name, overlap.other), findLastWrite(this.#task.service_name, overlap.own)];
+        return theirs !== undefined && (!own || compareByTime(theirs, own) > 0) && this.#mayReturn(service, node);
+      });
+    });
+  }
+
+  #mayReturn(service: Service, node: Node): boolean {
+    const { replicas } = service.spec.mode.replicated ?? {};
+    if (replicas === 0 || !fitsPlacement(node, service)) return false;
+    const isElsewhere = (task: Task): boolean =>
+      task.node_id !== node.id && isWanted(task) && isAlive(task, this.#view);
+    return replicas !== 1 || ![...this.#view.tasks.byService(service.id)].some(isElsewhere);
+  }
+
+  /** The task waits for the true copy of its volume, and does not start with an empty one on another node. */
+  #findOnTrueCopies(): Holder[] {
+    const view = this.#view;
+    return (this.#volumeHolders ??= this.#workload.mounts
+      .flatMap(({ directory }) => (isHostFolder(directory) ? [] : [...view.volumes.byName(directory.volume)]))
+      .filter(({ services, has_driver }) => !has_driver && services.includes(this.#task.service_name))
+      .flatMap((volume) => {
+        const node = view.nodes.get(volume.node_id);
+        const others = tasksOn(view, volume).filter(
+          (task) => isAlive(task, view) && task.service_id !== this.#task.service_id,
+        );
+        return [
+          ...others.flatMap((task) => this.#compareTask(task, node)),
+          ...(node ? this.#findLastWriters(node) : []),
+        ];
+      }));
+  }
+
+  #findOnOtherNodes(node: Node): Holder[] {
+    if (!this.#workload.mounts.some((mount) => isOnNetwork(mount, [node]))) return [];
+    const view = this.#view;
+    this.#remoteTasks ??= [...view.tasks.values()].filter(
+      (task) =>
+        task.spec.container_spec.mounts.length > 0 &&
+        isAlive(task, view) &&
+        this.#compareTask(task, undefined).length > 0,
+    );
+    return this.#remoteTasks.flatMap((task) => {
+      const there = task.node_id === node.id ? [] : [view.nodes.get(task.node_id) ?? []].flat();
+      const holders = there.length > 0 ? this.#compareTask(task, undefined) : [];
+      return holders.filter(({ overlap }) => isSharedStorage(overlap, [node], there));
+    });
+  }
+}
+
+const serviceWorkloads = new WeakMap<Service, Workload>();
+
+function getServiceWorkload(service: Service): Workload {
+  const workload =
+    serviceWorkloads.get(service) ?? describeWorkload(firstTaskOf(service.spec, service.id), service.spec);
+  serviceWorkloads.set(service, workload);
+  return workload;
+}

@@ -1,0 +1,37 @@
+/** Applies the rules of data directories to the plan of a restore, before anything stops. */
+import { swarmError } from '../../../lib/errors.js';
+import { inSlices } from '../../../lib/slices.js';
+import { describeOlderData } from '../../../model/directories/older-data.js';
+import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import type { AskOptions } from '../../data/host-paths/ask.js';
+import { withFreshPaths } from '../../data/host-paths/preview.js';
+import { findSwitchToOlderData, needsConsent } from '../../rules/directories/older-data.js';
+import { findSharingProblems } from '../../rules/directories/problems.js';
+import type { Store } from '../../store/types.js';
+import { servicesOf } from '../deploys/stack.js';
+import type { RestorePlan } from './restore-plan.js';
+
+/** Returns warnings. Throws VOLUME_HAS_SERVER, and OLDER_DATA unless it is a dry run. */
+export async function checkDirectories(
+  options: AskOptions & { store: Pick<Store, 'view'> },
+  { dry_run, accept_older_data }: RestoreStackRequest,
+  { stack, services, volumes }: Pick<RestorePlan, 'services' | 'volumes'> & { stack: string },
+  signal: AbortSignal,
+): Promise<string[]> {
+  const specs = services.map(({ spec }) => spec);
+  const view = await withFreshPaths(options, options.store.view, specs, signal);
+  const remove_services = servicesOf(view, stack).map(({ spec }) => spec.name);
+  const sharing = await inSlices(findSharingProblems(view, { specs, remove_services }), options.clock, signal);
+  const conflict = sharing.find(({ kind }) => kind === 'second_server');
+  if (conflict) throw swarmError('VOLUME_HAS_SERVER', { conflict: conflict.text });
+
+  const now = options.clock.now();
+  const older = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
+  // Whoever restores a set asks for its older data, but not for what lies in a directory that the set lacks.
+  const unasked = older.filter(
+    (found) => needsConsent(view, found) && !volumes.some(({ record }) => record.name === found.directory.volume),
+  );
+  if (unasked.length > 0 && !dry_run && !accept_older_data)
+    throw swarmError('OLDER_DATA', { changes: unasked.map((found) => describeOlderData(found, now)).join('. ') });
+  return [...sharing.map(({ text }) => text), ...older.map((found) => describeOlderData(found, now))];
+}

@@ -1,0 +1,78 @@
+/** The volumes and host folders that a task mounts, in a form in which they can be compared. Pure. */
+import { posix } from 'node:path';
+import type { Mount } from '../../proto/types.js';
+import { isUsersPath, isWithin } from '../host-paths/binds.js';
+import { cleanPath } from '../host-paths/entries.js';
+import { lastingName, type Mounter } from '../volume/names.js';
+
+export interface Directory {
+  /** "": a folder of the host. */
+  volume: string;
+  /** Absolute: on the host, or within the volume. */
+  path: string;
+}
+
+export interface DirectoryMount {
+  /** As in the specification. It may be a template. */
+  source: string;
+  target: string;
+  directory: Directory;
+  isWritable: boolean;
+  /** The volume is an export of a file server, so all nodes reach the same files. */
+  isRemote: boolean;
+}
+
+const VOLUME_FOLDER = /\/volumes\/([^/]+)\/_data(\/.*)?$/;
+const REMOTE_TYPES = new Set(['nfs', 'nfs4', 'cifs', 'smb3']);
+
+/** Leaves out system paths, anonymous volumes, and sources that depend on the node or on the task's id. */
+export function listDirectoryMounts(task: Mounter): DirectoryMount[] {
+  return task.spec.container_spec.mounts.flatMap((mount) => {
+    const name = mount.type === 'tmpfs' ? undefined : lastingName(mount.source, task);
+    if (!name || (mount.type === 'bind' && !isUsersPath(cleanPath(name)))) return [];
+    const { source, target, read_only } = mount;
+    return { source, target: cleanPath(target), isWritable: !read_only, ...locateMount(mount, name) };
+  });
+}
+
+/** Volumes with different names are one directory if their options name the same folder or export. */
+function locateMount({ type, volume_options }: Mount, name: string): Pick<DirectoryMount, 'directory' | 'isRemote'> {
+  if (type === 'bind') return { directory: parseHostPath(name), isRemote: false };
+  const path = cleanPath(volume_options?.subpath ?? '');
+  const { device = '', o = '', type: fileSystem = '' } = volume_options?.driver_config?.options ?? {};
+  const options = o.split(',').map((option) => option.trim());
+  if (device.startsWith('/') && options.some((option) => option === 'bind' || option === 'rbind'))
+    return { directory: parseHostPath(posix.join(device, path)), isRemote: false };
+  if (device === '' || !REMOTE_TYPES.has(fileSystem)) return { directory: { volume: name, path }, isRemote: false };
+  const at = device.indexOf(':');
+  const address = options.find((option) => option.startsWith('addr='))?.slice('addr='.length);
+  const server = address ?? device.slice(0, Math.max(at, 0));
+  return {
+    directory: { volume: `${fileSystem}:${server}`, path: cleanPath(`${device.slice(at + 1)}/${path}`) },
+    isRemote: true,
+  };
+}
+
+/** A bind mount may lead into the engine's folder of a volume. */
+export function parseHostPath(path: string): Directory {
+  const clean = cleanPath(path);
+  const [, volume, inner = ''] = VOLUME_FOLDER.exec(clean) ?? [];
+  return volume === undefined ? { volume: '', path: clean } : { volume, path: cleanPath(inner) };
+}
+
+export const isHostFolder = ({ volume }: Directory): boolean => volume === '';
+
+export const isSameDirectory = (a: Directory, b: Directory): boolean => a.volume === b.volume && a.path === b.path;
+
+export const containsDirectory = (outer: Directory, inner: Directory): boolean =>
+  outer.volume === inner.volume && isWithin(inner.path, outer.path);
+
+export const areOverlapping = (a: Directory, b: Directory): boolean =>
+  containsDirectory(a, b) || containsDirectory(b, a);
+
+/** Whether two paths are the same, or one is within the other. */
+export const areNested = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b, a);
+
+/** Returns for example "volume shop_db" or "folder /srv/shop/db". */
+export const formatDirectory = ({ volume, path }: Directory): string =>
+  volume === '' ? `folder ${path}` : `volume ${volume}${path === '/' ? '' : path}`;

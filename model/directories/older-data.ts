@@ -1,0 +1,134 @@
+/**
+ * Finds the mounts that would give a service older data than it has last written. The evidence is the nodes' write
+ * records, so it outlives the managers' state. Pure.
+ */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { humanDuration } from '../../lib/human.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { WriteRecord } from '../../proto/types.js';
+import { mayBeReproducible } from '../project/mounts.js';
+import { isReceiver } from '../volume/archive.js';
+import type { Mounter } from '../volume/names.js';
+import { isStandby } from '../volume/standby.js';
+import {
+  areNested,
+  containsDirectory,
+  formatDirectory,
+  isHostFolder,
+  isSameDirectory,
+  listDirectoryMounts,
+  type Directory,
+  type DirectoryMount,
+} from './directory.js';
+
+/** A write record, and the name of the node that has it. */
+export interface NodeWrite extends WriteRecord {
+  node: string;
+}
+
+export interface OlderData {
+  service: string;
+  /** What the service would get. */
+  directory: Directory;
+  /** Undefined: nobody knows when it was last written. */
+  older: NodeWrite | undefined;
+  newer: NodeWrite;
+}
+
+/** A source that contains the slot counts as one directory. The services that the cluster itself runs have none. */
+export function listTrackedMounts(task: Mounter): DirectoryMount[] {
+  if (isStandby(task.service_labels) || isReceiver(task.service_labels)) return [];
+  return listDirectoryMounts({ ...task, slot: 1 });
+}
+
+/** Returns what a node records of a running task. `writtenVolumes`: as in its status. */
+export function listWrites(
+  task: Mounter,
+  writtenVolumes: readonly string[],
+): Omit<WriteRecord, 'epoch' | 'last_write' | 'in_use'>[] {
+  return listTrackedMounts(task).flatMap(({ target, directory, isWritable }) => {
+    const project = task.spec.container_spec.project_mounts.find(
+      ({ volume }) => volume !== '' && volume === directory.volume,
+    );
+    const hasOnlyProjectFiles = project && mayBeReproducible(project) && !writtenVolumes.includes(project.volume);
+    if (!isWritable || hasOnlyProjectFiles) return [];
+    return { service: task.service_name, target, ...directory, is_project_folder: project !== undefined };
+  });
+}
+
+/**
+ * `hasEarlierData`: whether a directory without a record has data that is older than the `newer` one. Nodes only keep
+ * records since 0.19.0.
+ */
+export function findOlderData(
+  task: Mounter,
+  writes: readonly NodeWrite[],
+  hasEarlierData: (directory: Directory, newer: NodeWrite) => boolean = () => false,
+): OlderData[] {
+  const service = task.service_name;
+  const mounts = listTrackedMounts(task);
+  const isMounted = (write: NodeWrite): boolean => mounts.some(({ directory }) => containsDirectory(directory, write));
+  return mounts.flatMap(({ directory, target, isWritable }): OlderData[] => {
+    const related = writes.filter((write) => areNested(write.target, target));
+    const here = related.filter((write) => isSameDirectory(write, directory));
+    if (!isWritable || here.some(({ in_use }) => in_use)) return [];
+    const findSuccessor = (name: string): NodeWrite | undefined =>
+      findLatest(
+        related.filter((write) => write.service === name && !isMounted(write)),
+        compareByEpoch,
+      );
+
+    const own = findLatest(
+      here.filter((write) => write.service === service),
+      compareByEpoch,
+    );
+    const last = findLatest(here, compareByTime);
+    const newer = findSuccessor(service);
+    if (newer) {
+      const isOlder = own
+        ? compareByEpoch(own, newer) < 0
+        : last
+          ? compareByTime(last, newer) < 0
+          : hasEarlierData(directory, newer);
+      if (isOlder) return [{ service, directory, older: last, newer }];
+    }
+    // The last writer may be this service under another name, or in another stack.
+    const inherited = last && last.service !== service ? findSuccessor(last.service) : undefined;
+    return last && inherited && compareByEpoch(last, inherited) < 0
+      ? [{ service, directory, older: last, newer: inherited }]
+      : [];
+  });
+}
+
+const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>
+  in_use ? Number.MAX_SAFE_INTEGER : parseTime(last_write);
+
+export const compareByTime = (a: WriteRecord, b: WriteRecord): number => getLastWrite(a) - getLastWrite(b);
+
+/** The epoch orders the records of one service, whatever the clocks of their nodes say. */
+const compareByEpoch = (a: WriteRecord, b: WriteRecord): number => a.epoch - b.epoch || compareByTime(a, b);
+
+export const findLatest = <Write extends WriteRecord>(
+  writes: readonly Write[],
+  compare: (a: Write, b: Write) => number,
+): Write | undefined => writes.toSorted(compare).at(-1);
+
+/** Whether a folder of a project was turned into a volume, and the service would return to the original. */
+export const isConvertedOriginal = ({ directory, newer }: OlderData): boolean =>
+  isHostFolder(directory) && newer.is_project_folder;
+
+/** Names both directories and their ages, without a full stop. Without `now`, the text has times, and stays true. */
+export function describeOlderData({ service, directory, older, newer }: OlderData, now?: Millis): string {
+  const formatAge = ({ in_use, last_write }: WriteRecord): string => {
+    if (in_use) return 'in use now';
+    if (now === undefined) return `last written at ${last_write.replace(/\.\d+/, '')}`;
+    return `last written ${humanDuration(now - parseTime(last_write)).toLowerCase()} ago`;
+  };
+  const place = (node: string): string => (node === '' ? '' : ` on ${node}`);
+  const from = `${formatDirectory(directory)}${older ? `${place(older.node)} (${formatAge(older)})` : ' (not written since the switch)'}`;
+  const writer = newer.service === service ? 'it' : newer.service;
+  const text = `${service} would get older data from the ${from}, though ${writer} has since used the ${formatDirectory(newer)}${place(newer.node)} (${formatAge(newer)})`;
+  // A deploy prefers a folder's volume for as long as that exists.
+  if (!older?.is_project_folder || !isHostFolder(newer) || older.node === '') return text;
+  return `${text}. To stay with the folder, first use "swarm volume rm --force ${shellQuote(`${older.node}:${older.volume}`)}"`;
+}

@@ -1,0 +1,203 @@
+/**
+ * Decides whether two workloads may use one directory at the same time. The scheduler, the agents, plans and
+ * `swarm status` all ask here. Pure.
+ */
+import { posix } from 'node:path';
+import { shellQuote } from '../../lib/shell-quote.js';
+import { sameMessage } from '../../proto/objects.js';
+import type { Cluster, ContainerSpec, Node, ServiceSpec, Task } from '../../proto/types.js';
+import { hasDefault } from '../defaults.js';
+import { isWithin } from '../host-paths/binds.js';
+import { cleanPath, entryOf } from '../host-paths/entries.js';
+import { builtStackOf } from '../image/built.js';
+import { fullName, withoutDigest } from '../image/reference.js';
+import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
+import { isJob } from '../service/mode.js';
+import { isSharedBy, isSoleUser } from '../volume/binding.js';
+import type { Mounter } from '../volume/names.js';
+import { isStandby } from '../volume/standby.js';
+import {
+  areOverlapping,
+  formatDirectory,
+  isHostFolder,
+  listDirectoryMounts,
+  parseHostPath,
+  type Directory,
+  type DirectoryMount,
+} from './directory.js';
+import { isDatabasePath, recognizeServer, type Server } from './servers.js';
+
+/** A task, or the task that a specification would get. */
+export interface Workload {
+  service: string;
+  stack: string | undefined;
+  container: ContainerSpec;
+  server: Server | undefined;
+  mounts: readonly WorkloadMount[];
+}
+
+export interface WorkloadMount extends DirectoryMount {
+  /** It writes for as long as it is up, unlike a job, and no user has allowed a second writer. */
+  mayConflict: boolean;
+  /** No other task of its service has the directory. Replicas that do are made for sharing, unless they are servers. */
+  isSoleTask: boolean;
+  /** Where a known server has its data, relative to `directory`. Undefined: not in this mount. */
+  dataPath: string | undefined;
+}
+
+export interface Overlap {
+  /**
+   * - `server`: both run the same database server, with its data there.
+   * - `copy`: one service is a copy of the other, and its program probably keeps state there.
+   * - `unknown`: they have one image, and nothing tells whether they can share the directory.
+   * - `shared`: they are different programs, one only reads or is a job, or a user has allowed it.
+   */
+  verdict: 'server' | 'copy' | 'unknown' | 'shared';
+  own: WorkloadMount;
+  other: WorkloadMount;
+}
+
+type WorkloadTask = Mounter & Partial<Pick<Task, 'run' | 'job_iteration'>>;
+
+/** `spec`: that of the task's service now, if it is known. */
+export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Workload {
+  const { container_spec: container } = task.spec;
+  const labels = spec?.labels ?? task.service_labels;
+  const all = listDirectoryMounts(task);
+  const words = [...container.command, ...container.args];
+  const server = all.length > 0 ? recognizeServer({ ...container, words }) : undefined;
+  const isTemporary = Boolean(task.run ?? task.job_iteration) || (spec !== undefined && isJob(spec));
+  const allowed = [labels, container.labels]
+    .flatMap((each) => each[MULTI_WRITER_LABEL]?.split(',') ?? [])
+    .map((target) => cleanPath(target.trim()));
+  const mounts = all.map((mount) => {
+    const { source, target, isWritable } = mount;
+    const isAllowed = allowed.includes(target) || (spec !== undefined && isSharedBy(spec, source));
+    return {
+      ...mount,
+      mayConflict: isWritable && !isTemporary && !isAllowed && !isStandby(labels),
+      isSoleTask: !spec || spec.mode.global !== null || isSoleUser(spec, source, task),
+      dataPath: server && findDataPath(server, target, container),
+    };
+  });
+  return { service: task.service_name, stack: labels[STACK_LABEL], container, server, mounts };
+}
+
+function findDataPath({ dataPaths }: Server, target: string, { mounts }: ContainerSpec): string | undefined {
+  if (dataPaths.some((path) => isWithin(target, path))) return '';
+  const inner = mounts.map((mount) => cleanPath(mount.target)).filter((one) => one !== target && isWithin(one, target));
+  const path = dataPaths.find((one) => isWithin(one, target) && !inner.some((hiding) => isWithin(one, hiding)));
+  return path && posix.relative(target, path);
+}
+
+/** Returns the pairs of mounts that lead to the same files. `node`: where both are, for its symbolic links. */
+export function findOverlaps(own: Workload, other: Workload, node?: Node): Overlap[] {
+  return own.mounts.flatMap((a) =>
+    other.mounts.flatMap((b) => {
+      if (!areOverlapping(resolveLinks(a.directory, node), resolveLinks(b.directory, node))) return [];
+      return { verdict: judgeOverlap([own, a], [other, b], node), own: a, other: b };
+    }),
+  );
+}
+
+type Side = readonly [Workload, WorkloadMount];
+
+function judgeOverlap([own, a]: Side, [other, b]: Side, node: Node | undefined): Overlap['verdict'] {
+  if (!a.mayConflict || !b.mayConflict) return 'shared';
+  if (own.server && own.server.kind === other.server?.kind && (hasServerData(own) || hasServerData(other))) {
+    const [mine, theirs] = [a, b].map((mount) => locateData(mount, node));
+    if (!mine || !theirs || !areOverlapping(mine, theirs)) return 'shared';
+    return own.server.kind.mayBeCache ? 'copy' : 'server';
+  }
+  if (own.service === other.service || !haveSameImage(own.container, other.container)) return 'shared';
+  const [x, y] = [own.container, other.container];
+  if (!sameMessage([x.command, x.args], [y.command, y.args]))
+    return a.dataPath === undefined && b.dataPath === undefined ? 'shared' : 'unknown';
+  if (a.target !== b.target || !a.isSoleTask || !b.isSoleTask) return 'unknown';
+  if (isDatabasePath(a.target)) return 'server';
+  // Within a stack, settings may give two services different roles. A second stack has other settings anyway.
+  const isCopy = own.stack !== other.stack || sameMessage(listSettings(x), listSettings(y));
+  return isCopy && (!isHostFolder(a.directory) || holdsState([own, a], other, node)) ? 'copy' : 'unknown';
+}
+
+export const hasServerData = ({ mounts }: Workload): boolean =>
+  mounts.some(({ mayConflict, dataPath }) => mayConflict && dataPath !== undefined);
+
+function locateData({ directory, dataPath }: WorkloadMount, node: Node | undefined): Directory | undefined {
+  const real = resolveLinks(directory, node);
+  return dataPath === undefined ? undefined : { ...real, path: posix.join(real.path, dataPath) };
+}
+
+function resolveLinks(directory: Directory, node: Node | undefined): Directory {
+  const real = node && isHostFolder(directory) ? entryOf(node, directory.path)?.real_path : undefined;
+  return real ? parseHostPath(real) : directory;
+}
+
+/** Any tag counts. An image that a deploy has built is named after its stack and service, and tagged by its content. */
+function haveSameImage({ image: a }: ContainerSpec, { image: b }: ContainerSpec): boolean {
+  const [x, y] = [splitImage(a), splitImage(b)];
+  if (builtStackOf(a) === undefined || builtStackOf(b) === undefined) return x.repository === y.repository;
+  return x.tag === y.tag || posix.basename(x.repository) === posix.basename(y.repository);
+}
+
+function splitImage(image: string): { repository: string; tag: string } {
+  const [, repository = '', tag = ''] = /^(.*?)(?::([^/:]*))?$/.exec(fullName(withoutDigest(image))) ?? [];
+  return { repository, tag };
+}
+
+const listSettings = ({ env, mounts, configs, secrets, project_mounts }: ContainerSpec): unknown[] => [
+  env.toSorted(),
+  mounts,
+  configs,
+  secrets,
+  project_mounts,
+];
+
+const STATE_PATH = /^\/var\/lib\/.|\/(data|db|database|config|state|storage)$/;
+
+/**
+ * Host folders are often mounted writable for no reason, with code, pages or media. Programs that have another
+ * directory to themselves keep their state there.
+ */
+function holdsState([own, { directory, target }]: Side, other: Workload, node: Node | undefined): boolean {
+  const isPrivate = (mount: WorkloadMount): boolean =>
+    !other.mounts.some((each) =>
+      areOverlapping(resolveLinks(each.directory, node), resolveLinks(mount.directory, node)),
+    );
+  const isFile = node !== undefined && entryOf(node, directory.path)?.content === 'file';
+  const hasPrivateState = own.mounts.some(
+    (mount) => mount.isWritable && STATE_PATH.test(mount.target) && isPrivate(mount),
+  );
+  return STATE_PATH.test(target) && !isFile && !hasPrivateState;
+}
+
+/** Whether the cluster keeps the two apart. A guess could stop a set-up that works, so it needs the new defaults. */
+export const isConflict = ({ verdict }: Overlap, cluster: Cluster | undefined): boolean =>
+  verdict === 'server' ||
+  (verdict === 'copy' && cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers'));
+
+/** Returns what is wrong, without a full stop. `holder` has the directory, and `own` wants it. */
+export function describeConflict(own: Workload, holder: Workload, { other }: Overlap): string {
+  const stack = holder.stack !== undefined && holder.stack !== own.stack ? ` of stack ${holder.stack}` : '';
+  const user = holder.service === own.service ? 'another task of the service' : `${holder.service}${stack}`;
+  const server = own.server ? `${own.server.kind.name} server` : 'server of the same image';
+  return `${formatDirectory(other.directory)} is in use by ${user}, and ${own.service} would be a second ${server} on its files`;
+}
+
+/** Returns the ways to end a conflict. */
+export function adviseOnConflict(own: Workload, holder: Workload, { own: mount, verdict }: Overlap): string {
+  if (holder.service === own.service)
+    return `Use "swarm service scale ${shellQuote(`${own.service}=1`)}", or put {{.Task.Slot}} into the source of the mount`;
+  const separate = isHostFolder(mount.directory)
+    ? `For separate data, give ${own.service} another folder, or a volume`
+    : `For separate data, give ${own.service} a volume with another name`;
+  const replace =
+    own.stack !== undefined && own.stack === holder.stack
+      ? `If ${own.service} replaces ${holder.service}, deploy a file without that service with --prune`
+      : `If ${own.service} replaces ${holder.service}, first use "swarm service rm ${shellQuote(holder.service)}"`;
+  const ways = own.stack === holder.stack ? [replace, separate] : [separate, replace];
+  return [...ways, ...(verdict === 'server' ? [] : [adviseOnSharing(mount)])].join('. ');
+}
+
+export const adviseOnSharing = ({ target }: WorkloadMount): string =>
+  `If the program can share its files, give the service the label ${MULTI_WRITER_LABEL}=${target}`;
