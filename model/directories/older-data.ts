@@ -30,6 +30,7 @@ export interface OlderData {
   service: string;
   /** What the service would get. */
   directory: Directory;
+  target: string;
   /** Undefined: nobody knows when it was last written. */
   older: NodeWrite | undefined;
   newer: NodeWrite;
@@ -69,9 +70,9 @@ export function findOlderData(
   const mounts = listTrackedMounts(task);
   const isMounted = (write: NodeWrite): boolean => mounts.some(({ directory }) => containsDirectory(directory, write));
   return mounts.flatMap(({ directory, target, isWritable }): OlderData[] => {
+    if (!isWritable) return [];
     const related = writes.filter((write) => areNested(write.target, target));
-    const here = related.filter((write) => isSameDirectory(write, directory));
-    if (!isWritable || here.some(({ in_use }) => in_use)) return [];
+    const here = related.filter((write) => isSameDirectory(write, directory)).sort(compareByTime);
     const findSuccessor = (name: string): NodeWrite | undefined =>
       findLatest(
         related.filter((write) => write.service === name && !isMounted(write)),
@@ -82,23 +83,31 @@ export function findOlderData(
       here.filter((write) => write.service === service),
       compareByEpoch,
     );
-    const last = findLatest(here, compareByTime);
+    const last = here.at(-1);
     const newer = findSuccessor(service);
-    if (newer) {
-      const isOlder = own
-        ? compareByEpoch(own, newer) < 0
-        : last
-          ? compareByTime(last, newer) < 0
-          : hasEarlierData(directory, newer);
-      if (isOlder) return [{ service, directory, older: last, newer }];
-    }
-    // The last writer may be this service under another name, or in another stack.
-    const inherited = last && last.service !== service ? findSuccessor(last.service) : undefined;
-    return last && inherited && compareByEpoch(last, inherited) < 0
-      ? [{ service, directory, older: last, newer: inherited }]
-      : [];
+    const isOlder = (successor: NodeWrite): boolean =>
+      own
+        ? isSuperseded(own, successor)
+        : (last !== undefined && compareByTime(last, successor) < 0) || hasEarlierData(directory, successor);
+    if (newer && isOlder(newer)) return [{ service, directory, target, older: own ?? last, newer }];
+
+    // A later writer may be this service under another name, or in another stack.
+    const later = here.filter((write) => write.service !== service && (!own || compareByTime(own, write) < 0));
+    return later
+      .toReversed()
+      .flatMap((older) => {
+        const successor = findSuccessor(older.service);
+        return successor && isSuperseded(older, successor)
+          ? { service, directory, target, older, newer: successor }
+          : [];
+      })
+      .slice(0, 1);
   });
 }
+
+/** For two records of one service. It has not left a directory that is still in use when the other no longer is. */
+const isSuperseded = (write: WriteRecord, successor: WriteRecord): boolean =>
+  compareByEpoch(write, successor) < 0 && (!write.in_use || successor.in_use);
 
 const getLastWrite = ({ in_use, last_write }: WriteRecord): Millis =>
   in_use ? Number.MAX_SAFE_INTEGER : parseTime(last_write);

@@ -184,18 +184,24 @@ export function describeConflict(own: Workload, holder: Workload, { other }: Ove
   return `${formatDirectory(other.directory)} is in use by ${user}, and ${own.service} would be a second ${server} on its files`;
 }
 
-/** Returns the ways to end a conflict. */
-export function adviseOnConflict(own: Workload, holder: Workload, { own: mount, verdict }: Overlap): string {
+/** Returns the ways to end a conflict. `isStored`: the second service exists already. */
+export function adviseOnConflict(
+  own: Workload,
+  holder: Workload,
+  { own: mount, verdict }: Overlap,
+  isStored = false,
+): string {
   if (holder.service === own.service)
     return `Use "swarm service scale ${shellQuote(`${own.service}=1`)}", or put {{.Task.Slot}} into the source of the mount`;
   const separate = isHostFolder(mount.directory)
     ? `For separate data, give ${own.service} another folder, or a volume`
     : `For separate data, give ${own.service} a volume with another name`;
-  const replace =
+  const removal = `If ${own.service} is not needed, use "swarm service rm ${shellQuote(own.service)}"`;
+  const ways =
     own.stack !== undefined && own.stack === holder.stack
-      ? `If ${own.service} replaces ${holder.service}, deploy a file without that service with --prune`
-      : `If ${own.service} replaces ${holder.service}, first use "swarm service rm ${shellQuote(holder.service)}"`;
-  const ways = own.stack === holder.stack ? [replace, separate] : [separate, replace];
+      ? [`If ${own.service} replaces ${holder.service}, deploy with --prune`, separate]
+      : [separate, `It can only take over this data once ${holder.service} is removed`];
+  if (isStored) ways.push(removal);
   return [...ways, ...(verdict === 'server' ? [] : [adviseOnSharing(mount)])].join('. ');
 }
 

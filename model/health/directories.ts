@@ -1,6 +1,5 @@
 /** The rules about data directories: a second server on one, and older data. */
 import { parseTime } from '../../lib/clock.js';
-import { capital } from '../../lib/human.js';
 import type { Task } from '../../proto/types.js';
 import { formatDirectory } from '../directories/directory.js';
 import { adviseOnConflict, describeWorkload, findOverlaps, isConflict, type Workload } from '../directories/sharing.js';
@@ -17,13 +16,13 @@ export const findDirectoryConflict = (state: ServiceState, facts: Facts): Findin
   findSecondServer(state, facts) ??
   findHeldTask(state, 'directory_in_use', 'waits for a directory that another server uses');
 
-/** The status of such a task names the directories, and the ways to go on. */
+/** The status of such a task has the cause in its first sentence, and then the ways to go on. */
 function findHeldTask({ service, slots }: ServiceState, reason: TaskReason, words: string): Finding | undefined {
   const task = slots.flatMap(({ tasks }) => tasks).find((one) => isWanted(one) && taskReason(one.status) === reason);
   if (!task) return undefined;
   const title = `${service.spec.name} ${words}`;
-  const text = `${title}, so a task does not start`;
-  return { title, text, since: parseTime(task.updated_at), advice: capital(task.status.err), clearsChange: true };
+  const [text = '', ...advice] = task.status.err.split('. ');
+  return { title, text, since: parseTime(task.updated_at), advice: advice.join('. '), clearsChange: true };
 }
 
 /** Both were started by an earlier version, or under earlier defaults. The later one gets the finding. */
@@ -51,7 +50,7 @@ function findSecondServer({ service }: ServiceState, facts: Facts): Finding | un
         title: `${service.spec.name} is a second server on the ${directory}`,
         text: `${taskName(task)} and ${taskName(earlier)} both run on the ${directory}, which can destroy its files`,
         since: parseTime(task.running_since || task.updated_at),
-        advice: adviseOnConflict(own, holder, overlap),
+        advice: adviseOnConflict(own, holder, overlap, true),
         clearsChange: true,
       };
     }

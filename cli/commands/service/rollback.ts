@@ -1,4 +1,5 @@
 import { swarmError } from '../../../lib/errors.js';
+import { dataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
 import { droppedRuleWarnings } from '../../../model/warnings/route-rules.js';
 import type { DataConsent } from '../../../stackfiles/deploy/consent.js';
 import {
@@ -54,6 +55,7 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
       app.io.err(`${spec.name} already has the version of revision ${number}. Nothing was changed.\n`);
     return exitCodes.done;
   }
+  app.warn(await dataDirectoryWarnings({ services: [{ spec: rollback.target, before: spec }] }, context));
   const stored = await runWithConsent(app, options, (consent) => rollBackService(context, rollback, consent));
   app.io.out(`${ref}\n`);
   if (!options.quiet) app.io.err(asLines(rollbackLines({ from: spec, to: stored.spec, history, networks })));

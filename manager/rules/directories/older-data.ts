@@ -90,7 +90,13 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
       };
       return listTrackedMounts(firstTaskOf(spec))
         .filter(({ directory }) => containsDirectory({ volume: '', path }, directory))
-        .map(({ directory }) => ({ service, directory, older: undefined, newer: { ...write, volume, path: '/' } }));
+        .map(({ directory, target }) => ({
+          service,
+          directory,
+          target,
+          older: undefined,
+          newer: { ...write, volume, path: '/' },
+        }));
     }),
   );
 }
@@ -160,8 +166,22 @@ export function needsConsent(view: StoreView, found: OlderData): boolean {
   return isConvertedOriginal(found) || (cluster !== undefined && hasDefault(cluster, 'older_data_refused'));
 }
 
-export const mayRunWithoutConsent = (view: StoreView, stored: Service | undefined, spec: ServiceSpec): boolean =>
-  !findSwitchToOlderData(view, stored, spec).some((found) => needsConsent(view, found));
+/** Whether the leader may roll the service back by itself. */
+export const mayRollBackTo = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
+  !findSwitchToOlderData(view, stored, earlier).some((found) => needsConsent(view, found));
+
+/** Whether a slot may go on with an earlier version. It may for as long as other tasks use that version's data. */
+export const mayContinueWith = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
+  !findSwitchToOlderData(view, stored, earlier).some((found) => needsConsent(view, found) && !found.older?.in_use);
+
+/** Returns the directories without known data that a new service gets, although one of its name has written elsewhere. */
+export const findEmptyReplacements = (view: StoreView, spec: ServiceSpec): OlderData[] =>
+  findOlderData(firstTaskOf(spec), listNodeWrites(view), () => true).filter(
+    ({ directory, older }) =>
+      !older &&
+      !isHostFolder(directory) &&
+      ![...view.volumes.byName(directory.volume)].some(({ has_data }) => has_data),
+  );
 
 /** Throws OLDER_DATA if one of the specifications needs a user's consent. */
 export function checkNoOlderData({ view, now }: Moment, specs: readonly ServiceSpec[]): void {

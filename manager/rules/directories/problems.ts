@@ -24,6 +24,7 @@ import type { StoreView } from '../../store/types.js';
 import {
   type Moment,
   describeUnacceptedData,
+  findEmptyReplacements,
   findSwitchToOlderData,
   findUnacceptedData,
   hasSameDirectories,
@@ -45,6 +46,8 @@ interface Candidate {
   before: Workload | undefined;
   /** Where its tasks may be. */
   nodes: readonly Node[];
+  /** It has a task on its directories at present. */
+  isPlaced: boolean;
 }
 
 interface Finding {
@@ -61,19 +64,24 @@ export function* findDataProblems(moment: Moment, change: ServiceChange): Steps<
   return [...ofSharing, ...ofAge.flat()];
 }
 
-export function findAgeProblems({ view, now }: Moment, spec: ServiceSpec): DataProblem[] {
+function findAgeProblems({ view, now }: Moment, spec: ServiceSpec): DataProblem[] {
   const stored = view.services.byName(spec.name);
   if (stored && hasSameDirectories(stored.spec, spec))
     return findUnacceptedData(view, stored).map((found) => ({
       kind: 'warning',
       text: describeUnacceptedData(found, spec),
     }));
-  return findSwitchToOlderData(view, stored, spec).map((found) => {
+  const empty = (stored ? [] : findEmptyReplacements(view, spec)).map(({ directory, target, newer }): DataProblem => ({
+    kind: 'warning',
+    text: `${spec.name}: its new ${formatDirectory(directory)} at ${target} starts empty, unless you have filled it. Its last data is in the ${formatDirectory(newer)} on ${newer.node}`,
+  }));
+  const older = findSwitchToOlderData(view, stored, spec).map((found): DataProblem => {
     const text = describeOlderData(found, now);
     return needsConsent(view, found)
       ? { kind: 'older_data', text }
       : { kind: 'warning', text: `${text}. What was written since will be missing` };
   });
+  return [...empty, ...older];
 }
 
 export function* findSharingProblems(view: StoreView, { specs, remove_services }: ServiceChange): Steps<DataProblem[]> {
@@ -85,16 +93,26 @@ export function* findSharingProblems(view: StoreView, { specs, remove_services }
   const others = [...view.services.values()].filter(({ spec }) => isListed(spec) && !replaced.has(spec.name));
   const staying = yield* mapInSteps(others, ({ spec }) => describeCandidate(view, spec));
   // Of two proposed services, the one that runs already has the directory.
-  proposed.sort((a, b) => Number(a.before === undefined) - Number(b.before === undefined));
+  proposed.sort((a, b) => Number(b.isPlaced) - Number(a.isPlaced) || Number(!a.before) - Number(!b.before));
   const found = yield* mapInSteps(proposed.entries(), ([at, own]) =>
     [...staying, ...proposed.slice(0, at)].flatMap((other) => compareCandidates(own, other)),
   );
   const findings = found.flat();
-  const conflicts = findings.filter((finding) => isRefusable(view, finding));
-  const rest = findings.filter((finding) => !conflicts.includes(finding));
+  const rest = findings.filter((finding) => !isRefusable(view, finding));
+  // A service that only waits for the directory is not worth naming beside the one that has it.
+  const byMount = groupBy(
+    findings
+      .filter((finding) => isRefusable(view, finding))
+      .sort((a, b) => Number(b.other.isPlaced) - Number(a.other.isPlaced)),
+    ({ own, overlap, isPresent }) => `${own.spec.name} ${overlap.own.target} ${isPresent}`,
+  );
+  const conflicts = [...byMount.values()].flatMap((all) => all.slice(0, 1));
   return [
     ...conflicts.map(({ own, other, overlap, isPresent }): DataProblem => {
-      const sides = [own.workload, other.workload, overlap] as const;
+      const isSecond = !own.isPlaced || other.isPlaced;
+      const sides = isSecond
+        ? ([own.workload, other.workload, overlap] as const)
+        : ([other.workload, own.workload, { ...overlap, own: overlap.other, other: overlap.own }] as const);
       return {
         kind: isPresent ? 'warning' : 'second_server',
         text: `${describeConflict(...sides)}. ${adviseOnConflict(...sides)}`,
@@ -121,6 +139,7 @@ function describeCandidate(view: StoreView, spec: ServiceSpec): Candidate {
     workload: describe(spec),
     before: stored && hasReplicas(stored.spec) ? describe(stored.spec) : undefined,
     nodes: present.length > 0 ? present : allowed,
+    isPlaced: present.length > 0,
   };
 }
 

@@ -98,7 +98,10 @@ export class DirectoryTerms implements Demand {
     if (!holder) return undefined;
     if (holders.some(({ isLeaving }) => isLeaving)) return NO_ERROR;
     const sides = [this.#workload, holder.workload, holder.overlap] as const;
-    return { err: `${describeConflict(...sides)}. ${adviseOnConflict(...sides)}`, reason_code: 'directory_in_use' };
+    return {
+      err: `${describeConflict(...sides)}. ${adviseOnConflict(...sides, true)}`,
+      reason_code: 'directory_in_use',
+    };
   }
 
   /** Returns the task's `data_epoch`. It covers the records that were checked, so its node only refuses it for others. */

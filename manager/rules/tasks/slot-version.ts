@@ -17,7 +17,7 @@ import { makeRoute } from '../../../proto/objects.js';
 import type { EndpointSpec, Service, Task } from '../../../proto/types.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
-import { mayRunWithoutConsent } from '../directories/older-data.js';
+import { mayContinueWith } from '../directories/older-data.js';
 import { hasTakenOver } from './head-start.js';
 import { isDirty, isRefused, serves } from './task.js';
 
@@ -101,7 +101,7 @@ function stableSource(service: Service, view: StoreView): Source | undefined {
 
 function asMadeFrom(source: Source, service: Service, view: StoreView): Service | undefined {
   const { spec, spec_version, ports, confinement } = source;
-  if (!hasReferences(spec, view) || !mayRunWithoutConsent(view, service, { ...service.spec, task_template: spec }))
+  if (!hasReferences(spec, view) || !mayContinueWith(view, service, { ...service.spec, task_template: spec }))
     return undefined;
   const versions = earlier.get(service) ?? new Map<number, Service>();
   earlier.set(service, versions);

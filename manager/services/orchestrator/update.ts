@@ -12,7 +12,7 @@ import { isOnlyWatched, isRollingBack, isUpdatePaused, isUpdating } from '../../
 import { isPortOverdue, runsReady, runsUnready } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task, UpdateStatus } from '../../../proto/types.js';
-import { mayRunWithoutConsent } from '../../rules/directories/older-data.js';
+import { mayRollBackTo } from '../../rules/directories/older-data.js';
 import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
 import { withLastLogin, withRevision } from '../../rules/specs/service-history.js';
 import { headStartOf, lifeOf } from '../../rules/tasks/head-start.js';
@@ -287,7 +287,7 @@ export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because
   } else if (mayRollBack && previousStanding(plan, service) === 'failed') {
     const message = `update paused ${because}; the version before has failed too`;
     setStatus(plan, service, { state: 'paused', message, reason_code: 'previous_failed_too' });
-  } else if (mayRollBack && previous && !mayRunWithoutConsent(plan.view, service, previous)) {
+  } else if (mayRollBack && previous && !mayRollBackTo(plan.view, service, previous)) {
     const message = `update paused ${because}; the version before would get older data`;
     setStatus(plan, service, { state: 'paused', message, reason_code });
   } else if (mayRollBack && previous) {
