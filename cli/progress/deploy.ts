@@ -5,6 +5,7 @@ import type { App } from '../app.js';
 /** Prints the progress of a deploy: its changes on stdout, and the rest on stderr. `isBrief`: only changes, without ids. */
 export function printProgress({ io, result }: App, { isBrief = false } = {}): Report {
   return (progress) => {
+    if (progress.type === 'orphans') result.add({ orphans: progress.services });
     for (const { kind, text } of isBrief ? briefLinesOf(progress) : linesOf(progress)) {
       if (kind === 'warning') result.addWarnings([text]);
       if (kind === 'step') io.out(`${text}\n`);

@@ -50,6 +50,8 @@ export type Progress =
   | { type: 'images-unresolved'; images: UnresolvedImage[] }
   /** The managers have accepted the plan, and nothing is changed yet. */
   | { type: 'checked'; warnings: readonly string[] }
+  /** As in `Plan`. */
+  | { type: 'orphans'; services: readonly string[] }
   /** The deploy gets no revision, so it stops if the command does. */
   | { type: 'no-revision'; why: string }
   /** The upload of a file or folder of the project begins. */

@@ -41,6 +41,7 @@ export async function deploy(
 ): Promise<Deployed> {
   const { plan, history } = planned;
   report({ type: 'checked', warnings: await checkPlan(context, planned, options) });
+  if (plan.orphans) report({ type: 'orphans', services: plan.orphans });
   await sendFilesets(context, plan, planned.filesets ?? [], report);
   const operations = await prepareObjects(context, planned, report);
   const deployed =

@@ -1,5 +1,5 @@
 /** The progress of a deploy in words. */
-import { progressLine } from '../plan/format.js';
+import { describeOrphans, progressLine } from '../plan/format.js';
 import type { Progress } from './context.js';
 import { imageWarnings } from './image-warnings.js';
 
@@ -18,6 +18,8 @@ export function linesOf(progress: Progress): Line[] {
       return imageWarnings(progress.images, '"pull_policy: never"').map(warning);
     case 'checked':
       return progress.warnings.map(warning);
+    case 'orphans':
+      return note(`Note: ${describeOrphans(progress.services)}`);
     case 'no-revision':
       return [warning(`this deploy has no revision, and stops if the command does: ${progress.why}`)];
     case 'step': {

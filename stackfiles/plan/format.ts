@@ -34,7 +34,7 @@ export interface Detail {
 
 /** Renders the whole plan for people: its operations in order, with every setting that changes. */
 export function renderPlan(plan: Plan, { services, warnings, notes = [] }: Outlook, detail: Detail = {}): string {
-  const { stack, operations, restores } = plan;
+  const { stack, operations, restores, orphans } = plan;
   const counts = Object.entries(DONE).flatMap(([action, words]) => {
     const count = operations.filter((operation) => operation.action === action).length;
     return count > 0 ? [`${count} ${words}`] : [];
@@ -45,10 +45,16 @@ export function renderPlan(plan: Plan, { services, warnings, notes = [] }: Outlo
     `Stack ${stack}${restores === undefined ? '' : `, back to revision ${restores}`}: ${counts.join(', ') || 'nothing to do'}`,
     ...operations.flatMap((operation) => describe(withoutStackKeys(operation), detail, effectLines(operation))),
     ...stackKeyLines(operations, detail),
+    ...(orphans ? [`Note: ${describeOrphans(orphans)}`] : []),
     ...notes.map((note) => `Note: ${note}`),
     ...warnings.map((warning) => `Warning: ${warning}`),
   ]);
 }
+
+export const describeOrphans = (names: readonly string[]): string =>
+  names.length === 1
+    ? `${names.join()} is not in the file, and stays. --prune removes it`
+    : `${names.join(', ')} are not in the file, and stay. --prune removes them`;
 
 /** The keys of labels may have line breaks, which must not pose as further operations. */
 const asLines = (lines: readonly string[]): string =>
@@ -100,7 +106,7 @@ function summary(all: readonly Difference[]): string {
 }
 
 /** Returns the same as JSON, for programs. */
-export function planJson({ stack, restores, operations }: Plan, { services, warnings }: Outlook): object {
+export function planJson({ stack, restores, operations, orphans }: Plan, { services, warnings }: Outlook): object {
   return {
     stack,
     ...(restores !== undefined && { restores }),
@@ -108,6 +114,7 @@ export function planJson({ stack, restores, operations }: Plan, { services, warn
       const { action, kind, name, id, changes } = stepOf(operation);
       return { action, kind, name, id, changes, ...extras(operation, services) };
     }),
+    ...(orphans && { orphans }),
     warnings,
   };
 }

@@ -28,6 +28,8 @@ export interface Plan {
   lostFolders?: string[];
   /** What the nodes copy into volumes before the first service changes. */
   converted?: readonly ConvertedFolder[];
+  /** The names of the stack's services that the files lack, and that keep running. */
+  orphans?: string[];
   /** About the plan as a whole. */
   warnings?: string[];
 }

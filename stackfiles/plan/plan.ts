@@ -4,12 +4,14 @@
  */
 import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import type { Config, Network, Secret, Service, ServiceSpec, Task } from '../../proto/types.js';
 import type { Operation, Plan, ServiceOperation } from './operations.js';
 import { mapTargets } from '../../model/network/targets.js';
 import { mapSecrets, secretsOf } from '../../model/route/secrets.js';
 import { NetworkPlanner } from './networks.js';
 import { ObjectPlanner } from './objects.js';
+import { preDeployOf } from './pre-deploy.js';
 import { planServices, type ResolvedImages } from './services.js';
 import type { StackSpecs } from '../stack-specs.js';
 
@@ -64,7 +66,18 @@ export function plan(input: PlanInput): Plan {
     ...secrets.surplus(used, prune),
     ...configs.surplus(used, prune),
   ];
-  return { stack, operations };
+  const orphans = findOrphans(input, services);
+  return { stack, operations, ...(orphans.length > 0 && { orphans }) };
+}
+
+/** The job of `x-pre-deploy` is not named, since users know it only as a key of its service. */
+function findOrphans({ stack, services }: PlanInput, operations: readonly ServiceOperation[]): string[] {
+  const planned = new Set(operations.map(({ name }) => name));
+  return services
+    .filter(({ spec, stopped }) => spec.labels[STACK_LABEL] === stack && !stopped && preDeployOf(spec) === undefined)
+    .map(({ spec }) => spec.name)
+    .filter((name) => !planned.has(name))
+    .sort();
 }
 
 /** A single error keeps its code. Several become one error with a line for each. */
