@@ -10,6 +10,7 @@ import {
   readlinkSync,
   readSync,
   realpathSync,
+  statSync,
   type Stats,
 } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -44,6 +45,7 @@ export function projectReader(io: Pick<Io, 'readFile'>, folder: string): Project
   let rules: IgnoreRules | undefined;
   return {
     exists: (path) => existsSync(resolve(folder, path)),
+    isFile: (path) => (existsSync(resolve(folder, path)) ? statSync(resolve(folder, path)).isFile() : undefined),
     list: (path, options) => {
       rules ??= new IgnoreRules(io, folder);
       const absolute = resolve(folder, path);

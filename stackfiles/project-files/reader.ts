@@ -2,6 +2,8 @@
 
 export interface ProjectReader {
   exists(path: string): boolean;
+  /** Also for a path that is ignored. Undefined: it is missing, or this user cannot see it. */
+  isFile(path: string): boolean | undefined;
   /**
    * Lists a mounted file or folder. `without`: paths in it whose content is mounted from elsewhere. Throws
    * PROJECT_LINK_LEAVES and FILE_UNREADABLE.

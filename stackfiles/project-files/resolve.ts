@@ -129,11 +129,14 @@ async function resolveOwnPaths(access: Access, input: Input): Promise<ProjectFil
   checkLeavingHosts(project, conversion, hosts, found);
   checkCovering(project, layout, deployed, found);
 
+  const singleFiles = await findSingleFiles(access, input, inputs, deployed);
   const editable = editableRoots(input, [...inputs.keys()]);
   const contentOf = (root: VolumeRoot, one: ContentInput): Content => {
     const origin = origins.get(root.volume);
-    if (!origin && !(editable.has(root) && one.deployed?.is_data))
-      return volumeContent(one, root.volume, found.get(root.volume));
+    if (!origin && !(editable.has(root) && one.deployed?.is_data)) {
+      const content = volumeContent(one, root.volume, found.get(root.volume));
+      return singleFiles.has(root) ? { ...content, file: posix.basename(one.path) } : content;
+    }
     return convertedContent(one, root.volume, origin?.is_file ?? Boolean(one.deployed?.file), editable.has(root));
   };
   const [ofRoots, ofCopies] = [new Map<VolumeRoot, Content>(), new Map<string, Content>()];
@@ -225,6 +228,28 @@ async function findVolumes({ cluster, call }: Access, stack: string, roots: read
   const names = [...new Set(roots.map(({ volume }) => volume))];
   const { volumes } = names.length > 0 ? await cluster.findProjectVolumes({ stack, names }, call) : { volumes: [] };
   return new Map<string, ProjectVolume>(volumes.map((volume) => [volume.name, volume]));
+}
+
+/**
+ * Returns the roots that are single files, among those for which neither a listing nor a service tells. Other checkouts
+ * often lack an ignored file, so the history of a removed stack is asked too.
+ */
+async function findSingleFiles(
+  { cluster, call }: Access,
+  { stack, reader }: Input,
+  inputs: ReadonlyMap<VolumeRoot, ContentInput>,
+  { records }: Deployed,
+): Promise<Set<VolumeRoot>> {
+  const unlisted = [...inputs]
+    .filter(([, { listing, deployed }]) => typeof listing !== 'object' && !deployed)
+    .map(([root, { path }]) => ({ root, isFile: reader.isFile(path) }));
+  const needsHistory = unlisted.some(({ root, isFile }) => isFile === undefined && records.has(root.volume));
+  const { revisions } = needsHistory
+    ? await cluster.listStackRevisions({ stack, with_services: true }, call)
+    : { revisions: [] };
+  const mounts = deployedMounts({ specs: revisions.flatMap(({ services }) => services) });
+  const wasFile = (root: VolumeRoot): boolean => Boolean(mounts.findLast(({ volume }) => volume === root.volume)?.file);
+  return new Set(unlisted.filter(({ root, isFile }) => isFile ?? wasFile(root)).map(({ root }) => root));
 }
 
 const sentPaths = (project: Project, { onHosts }: Layout): string[] =>
