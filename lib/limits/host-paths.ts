@@ -32,6 +32,8 @@ export const hostPaths = {
   conversion_free_bytes_min: 256 * 2 ** 20,
   /** A plan waits this long for the size of a folder, which may have millions of files. */
   conversion_measure_ms: 600_000,
+  /** A conversion waits this long for a busy or restarting node that may have the folder, and then fails. */
+  conversion_answer_ms: 30_000,
   /** A conversion waits this long for a node to connect, or to clean up. Its services run meanwhile. */
   conversion_node_wait_ms: 30_000,
 } as const;

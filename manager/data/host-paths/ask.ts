@@ -1,5 +1,5 @@
 /** Asks nodes what their hosts have at the sources of bind mounts. */
-import type { Clock } from '../../../lib/clock.js';
+import type { Clock, Millis } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
@@ -20,6 +20,8 @@ export interface AskOptions {
 export interface Question {
   node: Node;
   paths: readonly string[];
+  /** Default: `limits.host_path_answer_ms`. */
+  timeout?: Millis;
 }
 
 /** By the id of a node, and then by path. */
@@ -45,7 +47,7 @@ export async function askNodes(
 
 async function answerTo(
   { callNode, clock, log }: AskOptions,
-  { node, paths }: Question,
+  { node, paths, timeout = limits.host_path_answer_ms }: Question,
   callers: AbortSignal,
 ): Promise<PathFinding[]> {
   const found: PathFinding[] = [];
@@ -53,7 +55,7 @@ async function answerTo(
   try {
     for (let at = 0; at < paths.length && canAnswer(node); at += limits.host_paths_asked_max) {
       const request = { paths: paths.slice(at, at + limits.host_paths_asked_max) };
-      const answer = await inTime(clock, { ms: limits.host_path_answer_ms, late, signal: callers }, (signal) =>
+      const answer = await inTime(clock, { ms: timeout, late, signal: callers }, (signal) =>
         unlessAborted(callNode(node.id, 'host-paths', request, { signal }), signal),
       );
       found.push(...request.paths.map((_, index) => checked(answer.found[index])));
