@@ -1,7 +1,5 @@
 // Tier: promises
 import assert from 'node:assert/strict';
-import crypto from 'node:crypto';
-import { syncBuiltinESMExports } from 'node:module';
 import test, { before } from 'node:test';
 import { MINUTE, rfc3339 } from '../../../lib/clock.js';
 import { stackBackupProblems } from '../../../model/stack/backup-health.js';
@@ -12,17 +10,9 @@ import { clearedFor, updated } from '../../rules/volumes/operation.js';
 import { setStopped } from '../requests/stop-start.js';
 import { specOf } from '../../testing/volume-cluster.js';
 import { RevisionRecorder } from '../revisions/recorder.js';
-import { RECOVERY_KEY, SetWorld } from './testing/set-world.js';
+import { prepareVirtualTime, RECOVERY_KEY, SetWorld } from './testing/set-world.js';
 
-// Virtual time would run away while another thread hashes, or while modules load. seal.test.ts has the real cost.
-before(async () => {
-  Object.assign(crypto, {
-    scrypt: (key: string, salt: Buffer, bytes: number, _: object, done: (error: null, key: Buffer) => void) =>
-      done(null, crypto.scryptSync(key, salt, bytes, { N: 2 })),
-  });
-  syncBuiltinESMExports();
-  await import('./carry-out.js');
-});
+before(() => prepareVirtualTime());
 
 const both = (text: string) => [text, text];
 const setsIn = ({ nodes }: SetWorld) =>

@@ -1,9 +1,15 @@
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import { newId } from '../../../../lib/id.js';
 import { FEATURE_LEVEL } from '../../../../lib/version.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
+import { lastRequested } from '../../../../model/revision/stack-history.js';
+import type { DeployStackRequest } from '../../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { RestoreStackRequest } from '../../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { StackBackupPolicyInput } from '../../../../proto/gen/swarm/v1/StackBackupPolicy.js';
 import { codec } from '../../../../proto/messages.js';
 import { makeBackupTarget, makeNode } from '../../../../proto/objects.js';
+import type { ServiceSpec } from '../../../../proto/types.js';
 import { setBackupProcedure } from '../../../data/backups/set-backup.js';
 import { setRestoreProcedure } from '../../../data/backups/set-restore.js';
 import { NEVER, VAULT } from '../../../data/backups/testing/backup-world.js';
@@ -13,6 +19,7 @@ import { Allocator } from '../../../routes/allocator/allocator.js';
 import type { LeaderLoop } from '../../../store/types.js';
 import { VolumeCluster, type SpecOverrides } from '../../../testing/volume-cluster.js';
 import { Deployer } from '../../deploys/deployer.js';
+import { StackApi } from '../../deploys/stack-requests.js';
 import { BackupSetApi } from '../requests.js';
 import { BackupSetLoop } from '../set-loop.js';
 import type { SetOptions } from '../stack-run.js';
@@ -24,6 +31,16 @@ const NO_ARTIFACTS = {
   cache: { supply: { options: {} } },
   filesets: { replicate: () => Promise.resolve() },
 } as unknown as Pick<SetOptions, 'cache' | 'filesets'>;
+
+/** Virtual time would run away while another thread hashes, or while modules load. `isCheap`: keys differ from real ones. */
+export async function prepareVirtualTime({ isCheap = true } = {}): Promise<void> {
+  Object.assign(crypto, {
+    scrypt: (key: string, salt: Buffer, bytes: number, cost: object, done: (error: null, key: Buffer) => void) =>
+      done(null, crypto.scryptSync(key, salt, bytes, isCheap ? { N: 2 } : cost)),
+  });
+  syncBuiltinESMExports();
+  await import('../carry-out.js');
+}
 
 /** For tests: the stack "shop", whose services a and b each have a volume of their name, in virtual time. */
 export class SetWorld {
@@ -51,7 +68,20 @@ export class SetWorld {
   }
 
   static async open(policy: StackBackupPolicyInput = {}): Promise<SetWorld> {
+    const world = await SetWorld.openEmpty();
+    await world.deploy({ stack_backup: { target: 'vault', ...policy } });
+    world.write('first');
+    return world;
+  }
+  /** It has the target, but no stack. */
+  static async openEmpty(clusterId = 'c'): Promise<SetWorld> {
     const cluster = await VolumeCluster.start('wait', FEATURE_LEVEL);
+    const first = cluster.view.cluster()!;
+    if (clusterId !== first.id)
+      await cluster.change(
+        { action: 'remove', kind: 'cluster', object: first },
+        { action: 'create', kind: 'cluster', object: { ...first, id: clusterId } },
+      );
     for (const node of [...cluster.view.nodes.values()]) {
       const description = { ...node.description, feature_level: FEATURE_LEVEL };
       await cluster.write({
@@ -62,10 +92,21 @@ export class SetWorld {
     }
     const object = makeBackupTarget({ id: 'v', spec: VAULT, recovery_keys: [RECOVERY_KEY] });
     await cluster.write({ action: 'create', kind: 'backup_target', object });
-    const world = new SetWorld(cluster);
-    await world.deploy({ stack_backup: { target: 'vault', ...policy } });
-    world.write('first');
-    return world;
+    return new SetWorld(cluster);
+  }
+
+  /** Deploys the services of a stack as a revision, and lets the deploy end or get stuck. */
+  async release(specs: readonly ServiceSpec[], stack = 'shop'): Promise<void> {
+    const request = codec<object, DeployStackRequest>('DeployStackRequest').canonical({
+      stack,
+      id: newId(this.cluster.options.random),
+      follows: lastRequested(this.cluster.view.stackRevisions.byStack(stack))?.request_id ?? '',
+      services: specs.map((spec) => ({
+        spec: { ...spec, labels: { [STACK_LABEL]: stack } },
+      })),
+    });
+    await new StackApi(this.cluster.options).deploy(request);
+    for (let turn = 0; turn < 12; turn++) await this.cluster.settle(10_000);
   }
 
   deploy(overrides: SpecOverrides): Promise<void> {
