@@ -52,6 +52,8 @@ export function specOf(name: string, overrides: SpecOverrides = {}): ServiceSpec
 export class VolumeCluster extends VolumeStore {
   /** Whether a task that must stop has stopped by this time. */
   stops: (task: Task) => boolean = () => true;
+  /** How a task ends at its start. Undefined: it runs. */
+  ends: (task: Task) => 'complete' | 'failed' | undefined = () => undefined;
   /** Resolves when the nodes answer a survey. They have no volumes that the store does not know. */
   surveys: Promise<void> = Promise.resolve();
   /** The largest number of containers that one service name has had on one node. */
@@ -176,6 +178,7 @@ export class VolumeCluster extends VolumeStore {
     if (!isAfter(state, 'pending') || isTerminal(state) || isLost(task, this.view)) return undefined;
     if (!isWanted(task)) return this.stops(task) ? 'shutdown' : undefined;
     if (unheard) return state;
+    if (state === 'starting') return this.ends(task) ?? 'running';
     return state === 'ready' && task.desired_state === 'ready' ? undefined : WAY_UP[state];
   }
   #countContainers(): void {

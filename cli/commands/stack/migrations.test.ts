@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { routeRecords } from '../../../manager/cluster/sessions/networks/route-records.js';
-import { objectsOf } from '../../../manager/services/backup-sets/contents.js';
+import { collectObjects } from '../../../manager/services/backup-sets/contents.js';
+import { chooseServices } from '../../../manager/services/backup-sets/serving.js';
 import { prepareRun } from '../../../manager/services/runs/requests.js';
 import { serviceOf, whole } from '../../../manager/testing/roles.js';
 import { liveSwarm } from '../../testing/live-swarm.js';
@@ -174,10 +175,33 @@ test('neither new defaults nor a backup set repeat a migration', async (t) => {
   await deploy(file('1', '1'));
   assert.equal((await run('swarm update --defaults 0.18')).code, 0);
   await deploy(file('1', '1'));
-  const isSkipped = () => objectsOf(world.store.view, 'shop', '9999').services.some(({ run_skipped }) => run_skipped);
-  assert.ok(isSkipped());
+  const listSkipped = () =>
+    chooseServices(world.store.view, 'shop', []).services.flatMap(({ spec, run_skipped }) =>
+      run_skipped ? spec.task_template.container_spec.image : [],
+    );
+  assert.deepEqual(listSkipped(), ['migrate:1']);
   await deploy(file('bad', '2'));
-  assert.deepEqual([runs, isSkipped()], [['1', 'bad'], false]);
+  assert.deepEqual([runs, listSkipped()], [['1', 'bad'], ['migrate:1']]);
+});
+
+test('a backup set after a failed release has the routes and the variables with which the site is served', async (t) => {
+  const { world, run, deploy } = await start(t);
+  const { view } = world.store;
+  const release = (tag: string, host: string) =>
+    file(tag, '1', host).replace('image: web:1', `image: web:1\n    ${USES_A}`);
+  await run('swarm stack env set shop A=old');
+  assert.equal((await deploy(release('1', 'shop'))).code, 0);
+  await run('swarm stack env set --stage shop A=new');
+  assert.equal((await deploy(release('bad', 'moved'))).code, 1);
+  const { services, secrets, variables } = collectObjects(view, 'shop', chooseServices(view, 'shop', []).services);
+  const readValues = (ids: string[] = []) => ids.map((id) => String(secrets.find((one) => one.id === id)?.spec.data));
+  const { routes, task_template } = services.find(({ spec }) => spec.name === 'shop_web')!.spec;
+  assert.deepEqual(
+    routes.map(({ host }) => host),
+    ['shop.example.com'],
+  );
+  assert.deepEqual(readValues(task_template.container_spec.variables.map(({ secret_id }) => secret_id)), ['old']);
+  assert.deepEqual(readValues(variables?.secret_ids), ['new'], 'the next deploy gets what the user has set');
 });
 
 test('a stopped stack returns from its removal with the release that awaited its start', async (t) => {

@@ -31,9 +31,10 @@ import { updated, withOperation } from '../../rules/volumes/operation.js';
 import { servicesOf } from '../deploys/stack.js';
 import { findImages, packArtifacts } from './artifacts.js';
 import { repositoryOf, setsIn, tagsOf } from './catalog.js';
-import { checkVolumes, memberOf, objectsOf, policyOf, volumesOf, whyCodeDiffers } from './contents.js';
+import { checkVolumes, collectObjects, memberOf, policyOf, volumesOf, whyCodeDiffers } from './contents.js';
 import { recordFirstWrites } from './folders.js';
 import { sealManifest } from './seal.js';
+import { chooseServices } from './serving.js';
 import { MANIFEST_FILE } from './set-archive.js';
 import type { StackRun } from './stack-run.js';
 
@@ -131,31 +132,28 @@ async function collectResults(
   const doubts = volumes
     .filter((_, at) => results[at]?.suspect)
     .map(({ name }) => `the data in the volume ${name} has shrunk or was replaced`);
-  const { number: revision = 0, name: release = '', state } = run.view.stackRevisions.byStack(run.stack).at(-1) ?? {};
   const { moment: time = rfc3339(run.context.now), warnings: ofVolumes = [] } = results[0] ?? {};
   const suspect = doubts.length > 0;
   const set = {
     ...run.operation.set,
     time,
-    revision,
-    release,
     suspect,
     bytes: volumes.reduce((sum, { bytes }) => sum + bytes, 0),
   };
   const warnings = [...doubts, ...ofVolumes, ...ofNodes];
-  if (state === 'failed')
-    warnings.push(
-      `it has the services of revision ${revision}, whose deploy has failed. Deploy or roll back, and make another set`,
-    );
   await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 
 async function store(run: StackRun): Promise<void> {
   const { view, stack } = run;
   const { callNode, clock, nodeId } = run.options;
-  const { set, volumes } = run.operation;
+  const { volumes } = run.operation;
   const policy = policyOf(view, stack);
-  const objects = objectsOf(view, stack, set.time);
+  const why = whyCodeDiffers(view, stack, run.operation.set.time);
+  if (why !== undefined) throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why });
+  const serving = chooseServices(view, stack, volumes);
+  const set = { ...run.operation.set, revision: serving.revision?.number ?? 0, release: serving.revision?.name ?? '' };
+  const objects = collectObjects(view, stack, serving.services);
   const { images, warnings } = await findImages(run, objects.services);
   const manifest = { ...objects, set, volumes, images, feature_level: clusterLevel(view) };
   const [key] = resolveBackupTarget(view, set.target).recovery_keys;
@@ -189,7 +187,10 @@ async function store(run: StackRun): Promise<void> {
   const withResult = set.suspect ? withSuspectBackup : withGoodBackup;
   await run.advance(() => ({
     record: { status: withResult(run.record.status, { snapshot: set.id, bytes: set.bytes }, parseTime(set.time)) },
-    operation: { warnings: [...new Set([...run.operation.warnings, ...warnings, ...confirmed.warnings])] },
+    operation: {
+      set,
+      warnings: [...new Set([...run.operation.warnings, ...serving.warnings, ...warnings, ...confirmed.warnings])],
+    },
   }));
 }
 

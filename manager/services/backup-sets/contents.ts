@@ -1,25 +1,20 @@
 /** What a set of a stack contains. Pure. */
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
-import { assessJob } from '../../../model/convergence/job.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
-import { withFolderVersions } from '../../../model/project/mounts.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { secretsOf } from '../../../model/route/secrets.js';
-import { isMigration, isSkippable } from '../../../model/service/migration.js';
-import { isOneOffJob } from '../../../model/service/mode.js';
+import { isMigration } from '../../../model/service/migration.js';
 import { stackPolicyOf } from '../../../model/stack/backup.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
-import { makeService } from '../../../proto/objects.js';
 import type { Service, SetManifest, SetVolume, StackBackupPolicy, Task, Volume } from '../../../proto/types.js';
 import { asPartOfSet, planBackup } from '../../data/backups/backup-plan.js';
 import { wantedVersions } from '../../rules/objects/folder-versions.js';
-import { clusterLevel, nodeLevel } from '../../rules/objects/levels.js';
+import { nodeLevel } from '../../rules/objects/levels.js';
 import { shownNode } from '../../rules/volumes/find.js';
-import { isDirty, isDone } from '../../rules/tasks/task.js';
 import type { StoreView, Table } from '../../store/types.js';
-import { observedOf, servicesOf } from '../deploys/stack.js';
+import { servicesOf } from '../deploys/stack.js';
 
 const impossible = (stack: string, why: string): Error => swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why });
 
@@ -71,34 +66,19 @@ export function whyCodeDiffers(view: StoreView, stack: string, since: string): s
   return folder && `the project's files in ${folder.volume} have changed meanwhile`;
 }
 
-const hasCompleted = (view: StoreView, service: Service): boolean =>
-  isOneOffJob(service.spec)
-    ? assessJob(observedOf(view, [service.id]), service).phase === 'converged'
-    : [...view.tasks.byService(service.id)].some((task) => isDone(task) && !isDirty(task, service, view));
-
-/** Returns the services, and all that they refer to. Throws STACK_BACKUP_IMPOSSIBLE if they no longer fit the data of `moment`. */
-export function objectsOf(
+/** Returns the services with all that they refer to. */
+export function collectObjects(
   view: StoreView,
   stack: string,
-  moment: string,
+  services: Service[],
 ): Pick<SetManifest, 'services' | 'networks' | 'secrets' | 'configs' | 'variables'> {
-  const services = servicesOf(view, stack);
-  const why = whyCodeDiffers(view, stack, moment);
-  if (why !== undefined) throw impossible(stack, why);
-  const specs = services.map(({ spec }) => spec);
-  const folders = wantedVersions(view, stack);
   const variables = view.variableSets.get(stack) ?? null;
   const named = <Stored extends { id: string }>(
     table: Table<Stored>,
     idsOf: (spec: Service['spec']) => string[],
   ): Stored[] => [...new Set(services.flatMap(({ spec }) => idsOf(spec)))].flatMap((id) => table.get(id) ?? []);
   return {
-    services: services.map((service) => {
-      const { id, spec, stopped, confinement } = service;
-      const run_skipped =
-        service.run_skipped || (isSkippable(specs, spec, clusterLevel(view)) && hasCompleted(view, service));
-      return makeService({ id, spec: withFolderVersions(spec, folders), stopped, confinement, run_skipped });
-    }),
+    services,
     networks: named(view.networks, (spec) => spec.task_template.networks.map(({ target }) => target)),
     secrets: named(view.secrets, (spec) => [
       ...secretsOf(spec).map(({ secret_id }) => secret_id),
