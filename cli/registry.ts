@@ -148,7 +148,7 @@ const serviceVerbs: readonly Verb[] = [
 
 const stackVerbs: readonly Verb[] = [
   verb('backup', 'Back up a whole stack now', () => import('./commands/stack/backup.js')),
-  verb('backups', 'List the backup sets of stacks', () => import('./commands/stack/backups.js')),
+  verb('backups', 'List or delete the backup sets of stacks', () => import('./commands/stack/backups.js')),
   verb('cancel', 'Cancel the backup or restore of a stack', () => import('./commands/stack/cancel.js')),
   verb(
     'config',

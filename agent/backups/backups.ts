@@ -31,6 +31,8 @@ export class Backups {
       'backup-store': async (...call) => (await loaded())['backup-store'](...call),
       'backup-confirm': async (...call) => (await loaded())['backup-confirm'](...call),
       'backup-list': async (...call) => (await loaded())['backup-list'](...call),
+      'backup-summary': async (...call) => (await loaded())['backup-summary'](...call),
+      'backup-delete': async (...call) => (await loaded())['backup-delete'](...call),
       'backup-read': async (...call) => (await loaded())['backup-read'](...call),
       'backup-close-pool': async (...call) => (await loaded())['backup-close-pool'](...call),
       'backup-clock': async (...call) => (await loaded())['backup-clock'](...call),

@@ -6,6 +6,7 @@ import { repositoryFolder } from '../../model/volume/repository.js';
 import type { CallContext, CallHandlers } from '../server/calls.js';
 import { archiveCalls, type InRepository } from './archive.js';
 import { ResticContainer } from './container.js';
+import { deleteBackups, summarizeRepository } from './delete.js';
 import type { BackupDeps } from './deps.js';
 import { ContainerPools } from './pool.js';
 import { Restic } from './restic.js';
@@ -45,6 +46,10 @@ export function backupCalls(deps: BackupDeps): CallHandlers<keyof BackupCalls | 
     'backup-list': pooled(async (request, { signal }) => ({
       backups: backupsIn(await inRepository(request, signal, (restic) => restic.snapshots()), request),
     })),
+    'backup-summary': pooled((request, { signal }) => inRepository(request, signal, summarizeRepository)),
+    'backup-delete': pooled((request, { signal }) =>
+      inRepository(request, signal, (restic) => deleteBackups(restic, request)),
+    ),
     'backup-read': pooled((request, { signal, download }) =>
       inRepository(request, signal, async (restic) => {
         for await (const piece of restic.source(['dump', '--no-lock', '--', request.snapshot, PATHS.set])(signal))

@@ -9,13 +9,10 @@ import { ResticContainer } from './container.js';
 import type { BackupDeps } from './deps.js';
 import { Restic, unlessMissing } from './restic.js';
 import { Sandbox } from './sandbox.js';
-import { tagOf, tagOptions, type Snapshot } from './snapshots.js';
+import { ARCHIVE, tagOf, tagOptions, type Snapshot } from './snapshots.js';
 import { Spool, type GatheredSegments } from './spool.js';
 import { listRepositories } from './target.js';
 import { pastLocks } from './unlock.js';
-
-/** The host name of parts. They need no confirmation, since each must continue the ones before. */
-const HOST = 'archive';
 
 type Shipment = RequestOf<'archive-ship'>;
 type Shipped = ResultOf<'archive-ship'>;
@@ -104,7 +101,7 @@ async function storePart(
   const reach = reachOf({ first, until, position, fingerprint: isReached ? fingerprint : '' }, stored);
   const tags = tagOptions({ chain, first, last, ...reach });
   // Each new link changes the ctime of a file.
-  const options = ['--json', '--host', HOST, '--ignore-ctime', ...tags, ...restic.container.layout.exclusion];
+  const options = ['--json', '--host', ARCHIVE, '--ignore-ctime', ...tags, ...restic.container.layout.exclusion];
   await pastLocks(restic, { exclusive: false }, () => restic.run(['backup', ...options, PART_PATH]));
 }
 
@@ -115,7 +112,7 @@ export async function archiveParts(restic: Restic): Promise<ArchivePart[]> {
 
 function partsIn(snapshots: readonly Snapshot[] = []): ArchivePart[] {
   return snapshots
-    .filter(({ hostname }) => hostname === HOST)
+    .filter(({ hostname }) => hostname === ARCHIVE)
     .map((snapshot) => {
       const tag = (name: keyof ArchivePart): string => tagOf(snapshot, name);
       const time = rfc3339(parseTime(snapshot.time));

@@ -23,6 +23,8 @@ export const CONFIRMED = 'confirmed';
 export const UNCONFIRMED = 'unconfirmed';
 /** Complete, but too small to count. */
 export const SUSPECT = 'suspect';
+/** Parts of the WAL need no confirmation, since each must continue the ones before. */
+export const ARCHIVE = 'archive';
 
 /** The path in a snapshot, by its kind. */
 export const PATHS = {

@@ -6,6 +6,8 @@ export const backupRuns = {
   RESTORE_IMPOSSIBLE: row('cannot restore the volume {name}: {why}', 'FAILED_PRECONDITION'),
   STACK_BACKUP_IMPOSSIBLE: row('cannot back up the stack {stack}: {why}', 'FAILED_PRECONDITION'),
   STACK_RESTORE_IMPOSSIBLE: row('cannot restore the stack {stack}: {why}', 'FAILED_PRECONDITION'),
+  BACKUPS_IN_USE: row('cannot delete the backups of the stack {stack}: {why}', 'FAILED_PRECONDITION'),
+  DELETION_UNCONFIRMED: row('nothing was deleted. Confirm with --yes', 'FAILED_PRECONDITION'),
   STACK_OPERATION_FAILED: row('{why}', 'FAILED_PRECONDITION'),
   OPERATION_FAILED: row('{why}', 'FAILED_PRECONDITION'),
   OPERATION_CANCELLED: row('{why}', 'ABORTED'),

@@ -308,6 +308,7 @@ function handlers(options: Options): Handlers {
     cancelStackOperation: ({ ref }) => sets.cancel(ref),
     listStackBackups: () => ({ stacks: sets.records() }),
     listBackupSets: (request, { signal }) => sets.list(request, signal),
+    deleteStackBackups: (request, { signal }) => sets.delete(request, signal),
 
     listVolumes: () => ({ volumes: volumes.list() }),
     getVolume: ({ ref }) => volumes.get(ref),

@@ -123,6 +123,7 @@ export const CLUSTER_CALLS = {
   cancelStackOperation: 'admin',
   listStackBackups: 'view',
   listBackupSets: 'view',
+  deleteStackBackups: 'admin',
 
   listVolumes: 'view',
   getVolume: 'view',

@@ -98,6 +98,7 @@ export interface ControlCalls {
   CancelStackOperation: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/StackBackup.js").StackBackup; answerName: "StackBackup"; isStream: false };
   ListStackBackups: { request: import("./swarm/v1/ListStackBackupsRequest.js").ListStackBackupsRequest; answer: import("./swarm/v1/ListStackBackupsResponse.js").ListStackBackupsResponse; answerName: "ListStackBackupsResponse"; isStream: false };
   ListBackupSets: { request: import("./swarm/v1/ListBackupSetsRequest.js").ListBackupSetsRequest; answer: import("./swarm/v1/ListBackupSetsResponse.js").ListBackupSetsResponse; answerName: "ListBackupSetsResponse"; isStream: false };
+  DeleteStackBackups: { request: import("./swarm/v1/DeleteStackBackupsRequest.js").DeleteStackBackupsRequest; answer: import("./swarm/v1/DeleteStackBackupsResponse.js").DeleteStackBackupsResponse; answerName: "DeleteStackBackupsResponse"; isStream: false };
   ListVolumes: { request: import("./swarm/v1/ListVolumesRequest.js").ListVolumesRequest; answer: import("./swarm/v1/ListVolumesResponse.js").ListVolumesResponse; answerName: "ListVolumesResponse"; isStream: false };
   GetVolume: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Volume.js").Volume; answerName: "Volume"; isStream: false };
   MeasureVolumes: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/MeasureVolumesResponse.js").MeasureVolumesResponse; answerName: "MeasureVolumesResponse"; isStream: false };

@@ -71,6 +71,8 @@ import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, 
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from './swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from './swarm/v1/CreateServiceRequest.js';
 import type { DataProblemInput as _swarm_v1_DataProblemInput, DataProblem as _swarm_v1_DataProblem } from './swarm/v1/DataProblem.js';
+import type { DeleteStackBackupsRequestInput as _swarm_v1_DeleteStackBackupsRequestInput, DeleteStackBackupsRequest as _swarm_v1_DeleteStackBackupsRequest } from './swarm/v1/DeleteStackBackupsRequest.js';
+import type { DeleteStackBackupsResponseInput as _swarm_v1_DeleteStackBackupsResponseInput, DeleteStackBackupsResponse as _swarm_v1_DeleteStackBackupsResponse } from './swarm/v1/DeleteStackBackupsResponse.js';
 import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from './swarm/v1/DeploySources.js';
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from './swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from './swarm/v1/DeployStackResponse.js';
@@ -553,6 +555,8 @@ export interface ProtoGrpcType {
       CreateSecretRequest: MessageTypeDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_CreateSecretRequest>
       CreateServiceRequest: MessageTypeDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_CreateServiceRequest>
       DataProblem: MessageTypeDefinition<_swarm_v1_DataProblemInput, _swarm_v1_DataProblem>
+      DeleteStackBackupsRequest: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsRequestInput, _swarm_v1_DeleteStackBackupsRequest>
+      DeleteStackBackupsResponse: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsResponseInput, _swarm_v1_DeleteStackBackupsResponse>
       DeploySources: MessageTypeDefinition<_swarm_v1_DeploySourcesInput, _swarm_v1_DeploySources>
       DeployStackRequest: MessageTypeDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackRequest>
       DeployStackResponse: MessageTypeDefinition<_swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackResponse>

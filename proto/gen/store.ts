@@ -47,6 +47,8 @@ import type { ContainerStatusInput as _swarm_v1_ContainerStatusInput, ContainerS
 import type { ConvertedFolderInput as _swarm_v1_ConvertedFolderInput, ConvertedFolder as _swarm_v1_ConvertedFolder } from './swarm/v1/ConvertedFolder.js';
 import type { CountDisruptionsRequestInput as _swarm_v1_CountDisruptionsRequestInput, CountDisruptionsRequest as _swarm_v1_CountDisruptionsRequest } from './swarm/v1/CountDisruptionsRequest.js';
 import type { CountDisruptionsResponseInput as _swarm_v1_CountDisruptionsResponseInput, CountDisruptionsResponse as _swarm_v1_CountDisruptionsResponse } from './swarm/v1/CountDisruptionsResponse.js';
+import type { DeleteStackBackupsRequestInput as _swarm_v1_DeleteStackBackupsRequestInput, DeleteStackBackupsRequest as _swarm_v1_DeleteStackBackupsRequest } from './swarm/v1/DeleteStackBackupsRequest.js';
+import type { DeleteStackBackupsResponseInput as _swarm_v1_DeleteStackBackupsResponseInput, DeleteStackBackupsResponse as _swarm_v1_DeleteStackBackupsResponse } from './swarm/v1/DeleteStackBackupsResponse.js';
 import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from './swarm/v1/DeploySources.js';
 import type { DeviceMappingInput as _swarm_v1_DeviceMappingInput, DeviceMapping as _swarm_v1_DeviceMapping } from './swarm/v1/DeviceMapping.js';
 import type { DeviceRequestInput as _swarm_v1_DeviceRequestInput, DeviceRequest as _swarm_v1_DeviceRequest } from './swarm/v1/DeviceRequest.js';
@@ -337,6 +339,8 @@ export interface ProtoGrpcType {
       ConvertedFolder: MessageTypeDefinition<_swarm_v1_ConvertedFolderInput, _swarm_v1_ConvertedFolder>
       CountDisruptionsRequest: MessageTypeDefinition<_swarm_v1_CountDisruptionsRequestInput, _swarm_v1_CountDisruptionsRequest>
       CountDisruptionsResponse: MessageTypeDefinition<_swarm_v1_CountDisruptionsResponseInput, _swarm_v1_CountDisruptionsResponse>
+      DeleteStackBackupsRequest: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsRequestInput, _swarm_v1_DeleteStackBackupsRequest>
+      DeleteStackBackupsResponse: MessageTypeDefinition<_swarm_v1_DeleteStackBackupsResponseInput, _swarm_v1_DeleteStackBackupsResponse>
       DeploySources: MessageTypeDefinition<_swarm_v1_DeploySourcesInput, _swarm_v1_DeploySources>
       DeviceMapping: MessageTypeDefinition<_swarm_v1_DeviceMappingInput, _swarm_v1_DeviceMapping>
       DeviceRequest: MessageTypeDefinition<_swarm_v1_DeviceRequestInput, _swarm_v1_DeviceRequest>

@@ -145,6 +145,7 @@ const table: Record<string, Record<string, Row>> = {
     CancelStackOperation: acts(USERS),
     ListStackBackups: reads(USERS),
     ListBackupSets: reads(USERS),
+    DeleteStackBackups: acts(USERS),
     ListVolumes: reads(USERS),
     GetVolume: reads(USERS),
     MeasureVolumes: reads(USERS),

@@ -1,3 +1,5 @@
+import { Option } from 'commander';
+import { swarmError } from '../../../lib/errors.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { stackBackupProblems } from '../../../model/stack/backup-health.js';
 import { stackOperationDoing, stackOperationEnding } from '../../../model/stack/backup-words.js';
@@ -10,6 +12,17 @@ import { asLines, exact } from '../../render/visible.js';
 import { problemLine } from '../../render/volume-backups.js';
 import { THROUGH_NODE } from '../backup-target/options.js';
 import type { AddCommand } from '../shared.js';
+import { deleteBackups } from './backups-delete.js';
+
+interface Options {
+  target?: string;
+  cluster?: string;
+  format?: string;
+  delete?: boolean;
+  volume?: string[];
+  dryRun?: boolean;
+  yes?: boolean;
+}
 
 export const addCommand: AddCommand = (command, app) => {
   command
@@ -17,28 +30,53 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--target <target>', 'The target to read (default: that of x-backup, or else all with a recovery key)')
     .option('--cluster <id>', 'Only sets that this cluster has made')
     .option('--format <format>', 'Format output: "table", "json", or a Go template')
+    .addOption(
+      new Option('--delete', "Delete a removed stack's sets, and the backups and WAL of its volumes").conflicts(
+        'format',
+      ),
+    )
+    .option('--volume <name>', "With --delete: count this volume as the stack's", (name, all: string[] = []) => [
+      ...all,
+      name,
+    ])
+    .option('--dry-run', 'With --delete: only show the plan')
+    .option('-y, --yes', 'Do not ask for confirmation')
     .addHelpText(
       'after',
-      '\nLists the sets of all clusters, oldest first. Problems and operations under way go to stderr.',
+      `
+Lists the sets of all clusters, oldest first. Problems and operations under way go to stderr.
+--delete means this cluster's backups in all targets, by default. Repeat it after an interruption.`,
     )
     .action(
-      app.action<{ target?: string; cluster?: string; format?: string }>(
-        async ([operand], { target = '', cluster: maker = '', format = '' }) => {
-          const { io, cluster } = app;
-          const stack = operand === undefined ? '' : checkStackName(operand);
-          // These come first, since the target may be the problem.
-          if (format === '') io.err(asLines(await stateLines(app, stack)));
-          const { sets: all, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
-          const sets = all.filter(({ cluster_id }) => cluster_id.startsWith(maker));
-          io.out(exact(renderSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now())));
-          if (format === '' && stack !== '' && all.length + warnings.length === 0)
-            io.err(`There is no backup set of a stack named ${stack}.\n`);
-          io.err(asLines(warnings.map((warning) => `Error: ${warning}`)));
-          return warnings.length > 0 ? exitCodes.failed : exitCodes.done;
-        },
-      ),
+      app.action<Options>(async ([operand], options) => {
+        const { io, cluster } = app;
+        const { target = '', cluster: maker = '', format = '', volume: volumes = [] } = options;
+        const stack = operand === undefined ? '' : checkStackName(operand);
+        checkOptions(stack, options);
+        if (options.delete) return deleteBackups(app, { stack, target, cluster_id: maker, volumes }, options);
+        // These come first, since the target may be the problem.
+        if (format === '') io.err(asLines(await stateLines(app, stack)));
+        const { sets: all, warnings } = await cluster.listBackupSets({ stack, target }, THROUGH_NODE);
+        const sets = all.filter(({ cluster_id }) => cluster_id.startsWith(maker));
+        io.out(exact(renderSets(sets, { format, ownCluster: (await cluster.getCluster({})).id }, io.clock.now())));
+        if (format === '' && stack !== '' && all.length + warnings.length === 0)
+          io.err(`There is no backup set of a stack named ${stack}.\n`);
+        io.err(asLines(warnings.map((warning) => `Error: ${warning}`)));
+        return warnings.length > 0 ? exitCodes.failed : exitCodes.done;
+      }),
     );
 };
+
+function checkOptions(stack: string, options: Options): void {
+  const usage = (why: string): Error => swarmError('USAGE', { why });
+  if (!options.delete) {
+    if (options.volume ?? options.dryRun ?? options.yes) throw usage('--volume, --dry-run and --yes need --delete');
+    return;
+  }
+  if (stack === '') throw usage('--delete needs the name of a stack');
+  // An unset variable in a script must not turn into this cluster, or into all targets.
+  for (const flag of ['cluster', 'target'] as const) if (options[flag] === '') throw usage(`--${flag} is empty`);
+}
 
 async function stateLines({ cluster, io }: App, stack: string): Promise<string[]> {
   const [{ stacks }, { services }] = await Promise.all([cluster.listStackBackups({}), cluster.listServices({})]);

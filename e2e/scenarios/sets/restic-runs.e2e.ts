@@ -1,15 +1,18 @@
 // Tier: rest
 /** Each run of restic derives a key, and each container costs as much again. So their numbers must not grow unnoticed. */
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
 import { ResticRuns } from '../../backups/restic-runs.js';
 import { postgresImage } from '../../images/postgres.js';
+import { resticProgram } from '../../images/restic.js';
 import { until } from '../../lab/run.js';
 import { Cluster } from '../cluster.js';
 import { clusterWith } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
-import { Vault } from './vault.js';
+import { clusterIdOf, Vault } from './vault.js';
 
 const NEVER = { to: 'vault', schedule: '@never' };
 const STACK = {
@@ -61,7 +64,8 @@ test('backups and restores start restic no more often than they must, and leave 
   const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1));
   if (!cluster) return;
   const { lab } = cluster;
-  await new Vault(t).addTo(cluster, ['shop_files', '_stack.shop', 'pg_db', '_archive.pg_db']);
+  const vault = new Vault(t);
+  await vault.addTo(cluster, ['shop_files', '_stack.shop', 'pg_db', '_archive.pg_db']);
   const deploy = (name: string, stack: object) =>
     cluster.swarm(
       'stack',
@@ -103,5 +107,37 @@ test('backups and restores start restic no more often than they must, and leave 
       Object.entries(OF_ARCHIVE).filter(([, commands]) => !seen.includes(commands)),
       [],
     );
+  });
+
+  await t.test("a removed stack's backups leave the target's disk, also after an interruption", async () => {
+    const top = join(vault.address, await clusterIdOf(cluster));
+    const listFilled = (): string[] =>
+      readdirSync(top)
+        .filter((name) =>
+          ['data', 'snapshots'].some((part) =>
+            readdirSync(join(top, name, part), { recursive: true, withFileTypes: true }).some((one) => one.isFile()),
+          ),
+        )
+        .sort();
+    const deleteBackups = (stack: string) => cluster.trySwarm('stack', 'backups', '--delete', '--yes', stack);
+    assert.match((await deleteBackups('pg')).stderr, /it still exists/);
+    await cluster.swarm('stack', 'rm', '--volumes', 'pg');
+
+    // A user's restic that is killed leaves its lock, which ends the deletion between the base backups and the WAL.
+    const restic = `${await resticProgram()} --no-cache -p vault.password -r ${top}/_archive.pg_db`;
+    await cluster.swarm('stack', 'backups', '--delete', '--dry-run', 'pg');
+    await vault.type(lab, 'h1', `${restic} backup --stdin-from-command -- sh -c 'kill -9 $PPID' || true`);
+    assert.match((await deleteBackups('pg')).stderr, /restic unlock/);
+    assert.ok(listFilled().includes('_archive.pg_db'));
+    await vault.type(lab, 'h1', `${restic} unlock`);
+    assert.match((await deleteBackups('pg')).stdout, /^- the remaining data and the WAL archive of the volume pg_db /);
+    assert.deepEqual(listFilled(), ['_stack.shop', 'shop_files']);
+
+    await cluster.swarm('stack', 'rm', '--detach=false', 'shop');
+    assert.match((await deleteBackups('shop')).stdout, /^- 2 backup sets in /);
+    assert.deepEqual(listFilled(), []);
+    await cluster.swarm('stack', 'rollback', 'shop');
+    await cluster.swarm('stack', 'backup', 'shop');
+    assert.deepEqual(listFilled(), ['_stack.shop', 'shop_files']);
   });
 });

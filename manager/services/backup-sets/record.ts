@@ -21,6 +21,10 @@ export const newOperationId = (random: Random): string => randomBase36(random, 1
 export const recordOf = (view: StoreView, stack: string): StackBackup =>
   view.stackBackups.get(stack) ?? makeStackBackup({ id: stack });
 
+/** Returns the stack's own record, and those of the copies that are being restored from its sets. */
+export const findRecordsUsingSets = (view: StoreView, stack: string): StackBackup[] =>
+  [...view.stackBackups.values()].filter(({ id, operation }) => id === stack || operation?.set.stack === stack);
+
 export const written = (view: StoreView, object: StackBackup): StoreChange => ({
   action: view.stackBackups.get(object.id) ? 'update' : 'create',
   kind: 'stack_backup',

@@ -8,6 +8,8 @@ import { rehearsalOf } from '../../../model/stack/backup.js';
 import { checkStackAdmits } from '../../../model/volume/arbiter.js';
 import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { BackupStackRequest } from '../../../proto/gen/swarm/v1/BackupStackRequest.js';
+import type { DeleteStackBackupsRequest } from '../../../proto/gen/swarm/v1/DeleteStackBackupsRequest.js';
+import type { DeleteStackBackupsResponse } from '../../../proto/gen/swarm/v1/DeleteStackBackupsResponse.js';
 import type { ListBackupSetsRequest } from '../../../proto/gen/swarm/v1/ListBackupSetsRequest.js';
 import type { ListBackupSetsResponse } from '../../../proto/gen/swarm/v1/ListBackupSetsResponse.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
@@ -54,6 +56,11 @@ export class BackupSetApi {
 
   list(request: ListBackupSetsRequest, signal: AbortSignal): Promise<ListBackupSetsResponse> {
     return this.#reading(request.stack, signal, (caller) => listSets(this.#options.store.view, caller, request));
+  }
+
+  async delete(request: DeleteStackBackupsRequest, signal: AbortSignal): Promise<DeleteStackBackupsResponse> {
+    const { deleteBackups } = await import('./delete.js');
+    return this.#reading(request.stack, signal, (caller) => deleteBackups(this.#options.store, caller, request));
   }
 
   async backUp({ stack, accept }: BackupStackRequest, { author = '' }: Asker): Promise<StackBackup> {

@@ -172,6 +172,10 @@ export interface BackupCalls {
     request: Pooled & { repository: Repository; withSuspect?: boolean };
     result: { backups: StoredBackup[] };
   };
+  /** Counts all our snapshots, also unconfirmed ones. `stacks`: whose sets have one, or whose deletion has begun. */
+  'backup-summary': { request: Pooled & { repository: Repository }; result: { snapshots: number; stacks: string[] } };
+  /** Deletes all our snapshots and their data, in the repository and in its WAL archive. Either may be missing. */
+  'backup-delete': { request: Pooled & { repository: Repository; stack: string }; result: object };
   /** Sends the archive of a backup set as its download. */
   'backup-read': { request: Pooled & { repository: Repository; snapshot: string }; result: object };
   /** Removes the containers of a pool. */

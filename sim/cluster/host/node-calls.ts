@@ -29,6 +29,10 @@ function noHostFolder({ path }: { path: string }): never {
   throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why: 'a simulated host has no folders' });
 }
 
+function refuseDeletion(): never {
+  throw swarmError('USAGE', { why: 'a simulated target keeps its backups' });
+}
+
 export class NodeCalls {
   readonly servers: Servers;
   readonly vault: Vault;
@@ -61,6 +65,8 @@ export class NodeCalls {
       'folder-measure': noHostFolder,
       'folder-copy': noHostFolder,
       'folder-close': () => ({}),
+      'backup-summary': refuseDeletion,
+      'backup-delete': refuseDeletion,
       ...routeCalls,
     };
   }

@@ -126,6 +126,14 @@ export class FakeNodes {
         ({ counts, suspect }) => counts && (!suspect || (withSuspect && !this.older.has(node))),
       ),
     }),
+    'backup-summary': ({ repository: { clusterId, volumeId } }) => {
+      const all = this.repositories.get(`${clusterId}/${volumeId}`) ?? [];
+      return { snapshots: all.length, stacks: [...new Set(all.flatMap(({ set }) => set?.stack ?? []))] };
+    },
+    'backup-delete': ({ repository }) => {
+      this.#open(repository).length = 0;
+      return {};
+    },
     'backup-read': () => ({}),
     'volume-remove': ({ name }, node) => ({ wasThere: this.data.delete(`${node}:${name}`) }),
     'backup-check': () => ({ damage: this.damage }),

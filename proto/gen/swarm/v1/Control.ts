@@ -27,6 +27,8 @@ import type { CreateConfigRequestInput as _swarm_v1_CreateConfigRequestInput, Cr
 import type { CreateNetworkRequestInput as _swarm_v1_CreateNetworkRequestInput, CreateNetworkRequest as _swarm_v1_CreateNetworkRequest } from '../../swarm/v1/CreateNetworkRequest.js';
 import type { CreateSecretRequestInput as _swarm_v1_CreateSecretRequestInput, CreateSecretRequest as _swarm_v1_CreateSecretRequest } from '../../swarm/v1/CreateSecretRequest.js';
 import type { CreateServiceRequestInput as _swarm_v1_CreateServiceRequestInput, CreateServiceRequest as _swarm_v1_CreateServiceRequest } from '../../swarm/v1/CreateServiceRequest.js';
+import type { DeleteStackBackupsRequestInput as _swarm_v1_DeleteStackBackupsRequestInput, DeleteStackBackupsRequest as _swarm_v1_DeleteStackBackupsRequest } from '../../swarm/v1/DeleteStackBackupsRequest.js';
+import type { DeleteStackBackupsResponseInput as _swarm_v1_DeleteStackBackupsResponseInput, DeleteStackBackupsResponse as _swarm_v1_DeleteStackBackupsResponse } from '../../swarm/v1/DeleteStackBackupsResponse.js';
 import type { DeployStackRequestInput as _swarm_v1_DeployStackRequestInput, DeployStackRequest as _swarm_v1_DeployStackRequest } from '../../swarm/v1/DeployStackRequest.js';
 import type { DeployStackResponseInput as _swarm_v1_DeployStackResponseInput, DeployStackResponse as _swarm_v1_DeployStackResponse } from '../../swarm/v1/DeployStackResponse.js';
 import type { DnsZoneInput as _swarm_v1_DnsZoneInput, DnsZone as _swarm_v1_DnsZone } from '../../swarm/v1/DnsZone.js';
@@ -326,6 +328,15 @@ export interface ControlClient extends grpc.Client {
   createService(argument: _swarm_v1_CreateServiceRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   createService(argument: _swarm_v1_CreateServiceRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
   createService(argument: _swarm_v1_CreateServiceRequestInput, callback: grpc.requestCallback<_swarm_v1_Service>): grpc.ClientUnaryCall;
+  
+  DeleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
+  DeleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
+  DeleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
+  DeleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
+  deleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
+  deleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
+  deleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
+  deleteStackBackups(argument: _swarm_v1_DeleteStackBackupsRequestInput, callback: grpc.requestCallback<_swarm_v1_DeleteStackBackupsResponse>): grpc.ClientUnaryCall;
   
   DeployStack(argument: _swarm_v1_DeployStackRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
   DeployStack(argument: _swarm_v1_DeployStackRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DeployStackResponse>): grpc.ClientUnaryCall;
@@ -1276,6 +1287,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CreateService: grpc.handleUnaryCall<_swarm_v1_CreateServiceRequest, _swarm_v1_ServiceInput>;
   
+  DeleteStackBackups: grpc.handleUnaryCall<_swarm_v1_DeleteStackBackupsRequest, _swarm_v1_DeleteStackBackupsResponseInput>;
+  
   DeployStack: grpc.handleUnaryCall<_swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponseInput>;
   
   EndRun: grpc.handleUnaryCall<_swarm_v1_EndRunRequest, _swarm_v1_EndRunResponseInput>;
@@ -1507,6 +1520,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CreateNetwork: MethodDefinition<_swarm_v1_CreateNetworkRequestInput, _swarm_v1_NetworkInput, _swarm_v1_CreateNetworkRequest, _swarm_v1_Network>
   CreateSecret: MethodDefinition<_swarm_v1_CreateSecretRequestInput, _swarm_v1_SecretInput, _swarm_v1_CreateSecretRequest, _swarm_v1_Secret>
   CreateService: MethodDefinition<_swarm_v1_CreateServiceRequestInput, _swarm_v1_ServiceInput, _swarm_v1_CreateServiceRequest, _swarm_v1_Service>
+  DeleteStackBackups: MethodDefinition<_swarm_v1_DeleteStackBackupsRequestInput, _swarm_v1_DeleteStackBackupsResponseInput, _swarm_v1_DeleteStackBackupsRequest, _swarm_v1_DeleteStackBackupsResponse>
   DeployStack: MethodDefinition<_swarm_v1_DeployStackRequestInput, _swarm_v1_DeployStackResponseInput, _swarm_v1_DeployStackRequest, _swarm_v1_DeployStackResponse>
   EndRun: MethodDefinition<_swarm_v1_EndRunRequestInput, _swarm_v1_EndRunResponseInput, _swarm_v1_EndRunRequest, _swarm_v1_EndRunResponse>
   EndSilence: MethodDefinition<_swarm_v1_EndSilenceRequestInput, _swarm_v1_SilenceInput, _swarm_v1_EndSilenceRequest, _swarm_v1_Silence>

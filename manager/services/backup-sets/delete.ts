@@ -1,0 +1,147 @@
+/** Deletes the sets of a removed stack, and the backups of its volumes. It stores no step: a repeat finds what is left. */
+import { messageOf, SwarmError, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import { shellQuote } from '../../../lib/shell-quote.js';
+import { setsRepositoryOf, stackOfRepository } from '../../../model/stack/backup.js';
+import { mountedVolumes } from '../../../model/stack/own-volumes.js';
+import { checkAdmits, checkStackAdmits } from '../../../model/volume/arbiter.js';
+import { archiveOf } from '../../../model/volume/archive.js';
+import type { Repository } from '../../../model/volume/calls/backup.js';
+import { MANAGERS } from '../../../model/volume/repository.js';
+import type { DeleteStackBackupsRequest } from '../../../proto/gen/swarm/v1/DeleteStackBackupsRequest.js';
+import type { DeleteStackBackupsResponse } from '../../../proto/gen/swarm/v1/DeleteStackBackupsResponse.js';
+import { makeVolume } from '../../../proto/objects.js';
+import type { BackupTargetSpec, Volume } from '../../../proto/types.js';
+import { addressOf, clusterIdOf, isNew, type Caller } from '../../data/backups/repository.js';
+import { untilStored } from '../../loops/until.js';
+import { hasStack } from '../../rules/objects/removed.js';
+import { resolveBackupTarget } from '../../rules/objects/resolve.js';
+import { shownNode } from '../../rules/volumes/find.js';
+import { updated } from '../../rules/volumes/operation.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
+import { decideOwnership, parseVolumeName } from './ownership.js';
+import { findRecordsUsingSets, written } from './record.js';
+
+interface Found {
+  repository: Repository;
+  shown: DeleteStackBackupsResponse['repositories'][number];
+}
+
+/** Throws BACKUPS_IN_USE, STACK_BUSY, VOLUME_BUSY, and the errors of the targets. */
+export async function deleteBackups(
+  store: Store,
+  caller: Caller,
+  request: DeleteStackBackupsRequest,
+): Promise<DeleteStackBackupsResponse> {
+  const { view } = store;
+  const { callNode, clock, nodeId, signal } = caller;
+  const { stack, target, confirmed } = request;
+  if (stack === '') throw swarmError('MISSING_FIELD', { field: 'stack', expected: 'the name of a stack' });
+  checkUnused(view, stack, []);
+  const found: Found[] = [];
+  const kept: string[] = [];
+  for (const { spec } of target === '' ? [...view.backupTargets.values()] : [resolveBackupTarget(view, target)]) {
+    const result = await searchTarget(view, caller, request, spec);
+    found.push(...result.found);
+    kept.push(...result.kept);
+  }
+  // Sets go first, so that an interruption leaves none that lacks a volume.
+  const chosen = found
+    .filter(({ shown }) => confirmed.length === 0 || confirmed.includes(shown.address))
+    .sort((a, b) => a.shown.volume.localeCompare(b.shown.volume));
+  const volumeIds = chosen.flatMap(({ shown }) => shown.volume || []);
+  const isArchived = (): boolean => volumeIds.every((id) => findReceiverNode(view.volumes.get(id)) === undefined);
+  checkUnused(view, stack, volumeIds);
+  await untilStored({ store, clock, signal }, isArchived, limits.stop_wait_ms);
+  checkArchived(view, stack, volumeIds);
+  if (confirmed.length > 0)
+    for (const { repository } of chosen) {
+      await store.update((view) => {
+        checkUnused(view, stack, volumeIds);
+        return resetStatus(view, stack, repository);
+      });
+      await callNode(nodeId, 'backup-delete', { repository, stack }, { signal });
+    }
+  return { repositories: chosen.map(({ shown }) => shown), kept };
+}
+
+async function searchTarget(
+  view: StoreView,
+  { callNode, nodeId, signal }: Caller,
+  { stack, cluster_id, volumes: named }: DeleteStackBackupsRequest,
+  target: BackupTargetSpec,
+): Promise<{ found: Found[]; kept: string[] }> {
+  const { repositories } = await callNode(nodeId, 'target-list', { target }, { signal });
+  const own = repositories
+    .filter(({ clusterId, volumeId }) => clusterId === (cluster_id || clusterIdOf(view)) && volumeId !== MANAGERS)
+    .map((name) => ({ ...name, target }));
+  const summaries = await mapConcurrently(own, limits.backup_lists_max, async (repository) => {
+    try {
+      return { repository, ...(await callNode(nodeId, 'backup-summary', { repository }, { signal })) };
+    } catch (error) {
+      // A damaged repository of another stack must not keep these backups for ever.
+      if (!(error instanceof SwarmError) || signal.aborted) throw error;
+      return { repository, snapshots: 0, stacks: [], error };
+    }
+  });
+  const withSets = summaries.flatMap(({ repository, snapshots, error }) =>
+    snapshots > 0 || error ? (stackOfRepository(repository.volumeId) ?? []) : [],
+  );
+  const found: Found[] = [];
+  const kept: string[] = [];
+  for (const { repository, snapshots, stacks, error } of summaries) {
+    const { volumeId } = repository;
+    const address = addressOf(repository);
+    const isSets = volumeId === setsRepositoryOf(stack);
+    if (!isSets && stackOfRepository(volumeId) !== undefined) continue;
+    const ownership = isSets ? 'own' : decideOwnership(view, { stack, named, withSets }, volumeId, stacks);
+    if (ownership === 'own') {
+      if (error) throw error;
+      const { parts } = isSets
+        ? { parts: [] }
+        : await callNode(nodeId, 'archive-list', { repository: archiveOf(repository) }, { signal });
+      const shown = { address, volume: isSets ? '' : volumeId, snapshots, wal_parts: parts.length };
+      if (snapshots + stacks.length + parts.length > 0) found.push({ repository, shown });
+    } else if (error) kept.push(`${address} stays, since it cannot be read: ${messageOf(error)}`);
+    else if (ownership !== 'foreign' && snapshots > 0)
+      kept.push(`The backups of the volume ${volumeId} stay, since ${ownership.staysSince}`);
+  }
+  return { found, kept };
+}
+
+const refuse = (stack: string, why: string): Error => swarmError('BACKUPS_IN_USE', { stack, why });
+
+function checkUnused(view: StoreView, stack: string, volumeIds: readonly string[]): void {
+  if (hasStack(view, stack)) throw refuse(stack, `it still exists. First run "swarm stack rm ${shellQuote(stack)}"`);
+  for (const record of findRecordsUsingSets(view, stack)) checkStackAdmits(record, 'removal of the true copy');
+  const names = volumeIds.map(parseVolumeName);
+  for (const { spec } of view.services.values())
+    for (const [name] of mountedVolumes(spec))
+      if (names.includes(name)) throw refuse(stack, `the service ${spec.name} uses its volume ${name}`);
+  for (const volume of volumeIds.flatMap((id) => view.volumes.get(id) ?? []))
+    checkAdmits(view, volume, 'removal of the true copy');
+}
+
+/** Returns a node that may still store WAL of the volume, as for some seconds after the database has stopped. */
+function findReceiverNode(volume: Volume | undefined): string | undefined {
+  const { node_id = '', left_nodes = [] } = volume?.backup_status.archive ?? {};
+  return node_id || left_nodes[0];
+}
+
+function checkArchived(view: StoreView, stack: string, volumeIds: readonly string[]): void {
+  for (const id of volumeIds) {
+    const nodeId = findReceiverNode(view.volumes.get(id));
+    if (nodeId === undefined) continue;
+    const node = shownNode(view, nodeId);
+    throw refuse(stack, `${node} has yet to store the last WAL of ${id}. Try again, or remove that node if it is lost`);
+  }
+}
+
+/** If the stack returns, it must not count as protected, and its database needs a new base backup. */
+function resetStatus(view: StoreView, stack: string, repository: Repository): StoreChange[] {
+  const { backup_status: blank } = makeVolume({});
+  const [record, volume] = [view.stackBackups.get(stack), view.volumes.get(repository.volumeId)];
+  if (record && !isNew(record.status, repository)) return [written(view, { ...record, status: blank })];
+  return volume && !isNew(volume.backup_status, repository) ? [updated({ ...volume, backup_status: blank })] : [];
+}
