@@ -76,7 +76,7 @@ export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Worklo
     return {
       ...mount,
       mayConflict: isWritable && !isTemporary && !isAllowed && !isStandby(labels),
-      isSoleTask: !spec || spec.mode.global !== null || isSoleUser(spec, source, task),
+      isSoleTask: !spec || Boolean(spec.mode.global) || isSoleUser(spec, source, task),
       dataPath: server && findDataPath(server, target, container),
     };
   });
