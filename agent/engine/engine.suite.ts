@@ -70,6 +70,20 @@ export function engineSuite(name: string, setUp: () => Promise<EngineUnderTest>)
     assert.deepEqual([ended.state, ended.pid], ['exited', 0]);
   });
 
+  scenario('tells what its running containers run, and on which directories', async (t) => {
+    const Mounts = [{ Type: 'bind' as const, Source: '/etc', Target: '/host', ReadOnly: true }];
+    const id = await t.create({ ...t.runs, Env: ['PGDATA=/host/db'], HostConfig: { Mounts } });
+    const list = () => t.engine.listRunningContainers((other) => other === id);
+    assert.deepEqual(await list(), []);
+    await t.engine.startContainer(id);
+    const [found] = await list();
+    assert.deepEqual(
+      [found?.name.slice(0, 6), found?.image, found?.env.includes('PGDATA=/host/db'), found?.mounts],
+      ['suite-', t.image, true, [{ type: 'bind', source: '/etc', target: '/host', read_only: true }]],
+    );
+    assert.deepEqual(await t.engine.listRunningContainers(() => false), []);
+  });
+
   scenario('tells what a container has used, as long as it runs', async (t) => {
     const id = await t.create(t.runs);
     await t.engine.startContainer(id);

@@ -2,7 +2,7 @@
 
 /** Our options that Docker's command of the same name lacks. */
 const ofServices =
-  'annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
+  'accept-older-data annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
 const ofHosts = 'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy yes';
 const shared: Readonly<Record<string, string>> = {
   ca: '',
@@ -27,12 +27,12 @@ const shared: Readonly<Record<string, string>> = {
   'service ls': '',
   'service ps': '',
   'service rm': '',
-  'service rollback': 'to',
+  'service rollback': 'accept-older-data to',
   'service scale': '',
   'service update': `${ofServices} depends-on-add depends-on-rm timeout`,
   'stack config': 'env-file format profile',
   'stack deploy':
-    'build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within show-passwords timeout verbose',
+    'accept-older-data build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within show-passwords timeout verbose',
   'stack ls': '',
   'stack ps': '',
   'stack rm': 'purge volumes yes',

@@ -44,8 +44,8 @@ export class Hosts {
     return { ...this.cluster.options, callNode: this.#call as CallNode };
   }
   /** `places`: as "NODE:PATH". */
-  put(content: PathFinding['content'], places: string[], { shared = false } = {}): void {
-    for (const place of places) this.#paths.set(place, { content, shared });
+  put(content: PathFinding['content'], places: string[], { shared = false, real_path = '' } = {}): void {
+    for (const place of places) this.#paths.set(place, { content, shared, real_path });
   }
   setLevel(id: string, feature_level: number): Promise<void> {
     const node = this.cluster.view.nodes.get(id)!;

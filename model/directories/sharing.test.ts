@@ -1,0 +1,130 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
+import type { MountInput } from '../../proto/gen/swarm/v1/Mount.js';
+import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import { makeNode, makeServiceSpec } from '../../proto/objects.js';
+import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
+import { firstTaskOf } from '../volume/policy.js';
+import { describeWorkload, findOverlaps } from './sharing.js';
+
+const DATA = '/var/lib/postgresql/data';
+
+interface Side extends Omit<ContainerSpecInput, 'mounts'> {
+  /** "SOURCE:TARGET[:ro]", or a whole mount. */
+  mounts?: (string | MountInput)[];
+  stack?: string;
+  spec?: ServiceSpecInput;
+}
+
+function describe(name: string, { mounts = [`db:${DATA}`], stack = 'shop', spec, ...container }: Side) {
+  const parsed = mounts.map((mount): MountInput => {
+    if (typeof mount !== 'string') return mount;
+    const [source = '', target = '', option] = mount.split(':');
+    return { type: source.startsWith('/') ? 'bind' : 'volume', source, target, read_only: option === 'ro' };
+  });
+  const made = makeServiceSpec({
+    ...spec,
+    name: `${stack}_${name}`,
+    labels: { [STACK_LABEL]: stack, ...spec?.labels },
+    task_template: { container_spec: { image: 'postgres:15', ...container, mounts: parsed } },
+  });
+  return describeWorkload(firstTaskOf(made), made);
+}
+
+const node = makeNode({
+  host_paths: [
+    { path: '/srv/link', real_path: '/srv/db' },
+    { path: '/srv/app.conf', content: 'file' },
+  ],
+});
+
+/** The verdict must not depend on which of the two comes first. */
+function check(expected: string, cases: Record<string, [Side, Side]>): void {
+  for (const [title, [a, b]] of Object.entries(cases)) {
+    const [one, other] = [describe('a', a), describe('b', b)];
+    for (const overlaps of [findOverlaps(one, other, node), findOverlaps(other, one, node)])
+      assert.equal(overlaps[0]?.verdict ?? 'apart', expected, title);
+  }
+}
+
+const at = (source: string, target = DATA): Side => ({ mounts: [`${source}:${target}`] });
+const withOptions = (source: string, options: Record<string, string>): Side => ({
+  mounts: [{ type: 'volume', source, target: DATA, volume_options: { driver_config: { name: 'local', options } } }],
+});
+const app = (more: Side = {}): Side => ({ image: 'example/app:1', ...at('files', '/data'), ...more });
+
+test('directories: two database servers on the same files conflict, however they are written', () => {
+  const nfs = { type: 'nfs', o: 'addr=10.0.0.9,rw', device: ':/export/db' };
+  check('server', {
+    'another tag and registry': [{}, { image: 'registry.example.com:5000/library/postgres:16@sha256:00' }],
+    'a derived image': [{}, { image: 'postgis/postgis:15-3.4' }],
+    flags: [{}, { args: ['-c', 'max_connections=200'] }],
+    'a script': [{}, { image: 'own', args: ['sh', '-c', 'chown -R 999 /x && exec gosu postgres postgres -c a=b'] }],
+    'an entrypoint': [{}, { command: ['docker-entrypoint.sh'], args: ['postgres'] }],
+    'a built image': [
+      { image: 'swarm.internal/shop/db:1' },
+      { image: 'swarm.internal/staging/db:2', stack: 'staging' },
+    ],
+    'a nested path': [at('/srv/db', '/var/lib/postgresql'), at('/srv/db/data/')],
+    'a symbolic link': [at('/srv/db'), at('/srv/link')],
+    'a checkout in /tmp': [at('/tmp/shop/db'), at('/tmp/shop/db')],
+    "the volume's own folder": [{}, at('/var/lib/docker/volumes/db/_data')],
+    'a bound volume': [at('/srv/db'), withOptions('x', { type: 'none', o: 'bind', device: '/srv/db' })],
+    'one export': [withOptions('shop_db', nfs), withOptions('staging_db', nfs)],
+    PGDATA: [
+      { ...at('db', '/x'), env: ['PGDATA=/x/pg'] },
+      { ...at('db', '/y'), args: ['postgres', '-D', '/y/pg'] },
+    ],
+    replicas: [{ spec: { mode: { replicated: { replicas: 3 } } } }, {}],
+    MariaDB: [
+      { image: 'mysql:8', ...at('db', '/var/lib/mysql') },
+      { image: 'mariadb', ...at('db', '/var/lib/mysql') },
+    ],
+  });
+});
+
+test('directories: legitimate sharing needs no key', () => {
+  check('shared', {
+    'web and worker': [app({ args: ['web'] }), app({ args: ['worker'] })],
+    'a backup sidecar': [{}, { image: 'restic/restic' }],
+    'read-only': [{}, { mounts: [`db:${DATA}:ro`] }],
+    'a job': [{}, { spec: { mode: { replicated_job: {} } } }],
+    'x-shared': [{}, { spec: { volumes: [{ source: 'db', shared_by_tasks: true }] } }],
+    'the label': [{}, { spec: { labels: { [MULTI_WRITER_LABEL]: `/other, ${DATA}/` } } }],
+    'dumps of two databases': [{ mounts: [`a:${DATA}`, 'dumps:/dumps'] }, { mounts: [`b:${DATA}`, 'dumps:/dumps'] }],
+    'two folders of one volume': [{ env: [`PGDATA=${DATA}/a`] }, { env: [`PGDATA=${DATA}/b`] }],
+  });
+  const subpath = (subpath: string): Side => ({
+    mounts: [{ type: 'volume', source: 'db', target: DATA, volume_options: { subpath } }],
+  });
+  check('apart', {
+    'similar names': [at('/srv/db'), at('/srv/db2')],
+    subpaths: [subpath('a'), subpath('b')],
+    'a socket': [app(at('/var/run/docker.sock', '/data')), app(at('/var/run/docker.sock', '/data'))],
+  });
+});
+
+test('directories: a copy of an unknown program is a guess, and anything less is in doubt', () => {
+  const staging = (more: Side): Side => app({ stack: 'staging', env: ['DOMAIN=staging'], ...more });
+  const built = (name: string): Side => app({ image: `swarm.internal/shop/${name}:0123456789ab` });
+  check('copy', {
+    renamed: [app(), app({ image: 'example/app:2' })],
+    'renamed and built': [built('git'), built('gitea')],
+    'another stack': [app(), staging({})],
+    'a data folder': [app(at('/srv/data', '/data')), staging(at('/srv/data', '/data'))],
+    Redis: [
+      { image: 'redis', ...at('r', '/data') },
+      { image: 'valkey/valkey', ...at('r', '/data') },
+    ],
+  });
+  const media = (own: string): Side => ({ mounts: ['/srv/media:/data', `${own}:/config`] });
+  check('unknown', {
+    'roles by environment': [app({ env: ['ROLE=web'] }), app({ env: ['ROLE=worker'] })],
+    replicas: [app(), app({ spec: { mode: { replicated: { replicas: 2 } } } })],
+    "a client from the server's image": [{}, { args: ['sh', '-c', 'while :; do pg_dump -U postgres; done'] }],
+    pages: [app(at('/srv/html', '/usr/share/html')), staging(at('/srv/html', '/usr/share/html'))],
+    'a single file': [app(at('/srv/app.conf', '/config')), staging(at('/srv/app.conf', '/config'))],
+    'state of its own': [app(media('a')), staging(media('b'))],
+  });
+});
