@@ -15,7 +15,7 @@ export const releases = {
     true,
   ),
   OLDER_DATA: row(
-    '{changes}. What was written since would be missing. To go on with the older data, use the swarm command with --accept-older-data',
+    '{changes}. To go on with the older data, and without the later writes, give swarm the flag --accept-older-data',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_UNSET: row(

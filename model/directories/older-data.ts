@@ -24,6 +24,8 @@ import {
 /** A write record, and the name of the node that has it. */
 export interface NodeWrite extends WriteRecord {
   node: string;
+  /** The directory has nothing that its service could miss. */
+  isExpendable?: boolean;
 }
 
 export interface OlderData {
@@ -75,7 +77,7 @@ export function findOlderData(
     const here = related.filter((write) => isSameDirectory(write, directory)).sort(compareByTime);
     const findSuccessor = (name: string): NodeWrite | undefined =>
       findLatest(
-        related.filter((write) => write.service === name && !isMounted(write)),
+        related.filter((write) => write.service === name && !write.isExpendable && !isMounted(write)),
         compareByEpoch,
       );
 
@@ -136,8 +138,14 @@ export function describeOlderData({ service, directory, older, newer }: OlderDat
   const place = (node: string): string => (node === '' ? '' : ` on ${node}`);
   const from = `${formatDirectory(directory)}${older ? `${place(older.node)} (${formatAge(older)})` : ' (not written since the switch)'}`;
   const writer = newer.service === service ? 'it' : newer.service;
-  const text = `${service} would get older data from the ${from}, though ${writer} has since used the ${formatDirectory(newer)}${place(newer.node)} (${formatAge(newer)})`;
-  // A deploy prefers a folder's volume for as long as that exists.
-  if (!older?.is_project_folder || !isHostFolder(newer) || older.node === '') return text;
-  return `${text}. To stay with the folder, first use "swarm volume rm --force ${shellQuote(`${older.node}:${older.volume}`)}"`;
+  return `${service} would get older data from the ${from}, though ${writer} has since used the ${formatDirectory(newer)}${place(newer.node)} (${formatAge(newer)})`;
+}
+
+/** Returns how to stay with the newer data if the stack file cannot say so: a deploy prefers a folder's volume. */
+export function adviseOnProjectVolume({ older, newer }: OlderData): string[] {
+  if (!older?.is_project_folder || !isHostFolder(newer) || older.node === '') return [];
+  const ref = shellQuote(`${older.node}:${older.volume}`);
+  return [
+    `Each has writes that the other lacks. To stay with the folder, save the volume with "swarm volume cp ${ref} FILE.tar", and delete its data with "swarm volume rm --force ${ref}"`,
+  ];
 }

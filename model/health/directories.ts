@@ -50,7 +50,7 @@ function findSecondServer({ service }: ServiceState, facts: Facts): Finding | un
         title: `${service.spec.name} is a second server on the ${directory}`,
         text: `${taskName(task)} and ${taskName(earlier)} both run on the ${directory}, which can destroy its files`,
         since: parseTime(task.running_since || task.updated_at),
-        advice: adviseOnConflict(own, holder, overlap, true),
+        advice: `First take a dump from each server, since each may have writes that the other lacks. ${adviseOnConflict(own, holder, overlap, true)}`,
         clearsChange: true,
       };
     }

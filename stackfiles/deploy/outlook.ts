@@ -42,7 +42,7 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   return {
     services: serviceOutlooks(forecast),
     warnings: [
-      ...olderData.map((text) => `${text}. What was written since will be missing (--accept-older-data)`),
+      ...olderData.map((text) => `${text}. That takes --accept-older-data`),
       ...planWarnings(plan, stored),
       ...warnings.map(({ text }) => text),
       ...backups.warnings,

@@ -11,6 +11,7 @@ import {
   type Directory,
 } from '../../../model/directories/directory.js';
 import {
+  adviseOnProjectVolume,
   describeOlderData,
   findOlderData,
   isConvertedOriginal,
@@ -21,7 +22,7 @@ import {
 } from '../../../model/directories/older-data.js';
 import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
 import { convertedBy, volumeMountsOf } from '../../../model/host-paths/conversion.js';
-import { findingOn, isBare } from '../../../model/host-paths/entries.js';
+import { entryOf, findingOn, isBare } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import { isUsedBy } from '../../../model/volume/copies.js';
@@ -36,14 +37,14 @@ export interface Moment {
   now: Millis;
 }
 
-/** Returns the write records of all nodes. It leaves out folders that have no data to lose, and single files. */
+/** Returns the write records of all nodes. A single file is nearly always a configuration that lacks `:ro`. */
 export function listNodeWrites(view: StoreView): NodeWrite[] {
   return [...view.nodes.values()].flatMap((node) =>
-    (node.description?.write_records ?? []).flatMap((record) => {
+    (node.description?.write_records ?? []).map((record) => {
       const found = isHostFolder(record) ? findingOn(node, record.path) : undefined;
-      const isVoid = found && (found.content === 'file' || (isBare(found) && !record.in_use));
+      const isExpendable = found !== undefined && (found.content === 'file' || (isBare(found) && !record.in_use));
       const in_use = record.in_use && node.status.state === 'ready';
-      return isVoid ? [] : { ...record, in_use, node: nodeName(node) };
+      return { ...record, in_use, isExpendable, node: nodeName(node) };
     }),
   );
 }
@@ -53,7 +54,7 @@ function findInSpec(view: StoreView, spec: ServiceSpec, unrecorded: readonly Nod
   if (!spec.task_template.container_spec.mounts.some(({ read_only }) => !read_only)) return [];
   const hasEarlierData = (directory: Directory, newer: NodeWrite): boolean =>
     isHostFolder(directory)
-      ? newer.is_project_folder && [...view.nodes.values()].some((node) => !isBare(findingOn(node, directory.path)))
+      ? newer.is_project_folder && wasFolderUsed(view, spec.name, directory)
       : [...view.volumes.byName(directory.volume)].some((volume) => volume.has_data && isUsedBy(volume, spec.name));
   const task = firstTaskOf(spec, view.services.byName(spec.name)?.id);
   const recorded = findOlderData(task, [...listNodeWrites(view), ...unrecorded], hasEarlierData);
@@ -62,6 +63,15 @@ function findInSpec(view: StoreView, spec: ServiceSpec, unrecorded: readonly Nod
     ...recorded,
     ...converted.filter(({ directory }) => !recorded.some((one) => sameMessage(one.directory, directory))),
   ];
+}
+
+function wasFolderUsed(view: StoreView, name: string, folder: Directory): boolean {
+  const stored = view.services.byName(name);
+  const versions = stored ? [stored, ...view.serviceRevisions.byService(stored.id)] : [];
+  return (
+    versions.some(({ spec }) => listDirectories(spec).some((directory) => isSameDirectory(directory, folder))) ||
+    [...view.nodes.values()].some((node) => entryOf(node, folder.path)?.written)
+  );
 }
 
 /** The history of a stack knows its conversions before any task has run, and also those on nodes without records. */
@@ -174,19 +184,21 @@ export const mayRollBackTo = (view: StoreView, stored: Service, earlier: Service
 export const mayContinueWith = (view: StoreView, stored: Service, earlier: ServiceSpec): boolean =>
   !findSwitchToOlderData(view, stored, earlier).some((found) => needsConsent(view, found) && !found.older?.in_use);
 
-/** Returns the directories without known data that a new service gets, although one of its name has written elsewhere. */
-export const findEmptyReplacements = (view: StoreView, spec: ServiceSpec): OlderData[] =>
-  findOlderData(firstTaskOf(spec), listNodeWrites(view), () => true).filter(
-    ({ directory, older }) =>
-      !older &&
-      !isHostFolder(directory) &&
-      ![...view.volumes.byName(directory.volume)].some(({ has_data }) => has_data),
+/** Returns the directories that the service has never written to, in the place of one that it has. */
+export function findReplacements(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
+  const writes = listNodeWrites(view).filter(({ service }) => service === spec.name);
+  const present = stored ? listDirectories(stored.spec) : [];
+  return findOlderData(firstTaskOf(spec), writes, () => true).filter(
+    ({ directory, older }) => !older && !present.some((one) => isSameDirectory(one, directory)),
   );
+}
 
 /** Throws OLDER_DATA if one of the specifications needs a user's consent. */
 export function checkNoOlderData({ view, now }: Moment, specs: readonly ServiceSpec[]): void {
   const found = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
-  const changes = found.filter((one) => needsConsent(view, one)).map((one) => describeOlderData(one, now));
+  const changes = found
+    .filter((one) => needsConsent(view, one))
+    .flatMap((one) => [describeOlderData(one, now), ...adviseOnProjectVolume(one)]);
   if (changes.length > 0) throw swarmError('OLDER_DATA', { changes: changes.join('. ') });
 }
 

@@ -4,7 +4,7 @@ import { mapInSteps, type Steps } from '../../../lib/slices.js';
 import { someOf } from '../../../lib/some-of.js';
 import { hasDefault } from '../../../model/defaults.js';
 import { formatDirectory, isHostFolder, isSameDirectory } from '../../../model/directories/directory.js';
-import { describeOlderData } from '../../../model/directories/older-data.js';
+import { adviseOnProjectVolume, describeOlderData, type OlderData } from '../../../model/directories/older-data.js';
 import {
   adviseOnConflict,
   adviseOnSharing,
@@ -15,16 +15,17 @@ import {
   type Overlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
 import { occupies } from '../../../model/task/state.js';
 import { firstTaskOf } from '../../../model/volume/policy.js';
 import { nodesFor } from '../../../model/warnings/volume-facts.js';
 import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
-import type { Node, ServiceSpec } from '../../../proto/types.js';
+import type { Node, Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import {
   type Moment,
   describeUnacceptedData,
-  findEmptyReplacements,
+  findReplacements,
   findSwitchToOlderData,
   findUnacceptedData,
   hasSameDirectories,
@@ -71,17 +72,26 @@ function findAgeProblems({ view, now }: Moment, spec: ServiceSpec): DataProblem[
       kind: 'warning',
       text: describeUnacceptedData(found, spec),
     }));
-  const empty = (stored ? [] : findEmptyReplacements(view, spec)).map(({ directory, target, newer }): DataProblem => ({
-    kind: 'warning',
-    text: `${spec.name}: its new ${formatDirectory(directory)} at ${target} starts empty, unless you have filled it. Its last data is in the ${formatDirectory(newer)} on ${newer.node}`,
-  }));
-  const older = findSwitchToOlderData(view, stored, spec).map((found): DataProblem => {
-    const text = describeOlderData(found, now);
-    return needsConsent(view, found)
-      ? { kind: 'older_data', text }
-      : { kind: 'warning', text: `${text}. What was written since will be missing` };
+  const switches = findSwitchToOlderData(view, stored, spec);
+  const replaced = findReplacements(view, stored, spec)
+    .filter(({ target }) => !switches.some((found) => found.target === target))
+    .flatMap((found) => warnOfReplacement(view, stored, found));
+  const older = switches.map((found): DataProblem => {
+    const text = [describeOlderData(found, now), ...adviseOnProjectVolume(found)].join('. ');
+    return needsConsent(view, found) ? { kind: 'older_data', text } : { kind: 'warning', text };
   });
-  return [...empty, ...older];
+  return [...replaced, ...older];
+}
+
+/** model/warnings/renamed-volumes.ts has the warning for an empty volume in the place of a present one. */
+function warnOfReplacement(view: StoreView, stored: Service | undefined, found: OlderData): DataProblem[] {
+  const { service, directory, target, newer } = found;
+  if (isHostFolder(directory) || isHostFolder(newer)) return [];
+  const hasData = [...view.volumes.byName(directory.volume)].some(({ has_data }) => has_data);
+  if (!hasData && stored && localVolumes(stored.spec.task_template).includes(newer.volume)) return [];
+  const state = hasData ? 'has data that it has not written' : 'starts empty, unless you have filled it';
+  const text = `${service}: its new ${formatDirectory(directory)} at ${target} ${state}. Its last data stays in the ${formatDirectory(newer)} on ${newer.node}`;
+  return [{ kind: 'warning', text }];
 }
 
 export function* findSharingProblems(view: StoreView, { specs, remove_services }: ServiceChange): Steps<DataProblem[]> {

@@ -80,6 +80,21 @@ test('directories: a successor under another name waits without an error until t
   assert.equal(c.shown('postgres'), 'running on h2');
 });
 
+test('directories: a server waits until the node of another one has said where its folder leads', async () => {
+  const hosts = await Hosts.start();
+  const c = hosts.cluster;
+  hosts.put('files', ['h2:/srv/db']);
+  hosts.put('files', ['h2:/srv/link'], { real_path: '/srv/db' });
+  await c.deploy('db', server('/srv/db'));
+  hosts.silent.add('h2');
+  await c.deploy('staging', server('/srv/link'));
+  await c.settle(5000);
+  assert.equal(c.shown('staging'), 'pending: awaits_path');
+  hosts.silent.clear();
+  await c.settle(30_000);
+  assert.equal(c.shown('staging'), 'pending: directory_in_use');
+});
+
 test('directories: replicas of a server get a node each, and an update stops the old task first', async () => {
   const hosts = await Hosts.start();
   const c = hosts.cluster;

@@ -1,5 +1,5 @@
 /** Keeps a task from becoming a second server on a data directory, and from starting on older data. Pure. */
-import { isHostFolder } from '../../../model/directories/directory.js';
+import { isHostFolder, type Directory } from '../../../model/directories/directory.js';
 import { compareByTime, findLatest } from '../../../model/directories/older-data.js';
 import {
   adviseOnConflict,
@@ -11,6 +11,9 @@ import {
   type Overlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
+import { bindsOf } from '../../../model/host-paths/binds.js';
+import { findingOn } from '../../../model/host-paths/entries.js';
+import { nodeName } from '../../../model/node/name.js';
 import { NO_ERROR, type TaskError } from '../../../model/reasons.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isWanted } from '../../../model/task/state.js';
@@ -76,12 +79,12 @@ export class DirectoryTerms implements Demand {
   }
 
   fits(info: NodeInfo): boolean {
-    return this.#describeOlderData() === '' && !this.#findHolder(info);
+    return this.#describeOlderData() === '' && !this.#findHolder(info) && !this.#describeUnresolved(info);
   }
   refusals(info: NodeInfo): string[] {
     const holder = this.#findHolder(info);
     const conflict = holder && describeConflict(this.#workload, holder.workload, holder.overlap);
-    return [this.#describeOlderData(), conflict ?? ''].filter((text) => text !== '');
+    return [this.#describeOlderData(), conflict ?? this.#describeUnresolved(info)].filter((text) => text !== '');
   }
   explain(count: number): string {
     return `${this.#describeOlderData() === '' ? 'data directory in use' : 'older data'} on ${nodes(count)}`;
@@ -95,7 +98,8 @@ export class DirectoryTerms implements Demand {
     if (this.#describeOlderData() !== '') return { err: this.#describeOlderData(), reason_code: 'older_data' };
     const holders = candidates.flatMap((info) => this.#findHolder(info) ?? []);
     const [holder] = holders;
-    if (!holder) return undefined;
+    const err = candidates.map((info) => this.#describeUnresolved(info)).find((text) => text !== '');
+    if (!holder) return err === undefined ? undefined : { err, reason_code: 'awaits_path' };
     if (holders.some(({ isLeaving }) => isLeaving)) return NO_ERROR;
     const sides = [this.#workload, holder.workload, holder.overlap] as const;
     return {
@@ -118,6 +122,20 @@ export class DirectoryTerms implements Demand {
     const isPresent = service && hasSameDirectories(service.spec, { ...service.spec, task_template: this.#task.spec });
     const [found] = isPresent ? findUnacceptedData(this.#view, service) : [];
     return (this.#olderData = service && found ? describeUnacceptedData(found, service.spec) : '');
+  }
+
+  /** A folder may be a link to that of another server. A node that has told of that one can tell of this one too. */
+  #describeUnresolved(info: NodeInfo): string {
+    const isUnknown = ({ path }: Directory): boolean => findingOn(info.node, path).content === 'unknown';
+    const sources = bindsOf(this.#task).map(({ path }) => path);
+    const folder = listDataFolders(this.#workload).find((one) => sources.includes(one.path) && isUnknown(one));
+    if (!folder) return '';
+    const other = [...info.tasksWithMounts()]
+      .map((task) => getWorkload(task, this.#view))
+      .find((one) => one.service !== this.#workload.service && listDataFolders(one).some((each) => !isUnknown(each)));
+    return other
+      ? `node ${nodeName(info.node)} has not said yet whether ${folder.path} leads to the data of ${other.service}`
+      : '';
   }
 
   #findHolder(info: NodeInfo): Holder | undefined {
@@ -206,6 +224,11 @@ export class DirectoryTerms implements Demand {
     });
   }
 }
+
+const listDataFolders = ({ mounts }: Workload): Directory[] =>
+  mounts.flatMap(({ mayConflict, dataPath, directory }) =>
+    mayConflict && dataPath !== undefined && isHostFolder(directory) ? directory : [],
+  );
 
 const serviceWorkloads = new WeakMap<Service, Workload>();
 
