@@ -17,12 +17,14 @@ export async function checkNoForeignServer(
   isTask: (containerId: string) => boolean,
 ): Promise<void> {
   const own = describeWorkload(task);
-  if (!hasServerData(own)) return;
+  if (!hasServerData(own) || own.server?.kind.mayBeCache) return;
   for (const container of await engine.listRunningContainers((id) => !isTask(id))) {
-    const overlap = findOverlaps(own, describeContainer(container)).find(({ verdict }) => verdict === 'server');
+    const overlap = findOverlaps(own, describeContainer(container)).find(
+      ({ verdict }) => verdict === 'server' || verdict === 'copy',
+    );
     if (overlap)
       throw swarmError('DIRECTORY_IN_USE', {
-        directory: formatDirectory(overlap.own.directory),
+        directory: formatDirectory(overlap.own.named),
         container: container.name,
       });
   }
@@ -41,6 +43,6 @@ export function checkNoNewerWrites(task: Task, records: readonly WriteRecord[]):
   const found = findOlderData(
     task,
     own.map((record) => ({ ...record, node: '' })),
-  ).find(({ newer }) => newer.epoch > task.data_epoch);
+  ).find(({ isData, newer }) => isData && newer.epoch > task.data_epoch);
   if (found) throw swarmError('OLDER_DATA', { changes: describeOlderData(found) });
 }

@@ -164,17 +164,16 @@ export class WriteJournal {
   }
 }
 
-/** The export of a file server has no name in the engine. */
-const isPrunable = ({ volume, in_use }: WriteRecord): boolean => volume !== '' && !volume.includes(':') && !in_use;
+const isPrunable = ({ volume, in_use }: WriteRecord): boolean => volume !== '' && !in_use;
 
 /** Managers refuse a description with an invalid record, so a damaged file must not get that far. */
 function parseJournal(text: string): WriteRecord[] {
   const { records } = JSON.parse(text) as { records: Partial<Record<keyof WriteRecord, unknown>>[] };
-  return records.map(({ service, target, volume, path, is_project_folder, epoch, last_write, in_use }) => {
-    const hasTexts = [service, target, volume, path, last_write].every((value) => typeof value === 'string');
+  return records.map(({ service, stack, target, volume, path, is_project_folder, epoch, last_write, in_use }) => {
+    const hasTexts = [service, stack, target, volume, path, last_write].every((value) => typeof value === 'string');
     const hasEpoch = Number.isInteger(epoch) && Number(epoch) >= 0 && Number(epoch) <= limits.data_epoch_max;
     if (!hasTexts || !hasEpoch || Number.isNaN(parseTime(String(last_write)))) throw new Error('a record is damaged');
     const flags = { is_project_folder: is_project_folder === true, in_use: in_use === true };
-    return { service, target, volume, path, epoch, last_write, ...flags } as WriteRecord;
+    return { service, stack, target, volume, path, epoch, last_write, ...flags } as WriteRecord;
   });
 }

@@ -24,7 +24,7 @@ export const hostPaths = {
   write_records_max: 500,
   /** Their size as JSON. They are a part of the node's description, which is stored whenever it changes. */
   write_records_bytes_max: 96 * 1024,
-  /** A data epoch is a time in milliseconds. This leaves room to count on from the highest one that a node may report. */
+  /** A data epoch is a time in milliseconds. Managers refuse a higher one from a node, and issue none. */
   data_epoch_max: 2 ** 52,
   /** No event reports that a user has removed a volume, so a node checks the unused ones of its records this often. */
   write_records_prune_ms: 60_000,

@@ -17,6 +17,8 @@ export interface DirectoryMount {
   source: string;
   target: string;
   directory: Directory;
+  /** The same without the options of a volume's driver, which not every user may see. */
+  named: Directory;
   isWritable: boolean;
   /** The volume is an export of a file server, so all nodes reach the same files. */
   isRemote: boolean;
@@ -30,20 +32,21 @@ export function listDirectoryMounts(task: Mounter): DirectoryMount[] {
   return task.spec.container_spec.mounts.flatMap((mount) => {
     const name = mount.type === 'tmpfs' ? undefined : lastingName(mount.source, task);
     if (!name || (mount.type === 'bind' && !isUsersPath(cleanPath(name)))) return [];
-    const { source, target, read_only } = mount;
-    return { source, target: cleanPath(target), isWritable: !read_only, ...locateMount(mount, name) };
+    const { source, target, read_only, volume_options } = mount;
+    const named =
+      mount.type === 'bind' ? parseHostPath(name) : { volume: name, path: cleanPath(volume_options?.subpath ?? '') };
+    return { source, target: cleanPath(target), isWritable: !read_only, named, ...locateMount(mount, named) };
   });
 }
 
 /** Volumes with different names are one directory if their options name the same folder or export. */
-function locateMount({ type, volume_options }: Mount, name: string): Pick<DirectoryMount, 'directory' | 'isRemote'> {
-  if (type === 'bind') return { directory: parseHostPath(name), isRemote: false };
-  const path = cleanPath(volume_options?.subpath ?? '');
+function locateMount({ volume_options }: Mount, named: Directory): Pick<DirectoryMount, 'directory' | 'isRemote'> {
+  const { path } = named;
   const { device = '', o = '', type: fileSystem = '' } = volume_options?.driver_config?.options ?? {};
   const options = o.split(',').map((option) => option.trim());
   if (device.startsWith('/') && options.some((option) => option === 'bind' || option === 'rbind'))
     return { directory: parseHostPath(posix.join(device, path)), isRemote: false };
-  if (device === '' || !REMOTE_TYPES.has(fileSystem)) return { directory: { volume: name, path }, isRemote: false };
+  if (device === '' || !REMOTE_TYPES.has(fileSystem)) return { directory: named, isRemote: false };
   const at = device.indexOf(':');
   const address = options.find((option) => option.startsWith('addr='))?.slice('addr='.length);
   const server = address ?? device.slice(0, Math.max(at, 0));
@@ -72,6 +75,11 @@ export const areOverlapping = (a: Directory, b: Directory): boolean =>
 
 /** Whether two paths are the same, or one is within the other. */
 export const areNested = (a: string, b: string): boolean => isWithin(a, b) || isWithin(b, a);
+
+const STATE_PATH = /^\/var\/lib\/.|[/_.-](data|db|database|config|state|storage)$/;
+
+/** Whether programs usually keep their state at this path of a container, and not code, pages or media. */
+export const isStatePath = (target: string): boolean => STATE_PATH.test(target);
 
 /** Returns for example "volume shop_db" or "folder /srv/shop/db". */
 export const formatDirectory = ({ volume, path }: Directory): string =>

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../lib/clock.js';
 import { makeServiceSpec } from '../../proto/objects.js';
+import { STACK_LABEL } from '../labels.js';
 import { firstTaskOf } from '../volume/policy.js';
 import { describeOlderData, findOlderData, type NodeWrite } from './older-data.js';
 
@@ -9,7 +10,7 @@ const HOUR = 3_600_000;
 
 /** `until`: in hours. Without it, the volume is in use. */
 const wrote = (service: string, volume: string, epoch: number, until?: number, target = '/db'): NodeWrite => ({
-  ...{ service, volume, epoch, target, path: '/', node: 'h1', is_project_folder: false },
+  ...{ service, volume, epoch, target, stack: 'shop', path: '/', node: 'h1', is_project_folder: false },
   last_write: rfc3339((until ?? 0) * HOUR),
   in_use: until === undefined,
 });
@@ -20,8 +21,12 @@ function find(service: string, mounts: string[], writes: NodeWrite[]) {
     const [source = '', target = '', option] = text.split(':');
     return { type: 'volume' as const, source, target, read_only: option === 'ro' };
   });
-  const spec = makeServiceSpec({ name: service, task_template: { container_spec: { mounts: parsed } } });
-  return findOlderData(firstTaskOf(spec), writes);
+  const spec = makeServiceSpec({
+    name: service,
+    labels: { [STACK_LABEL]: 'shop' },
+    task_template: { container_spec: { mounts: parsed } },
+  });
+  return findOlderData(firstTaskOf(spec), writes, { isRemoved: (name) => name === 'removed' });
 }
 const findNewer = (...input: Parameters<typeof find>): string =>
   find(...input)
@@ -39,6 +44,13 @@ test('older data: a return names both volumes and their ages', () => {
 });
 
 test('older data: it is found under another name or target, with a wrong clock, and beside other writers', () => {
+  assert.equal(findNewer('db', ['old:/db', 'new:/import'], SWITCHED), 'new');
+  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1, 1), wrote('removed', 'new', HOUR)]), 'new');
+  const [bitnami, official] = ['/bitnami/postgresql', '/var/lib/postgresql/data'];
+  assert.equal(
+    findNewer('db', [`old:${bitnami}`], [wrote('db', 'old', 1, 1, bitnami), wrote('db', 'new', 2, 3, official)]),
+    'new',
+  );
   assert.equal(findNewer('postgres', ['old:/db'], SWITCHED), 'new');
   assert.equal(findNewer('db', ['old:/db/data'], [wrote('db', 'old', 1, 1, '/db/data'), wrote('db', 'new', 2)]), 'new');
   assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1, 9), wrote('db', 'new', 2, 3)]), 'new');
@@ -51,9 +63,27 @@ test('older data: the latest directory, a new one and a reader are none', () => 
   assert.equal(findNewer('db', ['new:/db'], SWITCHED), '');
   assert.equal(findNewer('db', ['third:/db'], SWITCHED), '');
   assert.equal(findNewer('db', ['old:/db:ro'], SWITCHED), '');
-  assert.equal(findNewer('db', ['old:/db', 'new:/import:ro'], SWITCHED), '');
+  assert.equal(
+    findNewer(
+      'other',
+      ['old:/db'],
+      SWITCHED.map((one) => ({ ...one, stack: 'media' })),
+    ),
+    '',
+  );
+  assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1, 5), wrote('removed', 'new', 2, 6)]), '');
   assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 3, 5), wrote('db', 'new', 2, 4)]), '');
   assert.equal(findNewer('db', ['old:/db'], [wrote('db', 'old', 1), wrote('db', 'new', 2, 4)]), '');
   assert.equal(findNewer('cron', ['old:/db'], [...SWITCHED, wrote('cron', 'old', 1, 2)]), '');
   assert.equal(findNewer('db', ['copy:/db'], [wrote('loader', 'copy', 5, 7), wrote('db', 'new', 2, 6)]), '');
+});
+
+test('older data: a cache is no data', () => {
+  const isData = (target: string) =>
+    find(
+      'db',
+      [`old:${target}`],
+      SWITCHED.map((one) => ({ ...one, target })),
+    )[0]?.isData;
+  assert.deepEqual(['/app/uploads', '/app/cache', '/app/node_modules'].map(isData), [true, false, false]);
 });

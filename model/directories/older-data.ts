@@ -6,9 +6,11 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { humanDuration } from '../../lib/human.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { WriteRecord } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
 import { mayBeReproducible } from '../project/mounts.js';
 import { isReceiver } from '../volume/archive.js';
 import type { Mounter } from '../volume/names.js';
+import { isCacheOf } from '../volume/shadows.js';
 import { isStandby } from '../volume/standby.js';
 import {
   areNested,
@@ -16,10 +18,12 @@ import {
   formatDirectory,
   isHostFolder,
   isSameDirectory,
+  isStatePath,
   listDirectoryMounts,
   type Directory,
   type DirectoryMount,
 } from './directory.js';
+import { isDatabasePath } from './servers.js';
 
 /** A write record, and the name of the node that has it. */
 export interface NodeWrite extends WriteRecord {
@@ -33,6 +37,8 @@ export interface OlderData {
   /** What the service would get. */
   directory: Directory;
   target: string;
+  /** False: it is probably a cache, or code in the folder of a release. A warning is enough. */
+  isData: boolean;
   /** Undefined: nobody knows when it was last written. */
   older: NodeWrite | undefined;
   newer: NodeWrite;
@@ -41,7 +47,7 @@ export interface OlderData {
 /** A source that contains the slot counts as one directory. The services that the cluster itself runs have none. */
 export function listTrackedMounts(task: Mounter): DirectoryMount[] {
   if (isStandby(task.service_labels) || isReceiver(task.service_labels)) return [];
-  return listDirectoryMounts({ ...task, slot: 1 });
+  return listDirectoryMounts({ ...task, slot: 1 }).map((mount) => ({ ...mount, directory: mount.named }));
 }
 
 /** Returns what a node records of a running task. `writtenVolumes`: as in its status. */
@@ -55,56 +61,96 @@ export function listWrites(
     );
     const hasOnlyProjectFiles = project && mayBeReproducible(project) && !writtenVolumes.includes(project.volume);
     if (!isWritable || hasOnlyProjectFiles) return [];
-    return { service: task.service_name, target, ...directory, is_project_folder: project !== undefined };
+    return {
+      service: task.service_name,
+      stack: task.service_labels[STACK_LABEL] ?? '',
+      target,
+      ...directory,
+      is_project_folder: project !== undefined,
+    };
   });
 }
 
-/**
- * `hasEarlierData`: whether a directory without a record has data that is older than the `newer` one. Nodes only keep
- * records since 0.19.0.
- */
-export function findOlderData(
-  task: Mounter,
-  writes: readonly NodeWrite[],
-  hasEarlierData: (directory: Directory, newer: NodeWrite) => boolean = () => false,
-): OlderData[] {
-  const service = task.service_name;
-  const mounts = listTrackedMounts(task);
-  const isMounted = (write: NodeWrite): boolean => mounts.some(({ directory }) => containsDirectory(directory, write));
-  return mounts.flatMap(({ directory, target, isWritable }): OlderData[] => {
-    if (!isWritable) return [];
-    const related = writes.filter((write) => areNested(write.target, target));
-    const here = related.filter((write) => isSameDirectory(write, directory)).sort(compareByTime);
-    const findSuccessor = (name: string): NodeWrite | undefined =>
-      findLatest(
-        related.filter((write) => write.service === name && !write.isExpendable && !isMounted(write)),
-        compareByEpoch,
-      );
+/** What only the managers know. */
+export interface StoredFacts {
+  /** Whether a directory without a record has data from before `newer`. Nodes only keep records since 0.19.0. */
+  hasEarlierData?: (directory: Directory, newer: NodeWrite) => boolean;
+  /** Whether a service is gone, or is about to be removed. */
+  isRemoved?: (service: string) => boolean;
+}
 
-    const own = findLatest(
-      here.filter((write) => write.service === service),
+/** A service that replaces another is created shortly before that has stopped. */
+const REPLACEMENT_OVERLAP_MS: Millis = 60_000;
+
+export function findOlderData(task: Mounter, writes: readonly NodeWrite[], facts: StoredFacts = {}): OlderData[] {
+  const mounts = listTrackedMounts(task);
+  return mounts.flatMap(({ directory, target, isWritable }) => {
+    if (!isWritable) return [];
+    const kept = mounts.filter((mount) => areRelated(mount.target, target));
+    const related = writes.filter((write) => areRelated(write.target, target));
+    const pair = findSupersededWrite(task, { directory, target }, facts, {
+      here: related.filter((write) => isSameDirectory(write, directory)).sort(compareByTime),
+      elsewhere: related.filter(
+        (write) => !write.isExpendable && !kept.some((mount) => containsDirectory(mount.directory, write)),
+      ),
+    });
+    if (!pair) return [];
+    const isData =
+      holdsData(task, target, [directory, pair.newer]) || (isHostFolder(directory) && pair.newer.is_project_folder);
+    return { service: task.service_name, directory, target, isData, ...pair };
+  });
+}
+
+/** A change of a database's image or version may move its mount. */
+const areRelated = (a: string, b: string): boolean => areNested(a, b) || (isDatabasePath(a) && isDatabasePath(b));
+
+const CACHE_PATH = /(^|[/_.-])(caches?|tmp|temp|logs?|node_modules)(\/|$)/;
+
+function holdsData(task: Mounter, target: string, directories: readonly Directory[]): boolean {
+  if (isCacheOf(task, target) || CACHE_PATH.test(target)) return false;
+  return !directories.every(isHostFolder) || isStatePath(target) || isDatabasePath(target);
+}
+
+/** `here`: the writes to the mount's directory, the oldest first. `elsewhere`: those to directories that the task lacks. */
+function findSupersededWrite(
+  { service_name: service, service_labels: labels }: Mounter,
+  { directory, target }: Pick<DirectoryMount, 'directory' | 'target'>,
+  { hasEarlierData, isRemoved }: StoredFacts,
+  { here, elsewhere }: Record<'here' | 'elsewhere', readonly NodeWrite[]>,
+): Pick<OlderData, 'older' | 'newer'> | undefined {
+  const findLast = (all: readonly NodeWrite[], name: string): NodeWrite | undefined =>
+    findLatest(
+      all.filter((write) => write.service === name),
       compareByEpoch,
     );
-    const last = here.at(-1);
-    const newer = findSuccessor(service);
-    const isOlder = (successor: NodeWrite): boolean =>
-      own
-        ? isSuperseded(own, successor)
-        : (last !== undefined && compareByTime(last, successor) < 0) || hasEarlierData(directory, successor);
-    if (newer && isOlder(newer)) return [{ service, directory, target, older: own ?? last, newer }];
+  const isOfStack = ({ stack }: NodeWrite): boolean => stack !== '' && stack === labels[STACK_LABEL];
+  const [own, last, newer] = [findLast(here, service), here.at(-1), findLast(elsewhere, service)];
 
-    // A later writer may be this service under another name, or in another stack.
-    const later = here.filter((write) => write.service !== service && (!own || compareByTime(own, write) < 0));
-    return later
-      .toReversed()
-      .flatMap((older) => {
-        const successor = findSuccessor(older.service);
-        return successor && isSuperseded(older, successor)
-          ? { service, directory, target, older, newer: successor }
-          : [];
-      })
-      .slice(0, 1);
-  });
+  // The service itself has moved on.
+  if (newer && own && isSuperseded(own, newer)) return { older: own, newer };
+  if (newer && !own && ((last && compareByTime(last, newer) < 0) || hasEarlierData?.(directory, newer)))
+    return { older: last, newer };
+
+  // It was renamed, and has moved on under the new name.
+  for (const older of here.toReversed()) {
+    const next = older.service === service ? undefined : findLast(elsewhere, older.service);
+    if (!next || !isSuperseded(older, next) || (own && compareByTime(own, older) >= 0)) continue;
+    if (isOfStack(older) || isDatabasePath(target) || (isHostFolder(directory) && next.is_project_folder))
+      return { older, newer: next };
+  }
+
+  // It was renamed together with its volume.
+  const replacement =
+    own && last && !last.in_use && (isStatePath(target) || isDatabasePath(target))
+      ? elsewhere.find(
+          (write) =>
+            isOfStack(write) &&
+            isRemoved?.(write.service) &&
+            write.epoch > Math.max(own.epoch, parseTime(own.last_write) - REPLACEMENT_OVERLAP_MS) &&
+            compareByTime(last, write) < 0,
+        )
+      : undefined;
+  return replacement && { older: own, newer: replacement };
 }
 
 /** For two records of one service. It has not left a directory that is still in use when the other no longer is. */

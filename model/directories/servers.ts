@@ -6,7 +6,7 @@ import { withoutDigest } from '../image/reference.js';
 
 export interface ServerKind {
   name: string;
-  /** Matches the last part of the names of images that run it by default. */
+  /** Matches the end of the names of images that run it by default. */
   images: RegExp;
   /** The names of its executables. */
   programs: readonly string[];
@@ -15,6 +15,8 @@ export interface ServerKind {
   /** The flags and the environment variable that choose another place. */
   flags?: readonly string[];
   variable?: string;
+  /** Matches the variables with which its images, and those built from them, create a database. */
+  setup?: RegExp;
   /** It often runs without persistence, so several of them on one directory may have worked. */
   mayBeCache?: true;
 }
@@ -22,29 +24,33 @@ export interface ServerKind {
 const SERVERS: readonly ServerKind[] = [
   {
     name: 'PostgreSQL',
-    images: /^(postgres|postgresql|postgis|pgvector|pgvecto-rs|timescaledb|timescaledb-ha|pgautoupgrade|paradedb)$/,
+    images:
+      /(^|\/)(postgres|postgresql|postgis|pgvector|pgvecto-rs|timescaledb|timescaledb-ha|pgautoupgrade|paradedb)$/,
     programs: ['postgres', 'postmaster'],
     dataPaths: [POSTGRES_HOME, '/bitnami/postgresql', '/home/postgres/pgdata'],
     flags: ['-D'],
     variable: 'PGDATA',
+    setup: /^POSTGRES_(PASSWORD|HOST_AUTH_METHOD)/,
   },
   {
     name: 'MySQL',
-    images: /^(mysql|mysql-server|mariadb|percona|percona-server)$/,
+    images: /(^|\/)(mysql|mysql-server|mariadb|percona|percona-server)$/,
     programs: ['mysqld', 'mysqld_safe', 'mariadbd', 'mariadbd-safe'],
     dataPaths: ['/var/lib/mysql', '/bitnami/mysql', '/bitnami/mariadb'],
     flags: ['--datadir'],
+    setup: /^(MYSQL|MARIADB)_\w*(ROOT|EMPTY)_PASSWORD/,
   },
   {
     name: 'MongoDB',
-    images: /^(mongo|mongodb|mongodb-community-server|percona-server-mongodb)$/,
+    images: /(^|\/)(mongo|mongodb|mongodb-community-server|percona-server-mongodb)$/,
     programs: ['mongod'],
     dataPaths: ['/data/db', '/bitnami/mongodb'],
     flags: ['--dbpath'],
+    setup: /^MONGO_INITDB_/,
   },
   {
     name: 'Redis',
-    images: /^(redis|redis-stack|redis-stack-server|valkey|keydb)$/,
+    images: /(^|\/)(redis|redis-stack|redis-stack-server|valkey|keydb)$/,
     programs: ['redis-server', 'valkey-server', 'keydb-server'],
     dataPaths: ['/data', '/bitnami/redis/data', '/bitnami/valkey/data'],
     flags: ['--dir'],
@@ -52,29 +58,29 @@ const SERVERS: readonly ServerKind[] = [
   },
   {
     name: 'Elasticsearch',
-    images: /^(elasticsearch|opensearch)$/,
-    programs: ['elasticsearch', 'opensearch'],
+    images: /(^|\/)(elasticsearch|opensearch)$/,
+    programs: ['elasticsearch', 'eswrapper', 'opensearch'],
     dataPaths: ['/usr/share/elasticsearch/data', '/usr/share/opensearch/data'],
   },
   {
     name: 'ClickHouse',
-    images: /^(clickhouse|clickhouse-server)$/,
+    images: /(^|\/)(clickhouse|clickhouse-server)$/,
     programs: ['clickhouse-server'],
     dataPaths: ['/var/lib/clickhouse'],
   },
   {
     name: 'SQL Server',
-    images: /^(mssql-server|azure-sql-edge)$/,
+    images: /(^|\/)(mssql\/server|mssql-server|azure-sql-edge)$/,
     programs: ['sqlservr'],
     dataPaths: ['/var/opt/mssql'],
   },
   {
     name: 'InfluxDB',
-    images: /^influxdb$/,
+    images: /(^|\/)influxdb$/,
     programs: ['influxd'],
     dataPaths: ['/var/lib/influxdb', '/var/lib/influxdb2'],
   },
-  { name: 'CouchDB', images: /^couchdb$/, programs: ['couchdb'], dataPaths: ['/opt/couchdb/data'] },
+  { name: 'CouchDB', images: /(^|\/)couchdb$/, programs: ['couchdb'], dataPaths: ['/opt/couchdb/data'] },
 ];
 
 /** What a container runs. */
@@ -89,28 +95,40 @@ export interface Server {
   kind: ServerKind;
   /** In the container. */
   dataPaths: readonly string[];
+  /** Only its variables tell, which a client may have too. */
+  isGuess: boolean;
 }
+
+const CLIENT_VARIABLE = /^(PGHOST|(POSTGRES|MYSQL|MARIADB|MONGO|DB)_HOST)=/;
 
 /** Undefined: it runs another program, such as a client from a server's image, or one that is not known. */
 export function recognizeServer({ image, words, env }: Process): Server | undefined {
-  const commands = splitCommands(words);
+  const commands = splitCommands(words).filter(({ length }) => length > 0);
   const programs = commands.map(findProgram);
-  const name = /([^/:]+)(?::[^/]*)?$/.exec(withoutDigest(image))?.[1] ?? '';
+  const repository = withoutDigest(image).replace(/:[^/]*$/, '');
   const runsDefault = programs.every((program) => program === undefined);
-  const kind = SERVERS.find((one) =>
-    runsDefault ? one.images.test(name) : programs.some((program) => one.programs.includes(program ?? '')),
+  const known = SERVERS.find((one) =>
+    runsDefault ? one.images.test(repository) : programs.some((program) => one.programs.includes(program ?? '')),
   );
+  const mayBeServer = runsDefault && !env.some((entry) => CLIENT_VARIABLE.test(entry));
+  const kind = known ?? SERVERS.find(({ setup }) => mayBeServer && env.some((entry) => setup?.test(entry)));
   if (!kind) return undefined;
-  const own = runsDefault ? commands : commands.filter((one) => kind.programs.includes(findProgram(one) ?? ''));
-  const chosen = findFlag(own.flat(), kind.flags ?? []) ?? findVariable(env, kind.variable);
-  return { kind, dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : kind.dataPaths };
+  const own = commands.filter((_, at) => runsDefault || kind.programs.includes(programs[at] ?? '')).flat();
+  if (own.includes('--sentinel')) return undefined;
+  const chosen = findFlag(own, kind.flags ?? []) ?? findVariable(env, kind.variable);
+  return { kind, dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : kind.dataPaths, isGuess: !known };
 }
 
-/** Whether an image of any name that writes there is most likely built from that of a database. */
+/** Other folders below a server's home have archives, dumps or keys, which several servers may share. */
+const DATA_FOLDER = /^((data|pgdata|\d+)(\/(data|pgdata|docker|main))?)?$/;
+
+/** Whether a mount at `target` has the data of a server whose home is `dataPath`. */
+export const isDataTarget = (target: string, dataPath: string): boolean =>
+  DATA_FOLDER.test(posix.relative(dataPath, target));
+
+/** Whether a mount at this path most likely has the files of a database, whatever the image's name. */
 export const isDatabasePath = (target: string): boolean =>
-  SERVERS.some(
-    ({ dataPaths, mayBeCache }) => !mayBeCache && dataPaths.some((path) => `${target}/`.startsWith(`${path}/`)),
-  );
+  SERVERS.some(({ dataPaths, mayBeCache }) => !mayBeCache && dataPaths.some((path) => isDataTarget(target, path)));
 
 /** Splits a command line at the operators of the shell, since servers are often started by `sh -c`. */
 function splitCommands(words: readonly string[]): string[][] {
@@ -122,20 +140,27 @@ function splitCommands(words: readonly string[]): string[][] {
 }
 
 /** Programs that only start the next word. */
-const WRAPPER = /^(sh|ash|bash|dash|exec|env|tini|dumb-init|.*entrypoint.*|then|else|do)$/;
+const WRAPPER =
+  /^(sh|ash|bash|dash|exec|env|tini|dumb-init|.*entrypoint.*|launch_sqlservr\.sh|permissions_check\.sh|then|else|do)$/;
 /** The same, after the name of a user. */
 const USER_SWITCH = /^(gosu|su-exec)$/;
+/** The scripts by which images start their own server. */
+const OWN_START = /(^|\/)docker-entrypoint\.sh$|^\/opt\/bitnami\/scripts\/[\w-]+\/run\.sh$/;
 
 /** Undefined: the command leaves that to its image, as with `-c max_connections=200`. */
 function findProgram(command: readonly string[]): string | undefined {
   if (command[0]?.startsWith('-')) return undefined;
+  let wrapper = '';
   for (let at = 0; at < command.length; at++) {
     const word = command[at] ?? '';
     const name = posix.basename(word);
+    if (word.startsWith('-') && OWN_START.test(wrapper)) break;
     if (USER_SWITCH.test(name)) at++;
-    else if (!word.startsWith('-') && !word.includes('=') && !WRAPPER.test(name)) return name;
+    else if (word.startsWith('-') || word.includes('=')) continue;
+    else if (WRAPPER.test(name) || OWN_START.test(word)) wrapper = word;
+    else return name;
   }
-  return undefined;
+  return OWN_START.test(wrapper) ? undefined : wrapper;
 }
 
 function findFlag(words: readonly string[], flags: readonly string[]): string | undefined {

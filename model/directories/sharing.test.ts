@@ -56,15 +56,25 @@ const app = (more: Side = {}): Side => ({ image: 'example/app:1', ...at('files',
 
 test('directories: two database servers on the same files conflict, however they are written', () => {
   const nfs = { type: 'nfs', o: 'addr=10.0.0.9,rw', device: ':/export/db' };
+  const mssql = { image: 'mcr.microsoft.com/mssql/server:2022', ...at('db', '/var/opt/mssql') };
   check('server', {
     'another tag and registry': [{}, { image: 'registry.example.com:5000/library/postgres:16@sha256:00' }],
     'a derived image': [{}, { image: 'postgis/postgis:15-3.4' }],
     flags: [{}, { args: ['-c', 'max_connections=200'] }],
     'a script': [{}, { image: 'own', args: ['sh', '-c', 'chown -R 999 /x && exec gosu postgres postgres -c a=b'] }],
     'an entrypoint': [{}, { command: ['docker-entrypoint.sh'], args: ['postgres'] }],
+    'SQL Server': [mssql, mssql],
+    'Bitnami, as the engine reports it': [
+      { image: 'bitnami/postgresql', ...at('db', '/bitnami/postgresql') },
+      {
+        image: 'bitnami/postgresql',
+        ...at('db', '/bitnami/postgresql'),
+        args: ['entrypoint.sh', 'run.sh'].map((name) => `/opt/bitnami/scripts/postgresql/${name}`),
+      },
+    ],
     'a built image': [
-      { image: 'swarm.internal/shop/db:1' },
-      { image: 'swarm.internal/staging/db:2', stack: 'staging' },
+      { image: 'swarm.internal/shop/db:1', env: ['POSTGRES_PASSWORD=a'] },
+      { image: 'swarm.internal/staging/db:2', stack: 'staging', env: ['POSTGRES_PASSWORD_FILE=/b'] },
     ],
     'a nested path': [at('/srv/db', '/var/lib/postgresql'), at('/srv/db/data/')],
     'a symbolic link': [at('/srv/db'), at('/srv/link')],
@@ -87,10 +97,19 @@ test('directories: two database servers on the same files conflict, however they
 test('directories: legitimate sharing needs no key', () => {
   check('shared', {
     'web and worker': [app({ args: ['web'] }), app({ args: ['worker'] })],
-    'a backup sidecar': [{}, { image: 'restic/restic' }],
+    'a backup sidecar': [{}, { image: 'restic/restic', args: ['backup', DATA] }],
     'read-only': [{}, { mounts: [`db:${DATA}:ro`] }],
     'a job': [{}, { spec: { mode: { replicated_job: {} } } }],
-    'x-shared': [{}, { spec: { volumes: [{ source: 'db', shared_by_tasks: true }] } }],
+    'x-shared': [app(), app({ spec: { volumes: [{ source: 'files', shared_by_tasks: true }] } })],
+    'two folders of code': [app({ dir: '/a' }), app({ dir: '/b' })],
+    'an archive below the home': [
+      { mounts: [`a:${DATA}`, 'wal:/var/lib/postgresql/archive'] },
+      { mounts: [`b:${DATA}`, 'wal:/var/lib/postgresql/archive'] },
+    ],
+    'the home, without the data': [
+      { mounts: [`a:${DATA}`, 'home:/var/lib/postgresql'] },
+      { mounts: [`b:${DATA}`, 'home:/var/lib/postgresql'] },
+    ],
     'the label': [{}, { spec: { labels: { [MULTI_WRITER_LABEL]: `/other, ${DATA}/` } } }],
     'dumps of two databases': [{ mounts: [`a:${DATA}`, 'dumps:/dumps'] }, { mounts: [`b:${DATA}`, 'dumps:/dumps'] }],
     'two folders of one volume': [{ env: [`PGDATA=${DATA}/a`] }, { env: [`PGDATA=${DATA}/b`] }],
@@ -112,6 +131,7 @@ test('directories: a copy of an unknown program is a guess, and anything less is
     renamed: [app(), app({ image: 'example/app:2' })],
     'renamed and built': [built('git'), built('gitea')],
     'another stack': [app(), staging({})],
+    'an own image of a database': [{}, { image: 'example/db', env: ['POSTGRES_PASSWORD=a'] }],
     'a data folder': [app(at('/srv/data', '/data')), staging(at('/srv/data', '/data'))],
     Redis: [
       { image: 'redis', ...at('r', '/data') },
@@ -120,6 +140,15 @@ test('directories: a copy of an unknown program is a guess, and anything less is
   });
   const media = (own: string): Side => ({ mounts: ['/srv/media:/data', `${own}:/config`] });
   check('unknown', {
+    'two servers with x-shared': [{}, { spec: { volumes: [{ source: 'db', shared_by_tasks: true }] } }],
+    "another image at a database's path": [{}, { image: 'example/db' }],
+    "a script in the server's image": [{}, { command: ['/scripts/backup-entrypoint.sh'] }],
+    "a shell in the server's image": [{}, { args: ['bash'] }],
+    Sentinel: [
+      { image: 'redis', ...at('r', '/data') },
+      { image: 'redis', args: ['redis-server', '--sentinel'], ...at('r', '/data') },
+    ],
+    'two workers with uploads': [app(at('files', '/uploads')), app(at('files', '/uploads'))],
     'roles by environment': [app({ env: ['ROLE=web'] }), app({ env: ['ROLE=worker'] })],
     replicas: [app(), app({ spec: { mode: { replicated: { replicas: 2 } } } })],
     "a client from the server's image": [{}, { args: ['sh', '-c', 'while :; do pg_dump -U postgres; done'] }],

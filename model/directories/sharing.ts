@@ -12,6 +12,7 @@ import { cleanPath, entryOf } from '../host-paths/entries.js';
 import { builtStackOf } from '../image/built.js';
 import { fullName, withoutDigest } from '../image/reference.js';
 import { MULTI_WRITER_LABEL, STACK_LABEL } from '../labels.js';
+import { localVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
 import { isSharedBy, isSoleUser } from '../volume/binding.js';
 import type { Mounter } from '../volume/names.js';
@@ -20,12 +21,13 @@ import {
   areOverlapping,
   formatDirectory,
   isHostFolder,
+  isStatePath,
   listDirectoryMounts,
   parseHostPath,
   type Directory,
   type DirectoryMount,
 } from './directory.js';
-import { isDatabasePath, recognizeServer, type Server } from './servers.js';
+import { isDatabasePath, isDataTarget, recognizeServer, type Server } from './servers.js';
 
 /** A task, or the task that a specification would get. */
 export interface Workload {
@@ -39,6 +41,9 @@ export interface Workload {
 export interface WorkloadMount extends DirectoryMount {
   /** It writes for as long as it is up, unlike a job, and no user has allowed a second writer. */
   mayConflict: boolean;
+  /** The same, but the volume has `x-shared`. */
+  isSharedWriter: boolean;
+  isLocalVolume: boolean;
   /** No other task of its service has the directory. Replicas that do are made for sharing, unless they are servers. */
   isSoleTask: boolean;
   /** Where a known server has its data, relative to `directory`. Undefined: not in this mount. */
@@ -48,8 +53,8 @@ export interface WorkloadMount extends DirectoryMount {
 export interface Overlap {
   /**
    * - `server`: both run the same database server, with its data there.
-   * - `copy`: one service is a copy of the other, and its program probably keeps state there.
-   * - `unknown`: they have one image, and nothing tells whether they can share the directory.
+   * - `copy`: that is likely, as when one service is a copy of the other, and its program keeps state there.
+   * - `unknown`: nothing tells whether they can share the directory.
    * - `shared`: they are different programs, one only reads or is a job, or a user has allowed it.
    */
   verdict: 'server' | 'copy' | 'unknown' | 'shared';
@@ -72,10 +77,13 @@ export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Worklo
     .map((target) => cleanPath(target.trim()));
   const mounts = all.map((mount) => {
     const { source, target, isWritable } = mount;
-    const isAllowed = allowed.includes(target) || (spec !== undefined && isSharedBy(spec, source));
+    const isLasting = isWritable && !isTemporary && !allowed.includes(target) && !isStandby(labels);
+    const isShared = spec !== undefined && isSharedBy(spec, source);
     return {
       ...mount,
-      mayConflict: isWritable && !isTemporary && !isAllowed && !isStandby(labels),
+      mayConflict: isLasting && !isShared,
+      isSharedWriter: isLasting && isShared,
+      isLocalVolume: localVolumes(task.spec).includes(source),
       isSoleTask: !spec || Boolean(spec.mode.global) || isSoleUser(spec, source, task),
       dataPath: server && findDataPath(server, target, container),
     };
@@ -84,10 +92,10 @@ export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Worklo
 }
 
 function findDataPath({ dataPaths }: Server, target: string, { mounts }: ContainerSpec): string | undefined {
-  if (dataPaths.some((path) => isWithin(target, path))) return '';
   const inner = mounts.map((mount) => cleanPath(mount.target)).filter((one) => one !== target && isWithin(one, target));
-  const path = dataPaths.find((one) => isWithin(one, target) && !inner.some((hiding) => isWithin(one, hiding)));
-  return path && posix.relative(target, path);
+  const isHidden = (path: string): boolean => inner.some((one) => isWithin(path, one) || isDataTarget(one, path));
+  const path = dataPaths.find((one) => (isWithin(one, target) || isDataTarget(target, one)) && !isHidden(one));
+  return path && (isWithin(path, target) ? posix.relative(target, path) : '');
 }
 
 /** Returns the pairs of mounts that lead to the same files. `node`: where both are, for its symbolic links. */
@@ -103,22 +111,41 @@ export function findOverlaps(own: Workload, other: Workload, node?: Node): Overl
 type Side = readonly [Workload, WorkloadMount];
 
 function judgeOverlap([own, a]: Side, [other, b]: Side, node: Node | undefined): Overlap['verdict'] {
-  if (!a.mayConflict || !b.mayConflict) return 'shared';
-  if (own.server && own.server.kind === other.server?.kind && (hasServerData(own) || hasServerData(other))) {
-    const [mine, theirs] = [a, b].map((mount) => locateData(mount, node));
-    if (!mine || !theirs || !areOverlapping(mine, theirs)) return 'shared';
-    return own.server.kind.mayBeCache ? 'copy' : 'server';
-  }
-  if (own.service === other.service || !haveSameImage(own.container, other.container)) return 'shared';
+  if (![a, b].every(({ mayConflict, isSharedWriter }) => mayConflict || isSharedWriter)) return 'shared';
+  const areServers = own.server?.kind === other.server?.kind && [own, other].some(hasDataMount);
+  const verdict = areServers ? judgeServers([own, a], [other, b], node) : judgePrograms([own, a], [other, b], node);
+  if (a.mayConflict && b.mayConflict) return verdict;
+  // `x-shared` is often set for the sake of other services.
+  return verdict === 'server' ? 'unknown' : 'shared';
+}
+
+function judgeServers([own, a]: Side, [other, b]: Side, node: Node | undefined): Overlap['verdict'] {
+  const [mine, theirs] = [locateData(a, node), locateData(b, node)];
+  if (!mine || !theirs || !areOverlapping(mine, theirs)) return 'shared';
+  const isGuess = (own.server?.isGuess || other.server?.isGuess) && !haveSameImage(own.container, other.container);
+  return isGuess || own.server?.kind.mayBeCache ? 'copy' : 'server';
+}
+
+function judgePrograms([own, a]: Side, [other, b]: Side, node: Node | undefined): Overlap['verdict'] {
   const [x, y] = [own.container, other.container];
-  if (!sameMessage([x.command, x.args], [y.command, y.args]))
+  if (own.service === other.service) return 'shared';
+  if (!haveSameImage(x, y)) {
+    const mayBeServer = ({ server, container: { command, args } }: Workload): boolean =>
+      server !== undefined || command.length + args.length === 0;
+    return [own, other].every(mayBeServer) && [a, b].every(({ target }) => isDatabasePath(target))
+      ? 'unknown'
+      : 'shared';
+  }
+  if (!sameMessage([x.command, x.args, x.dir], [y.command, y.args, y.dir]))
     return a.dataPath === undefined && b.dataPath === undefined ? 'shared' : 'unknown';
   if (a.target !== b.target || !a.isSoleTask || !b.isSoleTask) return 'unknown';
-  if (isDatabasePath(a.target)) return 'server';
   // Within a stack, settings may give two services different roles. A second stack has other settings anyway.
-  const isCopy = own.stack !== other.stack || sameMessage(listSettings(x), listSettings(y));
-  return isCopy && (!isHostFolder(a.directory) || holdsState([own, a], other, node)) ? 'copy' : 'unknown';
+  if (own.stack === other.stack)
+    return sameMessage(listSettings(x), listSettings(y)) && holdsState([own, a], other, node) ? 'copy' : 'unknown';
+  return (a.isLocalVolume && b.isLocalVolume) || holdsState([own, a], other, node) ? 'copy' : 'unknown';
 }
+
+const hasDataMount = ({ mounts }: Workload): boolean => mounts.some(({ dataPath }) => dataPath !== undefined);
 
 export const hasServerData = ({ mounts }: Workload): boolean =>
   mounts.some(({ mayConflict, dataPath }) => mayConflict && dataPath !== undefined);
@@ -145,18 +172,17 @@ function splitImage(image: string): { repository: string; tag: string } {
   return { repository, tag };
 }
 
-const listSettings = ({ env, mounts, configs, secrets, project_mounts }: ContainerSpec): unknown[] => [
+const listSettings = ({ env, user, mounts, configs, secrets, project_mounts }: ContainerSpec): unknown[] => [
   env.toSorted(),
+  user,
   mounts,
   configs,
   secrets,
   project_mounts,
 ];
 
-const STATE_PATH = /^\/var\/lib\/.|\/(data|db|database|config|state|storage)$/;
-
 /**
- * Host folders are often mounted writable for no reason, with code, pages or media. Programs that have another
+ * Directories are often mounted writable for no reason, with code, pages or media. Programs that have another
  * directory to themselves keep their state there.
  */
 function holdsState([own, { directory, target }]: Side, other: Workload, node: Node | undefined): boolean {
@@ -165,10 +191,8 @@ function holdsState([own, { directory, target }]: Side, other: Workload, node: N
       areOverlapping(resolveLinks(each.directory, node), resolveLinks(mount.directory, node)),
     );
   const isFile = node !== undefined && entryOf(node, directory.path)?.content === 'file';
-  const hasPrivateState = own.mounts.some(
-    (mount) => mount.isWritable && STATE_PATH.test(mount.target) && isPrivate(mount),
-  );
-  return STATE_PATH.test(target) && !isFile && !hasPrivateState;
+  const hasPrivateState = own.mounts.some((mount) => mount.isWritable && isStatePath(mount.target) && isPrivate(mount));
+  return isStatePath(target) && !isFile && !hasPrivateState;
 }
 
 /** Whether the cluster keeps the two apart. A guess could stop a set-up that works, so it needs the new defaults. */
@@ -181,7 +205,7 @@ export function describeConflict(own: Workload, holder: Workload, { other }: Ove
   const stack = holder.stack !== undefined && holder.stack !== own.stack ? ` of stack ${holder.stack}` : '';
   const user = holder.service === own.service ? 'another task of the service' : `${holder.service}${stack}`;
   const server = own.server ? `${own.server.kind.name} server` : 'server of the same image';
-  return `${formatDirectory(other.directory)} is in use by ${user}, and ${own.service} would be a second ${server} on its files`;
+  return `${formatDirectory(other.named)} is in use by ${user}, and ${own.service} would be a second ${server} on its files`;
 }
 
 /** Returns the ways to end a conflict. `isStored`: the second service exists already. */
@@ -193,7 +217,7 @@ export function adviseOnConflict(
 ): string {
   if (holder.service === own.service)
     return `Use "swarm service scale ${shellQuote(`${own.service}=1`)}", or put {{.Task.Slot}} into the source of the mount`;
-  const separate = isHostFolder(mount.directory)
+  const separate = isHostFolder(mount.named)
     ? `For separate data, give ${own.service} another folder, or a volume`
     : `For separate data, give ${own.service} a volume with another name`;
   const removal = `If ${own.service} is not needed, use "swarm service rm ${shellQuote(own.service)}"`;

@@ -45,7 +45,7 @@ function findSecondServer({ service }: ServiceState, facts: Facts): Finding | un
         isConflict(one, view.cluster()),
       );
       if (!overlap) continue;
-      const directory = formatDirectory(overlap.own.directory);
+      const directory = formatDirectory(overlap.own.named);
       return {
         title: `${service.spec.name} is a second server on the ${directory}`,
         text: `${taskName(task)} and ${taskName(earlier)} both run on the ${directory}, which can destroy its files`,

@@ -112,6 +112,7 @@ const fault = fields<NodeFault>({ code: word, text: faultText, detail: faultText
 
 const writeRecord = fields<WriteRecord>({
   service: anything,
+  stack: anything,
   target: anything,
   volume: anything,
   path: anything,

@@ -131,9 +131,7 @@ export class FilesetApi {
       if (deciding.length === 0) return [];
       return { name, has_data: withData.length > 0, is_seeded: deciding.every(({ is_seeded }) => is_seeded) };
     });
-    const written = listNodeWrites(view).filter(
-      ({ is_project_folder, service }) => is_project_folder && service.startsWith(`${stack}_`),
-    );
+    const written = listNodeWrites(view, (write) => write.is_project_folder && write.stack === stack);
     return {
       volumes,
       wanted: wantedVersions(view, stack),

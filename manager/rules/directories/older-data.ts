@@ -1,6 +1,7 @@
 /** Applies the rule against older data (model/directories/older-data.ts) to the store. Pure. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { hasDefault } from '../../../model/defaults.js';
 import {
@@ -28,7 +29,8 @@ import { nodeName } from '../../../model/node/name.js';
 import { isUsedBy } from '../../../model/volume/copies.js';
 import { firstTaskOf } from '../../../model/volume/policy.js';
 import { sameMessage } from '../../../proto/objects.js';
-import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { Node, Service, ServiceSpec } from '../../../proto/types.js';
+import { draftOf } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { clusterLevel, nodeLevel } from '../objects/levels.js';
 
@@ -37,16 +39,34 @@ export interface Moment {
   now: Millis;
 }
 
-/** Returns the write records of all nodes. A single file is nearly always a configuration that lacks `:ro`. */
-export function listNodeWrites(view: StoreView): NodeWrite[] {
-  return [...view.nodes.values()].flatMap((node) =>
+/** Each placement and each write of a specification reads them. */
+const writesByNode = new WeakMap<Node, NodeWrite[]>();
+
+/** A single file is nearly always a configuration that lacks `:ro`. */
+function getWrites(node: Node): NodeWrite[] {
+  const writes =
+    writesByNode.get(node) ??
     (node.description?.write_records ?? []).map((record) => {
       const found = isHostFolder(record) ? findingOn(node, record.path) : undefined;
       const isExpendable = found !== undefined && (found.content === 'file' || (isBare(found) && !record.in_use));
       const in_use = record.in_use && node.status.state === 'ready';
       return { ...record, in_use, isExpendable, node: nodeName(node) };
-    }),
-  );
+    });
+  writesByNode.set(node, writes);
+  return writes;
+}
+
+export function listNodeWrites(view: StoreView, isWanted: (write: NodeWrite) => boolean): NodeWrite[] {
+  const found: NodeWrite[] = [];
+  for (const node of view.nodes.values()) for (const write of getWrites(node)) if (isWanted(write)) found.push(write);
+  return found;
+}
+
+/** Returns the store as it is after these services were removed. */
+export function withoutServices(view: StoreView, names: readonly string[]): StoreView {
+  const draft = draftOf(view);
+  for (const name of names) draft.services.remove(view.services.byName(name)?.id ?? '');
+  return draft;
 }
 
 /** Returns the older data that the specification mounts, whether or not a user has accepted it before. */
@@ -57,7 +77,16 @@ function findInSpec(view: StoreView, spec: ServiceSpec, unrecorded: readonly Nod
       ? newer.is_project_folder && wasFolderUsed(view, spec.name, directory)
       : [...view.volumes.byName(directory.volume)].some((volume) => volume.has_data && isUsedBy(volume, spec.name));
   const task = firstTaskOf(spec, view.services.byName(spec.name)?.id);
-  const recorded = findOlderData(task, [...listNodeWrites(view), ...unrecorded], hasEarlierData);
+  const directories = listDirectories(spec);
+  const here = listNodeWrites(view, (write) => directories.some((directory) => isSameDirectory(directory, write)));
+  const writers = new Set([spec.name, ...here.map(({ service }) => service)]);
+  const isRemoved = (name: string): boolean => name !== spec.name && !view.services.byName(name);
+  const writes = listNodeWrites(
+    view,
+    ({ service, stack }) =>
+      writers.has(service) || (here.length > 0 && stack === spec.labels[STACK_LABEL] && isRemoved(service)),
+  );
+  const recorded = findOlderData(task, [...writes, ...unrecorded], { hasEarlierData, isRemoved });
   const converted = findConvertedOriginals(view, spec);
   return [
     ...recorded,
@@ -93,6 +122,7 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
       const node = view.nodes.get(node_id);
       const write = {
         service,
+        stack: revision.stack,
         target: mount.target,
         node: node ? nodeName(node) : '',
         is_project_folder: true,
@@ -104,6 +134,7 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
           service,
           directory,
           target,
+          isData: true,
           older: undefined,
           newer: { ...write, volume, path: '/' },
         }));
@@ -116,7 +147,7 @@ function findConvertedOriginals(view: StoreView, spec: ServiceSpec): OlderData[]
  * nodes have seen a switch of which the store does not know.
  */
 export const findUnacceptedData = (view: StoreView, service: Service): OlderData[] =>
-  findInSpec(view, service.spec).filter((found) => isUnknownSwitch(view, service, found));
+  findInSpec(view, service.spec).filter((found) => found.isData && isUnknownSwitch(view, service, found));
 
 /** Returns the reason of such a task, and both ways to end its wait. */
 export function describeUnacceptedData(found: OlderData, { name, labels }: ServiceSpec): string {
@@ -173,7 +204,9 @@ function inferWrites(view: StoreView, stored: Service, next: ServiceSpec): NodeW
 /** The return to a converted folder is refused under all defaults. */
 export function needsConsent(view: StoreView, found: OlderData): boolean {
   const cluster = view.cluster();
-  return isConvertedOriginal(found) || (cluster !== undefined && hasDefault(cluster, 'older_data_refused'));
+  return (
+    isConvertedOriginal(found) || (found.isData && cluster !== undefined && hasDefault(cluster, 'older_data_refused'))
+  );
 }
 
 /** Whether the leader may roll the service back by itself. */
@@ -186,15 +219,17 @@ export const mayContinueWith = (view: StoreView, stored: Service, earlier: Servi
 
 /** Returns the directories that the service has never written to, in the place of one that it has. */
 export function findReplacements(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
-  const writes = listNodeWrites(view).filter(({ service }) => service === spec.name);
+  const writes = listNodeWrites(view, ({ service }) => service === spec.name);
   const present = stored ? listDirectories(stored.spec) : [];
-  return findOlderData(firstTaskOf(spec), writes, () => true).filter(
+  return findOlderData(firstTaskOf(spec), writes, { hasEarlierData: () => true }).filter(
     ({ directory, older }) => !older && !present.some((one) => isSameDirectory(one, directory)),
   );
 }
 
 /** Throws OLDER_DATA if one of the specifications needs a user's consent. */
-export function checkNoOlderData({ view, now }: Moment, specs: readonly ServiceSpec[]): void {
+export function checkNoOlderData(moment: Moment, specs: readonly ServiceSpec[], removed: readonly string[] = []): void {
+  const { now } = moment;
+  const view = removed.length > 0 ? withoutServices(moment.view, removed) : moment.view;
   const found = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
   const changes = found
     .filter((one) => needsConsent(view, one))
@@ -208,5 +243,5 @@ export function computeNextEpoch({ view, now }: Moment, stored: Service | undefi
   let epoch = Math.max(Math.floor(now), (stored?.data_epoch ?? 0) + 1);
   for (const { description } of view.nodes.values())
     for (const record of description?.write_records ?? []) epoch = Math.max(epoch, record.epoch + 1);
-  return epoch;
+  return Math.min(epoch, limits.data_epoch_max);
 }

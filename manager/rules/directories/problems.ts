@@ -3,7 +3,14 @@ import { groupBy } from '../../../lib/group-by.js';
 import { mapInSteps, type Steps } from '../../../lib/slices.js';
 import { someOf } from '../../../lib/some-of.js';
 import { hasDefault } from '../../../model/defaults.js';
-import { formatDirectory, isHostFolder, isSameDirectory } from '../../../model/directories/directory.js';
+import {
+  areOverlapping,
+  formatDirectory,
+  isHostFolder,
+  isSameDirectory,
+  listDirectoryMounts,
+  type DirectoryMount,
+} from '../../../model/directories/directory.js';
 import { adviseOnProjectVolume, describeOlderData, type OlderData } from '../../../model/directories/older-data.js';
 import {
   adviseOnConflict,
@@ -30,6 +37,7 @@ import {
   findUnacceptedData,
   hasSameDirectories,
   needsConsent,
+  withoutServices,
 } from './older-data.js';
 import { isSharedStorage } from './storage.js';
 
@@ -61,7 +69,8 @@ interface Finding {
 
 export function* findDataProblems(moment: Moment, change: ServiceChange): Steps<DataProblem[]> {
   const ofSharing = yield* findSharingProblems(moment.view, change);
-  const ofAge = yield* mapInSteps(change.specs, (spec) => findAgeProblems(moment, spec));
+  const after = { ...moment, view: withoutServices(moment.view, change.remove_services) };
+  const ofAge = yield* mapInSteps(change.specs, (spec) => findAgeProblems(after, spec));
   return [...ofSharing, ...ofAge.flat()];
 }
 
@@ -101,11 +110,28 @@ export function* findSharingProblems(view: StoreView, { specs, remove_services }
   if (proposed.length === 0) return [];
   const replaced = new Set([...remove_services, ...specs.map(({ name }) => name)]);
   const others = [...view.services.values()].filter(({ spec }) => isListed(spec) && !replaced.has(spec.name));
-  const staying = yield* mapInSteps(others, ({ spec }) => describeCandidate(view, spec));
+  const links = new Set(
+    [...view.nodes.values()].flatMap(({ host_paths }) =>
+      host_paths.flatMap(({ path, real_path }) => (real_path === '' ? [] : path)),
+    ),
+  );
+  const mayOverlap = (a: readonly DirectoryMount[], b: readonly DirectoryMount[]): boolean =>
+    a.some(({ directory: x }) =>
+      b.some(
+        ({ directory: y }) => areOverlapping(x, y) || [x, y].some((one) => isHostFolder(one) && links.has(one.path)),
+      ),
+    );
+  const mounted = proposed.flatMap(({ workload }) => workload.mounts);
+  const near = yield* mapInSteps(others, ({ id, spec }) =>
+    mayOverlap(mounted, listDirectoryMounts(firstTaskOf(spec, id))) ? [describeCandidate(view, spec)] : [],
+  );
+  const staying = near.flat();
   // Of two proposed services, the one that runs already has the directory.
   proposed.sort((a, b) => Number(b.isPlaced) - Number(a.isPlaced) || Number(!a.before) - Number(!b.before));
   const found = yield* mapInSteps(proposed.entries(), ([at, own]) =>
-    [...staying, ...proposed.slice(0, at)].flatMap((other) => compareCandidates(own, other)),
+    [...staying, ...proposed.slice(0, at)]
+      .filter((other) => mayOverlap(own.workload.mounts, other.workload.mounts))
+      .flatMap((other) => compareCandidates(own, other)),
   );
   const findings = found.flat();
   const rest = findings.filter((finding) => !isRefusable(view, finding));
@@ -154,8 +180,8 @@ function describeCandidate(view: StoreView, spec: ServiceSpec): Candidate {
 }
 
 function compareCandidates(own: Candidate, other: Candidate): Finding[] {
-  const isAtBoth = (node: Node): boolean => own.nodes.includes(node) && other.nodes.includes(node);
-  const common = own.nodes.filter(isAtBoth);
+  const ofOther = new Set(other.nodes);
+  const common = own.nodes.filter((node) => ofOther.has(node));
   const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));
   const compare = (a: Workload, b: Workload): Overlap[] => {
     if (common.length > 0)
@@ -182,7 +208,7 @@ const isOfOtherStack = ({ own, other }: Finding): boolean =>
 function isRefusable(view: StoreView, finding: Finding): boolean {
   const { overlap } = finding;
   const cluster = view.cluster();
-  const isCopyOnVolume = overlap.verdict === 'copy' && isOfOtherStack(finding) && !isHostFolder(overlap.own.directory);
+  const isCopyOnVolume = overlap.verdict === 'copy' && isOfOtherStack(finding) && overlap.own.isLocalVolume;
   return (
     isConflict(overlap, cluster) ||
     (isCopyOnVolume && cluster !== undefined && hasDefault(cluster, 'one_server_per_volume'))
@@ -196,12 +222,12 @@ function warnOfOtherStacks(findings: readonly Finding[]): string[] {
     if (!isOfOtherStack(finding) || !other.isWritable || (isHostFolder(own.directory) && !own.isWritable)) return false;
     return !finding.isPresent || verdict !== 'shared' || (own.mayConflict && !isHostFolder(own.directory));
   });
-  return [...groupBy(named, ({ overlap }) => formatDirectory(overlap.own.directory))].map(([directory, all]) => {
+  return [...groupBy(named, ({ overlap }) => formatDirectory(overlap.own.named))].map(([directory, all]) => {
     const writers = new Set(all.map(({ other: { workload } }) => `${workload.service} of stack ${workload.stack}`));
     const risk = all.some(({ overlap }) => overlap.verdict !== 'shared')
       ? ' Two servers on the same files can destroy them.'
       : '';
-    const way = all.some(({ overlap }) => isHostFolder(overlap.own.directory))
+    const way = all.some(({ overlap }) => isHostFolder(overlap.own.named))
       ? 'deploy from another folder, or use a volume'
       : 'give the volume another "name", or none';
     return `${directory} is written by ${someOf([...writers])}.${risk} For separate data, ${way}`;
@@ -213,7 +239,7 @@ function warnOfUnknownPrograms(findings: readonly Finding[]): string[] {
     .filter((finding) => !isOfOtherStack(finding) && !finding.isPresent && finding.overlap.verdict !== 'shared')
     .map(
       ({ own, other, overlap }) =>
-        `${own.spec.name} and ${other.spec.name} have the same image, and both write to the ${formatDirectory(overlap.own.directory)}. ` +
+        `${own.spec.name} and ${other.spec.name} both write to the ${formatDirectory(overlap.own.named)}. ` +
         `Two servers on the same files can destroy them. ${adviseOnSharing(overlap.own)}`,
     );
 }

@@ -1,5 +1,5 @@
 /** Keeps a task from becoming a second server on a data directory, and from starting on older data. Pure. */
-import { isHostFolder, type Directory } from '../../../model/directories/directory.js';
+import { isHostFolder, isSameDirectory, type Directory } from '../../../model/directories/directory.js';
 import { compareByTime, findLatest } from '../../../model/directories/older-data.js';
 import {
   adviseOnConflict,
@@ -165,11 +165,9 @@ export class DirectoryTerms implements Demand {
   /** A service keeps its directories between two of its tasks, and while it is stopped. */
   #findLastWriters(node: Node): Holder[] {
     const records = node.description?.write_records ?? [];
-    const findLastWrite = (name: string, { directory }: Overlap['own']): WriteRecord | undefined =>
+    const findLastWrite = (name: string, { named }: Overlap['own']): WriteRecord | undefined =>
       findLatest(
-        records.filter(
-          ({ service, volume, path }) => service === name && volume === directory.volume && path === directory.path,
-        ),
+        records.filter((record) => record.service === name && isSameDirectory(record, named)),
         compareByTime,
       );
     return [...new Set(records.map(({ service }) => service))].flatMap((name) => {

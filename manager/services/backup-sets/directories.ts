@@ -5,7 +5,7 @@ import { describeOlderData } from '../../../model/directories/older-data.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { AskOptions } from '../../data/host-paths/ask.js';
 import { withFreshPaths } from '../../data/host-paths/preview.js';
-import { findSwitchToOlderData, needsConsent } from '../../rules/directories/older-data.js';
+import { findSwitchToOlderData, needsConsent, withoutServices } from '../../rules/directories/older-data.js';
 import { findSharingProblems } from '../../rules/directories/problems.js';
 import type { Store } from '../../store/types.js';
 import { servicesOf } from '../deploys/stack.js';
@@ -26,7 +26,11 @@ export async function checkDirectories(
   if (conflict) throw swarmError('VOLUME_HAS_SERVER', { conflict: conflict.text });
 
   const now = options.clock.now();
-  const older = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
+  const after = withoutServices(
+    view,
+    remove_services.filter((name) => !specs.some((spec) => spec.name === name)),
+  );
+  const older = specs.flatMap((spec) => findSwitchToOlderData(after, view.services.byName(spec.name), spec));
   // Whoever restores a set asks for its older data, but not for what lies in a directory that the set lacks.
   const unasked = older.filter(
     (found) => needsConsent(view, found) && !volumes.some(({ record }) => record.name === found.directory.volume),

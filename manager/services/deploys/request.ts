@@ -100,6 +100,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
     checkNoOlderData(
       moment,
       work.changed.map(({ spec }) => spec),
+      request.remove_services,
     );
   const target = rollback_on_failure ? rollbackTarget([...history, ...found, plain]) : undefined;
   // A deploy that this one supersedes may have removed a service already.

@@ -39,7 +39,11 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     name: target?.name ?? '',
   });
   try {
-    checkNoOlderData(moment, wanted);
+    checkNoOlderData(
+      moment,
+      wanted,
+      removed.map(({ spec }) => spec.name),
+    );
     const content = contentOf({ removed, changed: inDeployOrder(changed) }, live, 'rolled_back');
     // Who has caused the failed deploy has caused the way back too.
     const confinements = { ...target?.confinements, ...failed.confinements };

@@ -11,6 +11,7 @@ export interface WriteRecordInput {
   'epoch'?: (number | string | Long);
   'last_write'?: (string);
   'in_use'?: (boolean);
+  'stack'?: (string);
 }
 
 export interface WriteRecord {
@@ -22,4 +23,5 @@ export interface WriteRecord {
   'epoch': (number);
   'last_write': (string);
   'in_use': (boolean);
+  'stack': (string);
 }
