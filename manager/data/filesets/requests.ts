@@ -15,7 +15,7 @@ import type { PreviewFilesetRequest } from '../../../proto/gen/swarm/v1/PreviewF
 import type { PreviewFilesetResponse } from '../../../proto/gen/swarm/v1/PreviewFilesetResponse.js';
 import type { UploadFilesetRequest } from '../../../proto/gen/swarm/v1/UploadFilesetRequest.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { listNodeWrites } from '../../rules/directories/older-data.js';
+import { listNodeWrites } from '../../rules/directories/node-writes.js';
 import { wantedVersions } from '../../rules/objects/folder-versions.js';
 import { hasStarted, shownNode } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
@@ -131,7 +131,7 @@ export class FilesetApi {
       if (deciding.length === 0) return [];
       return { name, has_data: withData.length > 0, is_seeded: deciding.every(({ is_seeded }) => is_seeded) };
     });
-    const written = listNodeWrites(view, (write) => write.is_project_folder && write.stack === stack);
+    const written = listNodeWrites(view, 'byStack', [stack]).filter(({ is_project_folder }) => is_project_folder);
     return {
       volumes,
       wanted: wantedVersions(view, stack),

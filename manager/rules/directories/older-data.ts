@@ -23,43 +23,21 @@ import {
 } from '../../../model/directories/older-data.js';
 import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
 import { convertedBy, volumeMountsOf } from '../../../model/host-paths/conversion.js';
-import { entryOf, findingOn, isBare } from '../../../model/host-paths/entries.js';
+import { entryOf } from '../../../model/host-paths/entries.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import { isUsedBy } from '../../../model/volume/copies.js';
 import { firstTaskOf } from '../../../model/volume/policy.js';
 import { sameMessage } from '../../../proto/objects.js';
-import type { Node, Service, ServiceSpec } from '../../../proto/types.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { draftOf } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { clusterLevel, nodeLevel } from '../objects/levels.js';
+import { findHighestEpoch, listNodeWrites } from './node-writes.js';
 
 export interface Moment {
   view: StoreView;
   now: Millis;
-}
-
-/** Each placement and each write of a specification reads them. */
-const writesByNode = new WeakMap<Node, NodeWrite[]>();
-
-/** A single file is nearly always a configuration that lacks `:ro`. */
-function getWrites(node: Node): NodeWrite[] {
-  const writes =
-    writesByNode.get(node) ??
-    (node.description?.write_records ?? []).map((record) => {
-      const found = isHostFolder(record) ? findingOn(node, record.path) : undefined;
-      const isExpendable = found !== undefined && (found.content === 'file' || (isBare(found) && !record.in_use));
-      const in_use = record.in_use && node.status.state === 'ready';
-      return { ...record, in_use, isExpendable, node: nodeName(node) };
-    });
-  writesByNode.set(node, writes);
-  return writes;
-}
-
-export function listNodeWrites(view: StoreView, isWanted: (write: NodeWrite) => boolean): NodeWrite[] {
-  const found: NodeWrite[] = [];
-  for (const node of view.nodes.values()) for (const write of getWrites(node)) if (isWanted(write)) found.push(write);
-  return found;
 }
 
 /** Returns the store as it is after these services were removed. */
@@ -77,15 +55,12 @@ function findInSpec(view: StoreView, spec: ServiceSpec, unrecorded: readonly Nod
       ? newer.is_project_folder && wasFolderUsed(view, spec.name, directory)
       : [...view.volumes.byName(directory.volume)].some((volume) => volume.has_data && isUsedBy(volume, spec.name));
   const task = firstTaskOf(spec, view.services.byName(spec.name)?.id);
-  const directories = listDirectories(spec);
-  const here = listNodeWrites(view, (write) => directories.some((directory) => isSameDirectory(directory, write)));
-  const writers = new Set([spec.name, ...here.map(({ service }) => service)]);
+  const here = listNodeWrites(view, 'byDirectory', listDirectories(spec).map(formatDirectory));
   const isRemoved = (name: string): boolean => name !== spec.name && !view.services.byName(name);
-  const writes = listNodeWrites(
-    view,
-    ({ service, stack }) =>
-      writers.has(service) || (here.length > 0 && stack === spec.labels[STACK_LABEL] && isRemoved(service)),
-  );
+  const stack = spec.labels[STACK_LABEL];
+  const ofStack = stack !== undefined && here.length > 0 ? listNodeWrites(view, 'byStack', [stack]) : [];
+  const writers = [...here, ...ofStack.filter(({ service }) => isRemoved(service))].map(({ service }) => service);
+  const writes = listNodeWrites(view, 'byService', [...new Set([spec.name, ...writers])]);
   const recorded = findOlderData(task, [...writes, ...unrecorded], { hasEarlierData, isRemoved });
   const converted = findConvertedOriginals(view, spec);
   return [
@@ -219,7 +194,7 @@ export const mayContinueWith = (view: StoreView, stored: Service, earlier: Servi
 
 /** Returns the directories that the service has never written to, in the place of one that it has. */
 export function findReplacements(view: StoreView, stored: Service | undefined, spec: ServiceSpec): OlderData[] {
-  const writes = listNodeWrites(view, ({ service }) => service === spec.name);
+  const writes = listNodeWrites(view, 'byService', [spec.name]);
   const present = stored ? listDirectories(stored.spec) : [];
   return findOlderData(firstTaskOf(spec), writes, { hasEarlierData: () => true }).filter(
     ({ directory, older }) => !older && !present.some((one) => isSameDirectory(one, directory)),
@@ -240,8 +215,6 @@ export function checkNoOlderData(moment: Moment, specs: readonly ServiceSpec[], 
 /** Returns an epoch that follows all that the nodes remember, also if the leader's clock has gone back. */
 export function computeNextEpoch({ view, now }: Moment, stored: Service | undefined): number {
   if (clusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
-  let epoch = Math.max(Math.floor(now), (stored?.data_epoch ?? 0) + 1);
-  for (const { description } of view.nodes.values())
-    for (const record of description?.write_records ?? []) epoch = Math.max(epoch, record.epoch + 1);
-  return Math.min(epoch, limits.data_epoch_max);
+  const next = Math.max(Math.floor(now), (stored?.data_epoch ?? 0) + 1, findHighestEpoch(view) + 1);
+  return Math.min(next, limits.data_epoch_max);
 }
