@@ -212,9 +212,17 @@ export function checkNoOlderData(moment: Moment, specs: readonly ServiceSpec[], 
   if (changes.length > 0) throw swarmError('OLDER_DATA', { changes: changes.join('. ') });
 }
 
-/** Returns an epoch that follows all that the nodes remember, also if the leader's clock has gone back. */
-export function computeNextEpoch({ view, now }: Moment, stored: Service | undefined): number {
+/**
+ * Returns an epoch that follows all known records, also if the leader's clock has gone back. After a recovery, nodes may
+ * still report later ones, which only a user's consent may cover.
+ */
+export function computeNextEpoch({ view, now }: Moment, stored: Service | undefined, hasConsent: boolean): number {
   if (clusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
-  const next = Math.max(Math.floor(now), (stored?.data_epoch ?? 0) + 1, findHighestEpoch(view) + 1);
+  const mayMissRecords = Boolean(view.cluster()?.unsurveyed_nodes.length) && !hasConsent;
+  const next = Math.max(
+    mayMissRecords ? 0 : Math.floor(now),
+    (stored?.data_epoch ?? 0) + 1,
+    findHighestEpoch(view) + 1,
+  );
   return Math.min(next, limits.data_epoch_max);
 }

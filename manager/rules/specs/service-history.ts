@@ -77,7 +77,7 @@ function withDataEpoch(
   if (!acceptsOlderData) checkNoOlderData(moment, [next.spec]);
   const isChanged = stored ? !hasSameDirectories(stored.spec, next.spec) : hasDirectories(next.spec);
   const isRenewed = isChanged || (acceptsOlderData && findUnacceptedData(moment.view, next).length > 0);
-  return isRenewed ? { ...next, data_epoch: computeNextEpoch(moment, stored) } : next;
+  return isRenewed ? { ...next, data_epoch: computeNextEpoch(moment, stored, acceptsOlderData ?? false) } : next;
 }
 
 /** Returns `wanted` with the record of what in it the role `deploy` has caused. */
