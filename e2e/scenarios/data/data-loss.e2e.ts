@@ -1,6 +1,6 @@
 // Tier: promises
 // Promise: Tasks stay with their data
-// Failure: the host of PostgreSQL loses power and is cut off, and its volume is pruned
+// Failure: the host of PostgreSQL loses power and is cut off, its volume is pruned, and a second server is deployed
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { loadImage } from '../../images/load.js';
@@ -10,6 +10,7 @@ import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
+import { deployStagingBesideProduction, renameDatabase } from './second-server.js';
 
 const SLEEP = 'trap "exit 0" TERM; sleep 100000 & wait';
 const LOOP = ['sh', '-c', SLEEP];
@@ -76,6 +77,9 @@ test('data loss: PostgreSQL stays with its data, and loses no order', async (t) 
   };
   const errors = (service: string) => cluster.swarm('service', 'ps', '--no-trunc', '--format', '{{.Error}}', service);
   const nodesOf = (service: string): string[] => cluster.running(service).map(({ node_id }) => node_id);
+
+  await renameDatabase(cluster, chapter);
+  await deployStagingBesideProduction(cluster, chapter);
 
   await chapter('it starts on the only open worker', async () => {
     await cluster.swarm('node', 'update', '--availability', 'pause', 'h3');
