@@ -5,15 +5,18 @@ import { dirname } from 'node:path';
 import test from 'node:test';
 import { loadImage } from '../../images/load.js';
 import { mariadbImage } from '../../images/mariadb.js';
+import { postgresImage } from '../../images/postgres.js';
 import { resticImage } from '../../images/restic.js';
 import { until } from '../../lab/run.js';
 import { LabSsh } from '../../lab/ssh.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
+import { clusterWith } from '../data/postgres-stack.js';
 import { folder } from '../folder.js';
 import { Laptop } from '../laptop.js';
 import { containerOf, runIn } from './containers.js';
+import { addTarget, deployBesidePlainContainer, recoverAfterConversion, rollBackAcrossVolumes } from './older-data.js';
 
 const PROJECT = `x-backup: { to: vault }
 services:
@@ -50,7 +53,7 @@ test('the folders of a server become volumes, and get backups', async (t) => {
   for (const image of [mariadb, restic]) await loadImage(lab, image, ['h1', 'h2', 'h3']);
   const password = folder(t)('password', 'a long password');
   const key = folder(t)('key', 'another long text, for the secrets');
-  const addTarget = `swarm volume target create --password-file ${password} --recovery-key-file ${key} vault ${dirname(password)}`;
+  const createTarget = `swarm volume target create --password-file ${password} --recovery-key-file ${key} vault ${dirname(password)}`;
   const type = (script: string) =>
     lab.must('h1', ['sh', '-ec', `exec 2>&1; mkdir -p /var/lib/shop; cd /var/lib/shop; ${script}`], { input: PROJECT });
   let server = 'h1';
@@ -63,7 +66,7 @@ test('the folders of a server become volumes, and get backups', async (t) => {
     return runIn(lab, db, `${client} '${statement}'`);
   };
 
-  const said = await type(`cat >compose.yaml; ${FILES}; ${edit('one')}; ${addTarget}; swarm stack deploy`);
+  const said = await type(`cat >compose.yaml; ${FILES}; ${edit('one')}; ${createTarget}; swarm stack deploy`);
   assert.match(said, /without a backup.*"swarm stack deploy --convert-folders"/);
   await sql('CREATE TABLE orders (id INT); INSERT INTO orders VALUES (1)');
   const uploads = await inApp(UPLOADS);
@@ -121,9 +124,18 @@ test('the folders of a server become volumes, and get backups', async (t) => {
     await lab.powerOff('h1');
     server = 'h3';
     await lab.startSwarmd(server);
-    await lab.must(server, ['sh', '-ec', `swarm init; ${addTarget}; echo y | swarm stack restore shop`]);
+    await lab.must(server, ['sh', '-ec', `swarm init; ${createTarget}; echo y | swarm stack restore shop`]);
     assert.equal(await sql('SELECT id FROM orders'), '1\n2\n3\n');
     assert.equal(await inApp(`${SETTINGS}; ${UPLOADS}`), `three three three\n${uploads}`);
     assert.equal(await inApp(SPOOL_OWNER), '33:44\n');
   });
+});
+
+test('PostgreSQL on a single manager never returns to older data silently', async (t) => {
+  const cluster = await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1));
+  if (!cluster) return;
+  await addTarget(t, cluster);
+  await recoverAfterConversion(cluster, chapters(t));
+  await rollBackAcrossVolumes(cluster, chapters(t));
+  await deployBesidePlainContainer(cluster, chapters(t));
 });
