@@ -1,13 +1,18 @@
 // Tier: rest
-/** 0.15.0 writes project folders and a backup set, and this version takes them over. */
+/** Earlier releases write project folders and backup sets, and this version takes them over. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { postgresImage } from '../../images/postgres.js';
 import { releaseOf } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
+import { Cluster } from '../cluster.js';
+import { addTarget, ConvertedShop } from '../compose/older-data.js';
 import { siteWithFolders } from '../compose/site.js';
+import { DatabaseProject, definePostgres, findAdvice, locateVolume } from '../data/database-project.js';
+import { clusterWith } from '../data/postgres-stack.js';
 
 test('the folders and sets of a78100d7 open whole', async (t) => {
   const old = await available(t, releaseOf('a78100d7'));
@@ -50,5 +55,64 @@ test('the folders and sets of a78100d7 open whole', async (t) => {
     assert.equal(await files(), 'v1 v1 v1 psst cat');
     await type('swarm stack deploy');
     assert.equal(await files(), 'v2 v2 v2 psst cat');
+  });
+});
+
+test('the databases of 33a02e38 run on, and get the rules for data directories', async (t) => {
+  const old = await available(t, releaseOf('33a02e38'));
+  const cluster = old && (await clusterWith(t, [postgresImage()], () => Cluster.up(t, 1, 0)));
+  if (!cluster) return;
+  const { lab } = cluster;
+  lab.install('h1', old);
+  await cluster.form(1, 1);
+  await addTarget(t, cluster);
+  const chapter = chapters(t);
+
+  const shop = new ConvertedShop(cluster);
+  await shop.deployAndConvert();
+  await shop.type('swarm stack backup shop');
+  const rowsInSet = shop.confirmed.length;
+
+  const books = new DatabaseProject(cluster, 'books');
+  const volume = locateVolume('books_db');
+  const deployAs = async (name: string): Promise<void> => {
+    await books.writeFile({ services: { [name]: definePostgres('db') }, volumes: { db: {} } });
+    await books.type('swarm stack deploy');
+  };
+  await deployAs('db');
+  await books.waitForServer(volume, 'books_db');
+  await deployAs('postgres');
+  assert.equal((await books.listServers(volume)).length, 2);
+
+  await chapter('the upgrade replaces no container, and the status reports two servers on one volume', async () => {
+    const before = await cluster.containers('h1');
+    lab.install('h1');
+    await lab.kill('h1', 'swarmd', 'SIGTERM');
+    await lab.startSwarmd('h1');
+    await until('the level has risen', async () =>
+      (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
+    );
+    const status = await books.waitForStatus(/books_postgres/);
+    assert.match(await books.type('! swarm status --format json'), /directory_conflict/);
+    await shop.deployAndVerify();
+    assert.deepEqual(await cluster.containers('h1'), before);
+
+    await books.type(findAdvice(status, 'swarm service rm'));
+    await until('one server is left', async () => (await books.listServers(volume)).length <= 1);
+    assert.doesNotMatch(await books.type('swarm status --format json || true'), /directory_conflict/);
+    // Two servers may have damaged its files.
+    await books.type('swarm stack rm books');
+  });
+
+  await chapter('the old set brings back the rows that it has', async () => {
+    await shop.type('swarm stack restore --replace shop');
+    shop.revertLedger(rowsInSet);
+    await shop.verifyAndWrite(shop.volume, 'shop_db');
+  });
+
+  await chapter('the old backup of the managers opens, and starts no task on the converted folder', async () => {
+    await shop.leaveAndRestore();
+    await shop.assertHeld();
+    await shop.deployAndVerify();
   });
 });
