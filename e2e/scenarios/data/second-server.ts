@@ -28,27 +28,34 @@ export async function renameDatabase(cluster: Cluster, chapter: Chapter): Promis
     assert.equal(await project.verifyAndWrite(volume, 'books_db'), server);
   });
 
-  await chapter('second servers that no plan has seen wait, even while the first one restarts', async () => {
-    const flags = `--detach --no-resolve-image --mount source=books_db,target=${PGDATA}`;
-    await project.type(`docker tag postgres:15 postgres:15.1
-      swarm service create ${flags} --name by-swarm postgres:15.1
-      docker -H unix:///run/swarm/docker.sock service create ${flags} --name by-docker postgres:15`);
-    for (const name of ['by-swarm', 'by-docker']) await project.assertWaits(name, 'pending', 'directory_in_use');
-    await project.type(`docker kill ${server}`);
-    assert.notEqual(await project.verifyAndWrite(volume, 'books_db'), server);
-    await assertNeverStarted(cluster, 'by-swarm', 'by-docker');
-    const status = await project.waitForStatus(/by-swarm/);
-    for (const name of ['by-swarm', 'by-docker']) await project.type(findAdvice(status, `swarm service rm ${name}`));
-  });
-
   await chapter('a one-off task with the same image and volume runs beside the server', async () => {
-    const dump = await project.type(`swarm run --env PGPASSWORD=open books_db pg_dump -h db -U postgres --inserts`);
+    const dump = await project.type('swarm run --env PGPASSWORD=open books_db pg_dump -h db -U postgres --inserts');
     assert.deepEqual(dump.match(/(?<=VALUES \()\d+/g)?.map(Number), project.confirmed);
   });
 
   await chapter('with --prune, the renamed database has every confirmed row', async () => {
     await project.type('swarm stack deploy --prune');
-    await project.verifyAndWrite(volume, 'books_postgres');
+    server = await project.verifyAndWrite(volume, 'books_postgres');
+  });
+
+  const others = ['by-swarm', 'by-docker'];
+  await chapter('second servers that no plan has refused wait, even while the first one restarts', async () => {
+    const flags = `--detach --no-resolve-image --mount source=books_db,target=${PGDATA}`;
+    await project.type(`docker tag postgres:15 postgres:15.1
+      swarm service create ${flags} --name by-swarm postgres:15.1
+      docker -H unix:///run/swarm/docker.sock service create ${flags} --name by-docker postgres:15`);
+    for (const name of others) await project.assertWaits(name, 'pending', 'directory_in_use');
+    await project.type(`docker kill ${server}`);
+    assert.notEqual(await project.verifyAndWrite(volume, 'books_postgres'), server);
+    await assertNeverStarted(cluster, ...others);
+  });
+
+  await chapter('after the advice of the status, one of the two takes over', async () => {
+    await project.type(findAdvice(await project.waitForStatus(/by-swarm/), 'swarm service rm books_postgres'));
+    const findRunning = () => others.find((name) => cluster.running(name).length > 0);
+    await cluster.until('one of them runs', () => findRunning() !== undefined);
+    await project.verifyAndWrite(volume, findRunning() ?? '');
+    await assertNeverStarted(cluster, ...others.filter((name) => name !== findRunning()));
   });
 }
 
