@@ -11,7 +11,7 @@ import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
 import { addTarget, ConvertedShop } from '../compose/older-data.js';
 import { siteWithFolders } from '../compose/site.js';
-import { DatabaseProject, definePostgres, findAdvice, locateVolume } from '../data/database-project.js';
+import { DatabaseProject, definePostgres, locateVolume } from '../data/database-project.js';
 import { clusterWith } from '../data/postgres-stack.js';
 
 test('the folders and sets of a78100d7 open whole', async (t) => {
@@ -92,12 +92,12 @@ test('the databases of 33a02e38 run on, and get the rules for data directories',
     await until('the level has risen', async () =>
       (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
     );
-    const status = await books.waitForStatus(/books_postgres/);
+    await books.waitForStatus(/books_postgres is a second server on the volume books_db.*--prune/);
     assert.match(await books.type('! swarm status --format json'), /directory_conflict/);
     await shop.deployAndVerify();
     assert.deepEqual(await cluster.containers('h1'), before);
 
-    await books.type(findAdvice(status, 'swarm service rm'));
+    await books.type('swarm stack deploy --prune');
     await until('one server is left', async () => (await books.listServers(volume)).length <= 1);
     assert.doesNotMatch(await books.type('swarm status --format json || true'), /directory_conflict/);
     // Two servers may have damaged its files.
