@@ -116,7 +116,10 @@ test('the folders of a server become volumes, and get backups', async (t) => {
     const checkout = 'mkdir shop; cd shop; cat >compose.yaml; mkdir conf html uploads; echo test >uploads/photo';
     await laptop.run(`${checkout}; ${edit('three')}; swarm stack deploy`, PROJECT);
     assert.equal(await inApp(`${SETTINGS}; ${UPLOADS}`), `three three three\n${uploads}`);
-    assert.match(await type('! swarm stack rollback shop 1'), /\/var\/lib\/shop\/db lacks what was written since/);
+    assert.match(
+      await type('! swarm stack rollback shop 1'),
+      /older data from the folder \/var\/lib\/shop\/db .* the volume shop_project\.db/,
+    );
   });
 
   await chapter('a backup set brings all of it to a new cluster', async () => {

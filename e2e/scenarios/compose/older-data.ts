@@ -97,7 +97,7 @@ export async function recoverAfterConversion(cluster: Cluster, chapter: Chapter)
 
   await chapter('so does a manager that has left, and is restored as a new node', async () => {
     await shop.leaveAndRestore();
-    assert.match(await shop.assertHeld(), /deploy/i);
+    assert.match(await shop.assertHeld(), /deploy the current file/);
     await shop.deployAndVerify();
   });
 
@@ -119,7 +119,9 @@ export async function recoverAfterConversion(cluster: Cluster, chapter: Chapter)
     await shop.type(findAdvice(await shop.assertHeld(), 'swarm service update --accept-older-data'));
     shop.revertLedger(shop.rowsInOriginal);
     const server = await shop.verifyAndWrite(shop.original, 'shop_db');
-    await shop.type('swarm stack deploy || true');
+    const refusal = await shop.assertRefused('swarm stack deploy', 'OLDER_DATA');
+    shop.assertNamesBoth(refusal);
+    await shop.type(`${findAdvice(refusal, 'swarm volume rm')}; swarm stack deploy`);
     assert.equal(await shop.verifyAndWrite(shop.original, 'shop_db'), server);
   });
 }
