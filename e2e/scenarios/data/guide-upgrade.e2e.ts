@@ -61,8 +61,11 @@ test('the guide upgrades PostgreSQL from 15 to 18', async (t) => {
     assert.equal(await orders(), '18|{1,2}');
   });
 
-  await chapter('the old file brings the old database back', async () => {
-    await user.deploy(shop());
+  await chapter('the old file brings the old database back, with --accept-older-data', async () => {
+    user.write(shop());
+    assert.match(await user.refusal('swarm stack deploy shop'), /older data from the volume shop_db .* shop_db18 /);
+    assert.equal(await orders(), '18|{1,2}');
+    await user.type('swarm stack deploy --accept-older-data shop');
     assert.equal(await orders(), '15|{1}');
   });
 });
