@@ -83,9 +83,12 @@ export class DatabaseProject {
         ? cluster.tasks(service).findLast(({ desired_state }) => desired_state === 'running')?.status
         : undefined;
     await cluster.caughtUp();
-    await cluster.until(`${service} runs or waits`, () => {
+    await until(`${service} runs or waits`, async () => {
       const status = findStatus();
-      return status?.state === 'running' || status?.reason_code === reason;
+      if (status?.state !== 'running') return status?.reason_code === reason;
+      // Restored managers first report the task of their backup as running.
+      const containers = await Promise.all(cluster.lab.hosts.map(({ name }) => cluster.containers(name, service)));
+      return containers.flat().some(({ id, running }) => running && id === status.container_status?.container_id);
     });
     assert.deepEqual([findStatus()?.state, findStatus()?.reason_code], [state, reason]);
   }
