@@ -50,12 +50,15 @@ export async function renameDatabase(cluster: Cluster, chapter: Chapter): Promis
     await assertNeverStarted(cluster, ...others);
   });
 
-  await chapter('after the advice of the status, one of the two takes over', async () => {
-    await project.type(findAdvice(await project.waitForStatus(/by-swarm/), 'swarm service rm books_postgres'));
+  await chapter('as the status says, one of the two takes over once the first server is removed', async () => {
+    const status = await project.waitForStatus(/once books_postgres is removed/);
+    await project.type('swarm service rm books_postgres');
     const findRunning = () => others.find((name) => cluster.running(name).length > 0);
     await cluster.until('one of them runs', () => findRunning() !== undefined);
-    await project.verifyAndWrite(volume, findRunning() ?? '');
-    await assertNeverStarted(cluster, ...others.filter((name) => name !== findRunning()));
+    const [winner = '', loser = ''] = findRunning() === others[0] ? others : others.toReversed();
+    await project.verifyAndWrite(volume, winner);
+    await assertNeverStarted(cluster, loser);
+    await project.type(findAdvice(status, `swarm service rm ${loser}`));
   });
 }
 
