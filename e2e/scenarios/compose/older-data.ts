@@ -121,6 +121,7 @@ export async function recoverAfterConversion(cluster: Cluster, chapter: Chapter)
     const server = await shop.verifyAndWrite(shop.original, 'shop_db');
     const refusal = await shop.assertRefused('swarm stack deploy', 'OLDER_DATA');
     shop.assertNamesBoth(refusal);
+    assert.match(await shop.type(`${findAdvice(refusal, 'swarm volume cp')}; tar -tf FILE.tar`), /PG_VERSION/);
     await shop.type(`${findAdvice(refusal, 'swarm volume rm')}; swarm stack deploy`);
     assert.equal(await shop.verifyAndWrite(shop.original, 'shop_db'), server);
   });
