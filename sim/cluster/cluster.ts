@@ -85,13 +85,17 @@ export class Cluster {
     return engine.isUp && this.view.nodes.get(id) !== undefined && reaches(serving) && reaches(this.leader);
   }
 
-  /** Starts all hosts. The first founds the cluster, with the others as nodes that have just got a certificate. */
-  found(): void {
+  /**
+   * Starts all hosts. The first founds the cluster, with the others as nodes that have just got a certificate.
+   * `defaults`: as in `ClusterSpec`.
+   */
+  found(defaults = ''): void {
     const { dice } = this.#around;
     const founder = must(this.hosts[0], 'a founder');
     const spec = {
       task_history_retention_limit: dice.pick([0, 1, 5]),
       on_loss: 'wait',
+      defaults,
       raft: { snapshot_interval: 50 },
     } as const;
     const cluster = makeCluster({ id: CLUSTER_ID, feature_level: FEATURE_LEVEL, spec });

@@ -9,7 +9,7 @@ import { nouns } from '../../../cli/registry.js';
 import { withFiles } from '../../../cli/testing/stack-files.js';
 import { must } from '../../../lib/assert.js';
 import type { Millis } from '../../../lib/clock.js';
-import { SwarmError } from '../../../lib/errors.js';
+import { SwarmError, type ErrorCode } from '../../../lib/errors.js';
 import type { Cluster } from '../cluster.js';
 import type { Surroundings } from '../surroundings.js';
 import type { Answer } from '../users/ask.js';
@@ -26,11 +26,18 @@ export interface Result {
   answer: Answer;
   /** Of both streams. */
   output: string;
+  /** Of the error that has ended the command. */
+  code?: ErrorCode | undefined;
 }
 export interface Input {
   files?: Record<string, string>;
+  cwd?: string;
+  /** Some commands ask their questions only on a terminal. */
+  isInteractive?: boolean;
+  /** Receives the output at once, since the command may take effect before it ends. */
+  onOutput?: (text: string) => void;
   /** Answers a question of the command. Default: yes. */
-  agrees?: () => boolean;
+  agrees?: (question: string) => boolean;
 }
 
 class SimulatedApp extends App {
@@ -72,32 +79,40 @@ export class Terminal {
   async standIn(line: string, work: (app: App) => Promise<unknown>, input: Input = {}): Promise<Result> {
     const { trace } = this.#around;
     const seen = { output: '', isUnclear: false };
-    const io = this.#io(input, (data) => (seen.output += String(data)));
+    const io = this.#io(input, (data) => {
+      seen.output += String(data);
+      input.onOutput?.(String(data));
+    });
     const app = new SimulatedApp(
       io,
       clientOf(this.#cluster, this.#around, () => (seen.isUnclear = true)),
     );
     trace(`user: swarm ${line}`);
-    await work(app).catch((error: unknown) => {
-      if (!(error instanceof SwarmError)) throw error;
-      io.err(`Error: ${error.message}\n`);
-      app.exitCode = exitCodes.failed;
-    });
+    const code = await work(app).then(
+      () => undefined,
+      (error: unknown) => {
+        if (!(error instanceof SwarmError)) throw error;
+        io.err(`Error: ${error.message}\n`);
+        app.exitCode = exitCodes.failed;
+        return error.code;
+      },
+    );
     const failure = seen.isUnclear || app.exitCode === exitCodes.interrupted ? 'unknown' : 'refused';
     const answer = app.exitCode === exitCodes.done ? 'done' : failure;
     trace(`${answer}: swarm ${line}: ${seen.output.trim().replaceAll(/\s*\n\s*/g, ' | ')}`);
-    return { answer, output: seen.output };
+    return { answer, output: seen.output, code };
   }
 
   /** A command that needs more of its host fails the seed. */
-  #io({ files = {}, agrees = () => true }: Input, print: Io['out']): Io {
+  #io({ files = {}, cwd = '/nonexistent', isInteractive, agrees = () => true }: Input, print: Io['out']): Io {
     const { clock, dice: random } = this.#around;
     const io: Partial<Io> = {
-      ...{ clock, random, out: print, err: print, env: { TZ: 'UTC' }, cwd: '/nonexistent' },
+      ...{ clock, random, out: print, err: print, env: { TZ: 'UTC' }, cwd },
+      ...(isInteractive && { terminalSize: () => ({ columns: 200, rows: 50 }) }),
       ...withFiles(files),
       readLine: (question) => {
         print(`${question}\n`);
-        return Promise.resolve(agrees() ? 'y' : 'n');
+        return Promise.resolve(agrees(question) ? 'y' : 'n');
       },
       runHelper: (program) => Promise.resolve({ code: undefined, output: `spawn ${program} ENOENT` }),
       onInterrupt: (listener) => clock.after(PATIENCE, listener),

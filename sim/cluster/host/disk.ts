@@ -2,6 +2,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
 import type { DataFolder, Spool } from '../postgres/files.js';
+import type { Folders } from './folders.js';
 
 /** A set of writes to the volumes of one name. Each write has its own bit. */
 export type Writes = bigint;
@@ -35,6 +36,8 @@ export interface Staged extends Content {
 export class Disk {
   /** By their names in the engine. */
   readonly volumes = new Map<string, Copy>();
+  /** Undefined: its node cannot see the host's files, and its engine accepts any bind mount. */
+  folders: Folders | undefined;
   #asides = 0;
 
   /** Returns the volume. An engine creates one that is missing. */

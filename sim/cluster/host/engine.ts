@@ -2,6 +2,7 @@
 import type { ContainerConfig, Created } from '../../../agent/engine/engine.js';
 import { FakeEngine } from '../../../agent/testing/fake-engine.js';
 import type { Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
 import { POSTGRES_IMAGE } from '../postgres/files.js';
 import { IMAGES } from '../users/specs.js';
 import type { Disk } from './disk.js';
@@ -14,6 +15,28 @@ interface Options {
 
 export const volumesOf = ({ config }: { config: ContainerConfig }): string[] =>
   (config.HostConfig?.Mounts ?? []).flatMap(({ Type, Source }) => (Type === 'volume' ? Source : []));
+
+export interface ContainerMount {
+  type: string;
+  source: string;
+  target: string;
+  isReadOnly: boolean;
+  /** The engine creates a missing source. */
+  creates: boolean;
+}
+
+/** Returns the mounts in both of the engine's notations. */
+export function listMounts({ HostConfig: host }: ContainerConfig): ContainerMount[] {
+  const mounts = (host?.Mounts ?? []).map(({ Type, Source, Target, ReadOnly = false, BindOptions = {} }) => {
+    const creates = Type !== 'bind' || 'CreateMountpoint' in BindOptions;
+    return { type: Type, source: Source, target: Target, isReadOnly: ReadOnly, creates };
+  });
+  const binds = (host?.Binds ?? []).map((bind) => {
+    const [source = '', target = '', options = ''] = bind.split(':');
+    return { type: 'bind', source, target, isReadOnly: options.split(',').includes('ro'), creates: true };
+  });
+  return [...mounts, ...binds];
+}
 
 export class DiskEngine extends FakeEngine {
   /** Names of the volumes that were created with options. */
@@ -48,6 +71,7 @@ export class DiskEngine extends FakeEngine {
     super.disconnect();
   }
   override async createContainer(config: ContainerConfig): Promise<Created> {
+    this.#prepareBinds(config);
     const created = await super.createContainer(config);
     for (const { Source, VolumeOptions } of config.HostConfig?.Mounts ?? [])
       if (VolumeOptions?.DriverConfig && !this.#options.disk.volumes.has(Source)) this.driverVolumes.add(Source);
@@ -60,5 +84,16 @@ export class DiskEngine extends FakeEngine {
     const hasRun = container?.state === 'running';
     await super.startContainer(id);
     if (container && !hasRun) this.#options.onStart(volumesOf(container));
+  }
+
+  #prepareBinds(config: ContainerConfig): void {
+    const { folders } = this.#options.disk;
+    if (!folders) return;
+    for (const { type, source, creates } of listMounts(config)) {
+      if (type !== 'bind' || folders.exists(source)) continue;
+      const detail = `invalid mount config for type "bind": bind source path does not exist: ${source}`;
+      if (!creates) throw swarmError('ENGINE_REFUSED', { action: 'creating container failed', detail });
+      folders.create(source);
+    }
   }
 }

@@ -4,7 +4,6 @@ import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
-import { UNKNOWN } from '../../../model/host-paths/calls.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import type { Cluster } from '../cluster.js';
 import { Archive } from '../postgres/archive.js';
@@ -14,6 +13,7 @@ import { Servers } from '../postgres/servers.js';
 import type { Surroundings } from '../surroundings.js';
 import { backupCalls } from './backup-calls.js';
 import { contentOf, findingOf, type Content, type Staged } from './disk.js';
+import { folderCalls } from './folder-calls.js';
 import { checkAtRest, inUse, sourceOn, type CallContext, type DiskObserver, type Handlers } from './handlers.js';
 import type { Host } from './host.js';
 import type { Machine } from './machine.js';
@@ -24,10 +24,6 @@ import { BYTES, Vault } from './vault.js';
 const DELAYS = [2, 2, 5, 20, 50, 500];
 /** They would fill the trace. */
 const FREQUENT = ['volume-survey', 'archive-command'];
-
-function noHostFolder({ path }: { path: string }): never {
-  throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why: 'a simulated host has no folders' });
-}
 
 function refuseDeletion(): never {
   throw swarmError('USAGE', { why: 'a simulated target keeps its backups' });
@@ -60,11 +56,7 @@ export class NodeCalls {
       ...previewCalls,
       'image-clean': () => ({}),
       'image-room': () => ({ fits: true }),
-      'host-paths': ({ paths }) => ({ found: paths.map(() => UNKNOWN) }),
-      'host-sockets': () => ({ withSockets: [], without: [] }),
-      'folder-measure': noHostFolder,
-      'folder-copy': noHostFolder,
-      'folder-close': () => ({}),
+      ...folderCalls,
       'backup-summary': refuseDeletion,
       'backup-delete': refuseDeletion,
       ...routeCalls,

@@ -1,0 +1,51 @@
+/** The calls that examine the folders of a host, and copy them into volumes. */
+import { swarmError } from '../../../lib/errors.js';
+import { isWithin } from '../../../model/host-paths/binds.js';
+import { UNKNOWN } from '../../../model/host-paths/calls.js';
+import { contentOf } from './disk.js';
+import { listMounts } from './engine.js';
+import type { Folders } from './folders.js';
+import type { Handlers } from './handlers.js';
+import type { Host } from './host.js';
+import { BYTES } from './vault.js';
+
+export const folderCalls = {
+  'host-paths': ({ paths }, { disk: { folders } }) => ({
+    found: paths.map((path) => {
+      if (!folders) return UNKNOWN;
+      const content = folders.hasFiles(path) ? 'files' : folders.exists(path) ? 'empty' : 'missing';
+      return { content, shared: false };
+    }),
+  }),
+  'host-sockets': ({ folders }, { disk }) => ({ withSockets: [], without: disk.folders ? folders : [] }),
+  'folder-measure': ({ path }, host) => {
+    requireFolder(host, path);
+    return { isFile: false, bytes: BYTES, freeBytes: 1_000_000 * BYTES };
+  },
+  'folder-copy': async ({ path, staging, last }, host, { work }) => {
+    const folders = requireFolder(host, path);
+    await work(20, 300, 3_000);
+    if (last) checkNoWriter(host, [path, folders.resolve(path)]);
+    host.daemon?.staged.set(staging, { ...contentOf(folders.create(path)), isBackup: false });
+    return {};
+  },
+  'folder-close': () => ({}),
+} satisfies Partial<Handlers>;
+
+function requireFolder({ disk: { folders } }: Host, path: string): Folders {
+  if (!folders?.exists(path)) throw swarmError('FOLDER_NOT_CONVERTIBLE', { path, why: 'it does not exist' });
+  return folders;
+}
+
+/** Like the real node, it does not resolve the sources of the containers' mounts. */
+function checkNoWriter({ engine }: Host, paths: readonly [string, string]): void {
+  const writer = engine.containers.find(
+    ({ state, config }) =>
+      state === 'running' &&
+      listMounts(config).some(
+        ({ type, source, isReadOnly }) =>
+          type === 'bind' && !isReadOnly && paths.some((path) => isWithin(source, path)),
+      ),
+  );
+  if (writer) throw swarmError('FOLDER_IN_USE', { path: paths[0], writers: `the container ${writer.config.name}` });
+}
