@@ -1,10 +1,11 @@
 /** Simulates the cluster of one seed. */
 import type { Millis } from '../../lib/clock.js';
 import { DataWorld } from './data/world.js';
+import { DirectoryWorld } from './directories/world.js';
 import { Run, violationOf } from './run.js';
 import { ServiceWorld } from './world.js';
 
-export const WORLDS = { services: ServiceWorld, data: DataWorld };
+export const WORLDS = { services: ServiceWorld, data: DataWorld, directories: DirectoryWorld };
 export type WorldName = keyof typeof WORLDS;
 
 export interface Settings {

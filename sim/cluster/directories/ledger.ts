@@ -1,0 +1,88 @@
+/** Checks that no server starts without the writes that its service has confirmed. It sees only engines and disks. */
+import { rule } from '../../context.js';
+import type { Content, Writes } from '../host/disk.js';
+import type { Surroundings } from '../surroundings.js';
+import { describeServer, type RunningServer } from './servers.js';
+
+interface Account {
+  /** The confirmed writes that the user has not given up. */
+  owed: Writes;
+  /** Where its last server has started. */
+  directory: Content | undefined;
+  /** Switches to older data that the user has accepted, and that have not happened yet. */
+  acceptances: number;
+  /** The volumes of which a command has said that they start empty. */
+  readonly announcedEmpty: Set<string>;
+}
+
+const countWrites = (writes: Writes): number => writes.toString(2).replaceAll('0', '').length;
+
+export class Ledger {
+  readonly counts = { confirmed: 0, 'starts on older data': 0, 'starts on empty volumes': 0, 'starts on backups': 0 };
+  readonly #around: Surroundings;
+  readonly #accounts = new Map<string, Account>();
+  /** For each directory that has got a backup, all writes before that restore. */
+  readonly #restored = new Map<Content, Writes>();
+  #next: Writes = 1n;
+
+  constructor(around: Surroundings) {
+    this.#around = around;
+  }
+
+  /** Returns a function that takes the acceptance back, for a command that is refused. */
+  acceptOlderData(service: string): () => void {
+    const account = this.#getAccount(service);
+    account.acceptances++;
+    return () => void (account.acceptances = Math.max(0, account.acceptances - 1));
+  }
+  acceptEmptyVolume(service: string, volume: string): void {
+    this.#getAccount(service).announcedEmpty.add(volume);
+  }
+  noteRestored(directory: Content): void {
+    this.#restored.set(directory, this.#next - 1n);
+  }
+
+  confirmWrite({ service, directory }: RunningServer): void {
+    const account = this.#getAccount(service);
+    directory.writes |= this.#next;
+    directory.modified = this.#around.clock.now();
+    // A server on a host that is cut off outlasts a switch. The user has given up its directory with that switch.
+    if (directory === account.directory) account.owed |= this.#next;
+    this.#next <<= 1n;
+    this.counts.confirmed++;
+  }
+
+  checkStart(server: RunningServer): void {
+    const { service, location, directory } = server;
+    const account = this.#getAccount(service);
+    const missing = account.owed & ~directory.writes;
+    if (missing !== 0n) {
+      if ((missing & ~(this.#restored.get(directory) ?? 0n)) === 0n) this.counts['starts on backups']++;
+      else if (directory.writes === 0n && account.announcedEmpty.has(location))
+        this.counts['starts on empty volumes']++;
+      else {
+        rule(
+          account.acceptances > 0,
+          'no silent switch to older data',
+          () =>
+            `${describeServer(server)} lacks ${countWrites(missing)} of ${countWrites(account.owed)} confirmed writes`,
+        );
+        account.acceptances--;
+        this.counts['starts on older data']++;
+      }
+    }
+    account.owed &= directory.writes;
+    account.directory = directory;
+  }
+
+  #getAccount(service: string): Account {
+    const account = this.#accounts.get(service) ?? {
+      owed: 0n,
+      directory: undefined,
+      acceptances: 0,
+      announcedEmpty: new Set(),
+    };
+    this.#accounts.set(service, account);
+    return account;
+  }
+}
