@@ -9,8 +9,8 @@ interface Account {
   owed: Writes;
   /** Where its last server has started. */
   directory: Content | undefined;
-  /** Switches to older data that the user has accepted, and that have not happened yet. */
-  acceptances: number;
+  /** The sources of mounts whose older data the user has accepted, until a server switches to them. */
+  readonly accepted: Set<string>;
   /** The volumes of which a command has said that they start empty. */
   readonly announcedEmpty: Set<string>;
 }
@@ -30,10 +30,11 @@ export class Ledger {
   }
 
   /** Returns a function that takes the acceptance back, for a command that is refused. */
-  acceptOlderData(service: string): () => void {
-    const account = this.#getAccount(service);
-    account.acceptances++;
-    return () => void (account.acceptances = Math.max(0, account.acceptances - 1));
+  acceptOlderData(service: string, source: string): () => void {
+    const { accepted } = this.#getAccount(service);
+    const isNew = !accepted.has(source);
+    accepted.add(source);
+    return () => void (isNew && accepted.delete(source));
   }
   acceptEmptyVolume(service: string, volume: string): void {
     this.#getAccount(service).announcedEmpty.add(volume);
@@ -53,24 +54,24 @@ export class Ledger {
   }
 
   checkStart(server: RunningServer): void {
-    const { service, location, directory } = server;
+    const { service, mount, directory } = server;
     const account = this.#getAccount(service);
     const missing = account.owed & ~directory.writes;
     if (missing !== 0n) {
       if ((missing & ~(this.#restored.get(directory) ?? 0n)) === 0n) this.counts['starts on backups']++;
-      else if (directory.writes === 0n && account.announcedEmpty.has(location))
+      else if (directory.writes === 0n && account.announcedEmpty.has(mount.source))
         this.counts['starts on empty volumes']++;
       else {
         rule(
-          account.acceptances > 0,
+          account.accepted.has(mount.source),
           'no silent switch to older data',
           () =>
             `${describeServer(server)} lacks ${countWrites(missing)} of ${countWrites(account.owed)} confirmed writes`,
         );
-        account.acceptances--;
         this.counts['starts on older data']++;
       }
     }
+    if (directory !== account.directory) account.accepted.delete(mount.source);
     account.owed &= directory.writes;
     account.directory = directory;
   }
@@ -79,7 +80,7 @@ export class Ledger {
     const account = this.#accounts.get(service) ?? {
       owed: 0n,
       directory: undefined,
-      acceptances: 0,
+      accepted: new Set(),
       announcedEmpty: new Set(),
     };
     this.#accounts.set(service, account);

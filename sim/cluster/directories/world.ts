@@ -10,6 +10,7 @@ import { rule } from '../../context.js';
 import { deriveKeysAtOnce } from '../data/real-time.js';
 import type { Run } from '../run.js';
 import { TARGET } from './project.js';
+import { followAdvice, recover } from './recovery.js';
 import { Site } from './site.js';
 import { STORIES } from './stories.js';
 import { User } from './user.js';
@@ -61,6 +62,7 @@ export class DirectoryWorld {
     await Promise.all([this.#runStories(end), site.setup.hasFaults && this.#injectFaults(end)]);
     site.around.trace('no more faults');
     site.faults.end();
+    await recover(site, this.#user);
   }
 
   async #deployStack(): Promise<void> {
@@ -85,6 +87,7 @@ export class DirectoryWorld {
       trace(`story: ${story.name}`);
       await story(site, this.#user);
       await site.wait(300, 3_000, 6_000);
+      if (dice.chance(600)) await followAdvice(site, this.#user);
     }
   }
   async #injectFaults(end: Millis): Promise<void> {

@@ -86,6 +86,7 @@ export class Daemon {
       engine: process.reach(host.engine),
       commands: process.reach(host.kernel),
       databases: (path) => process.reach(host.databases(path)),
+      journalStorage: () => process.reach(host.journal),
       taskFiles: process.reach(taskFiles(host.filesOfTasks)),
       tunnels: () => ({
         open: () => undefined,

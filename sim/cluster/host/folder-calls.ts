@@ -14,7 +14,8 @@ export const folderCalls = {
     found: paths.map((path) => {
       if (!folders) return UNKNOWN;
       const content = folders.hasFiles(path) ? 'files' : folders.exists(path) ? 'empty' : 'missing';
-      return { content, shared: false };
+      const real = folders.resolve(path);
+      return { content, shared: false, real_path: real === path ? '' : real };
     }),
   }),
   'host-sockets': ({ folders }, { disk }) => ({ withSockets: [], without: disk.folders ? folders : [] }),

@@ -12,7 +12,7 @@ import type { Surroundings } from '../surroundings.js';
 import { Disk } from './disk.js';
 import { DiskEngine } from './engine.js';
 import type { Process } from './process.js';
-import { agentDatabases, type RaftFolder } from './storage.js';
+import { agentDatabases, createJournalStorage, type RaftFolder } from './storage.js';
 
 export const PORT = 2377;
 export const CLUSTER_ID = 'cluster';
@@ -51,6 +51,8 @@ export class Machine {
 
   // On its disk:
   readonly disk = new Disk();
+  /** It is beside the volumes, so it outlives the node. */
+  readonly journal = createJournalStorage();
   identity: LiveIdentity;
   databases = agentDatabases();
   recordedRole: NodeRole;

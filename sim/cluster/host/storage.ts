@@ -1,6 +1,7 @@
 /** What a host stores, in memory. Each write is durable at once. */
 import type { Database, Databases, Operation } from '../../../agent/database.js';
 import type { TaskFiles } from '../../../agent/dependencies/folder.js';
+import type { JournalStorage } from '../../../agent/directories/write-journal.js';
 import type { HistoryDb } from '../../../lib/history/sealed-db.js';
 import type { ManagerDisk } from '../../../manager/cluster/members/disk.js';
 import { MemoryStorage } from '../../../raft/storage-memory.js';
@@ -65,6 +66,11 @@ export function agentDatabases(): Databases {
     };
     return database;
   };
+}
+
+export function createJournalStorage(): JournalStorage {
+  let stored: string | undefined;
+  return { read: () => Promise.resolve(stored), write: (text) => done((stored = text)) };
 }
 
 /** The tmpfs with the files of secrets. `tasks`: the ids of the tasks that have files there. */
