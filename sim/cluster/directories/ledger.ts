@@ -71,11 +71,17 @@ export class Ledger {
         this.counts['starts on older data']++;
       }
     }
+    if (missing !== 0n) this.#giveUp(service, (account.directory?.writes ?? 0n) & ~directory.writes);
     if (directory !== account.directory) account.accepted.delete(mount.source);
     account.owed &= directory.writes;
     account.directory = directory;
   }
 
+  /** The user has left these writes behind, also those that the database has confirmed under an earlier name. */
+  #giveUp(service: string, writes: Writes): void {
+    const stack = service.slice(0, service.indexOf('_') + 1);
+    for (const [name, account] of this.#accounts) if (stack !== '' && name.startsWith(stack)) account.owed &= ~writes;
+  }
   #getAccount(service: string): Account {
     const account = this.#accounts.get(service) ?? {
       owed: 0n,
