@@ -24,14 +24,14 @@ async function resolve(site: Site, user: User, { advice, problems: [problem] }: 
   const [, stack] = /deploy the current file of stack (\S+) again/.exec(advice) ?? [];
   const [, held] = /"swarm service update --accept-older-data (\S+)"/.exec(advice) ?? [];
   if (stack && dice.chance(600)) return user.deploy('', stack);
-  if (held) return user.acceptOlderData(`service update --detach ${held}`, advice);
+  if (held) return user.acceptOlderData(`service update --detach ${held}`, problem?.text ?? '');
 
   const service = problem?.labels['service'] ?? '';
+  const [, holder] = /once (\S+) is removed/.exec(advice) ?? [];
   const [, line] = /"swarm (service (?:rm|scale) [^"]+)"/.exec(advice) ?? [];
   if (advice.includes('--prune')) return user.deploy('--prune', service.startsWith(STAGING) ? STAGING : PRODUCTION);
-  // The other way is separate data, and the user has no use for a second database.
-  const isKept = line !== undefined && (line.startsWith('service scale') || service.startsWith(PRODUCTION));
-  return user.run(isKept ? line.replace('scale', 'scale --detach') : `service rm ${service}`);
+  if (holder && service.startsWith(PRODUCTION)) return user.run(`service rm ${holder}`);
+  return line && user.run(line.replace('scale', 'scale --detach'));
 }
 
 /** Throws if the advice does not lead there. Afterwards, the present file must deploy, with all that share data. */

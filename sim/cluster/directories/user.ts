@@ -94,7 +94,7 @@ export class User {
     const withdrawals: (() => void)[] = [];
     const accept = (text: string, isCovered = (_newer: string): boolean => true): void => {
       for (const [, service = '', source = '', newer = ''] of text.matchAll(OLDER_DATA))
-        if (isCovered(newer)) withdrawals.push(ledger.acceptOlderData(service.toLowerCase(), source));
+        if (isCovered(newer)) withdrawals.push(ledger.acceptOlderData(service, source));
     };
     let output = '';
     const onOutput = (text: string): void => {
