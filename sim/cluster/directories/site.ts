@@ -69,13 +69,18 @@ export class Site {
 
   /** A deploy asks the real file system whether its own machine has a folder. Until cancelled, the first host answers. */
   mountProject(): Cancel {
-    const { existsSync } = fs;
-    const install = (replacement: typeof existsSync): void => {
-      Object.assign(fs, { existsSync: replacement });
+    const { existsSync, statSync } = fs;
+    const isSimulated = (path: fs.PathLike): boolean =>
+      isWithin(String(path), PROJECT) && this.#projectFolders.exists(String(path));
+    const install = (functions: object): void => {
+      Object.assign(fs, functions);
       syncBuiltinESMExports();
     };
-    install((path) => (isWithin(String(path), PROJECT) ? this.#projectFolders.exists(String(path)) : existsSync(path)));
-    return () => install(existsSync);
+    install({
+      existsSync: (path: fs.PathLike) => isSimulated(path) || existsSync(path),
+      statSync: (path: fs.PathLike, options?: fs.StatSyncOptions) => statSync(isSimulated(path) ? '/' : path, options),
+    });
+    return () => install({ existsSync, statSync });
   }
 
   /** Waits for one of the times. */

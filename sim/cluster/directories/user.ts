@@ -13,7 +13,6 @@ import type { Site } from './site.js';
 const STARTS_EMPTY = /(\S+): its new volume (\S+) (?:at \S+ )?starts empty/g;
 
 const OLDER_DATA = /(\S+) would get older data from the (?:volume|folder) (\S+) .*?has since used the \w+ (\S+)/g;
-const ONLY_WARNED = 'What was written since will be missing';
 /** After other errors, the managers may have begun the change. */
 const REFUSALS: readonly (ErrorCode | undefined)[] = ['OLDER_DATA', 'VOLUME_HAS_SERVER', 'USAGE'];
 
@@ -101,9 +100,9 @@ export class User {
       output += text;
       for (const [, service = '', volume = ''] of text.matchAll(STARTS_EMPTY))
         ledger.acceptEmptyVolume(service, volume);
-      // Older defaults only warn, except before the return to a converted folder.
-      if (setup.defaults !== LATEST_DEFAULTS && text.includes(ONLY_WARNED))
-        accept(text, (newer) => !isConverted(newer));
+      // Older defaults only warn, except before the return to a converted folder. A text with the flag is no such warning.
+      const warnings = text.split('\n').filter((each) => !each.includes('--accept-older-data'));
+      if (setup.defaults !== LATEST_DEFAULTS) accept(warnings.join('\n'), (newer) => !isConverted(newer));
     };
     const agrees = (question: string): boolean => {
       const isYes = around.dice.chance(500);
