@@ -15,13 +15,14 @@ interface Account {
   readonly announcedEmpty: Set<string>;
 }
 
+const ALL_WRITES: Writes = -1n;
 const countWrites = (writes: Writes): number => writes.toString(2).replaceAll('0', '').length;
 
 export class Ledger {
   readonly counts = { confirmed: 0, 'starts on older data': 0, 'starts on empty volumes': 0, 'starts on backups': 0 };
   readonly #around: Surroundings;
   readonly #accounts = new Map<string, Account>();
-  /** For each directory that has got a backup, all writes before that restore. */
+  /** For each directory that has got a backup, all writes until a server has started on it. */
   readonly #restored = new Map<Content, Writes>();
   #next: Writes = 1n;
 
@@ -40,7 +41,8 @@ export class Ledger {
     this.#getAccount(service).announcedEmpty.add(volume);
   }
   noteRestored(directory: Content): void {
-    this.#restored.set(directory, this.#next - 1n);
+    // A service on another directory goes on writing until the restore stops it.
+    this.#restored.set(directory, ALL_WRITES);
   }
 
   confirmWrite({ service, directory }: RunningServer): void {
@@ -56,6 +58,7 @@ export class Ledger {
   checkStart(server: RunningServer): void {
     const { service, mount, directory } = server;
     const account = this.#getAccount(service);
+    if (this.#restored.get(directory) === ALL_WRITES) this.#restored.set(directory, this.#next - 1n);
     const missing = account.owed & ~directory.writes;
     if (missing !== 0n) {
       if ((missing & ~(this.#restored.get(directory) ?? 0n)) === 0n) this.counts['starts on backups']++;
