@@ -1,6 +1,7 @@
 /** Mistakes for the simulated clusters to find. */
 import type { ClusterMutation } from './cluster-mutation.js';
 import { dataMutations } from './data.js';
+import { directoryMutations } from './directories.js';
 
 const LEDGER = [
   'no start without the data',
@@ -204,4 +205,5 @@ export const clusterMutations: readonly ClusterMutation[] = [
     seed: 31,
   },
   ...dataMutations,
+  ...directoryMutations,
 ];
