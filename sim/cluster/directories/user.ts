@@ -13,6 +13,7 @@ import type { Site } from './site.js';
 const STARTS_EMPTY = /(\S+): its new volume (\S+) (?:at \S+ )?starts empty/g;
 
 const OLDER_DATA = /(\S+) would get older data from the (?:volume|folder) (\S+) .*?has since used the \w+ (\S+)/g;
+const BOTH_WRITE = /(\S+) and (\S+) both write to the /g;
 /** After other errors, the managers may have begun the change. */
 const REFUSALS: readonly (ErrorCode | undefined)[] = ['OLDER_DATA', 'VOLUME_HAS_SERVER', 'USAGE'];
 
@@ -89,7 +90,7 @@ export class User {
   }
 
   async #type(line: string, files: Record<string, string>, notice: string): Promise<Result> {
-    const { ledger, around, setup } = this.#site;
+    const { ledger, exclusion, around, setup } = this.#site;
     const withdrawals: (() => void)[] = [];
     const accept = (text: string, isCovered = (_newer: string): boolean => true): void => {
       for (const [, service = '', source = '', newer = ''] of text.matchAll(OLDER_DATA))
@@ -100,6 +101,9 @@ export class User {
       output += text;
       for (const [, service = '', volume = ''] of text.matchAll(STARTS_EMPTY))
         ledger.acceptEmptyVolume(service, volume);
+      // With other settings, two services of an unknown image may be two roles, so the product only warns.
+      if (!setup.server.isKnown)
+        for (const [, first = '', second = ''] of text.matchAll(BOTH_WRITE)) exclusion.acceptSharing(first, second);
       // Older defaults only warn, except before the return to a converted folder. A text with the flag is no such warning.
       const warnings = text.split('\n').filter((each) => !each.includes('--accept-older-data'));
       if (setup.defaults !== LATEST_DEFAULTS) accept(warnings.join('\n'), (newer) => !isConverted(newer));
