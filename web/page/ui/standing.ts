@@ -39,6 +39,8 @@ export const WORDS_OF_RULES: Record<string, string> = {
   oom_kills: 'OOM kills',
   crash_loop: 'Crashing',
   job_failed: 'Failed',
+  older_data: 'Older data',
+  directory_conflict: 'Second server',
   awaits_data: 'Waits for data',
   no_task: 'Down',
   too_few_tasks: 'Too few tasks',
