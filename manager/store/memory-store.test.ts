@@ -286,6 +286,7 @@ test('an update of a task can change each field that may change, to any value an
     excused: true,
     move_failure: 'exit code 1',
     expects_image: true,
+    data_epoch: 7,
     oom_killed_at: '2026-01-01T00:00:04Z',
     canary: true,
     route_ports: [8080],

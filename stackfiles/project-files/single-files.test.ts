@@ -22,7 +22,7 @@ test('project files: an ignored file stays a file without a service, also in a c
     getCluster: () => makeCluster({ feature_level: FEATURE_LEVEL }),
     listServices: () => ({ services: [] }),
     listVolumes: () => ({ volumes: [makeVolume({ name: 'shop_project.notes.txt', has_data: true })] }),
-    findProjectVolumes: () => ({ wanted: [], volumes: [] }),
+    findProjectVolumes: () => ({ wanted: [], volumes: [], written_volumes: [] }),
     listStackRevisions: () => ({ revisions }),
   };
   const deploy = async (): Promise<string | undefined> => {

@@ -218,12 +218,6 @@ test('a copy never replaces another stack, and a restore never takes the name of
   assert.throws(() => plan({ services: [service('shop_web')] }), /shop_web.* already exists/);
 });
 
-test('a set from before a conversion does not put a service back on its original', () => {
-  const { view, plan } = clusterOf('h1');
-  view.services.put(service('db', { ...mounting('data'), project_mounts: [{ path: './db', volume: 'data' }] }));
-  assert.throws(() => plan({ services: [service('db', mounting('/srv/db'))] }), /\/srv\/db lacks what was written/);
-});
-
 test('a copy gets the stored variables under its own name, also those that no service has', () => {
   const secrets = ['KEY', 'TAG'].map((id) =>
     makeSecret({ id, spec: { name: `shop/${id}.v4`, data: Buffer.from(id) } }),

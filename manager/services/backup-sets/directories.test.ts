@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { rfc3339 } from '../../../lib/clock.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
+import { makeNode, makeService } from '../../../proto/objects.js';
+import { Hosts, mounting } from '../../testing/host-path-cluster.js';
+import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
+import { checkDirectories } from './directories.js';
+
+const inStack = (stack: string) => ({ labels: { [STACK_LABEL]: stack } });
+
+function restore(hosts: Hosts, spec: SpecOverrides, request: Partial<RestoreStackRequest> = {}): Promise<string[]> {
+  const plan = { stack: 'shop', services: [makeService({ spec: specOf('shop_db', spec) })], volumes: [] };
+  return checkDirectories(hosts.options, request as RestoreStackRequest, plan, new AbortController().signal);
+}
+
+test('a set from before a conversion needs consent, also after the stack was removed', async () => {
+  const hosts = await Hosts.start();
+  const node = hosts.cluster.view.nodes.get('h1')!;
+  const write = { service: 'shop_db', stack: 'shop', target: '/0', last_write: rfc3339(0) };
+  const write_records = [
+    { ...write, path: '/srv/db', epoch: 1 },
+    { ...write, volume: 'data', path: '/', epoch: 2, is_project_folder: true },
+  ];
+  const object = makeNode({ ...node, description: { ...node.description, write_records } });
+  await hosts.cluster.change({ action: 'update', kind: 'node', object });
+  const original = mounting(['/srv/db'], inStack('shop'));
+  await assert.rejects(restore(hosts, original), { code: 'OLDER_DATA' });
+  for (const request of [{ dry_run: true }, { accept_older_data: true }])
+    assert.match((await restore(hosts, original, request)).join(), /folder \/srv\/db on h1 .* volume data on h1/);
+});
+
+test('a set does not start a second server on a volume that another stack has taken over', async () => {
+  const hosts = await Hosts.start();
+  const server = (stack: string) => {
+    const mounts = [{ type: 'volume' as const, source: 'shop_db', target: '/var/lib/postgresql/data' }];
+    return { ...inStack(stack), task_template: { container_spec: { image: 'postgres:15', mounts } } };
+  };
+  await hosts.cluster.deploy('new_db', server('new'));
+  await assert.rejects(restore(hosts, server('shop')), { code: 'VOLUME_HAS_SERVER' });
+});
