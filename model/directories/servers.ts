@@ -84,14 +84,14 @@ const SERVERS: readonly ServerKind[] = [
 ];
 
 /** What a container runs. */
-export interface Process {
+export interface ContainerCommand {
   image: string;
   /** The entrypoint and its arguments, as far as they are known. */
   words: readonly string[];
   env: readonly string[];
 }
 
-export interface Server {
+export interface DatabaseServer {
   kind: ServerKind;
   /** In the container. */
   dataPaths: readonly string[];
@@ -102,7 +102,7 @@ export interface Server {
 const CLIENT_VARIABLE = /^(PGHOST|(POSTGRES|MYSQL|MARIADB|MONGO|DB)_HOST)=/;
 
 /** Undefined: it runs another program, such as a client from a server's image, or one that is not known. */
-export function recognizeServer({ image, words, env }: Process): Server | undefined {
+export function recognizeServer({ image, words, env }: ContainerCommand): DatabaseServer | undefined {
   const commands = splitCommands(words).filter(({ length }) => length > 0);
   const programs = commands.map(findProgram);
   const repository = withoutDigest(image).replace(/:[^/]*$/, '');

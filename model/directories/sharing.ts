@@ -27,14 +27,14 @@ import {
   type Directory,
   type DirectoryMount,
 } from './directory.js';
-import { isDatabasePath, isDataTarget, recognizeServer, type Server } from './servers.js';
+import { isDatabasePath, isDataTarget, recognizeServer, type DatabaseServer } from './servers.js';
 
 /** A task, or the task that a specification would get. */
 export interface Workload {
   service: string;
   stack: string | undefined;
   container: ContainerSpec;
-  server: Server | undefined;
+  server: DatabaseServer | undefined;
   mounts: readonly WorkloadMount[];
 }
 
@@ -50,7 +50,7 @@ export interface WorkloadMount extends DirectoryMount {
   dataPath: string | undefined;
 }
 
-export interface Overlap {
+export interface MountOverlap {
   /**
    * - `server`: both run the same database server, with its data there.
    * - `copy`: that is likely, as when one service is a copy of the other, and its program keeps state there.
@@ -91,7 +91,7 @@ export function describeWorkload(task: WorkloadTask, spec?: ServiceSpec): Worklo
   return { service: task.service_name, stack: labels[STACK_LABEL], container, server, mounts };
 }
 
-function findDataPath({ dataPaths }: Server, target: string, { mounts }: ContainerSpec): string | undefined {
+function findDataPath({ dataPaths }: DatabaseServer, target: string, { mounts }: ContainerSpec): string | undefined {
   const inner = mounts.map((mount) => cleanPath(mount.target)).filter((one) => one !== target && isWithin(one, target));
   const isHidden = (path: string): boolean => inner.some((one) => isWithin(path, one) || isDataTarget(one, path));
   const path = dataPaths.find((one) => (isWithin(one, target) || isDataTarget(target, one)) && !isHidden(one));
@@ -99,7 +99,7 @@ function findDataPath({ dataPaths }: Server, target: string, { mounts }: Contain
 }
 
 /** Returns the pairs of mounts that lead to the same files. `node`: where both are, for its symbolic links. */
-export function findOverlaps(own: Workload, other: Workload, node?: Node): Overlap[] {
+export function findOverlaps(own: Workload, other: Workload, node?: Node): MountOverlap[] {
   return own.mounts.flatMap((a) =>
     other.mounts.flatMap((b) => {
       if (!areOverlapping(resolveLinks(a.directory, node), resolveLinks(b.directory, node))) return [];
@@ -110,7 +110,7 @@ export function findOverlaps(own: Workload, other: Workload, node?: Node): Overl
 
 type Side = readonly [Workload, WorkloadMount];
 
-function judgeOverlap([own, a]: Side, [other, b]: Side, node: Node | undefined): Overlap['verdict'] {
+function judgeOverlap([own, a]: Side, [other, b]: Side, node: Node | undefined): MountOverlap['verdict'] {
   if (![a, b].every(({ mayConflict, isSharedWriter }) => mayConflict || isSharedWriter)) return 'shared';
   const areServers = own.server?.kind === other.server?.kind && [own, other].some(hasDataMount);
   const verdict = areServers ? judgeServers([own, a], [other, b], node) : judgePrograms([own, a], [other, b], node);
@@ -119,14 +119,14 @@ function judgeOverlap([own, a]: Side, [other, b]: Side, node: Node | undefined):
   return verdict === 'server' ? 'unknown' : 'shared';
 }
 
-function judgeServers([own, a]: Side, [other, b]: Side, node: Node | undefined): Overlap['verdict'] {
+function judgeServers([own, a]: Side, [other, b]: Side, node: Node | undefined): MountOverlap['verdict'] {
   const [mine, theirs] = [locateData(a, node), locateData(b, node)];
   if (!mine || !theirs || !areOverlapping(mine, theirs)) return 'shared';
   const isGuess = (own.server?.isGuess || other.server?.isGuess) && !haveSameImage(own.container, other.container);
   return isGuess || own.server?.kind.mayBeCache ? 'copy' : 'server';
 }
 
-function judgePrograms([own, a]: Side, [other, b]: Side, node: Node | undefined): Overlap['verdict'] {
+function judgePrograms([own, a]: Side, [other, b]: Side, node: Node | undefined): MountOverlap['verdict'] {
   const [x, y] = [own.container, other.container];
   if (own.service === other.service) return 'shared';
   if (!haveSameImage(x, y)) {
@@ -196,12 +196,12 @@ function holdsState([own, { directory, target }]: Side, other: Workload, node: N
 }
 
 /** Whether the cluster keeps the two apart. A guess could stop a set-up that works, so it needs the new defaults. */
-export const isConflict = ({ verdict }: Overlap, cluster: Cluster | undefined): boolean =>
+export const isConflict = ({ verdict }: MountOverlap, cluster: Cluster | undefined): boolean =>
   verdict === 'server' ||
   (verdict === 'copy' && cluster !== undefined && hasDefault(cluster, 'copies_count_as_servers'));
 
 /** Returns what is wrong, without a full stop. `holder` has the directory, and `own` wants it. */
-export function describeConflict(own: Workload, holder: Workload, { other }: Overlap): string {
+export function describeConflict(own: Workload, holder: Workload, { other }: MountOverlap): string {
   const stack = holder.stack !== undefined && holder.stack !== own.stack ? ` of stack ${holder.stack}` : '';
   const user = holder.service === own.service ? 'another task of the service' : `${holder.service}${stack}`;
   const server = own.server ? `${own.server.kind.name} server` : 'server of the same image';
@@ -212,7 +212,7 @@ export function describeConflict(own: Workload, holder: Workload, { other }: Ove
 export function adviseOnConflict(
   own: Workload,
   holder: Workload,
-  { own: mount, verdict }: Overlap,
+  { own: mount, verdict }: MountOverlap,
   isStored = false,
 ): string {
   if (holder.service === own.service)

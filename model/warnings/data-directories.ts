@@ -1,4 +1,4 @@
-/** Warns of second writers and of older data. Only the managers know enough for that. */
+/** Warns of second servers and of older data. Only the managers know enough for that. */
 import { sameMessage } from '../../proto/objects.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { listDirectoryMounts } from '../directories/directory.js';

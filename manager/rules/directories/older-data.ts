@@ -35,7 +35,7 @@ import type { StoreView } from '../../store/types.js';
 import { clusterLevel, nodeLevel } from '../objects/levels.js';
 import { findHighestEpoch, listNodeWrites } from './node-writes.js';
 
-export interface Moment {
+export interface ViewAtTime {
   view: StoreView;
   now: Millis;
 }
@@ -202,7 +202,11 @@ export function findReplacements(view: StoreView, stored: Service | undefined, s
 }
 
 /** Throws OLDER_DATA if one of the specifications needs a user's consent. */
-export function checkNoOlderData(moment: Moment, specs: readonly ServiceSpec[], removed: readonly string[] = []): void {
+export function checkNoOlderData(
+  moment: ViewAtTime,
+  specs: readonly ServiceSpec[],
+  removed: readonly string[] = [],
+): void {
   const { now } = moment;
   const view = removed.length > 0 ? withoutServices(moment.view, removed) : moment.view;
   const found = specs.flatMap((spec) => findSwitchToOlderData(view, view.services.byName(spec.name), spec));
@@ -216,7 +220,7 @@ export function checkNoOlderData(moment: Moment, specs: readonly ServiceSpec[], 
  * Returns an epoch that follows all known records, also if the leader's clock has gone back. After a recovery, nodes may
  * still report later ones, which only a user's consent may cover.
  */
-export function computeNextEpoch({ view, now }: Moment, stored: Service | undefined, hasConsent: boolean): number {
+export function computeNextEpoch({ view, now }: ViewAtTime, stored: Service | undefined, hasConsent: boolean): number {
   if (clusterLevel(view) < WRITE_RECORDS_LEVEL) return 0;
   const mayMissRecords = Boolean(view.cluster()?.unsurveyed_nodes.length) && !hasConsent;
   const next = Math.max(

@@ -19,7 +19,7 @@ import {
   describeWorkload,
   findOverlaps,
   isConflict,
-  type Overlap,
+  type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
@@ -30,7 +30,7 @@ import type { DataProblem } from '../../../proto/gen/swarm/v1/DataProblem.js';
 import type { Node, Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import {
-  type Moment,
+  type ViewAtTime,
   describeUnacceptedData,
   findReplacements,
   findSwitchToOlderData,
@@ -62,19 +62,19 @@ interface Candidate {
 interface Finding {
   own: Candidate;
   other: Candidate;
-  overlap: Overlap;
+  overlap: MountOverlap;
   /** The two services have such an overlap already. */
   isPresent: boolean;
 }
 
-export function* findDataProblems(moment: Moment, change: ServiceChange): Steps<DataProblem[]> {
+export function* findDataProblems(moment: ViewAtTime, change: ServiceChange): Steps<DataProblem[]> {
   const ofSharing = yield* findSharingProblems(moment.view, change);
   const after = { ...moment, view: withoutServices(moment.view, change.remove_services) };
   const ofAge = yield* mapInSteps(change.specs, (spec) => findAgeProblems(after, spec));
   return [...ofSharing, ...ofAge.flat()];
 }
 
-function findAgeProblems({ view, now }: Moment, spec: ServiceSpec): DataProblem[] {
+function findAgeProblems({ view, now }: ViewAtTime, spec: ServiceSpec): DataProblem[] {
   const stored = view.services.byName(spec.name);
   if (stored && hasSameDirectories(stored.spec, spec))
     return findUnacceptedData(view, stored).map((found) => ({
@@ -183,7 +183,7 @@ function compareCandidates(own: Candidate, other: Candidate): Finding[] {
   const ofOther = new Set(other.nodes);
   const common = own.nodes.filter((node) => ofOther.has(node));
   const hasFolders = own.workload.mounts.some(({ directory }) => isHostFolder(directory));
-  const compare = (a: Workload, b: Workload): Overlap[] => {
+  const compare = (a: Workload, b: Workload): MountOverlap[] => {
     if (common.length > 0)
       return (hasFolders ? common : common.slice(0, 1)).flatMap((node) => findOverlaps(a, b, node));
     return findOverlaps(a, b).filter((overlap) => isSharedStorage(overlap, own.nodes, other.nodes));

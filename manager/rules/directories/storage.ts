@@ -1,5 +1,5 @@
 import { isHostFolder } from '../../../model/directories/directory.js';
-import type { Overlap, WorkloadMount } from '../../../model/directories/sharing.js';
+import type { MountOverlap, WorkloadMount } from '../../../model/directories/sharing.js';
 import { findingOn } from '../../../model/host-paths/entries.js';
 import type { Node } from '../../../proto/types.js';
 
@@ -9,7 +9,7 @@ export const isOnNetwork = ({ directory, isRemote }: WorkloadMount, nodes: reado
 
 /** Whether both mounts lead to the same files, although their tasks are on different nodes. */
 export const isSharedStorage = (
-  { own, other }: Overlap,
+  { own, other }: MountOverlap,
   ownNodes: readonly Node[],
   otherNodes: readonly Node[],
 ): boolean => isOnNetwork(own, ownNodes) && isOnNetwork(other, otherNodes);

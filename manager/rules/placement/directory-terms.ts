@@ -8,7 +8,7 @@ import {
   findOverlaps,
   hasServerData,
   isConflict,
-  type Overlap,
+  type MountOverlap,
   type Workload,
 } from '../../../model/directories/sharing.js';
 import { bindsOf } from '../../../model/host-paths/binds.js';
@@ -30,7 +30,7 @@ import type { NodeInfo } from './node-info.js';
 /** What has a directory that the task needs. */
 interface Holder {
   workload: Workload;
-  overlap: Overlap;
+  overlap: MountOverlap;
   /** Its task is being stopped, so the wait ends by itself. */
   isLeaving: boolean;
 }
@@ -165,7 +165,7 @@ export class DirectoryTerms implements Demand {
   /** A service keeps its directories between two of its tasks, and while it is stopped. */
   #findLastWriters(node: Node): Holder[] {
     const records = node.description?.write_records ?? [];
-    const findLastWrite = (name: string, { named }: Overlap['own']): WriteRecord | undefined =>
+    const findLastWrite = (name: string, { named }: MountOverlap['own']): WriteRecord | undefined =>
       findLatest(
         records.filter((record) => record.service === name && isSameDirectory(record, named)),
         compareByTime,

@@ -4,7 +4,7 @@ import { mountedVolumes } from '../../../model/stack/own-volumes.js';
 import { hasStack } from '../../rules/objects/removed.js';
 import type { StoreView } from '../../store/types.js';
 
-export interface Evidence {
+export interface OwnershipEvidence {
   stack: string;
   /** Names of the volumes that the user counts as the stack's. */
   named: readonly string[];
@@ -12,13 +12,18 @@ export interface Evidence {
   withSets: readonly string[];
 }
 
-export type Ownership = 'own' | 'foreign' | { staysSince: string };
+export type BackupOwnership = 'own' | 'foreign' | { staysSince: string };
 
 /** An id is the volume's name, perhaps with "@" and a service or a node. */
 export const parseVolumeName = (id: string): string => id.replace(/@.*/, '');
 
 /** `tagged`: the stacks whose sets have included the volume. */
-export function decideOwnership(view: StoreView, evidence: Evidence, id: string, tagged: readonly string[]): Ownership {
+export function decideOwnership(
+  view: StoreView,
+  evidence: OwnershipEvidence,
+  id: string,
+  tagged: readonly string[],
+): BackupOwnership {
   const { stack, named, withSets } = evidence;
   const name = parseVolumeName(id);
   const revisions = [...view.stackRevisions.values()];
