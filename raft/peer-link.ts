@@ -9,6 +9,7 @@ import type { RaftClient } from '../proto/gen/swarm/v1/Raft.js';
 import { Raft } from '../proto/load.js';
 import { asThrown } from '../proto/rpc/client.js';
 import type { Identity } from '../proto/rpc/identity.js';
+import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
 import type { Dialer } from '../proto/rpc/transport.js';
 import type { Message } from './messages.js';
 import { messageBytes, toWire } from './wire.js';
@@ -18,6 +19,8 @@ import { messageBytes, toWire } from './wire.js';
  * the link is restored.
  */
 const ACCEPT_MS: Millis = 2_000;
+/** A member whose host answers may be overloaded. In the end, another of its addresses may serve better. */
+const ACCEPT_EXTENSIONS = 15;
 /** Errors by which the other side refuses this member. */
 const REFUSALS: readonly ErrorCode[] = [
   'NODE_REMOVED',
@@ -59,7 +62,8 @@ export class PeerLink {
   readonly #identity: Identity;
   readonly #client: RaftClient;
   readonly #call: ClientWritableStream<RaftBatchInput>;
-  readonly #cancelTimeout: Cancel;
+  #cancelTimeout: Cancel;
+  #connection: TcpConnection | undefined;
   #accepted = false;
   #ended = false;
   /** Bytes that the connection has not accepted yet. */
@@ -76,8 +80,13 @@ export class PeerLink {
     this.#options = options;
     this.addr = addr;
     this.#identity = dialer.identity.current;
-    this.#client = dialer.connect(Raft, addr, { nodeId: hello.to, keepalive: 'often', unbuffered: true });
-    this.#cancelTimeout = clock.after(ACCEPT_MS, () => this.#finish({ kind: 'timeout' }));
+    this.#client = dialer.connect(Raft, addr, {
+      nodeId: hello.to,
+      keepalive: 'host',
+      unbuffered: true,
+      onConnection: (connection) => (this.#connection = connection),
+    });
+    this.#cancelTimeout = clock.after(ACCEPT_MS, () => void this.#timeOut(ACCEPT_EXTENSIONS));
     this.#call = this.#client.Stream((error) => this.#finish(error ? this.#reasonOf(error) : { kind: 'closed' }));
     this.#call.on('metadata', () => {
       if (this.#ended) return;
@@ -111,6 +120,12 @@ export class PeerLink {
   /** Ends the stream at once. */
   destroy(): void {
     this.#finish({ kind: 'closed' });
+  }
+  async #timeOut(extensions: number): Promise<void> {
+    const mayWait = extensions > 0 && (await this.#connection?.isHostResponsive());
+    if (this.#accepted || this.#ended) return;
+    if (mayWait) this.#cancelTimeout = this.#options.clock.after(ACCEPT_MS, () => void this.#timeOut(extensions - 1));
+    else this.#finish({ kind: 'timeout' });
   }
   #writeWaiting(): void {
     const messages = this.#waiting.splice(0);

@@ -53,14 +53,14 @@ export class Agent {
   takesMore = true;
   ended: Error | 'quietly' | undefined;
 
-  constructor(sessions: Sessions, node: string | Arrival, isAcknowledged?: () => Promise<boolean>) {
+  constructor(sessions: Sessions, node: string | Arrival, isHostResponsive?: () => Promise<boolean>) {
     const wire: Wire = {
       send: (message) => {
         this.got.push(decoded(message));
         return this.takesMore;
       },
       close: (error) => (this.ended = error ?? 'quietly'),
-      ...(isAcknowledged && { isAcknowledged }),
+      ...(isHostResponsive && { isHostResponsive }),
     };
     this.session = sessions.open(typeof node === 'string' ? { id: node, addr: ADDR } : node, wire);
   }
@@ -107,10 +107,10 @@ export async function cluster(...changes: StoreChange[]) {
   dispatcher.start();
   await clock.advance(0);
   const stateOf = (id: string): string => must(store.view.nodes.get(id), id).status.state;
-  /** `isAcknowledged`: what the kernel reports about the connection. Default: the node's kernel does not answer. */
-  const join = async (node: string | Arrival, isAcknowledged?: () => Promise<boolean>): Promise<Agent> => {
+  /** `isHostResponsive`: what the kernel reports about the connection. Default: the node's kernel does not answer. */
+  const join = async (node: string | Arrival, isHostResponsive?: () => Promise<boolean>): Promise<Agent> => {
     await clock.advance(0);
-    const agent = new Agent(sessions, node, isAcknowledged);
+    const agent = new Agent(sessions, node, isHostResponsive);
     agent.session.receive(hello());
     await clock.advance(0);
     return agent;

@@ -3,11 +3,9 @@ import { ServerInterceptingCall, ServerListenerBuilder, type Metadata, type Serv
 import { must } from '../../lib/assert.js';
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { parseAddr } from './address.js';
 import type { Caller, Holder } from './caller.js';
 import { methodName, refusal } from './policy.js';
 import type { SeldomLog } from './strangers.js';
-import { hasAcknowledgedAll } from './tcp-table.js';
 import { toStatus } from './to-status.js';
 
 /** What is known about a call besides its messages. */
@@ -17,8 +15,8 @@ export interface CallFacts {
   method: string;
   /** address:port of the other side, for logs. */
   peer: string;
-  /** Whether the caller's host has acknowledged all that was sent on this connection. */
-  isAcknowledged: () => Promise<boolean>;
+  /** See TcpConnection. False for a connection of another kind. */
+  isHostResponsive: () => Promise<boolean>;
   log: Log;
 }
 
@@ -48,8 +46,7 @@ export interface GateOptions {
   /** Returns why a holder may not call a method, such as "LocalNode.Leave". Without it, holders may call none. */
   refusalByRole?: ((holder: Holder, method: string) => SwarmError | undefined) | undefined;
   peer: string;
-  /** Default: asks this host's kernel. */
-  isAcknowledged?: CallFacts['isAcknowledged'];
+  isHostResponsive?: CallFacts['isHostResponsive'] | undefined;
   log: Log;
   /** Log of refused calls. */
   refusals: Pick<SeldomLog, 'info'>;
@@ -71,11 +68,11 @@ export function gate(options: GateOptions): ServerInterceptor {
 
 /** Returns why a call is refused. If it is not, its handler can find the call's facts from now on. */
 export function admit(path: string, metadata: Metadata, options: GateOptions): SwarmError | undefined {
-  const { peer, log, isAcknowledged = () => hasAcknowledgedAll(parseAddr(peer, 'peer')) } = options;
+  const { peer, log, isHostResponsive = () => Promise.resolve(false) } = options;
   const caller = presently(options);
   const error = whyRefused(path, caller, options);
   if (error) options.refusals.info({ method: path, peer, code: error.code }, error.message);
-  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, isAcknowledged, log });
+  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, isHostResponsive, log });
   return error;
 }
 

@@ -11,6 +11,7 @@ import {
   type requestCallback,
   type ServiceError,
 } from '@grpc/grpc-js';
+import type { Socket } from 'node:net';
 import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
 import { X509Certificate } from 'node:crypto';
 import { SystemClock, type Millis } from '../../lib/clock.js';
@@ -22,6 +23,8 @@ import { AUTHOR_KEY, authorHeader } from './author.js';
 import { readNodeCertificate, ROLE_UNITS } from './certificate.js';
 import { LEVEL_KEY } from './feature-level.js';
 import { secureContext, type Identity, type LiveIdentity } from './identity.js';
+import { closeWhenHostIsGone, SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
+import { withSocketHook } from './tcp-hook.js';
 import { CODE_KEY, fromServiceError } from './wire-error.js';
 
 export type Target =
@@ -35,8 +38,13 @@ export type Target =
   | { addr: string; trust: 'nobody'; /** Whose certificate it presents. */ shows?: LiveIdentity | undefined };
 
 export interface ConnectOptions {
-  /** Detects a lost peer, even while a stream is silent. `seldom`: for connections that every node has. */
+  /**
+   * Detects a lost peer, even while a stream is silent. `often`: also a process that hangs, since a user waits. `host`:
+   * only a host that is gone. `seldom`: for connections that every node has, and that check their peer themselves.
+   */
   keepalive?: keyof typeof PINGS;
+  /** Called when the peer's kernel has accepted a TCP connection, before the TLS handshake. */
+  onConnection?: (connection: TcpConnection) => void;
   /**
    * A write ends when the connection has taken it. Otherwise grpc-js ends it at once, and queues up to a megabyte of
    * messages, so that it could repeat the call.
@@ -44,16 +52,17 @@ export interface ConnectOptions {
   unbuffered?: true;
 }
 
-/**
- * Only detects hosts that are gone. A peer that is merely busy answers late, and a lost connection would cost it even
- * more. Code that must know sooner uses heartbeats, which allow for delays.
- */
+const PING_PERIOD: Millis = 2_500;
 const pings = (every: Millis, timeout: Millis): ChannelOptions => ({
   'grpc.keepalive_time_ms': every,
   'grpc.keepalive_timeout_ms': timeout,
   'grpc.keepalive_permit_without_calls': 1,
 });
-const PINGS = { often: pings(2_500, 6_000), seldom: pings(20_000, 20_000) };
+const PINGS = {
+  often: pings(PING_PERIOD, 6_000),
+  host: pings(PING_PERIOD, SILENCE_MAX),
+  seldom: pings(20_000, SILENCE_MAX),
+};
 const ALWAYS: ChannelOptions = {
   'grpc.max_receive_message_length': limits.message_bytes_max,
   'grpc.max_send_message_length': limits.message_bytes_max,
@@ -88,7 +97,13 @@ export function connect<C extends Client>(
   options: ConnectOptions = {},
 ): C {
   const address = 'unix' in target ? `unix:${target.unix}` : `dns:${target.addr}`;
-  return new Service(address, credentialsFor(target), {
+  const onSocket = (socket: Socket): void => {
+    const connection = wrapSocket(socket);
+    if (options.keepalive === 'host') closeWhenHostIsGone(socket, connection, systemClock, PING_PERIOD);
+    options.onConnection?.(connection);
+  };
+  const credentials = 'unix' in target ? credentialsFor(target) : withSocketHook(credentialsFor(target), onSocket);
+  return new Service(address, credentials, {
     ...ALWAYS,
     ...(options.keepalive && PINGS[options.keepalive]),
     ...(options.unbuffered && { 'grpc.per_rpc_retry_buffer_size': 0 }),

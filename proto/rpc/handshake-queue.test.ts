@@ -20,13 +20,13 @@ async function turns(count: number): Promise<void> {
   for (let turn = 0; turn < count; turn++) await nextTurn();
 }
 
-test('handshakes: a few begin in each turn, the newest first, with all that their clients have sent', async () => {
+test('handshakes: a few begin in each turn, the oldest first, with all that their clients have sent', async () => {
   const { begun, connect } = setUp();
   for (const name of 'abcde') connect(name, '!');
   await turns(2);
-  assert.deepEqual(begun, ['d!', 'e!']);
+  assert.deepEqual(begun, ['a!', 'b!']);
   await turns(2);
-  assert.deepEqual(begun, ['d!', 'e!', 'b!', 'c!', 'a!']);
+  assert.deepEqual(begun, ['a!', 'b!', 'c!', 'd!', 'e!']);
 });
 
 test('handshakes: none begins for a client that has left, is silent, or sends too much', async () => {

@@ -1,9 +1,9 @@
 /**
  * Lets connections begin their TLS handshakes at the rate that this process can serve.
  *
- * Node.js accepts one connection in each turn of its event loop. If each of them costs a handshake, a crowd waits in
- * the kernel for longer than its patience. The server then works only for clients that have left, while they get in
- * line again. So connections are taken from the kernel first, and wait here, where those that end cost nothing.
+ * Node.js accepts one connection in each turn of its event loop. If each of them costs a handshake, the connections of
+ * managers wait in the kernel behind those of all agents. So connections are taken from the kernel first, and wait here,
+ * where those that end cost nothing.
  */
 import type { Duplex } from 'node:stream';
 import { atEndOfTurn } from '../../lib/clock.js';
@@ -62,10 +62,9 @@ export class HandshakeQueue<Socket extends Duplex> {
       if (this.#waiting.size > 0) this.#plan();
     });
   }
-  /** The newest go first. The oldest are about to give up, and may do so in the middle of their handshake. */
   #serve(): void {
     this.#turnsWaited = 0;
     const present = [...this.#waiting].filter(([socket]) => !this.#fresh.has(socket));
-    for (const [, handOver] of present.slice(-limits.handshakes_per_turn_max)) handOver();
+    for (const [, handOver] of present.slice(0, limits.handshakes_per_turn_max)) handOver();
   }
 }

@@ -16,7 +16,8 @@ import { HandshakeQueue } from './handshake-queue.js';
 import { secureContext, type LiveIdentity } from './identity.js';
 import { peerChain } from './peer-chain.js';
 
-const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** Either side may be overloaded. Silent clients cannot use up the port meanwhile: see connections.ts. */
+const HANDSHAKE_TIMEOUT_MS = 60_000;
 /** The agents of a lost manager connect at once. The kernel drops those that do not fit, and they wait for a second. */
 const BACKLOG = 4096;
 /** Name of plain connections in the TLS handshake (RFC 7301), see tunnel.ts. */

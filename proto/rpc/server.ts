@@ -12,6 +12,7 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import type { X509Certificate } from 'node:crypto';
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Clock, Millis } from '../../lib/clock.js';
@@ -26,16 +27,13 @@ import { verifyNodeCertificate, verifyOrigin, type NodeCertificateFacts } from '
 import type { LiveIdentity } from './identity.js';
 import { listenTls, listenUnix, type Connection, type Listener } from './listener.js';
 import { EvictingPool, SeldomLog } from './strangers.js';
+import { closeWhenHostIsGone, SILENCE_MAX, wrapSocket, type TcpConnection } from './tcp-connection.js';
 import { tunnelId } from './tunnel.js';
 
-/** A client that has vanished is noticed after the sum of these. */
 const PING_EVERY_MS = 10_000;
-const PING_TIMEOUT_MS = 20_000;
-/**
- * A connection without calls ends after this time. If a client is closed while it connects, grpc-js (1.14)
- * still completes the connection. It has no owner then, but pings keep it alive. A client that still needs one
- * opens another with its next call.
- */
+/** Known callers keep their connections while their hosts answer: see tcp-connection.ts. */
+const STRANGERS_PING_TIMEOUT_MS = 20_000;
+/** A connection without calls ends after this time. A client that still needs one opens another with its next call. */
 const IDLE_MS = 30_000;
 /** How long streams may continue after their connection's certificate has expired, or its root is no longer trusted. */
 const EXPIRY_GRACE_MS = 10_000;
@@ -98,7 +96,7 @@ export class RpcServer {
     const always = {
       'grpc.max_send_message_length': limits.message_bytes_max,
       'grpc.keepalive_time_ms': PING_EVERY_MS,
-      'grpc.keepalive_timeout_ms': PING_TIMEOUT_MS,
+      'grpc.keepalive_timeout_ms': SILENCE_MAX,
       'grpc.max_connection_idle_ms': options.idleMs ?? IDLE_MS,
       'grpc.enable_channelz': 0,
     };
@@ -106,6 +104,7 @@ export class RpcServer {
     this.#forStrangers = new Server({
       ...always,
       'grpc.max_receive_message_length': limits.stranger_message_bytes_max,
+      'grpc.keepalive_timeout_ms': STRANGERS_PING_TIMEOUT_MS,
       'grpc.max_concurrent_streams': limits.stranger_calls_max,
     });
     this.#strangers = new EvictingPool(options.strangersMax ?? connectionsMax('strangers'));
@@ -227,6 +226,7 @@ export class RpcServer {
     if (this.#closing) return void socket.destroy();
     const isStranger = caller.kind === 'anonymous';
     const refusals = isStranger ? this.#strangersLog : this.#log;
+    const connection = this.#watchHost(socket);
     const credentials = experimental.createServerCredentialsWithInterceptors(ServerCredentials.createInsecure(), [
       gate({
         caller,
@@ -235,6 +235,7 @@ export class RpcServer {
         isReader: this.#isReader,
         refusalByRole: this.#refusalByRole,
         peer,
+        isHostResponsive: connection && (() => connection.isHostResponsive()),
         log: this.#log,
         refusals,
       }),
@@ -244,6 +245,14 @@ export class RpcServer {
     socket.on('error', (error: Error) => this.#log.debug({ peer, reason: error.message }, 'a connection broke'));
     this.#keep(socket, { injector, ...(isTrusted && { isTrusted }) }, until);
     injector.injectConnection(socket);
+  }
+
+  /** Returns undefined if the socket is not one of TCP. */
+  #watchHost(socket: Duplex): TcpConnection | undefined {
+    if (!(socket instanceof Socket) || socket.remotePort === undefined) return undefined;
+    const connection = wrapSocket(socket);
+    closeWhenHostIsGone(socket, connection, this.#clock, PING_EVERY_MS);
+    return connection;
   }
 
   /** Keeps the connection until it closes, or its certificate has expired. */

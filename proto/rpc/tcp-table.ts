@@ -11,35 +11,48 @@ import type { HostPort } from './address.js';
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 const ESTABLISHED = '01';
 const LISTEN = '0A';
+/**
+ * One retransmission may be due to a single lost packet. The kernel times them by the round trips of the connection,
+ * so the second follows after about 0.8 s in a local network, however busy this process is.
+ */
+const RETRANSMISSIONS_MAX = 1;
+
+export interface ConnectionId {
+  localPort: number;
+  peer: HostPort;
+}
 
 /** The tables have a line for each connection, so all who ask at the same time share one reading. */
 const reading = new SingleFlight(async () => {
   const tables = await Promise.all(TABLES.map((path) => readFile(path, 'utf8').catch(() => '')));
-  return unacknowledgedBytes(tables.join('\n'));
+  return parseRetransmissions(tables.join('\n'));
 });
 
 /**
- * Whether the host at the other end of an open connection has acknowledged everything that was sent. Also false if
- * there is no such connection, or if the kernel does not report this (not Linux).
+ * Whether the host at the other end of a connection acknowledges what is sent to it. False if the connection is closed,
+ * or if the kernel does not report this (not Linux).
  */
-export async function hasAcknowledgedAll(peer: HostPort): Promise<boolean> {
-  const unacknowledged = (await reading.ask())(peer);
-  return unacknowledged.length > 0 && unacknowledged.every((bytes) => bytes === 0);
+export async function isAcknowledging(connection: ConnectionId): Promise<boolean> {
+  const retransmissions = (await reading.ask())(connection);
+  return retransmissions !== undefined && retransmissions <= RETRANSMISSIONS_MAX;
 }
 
 /**
- * Reads a table as in proc(5). Returns a function that finds how many bytes wait for an acknowledgement, for each open
- * connection to a peer.
+ * Reads a table as in proc(5). Returns a function that finds how often the kernel has repeated itself on an open
+ * connection without an answer. Probes count too: it sends those while the connection is idle, while the peer's buffer
+ * is full, and while there is no route.
  */
-export function unacknowledgedBytes(table: string): (peer: HostPort) => number[] {
+export function parseRetransmissions(table: string): (connection: ConnectionId) => number | undefined {
   const open = table.split('\n').flatMap((line) => {
-    const [, , remote = '', state, queues = ''] = line.trim().split(/\s+/, 5);
+    const [, local = '', remote = '', state, , , segments = '', , probes = ''] = line.trim().split(/\s+/, 9);
+    if (state !== ESTABLISHED) return [];
     const [host = '', port = ''] = remote.split(':');
-    return state === ESTABLISHED ? [{ host, port: parseInt(port, 16), bytes: parseInt(queues, 16) }] : []; // "sent:received"
+    const ports = `${parseInt(local.slice(-4), 16)} ${parseInt(port, 16)}`;
+    return { ports, host, count: Math.max(parseInt(segments, 16), parseInt(probes, 10)) };
   });
-  const byPort = groupBy(open, ({ port }) => port);
-  return (peer) =>
-    (byPort.get(peer.port) ?? []).filter(({ host }) => hostOf(host) === plainHost(peer.host)).map(({ bytes }) => bytes);
+  const byPorts = groupBy(open, ({ ports }) => ports);
+  return ({ localPort, peer }) =>
+    byPorts.get(`${localPort} ${peer.port}`)?.find(({ host }) => hostOf(host) === plainHost(peer.host))?.count;
 }
 
 /** Returns the addresses of the listening sockets in such a table. */

@@ -4,6 +4,7 @@ import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { NodeCertificateFacts } from './certificate.js';
 import { connect, type ClientConstructor, type ConnectOptions } from './client.js';
+import { probeHost, type HostProbeResult } from './host-probe.js';
 import type { LiveIdentity } from './identity.js';
 import { probe, whoAnswers } from './probe.js';
 import { RpcServer, type Standings } from './server.js';
@@ -20,6 +21,8 @@ export interface Dialer {
   connect<C extends Client>(Service: ClientConstructor<C>, addr: string, options?: DialOptions): C;
   /** Resolves if this manager answers there. Throws UNREACHABLE with the reason. */
   probe(addr: string, nodeId: string): Promise<void>;
+  /** Asks the kernel of any host, with or without a manager. */
+  probeHost(addr: string): Promise<HostProbeResult>;
   /** Returns who the manager there claims to be, or undefined if none answers. */
   whoAnswers(addr: string): Promise<NodeCertificateFacts | undefined>;
 }
@@ -39,6 +42,7 @@ export const tlsDialer = (identity: LiveIdentity, clock: Clock): Dialer => ({
   connect: (Service, addr, { nodeId, ...options } = {}) =>
     connect(Service, { addr, identity, ...(nodeId !== undefined && { nodeId }) }, options),
   probe: (addr, nodeId) => probe({ addr, identity, nodeId, clock }),
+  probeHost: (addr) => probeHost(addr, clock),
   whoAnswers: (addr) => whoAnswers(addr, clock),
 });
 

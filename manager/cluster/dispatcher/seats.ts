@@ -10,7 +10,7 @@ export interface Relay {
   readonly link: Link<FromLeader>;
   readonly since: Millis;
   /** Whether the manager's kernel has acknowledged everything that was sent. Missing if that cannot be known. */
-  readonly isAcknowledged?: (() => Promise<boolean>) | undefined;
+  readonly isHostResponsive?: (() => Promise<boolean>) | undefined;
   readonly seats: Set<Seat>;
   /** How many of its sessions have missed heartbeats. */
   late: number;

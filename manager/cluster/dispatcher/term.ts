@@ -25,7 +25,7 @@ export interface TermOptions extends ReceptionOptions, Pick<PresenceOptions, 'de
 }
 
 /** A manager that links to the leader. */
-export type Caller = Pick<Relay, 'managerId' | 'isAcknowledged'>;
+export type Caller = Pick<Relay, 'managerId' | 'isHostResponsive'>;
 
 export class Term {
   readonly checks: NetworkChecks;
@@ -69,7 +69,7 @@ export class Term {
     this.#liveness = new Liveness({
       clock,
       ask: (id) => this.#answerBeat(relay(id)),
-      answers: async (id) => (await relay(id).isAcknowledged?.()) === true,
+      answers: async (id) => (await relay(id).isHostResponsive?.()) === true,
       busy: (id) => this.#noteBusy(relay(id), true),
       recovered: (id) => this.#noteBusy(relay(id), false),
       expired: (id) => this.#lose(relay(id), swarmError('CANCELLED', { why: 'no beat came in time' }), RELAY_GRACE),

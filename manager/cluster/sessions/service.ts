@@ -24,7 +24,7 @@ export function sessionHandler(
       session = sessions.open(node, {
         send: (encoded) => call.write(encoded as ManagerMessageInput), // see proto/load.ts
         close: (error) => (error ? endWithError(call, error) : call.end()),
-        isAcknowledged: factsOf(call).isAcknowledged,
+        isHostResponsive: factsOf(call).isHostResponsive,
       });
     } catch (error) {
       return endWithError(call, error);

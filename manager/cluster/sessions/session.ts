@@ -17,7 +17,7 @@ export interface Wire {
   send: (message: Buffer) => boolean;
   close: (error?: Error) => void;
   /** Whether the node's kernel has acknowledged everything that was sent. Missing if that cannot be known. */
-  isAcknowledged?: () => Promise<boolean>;
+  isHostResponsive?: () => Promise<boolean>;
 }
 
 interface Options {
@@ -96,8 +96,8 @@ export class Session {
   release(task: Task): void {
     if (this.#withheld.delete(task.id)) this.note({ nodeId: this.nodeId, update: task });
   }
-  async isAcknowledged(): Promise<boolean> {
-    return (await this.#wire.isAcknowledged?.()) === true;
+  async isHostResponsive(): Promise<boolean> {
+    return (await this.#wire.isHostResponsive?.()) === true;
   }
 
   /** Sends a message, ahead of the changes that are only recorded. */

@@ -126,7 +126,7 @@ export class Sessions {
     this.#liveness = new Liveness({
       clock,
       ask: (id) => guest(id).session.send(HEARTBEAT),
-      answers: (id) => guest(id).session.isAcknowledged(),
+      answers: (id) => guest(id).session.isHostResponsive(),
       busy: (id) => this.#tell(guest(id), { busy: { is_busy: true } }),
       recovered: (id) => this.#tell(guest(id), { busy: { is_busy: false } }),
       expired: (id) => this.#endSilent(guest(id)),
