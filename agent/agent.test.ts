@@ -207,7 +207,9 @@ test('agent: there is no session while the engine is unreachable; afterwards its
   engine.disconnect();
   await clock.advance(1000);
   assert.equal(transport.links, 0);
-  assert.deepEqual(transport.sent().at(-1), { farewell: { why: 'its container engine does not answer' } });
+  assert.deepEqual(transport.sent().at(-1), {
+    farewell: { why: 'its container engine does not answer', keeps_containers: true },
+  });
   engine.connect();
   await clock.advance(10_000);
   transport.receive(welcome);

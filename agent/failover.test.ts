@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { must } from '../lib/assert.js';
 import { Backoff } from '../lib/backoff.js';
 import { SimClock } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
@@ -45,14 +46,17 @@ class Managers implements Transport {
   }
   open(addr: string): Link {
     this.tried.push({ addr, at: this.#clock.monotonic() });
+    let own: SessionEvents | undefined;
     return {
       session: (events) => {
+        own = events;
         this.#open.set(addr, events);
         this.#answer(addr, events);
         return { send: (message) => void this.sent.push({ addr, message }) };
       },
       publishLogs: () => assert.fail('no logs here'),
-      close: () => void this.#open.delete(addr),
+      isHostResponsive: () => Promise.resolve(this.#isUp(addr)),
+      close: () => void (this.#open.get(addr) === own && this.#open.delete(addr)),
     };
   }
   knock(addr: string, signal: AbortSignal): Promise<boolean> {
@@ -67,11 +71,21 @@ class Managers implements Transport {
   end(addr: string, reason: Error): void {
     this.#open.get(addr)?.onEnd(reason);
   }
+  /** Lets a busy manager take up the connection that waits there. */
+  resume(addr: string): void {
+    this.set({ [addr]: 'leads' });
+    this.#answer(addr, must(this.#open.get(addr), 'a connection'));
+  }
+  #isUp(addr: string): boolean {
+    return !['dead', 'black hole'].some((state) => state === this.now.get(addr));
+  }
   #answer(addr: string, events: SessionEvents): void {
     const manager = this.now.get(addr) ?? 'dead';
-    if (manager === 'black hole' || manager === 'busy') return;
+    if (manager === 'black hole') return;
     const answer = (): void => {
       if (manager === 'dead') return events.onEnd(swarmError('UNREACHABLE', { addr, detail: 'refused' }));
+      events.onAccepted();
+      if (manager === 'busy') return;
       events.onConnected();
       if (manager === 'leads') events.onMessage({ welcome: WELCOME });
       else if (manager !== 'silent') events.onEnd(swarmError('RAFT_NOT_LEADER', { hint: '' }, manager));
@@ -178,15 +192,15 @@ test('fail-over: hosts that drop all packets cost a second each', async () => {
   await end();
 });
 
-test('fail-over: a manager whose host answers gets more time for the handshake, but not forever', async () => {
-  const { clock, end, path } = setUp({ a: 'busy', b: 'leads' });
+test('fail-over: a manager whose host answers gets more time for the handshake, and then another is tried too', async () => {
+  const { clock, transport, end, path } = setUp({ a: 'busy', b: 'leads' });
   const since = clock.monotonic();
   await clock.advance(5_000);
-  assert.equal(path(since), 'a@0 b@4500');
+  assert.deepEqual([path(since), transport.sessions], ['a@0 b@4000', ['b']]);
   await end();
 });
 
-test('fail-over: in a large cluster whose managers are all busy, the agent keeps its place at the second', async () => {
+test('fail-over: if all managers are busy, the agent keeps its place at each, until one connects or its host dies', async () => {
   const { clock, transport, end, path } = setUp({ a: 'leads', b: 'busy', c: 'busy' });
   await clock.advance(10_000);
   transport.say('a', { welcome: { ...WELCOME, connect_patience: 3_000, return_within: 2_500 } });
@@ -194,8 +208,46 @@ test('fail-over: in a large cluster whose managers are all busy, the agent keeps
   transport.set({ a: 'busy' });
   transport.end('a', lost('a'));
   const since = clock.monotonic();
-  await clock.advance(150_000);
-  assert.equal(path(since), 'b@1250 c@17750 a@139250');
+  await clock.advance(250_000);
+  assert.deepEqual([path(since), transport.sessions], ['b@1250 c@16250 a@31250', ['b', 'c', 'a']]);
+  transport.set({ c: 'black hole' });
+  await clock.advance(10_000);
+  assert.match(path(since), /^c@/, 'a new attempt');
+  transport.resume('b');
+  await clock.advance(0);
+  assert.deepEqual(transport.sessions, ['b']);
+  await end();
+});
+
+/** The agent has a session with a, which answers no heartbeat from now on, although its host does. */
+async function setUpStall(others: Record<string, Manager>) {
+  const scene = setUp({ a: 'leads', ...others });
+  await scene.clock.advance(10_000);
+  scene.transport.say('a', { welcome: { ...WELCOME, answers_heartbeats: true } });
+  scene.transport.sent.splice(0);
+  return scene;
+}
+
+test('fail-over: a session with a stalled manager ends only when another manager has sent its welcome', async () => {
+  const { clock, transport, end } = await setUpStall({ b: 'silent' });
+  await clock.advance(15_000);
+  assert.deepEqual(transport.sessions, ['a', 'b']);
+  assert.equal(transport.sent.filter(({ message }) => message.heartbeat).length, 8, 'one in two periods');
+  transport.say('b', { welcome: WELCOME });
+  assert.deepEqual(transport.sessions, ['b']);
+  await end();
+});
+
+test('fail-over: a stalled manager that answers again keeps the session, and the other handshake ends', async () => {
+  const { clock, transport, end } = await setUpStall({ b: 'busy' });
+  await clock.advance(5_000);
+  assert.deepEqual(transport.sessions, ['a', 'b']);
+  transport.tried.splice(0);
+  for (let beat = 0; beat < 20; beat++) {
+    transport.say('a', { heartbeat: { delay: 0 } });
+    await clock.advance(500);
+  }
+  assert.deepEqual([transport.sessions, transport.tried], [['a'], []]);
   await end();
 });
 

@@ -15,7 +15,7 @@ import type { AttachedContainer } from '../proto/types.js';
 import type { Proxy } from './ingress/proxy.js';
 import type { Paths } from './network/paths/paths.js';
 import type { Outcome } from './network/record-reconciler.js';
-import type { Reply } from './session.js';
+import type { Reply } from './session-receiver.js';
 
 /** The node checks its networks this often anyway, which finds most solutions. */
 const RETRY_MOST: Millis = 10_000;

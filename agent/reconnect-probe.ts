@@ -44,13 +44,3 @@ export async function untilBack(
     over.abort();
   }
 }
-
-/** Whether the host of a manager answers, if an attempt has not connected after some time. False once it is aborted. */
-export async function isBusy(
-  addr: string,
-  { clock, knock, after, signal }: { clock: Clock; knock: Knock; after: Millis; signal: AbortSignal },
-): Promise<boolean> {
-  await pause(clock, after, signal);
-  const isOver = (): boolean => signal.aborted;
-  return !isOver() && (await knock(addr, signal)) && !isOver();
-}

@@ -7,11 +7,13 @@ import { assertEvery } from '../lib/testing/every.js';
 import { Route, type Ended } from './route.js';
 
 const dead = (addr: string): Ended => ({
+  addr,
   reason: swarmError('UNREACHABLE', { addr, detail: 'refused' }),
   connectedAfter: undefined,
   lasted: 0,
 });
 const notLeader = (leader?: string): Ended => ({
+  addr: 'a',
   reason: swarmError('RAFT_NOT_LEADER', { hint: '' }, leader === undefined ? {} : { leader }),
   connectedAfter: 1,
   lasted: 0,
@@ -24,7 +26,7 @@ function walk(route: Route, known: string[], answers: (addr: string) => Ended, s
   for (let i = 0; i < steps; i++) {
     const step = route.next(known);
     path.push('pause' in step ? '...' : step.addr);
-    if (!('pause' in step)) route.ended(answers(step.addr));
+    if (!('pause' in step)) route.ended({ ...answers(step.addr), addr: step.addr });
   }
   return path.join(' ');
 }
@@ -108,7 +110,7 @@ test('route: the agents of a lost manager spread over the others, with the patie
     const route = fresh(seed);
     route.patience = 3_000;
     walk(route, ['a', 'b', 'c'], () => lostAfter(60_000), 1);
-    return JSON.stringify(route.next(['a', 'b', 'c']));
+    return JSON.stringify(route.next(['a', 'b', 'c']), ['addr', 'connectTimeout']);
   });
   assert.deepEqual([...new Set(firsts)].sort(), [
     '{"addr":"b","connectTimeout":3000}',

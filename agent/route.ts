@@ -17,9 +17,7 @@ import type { Random } from '../lib/random.js';
  * attempts may have to pause.
  */
 const STEADY: Millis = 1_000;
-/**
- * TCP and TLS take a few round trips. A manager that needs longer is dead, or so slow that another one serves better.
- */
+/** TCP takes one round trip. A manager that needs longer is dead, or its network is so slow that another serves better. */
 const CONNECT_TIMEOUT: Millis = 1_000;
 /** If no manager can be reached, the network or this host may be slow. So each such round allows more time. */
 const CONNECT_TIMEOUT_MAX: Millis = 8_000;
@@ -32,19 +30,33 @@ const OF_LAST_CONNECT = 3;
 const STARTS = 60;
 /** These reasons usually end all sessions of a manager at once. */
 const ENDS_ALL = ['UNREACHABLE', 'RAFT_NOT_LEADER', 'RAFT_STOPPED'] as const;
-/** A manager whose host answers gets this many times the usual time for a connection. */
+/** A manager whose host has accepted the connection gets this many times as long, before the next one is tried too. */
 const WHEN_BUSY = 4;
 /**
- * The same in a large cluster, in multiples of `returnWithin`: 15 s and two minutes with 1,000 nodes. After the first,
- * there is still time to find another manager before the node is down.
+ * Time from the connection to the welcome. A manager without a leader says so soon. Otherwise the leader first stores
+ * this node's state. Raft gives that up after 4 s without a majority, or after 15 s if managers are slow.
  */
-const IN_A_CROWD = { first: 6, later: 48 };
+const WELCOME_TIMEOUT: Millis = 20_000;
+/**
+ * The same two in a large cluster, in multiples of `returnWithin`: 15 s and two minutes with 1,000 nodes. The other
+ * managers are probably busy with the handshakes of a crowd too.
+ */
+const IN_A_CROWD = { handshake: 6, welcome: 48 };
+
+/** The timeouts are those of the phases in manager-connection.ts. */
+export interface Attempt {
+  addr: string;
+  connectTimeout: Millis;
+  handshakeTimeout: Millis;
+  welcomeTimeout: Millis;
+}
 
 /** `isDead`: no manager could be reached in the round before the pause. */
-export type Step = { addr: string; connectTimeout: Millis } | { pause: Millis; isDead: boolean };
+export type Step = Attempt | { pause: Millis; isDead: boolean };
 
-/** How an attempt has ended, which may have become a session. */
+/** How an attempt has ended or become slow. It may have become a session before. */
 export interface Ended {
+  addr: string;
   reason: Error;
   /** Time until the manager was connected. Undefined if it never was. */
   connectedAfter: Millis | undefined;
@@ -60,7 +72,6 @@ export class Route {
   readonly #backoff: Backoff;
   readonly #random: Random;
   readonly #tried = new Set<string>();
-  #current = '';
   #leader: string | undefined;
   #lost: string | undefined;
   /** Where the order of the other managers begins, from 0 to 1. */
@@ -69,16 +80,16 @@ export class Route {
   #lastConnect: Millis = 0;
   /** Successive rounds in which no manager could be reached. */
   #deadRounds = 0;
-  /** The managers that were busy since the last session. */
-  readonly #foundBusy = new Set<string>();
 
   constructor(backoff: Backoff, random: Random) {
     this.#backoff = backoff;
     this.#random = random;
   }
 
-  /** `known`: addresses of managers, best first. */
-  next(known: readonly string[]): Step {
+  /** `known`: addresses of managers, best first. `pending`: those at which a slow attempt still waits. */
+  next(known: readonly string[], pending: readonly string[] = []): Step {
+    for (const addr of pending) this.#tried.add(addr);
+    this.#hasReachedAny ||= pending.length > 0;
     const others = known.filter((addr) => addr !== this.#lost);
     const order = [this.#leader, ...others.slice(Math.floor(this.#start * others.length)), ...others, ...known];
     const addr = order.find((candidate) => candidate !== undefined && !this.#tried.has(candidate));
@@ -88,26 +99,16 @@ export class Route {
       return { pause: this.#backoff.next(), isDead: this.#deadRounds > 0 };
     }
     this.#tried.add(addr);
-    this.#current = addr;
     const doublings = Math.min(this.#deadRounds, 3); // 2 ** 3 reaches the maximum
     const usual = Math.max(CONNECT_TIMEOUT, this.patience, OF_LAST_CONNECT * this.#lastConnect);
-    return { addr, connectTimeout: Math.min(CONNECT_TIMEOUT_MAX, usual * 2 ** doublings) };
-  }
-
-  /**
-   * Called when the manager's host answers, but the connection is not there yet. Returns how much longer to wait. The
-   * manager may hang, so the first wait is short. If others are no quicker, they are busy with the handshakes of a
-   * crowd, and each new attempt adds to their load.
-   */
-  busy(connectTimeout: Millis): Millis {
-    this.#foundBusy.add(this.#current);
-    this.#hasReachedAny ||= this.returnWithin > 0; // a crowd must not knock at the others all the time
-    if (this.#foundBusy.size > 1) return Math.max(CONNECT_TIMEOUT_MAX, this.crowdTime);
-    return Math.max(Math.min(CONNECT_TIMEOUT_MAX, WHEN_BUSY * connectTimeout), IN_A_CROWD.first * this.returnWithin);
-  }
-  /** How long overloaded managers may need to serve all agents of a lost one. 0 in a small cluster. */
-  get crowdTime(): Millis {
-    return IN_A_CROWD.later * this.returnWithin;
+    const connectTimeout = Math.min(CONNECT_TIMEOUT_MAX, usual * 2 ** doublings);
+    const whenBusy = Math.min(CONNECT_TIMEOUT_MAX, WHEN_BUSY * connectTimeout);
+    return {
+      addr,
+      connectTimeout,
+      handshakeTimeout: Math.max(whenBusy, IN_A_CROWD.handshake * this.returnWithin),
+      welcomeTimeout: Math.max(WELCOME_TIMEOUT, IN_A_CROWD.welcome * this.returnWithin),
+    };
   }
 
   /** Called when a manager is reachable again: begins a new round without a pause. */
@@ -117,14 +118,13 @@ export class Route {
     this.#beginRound();
   }
 
-  /** Called when the last attempt or session has ended. Returns how long to wait before the next step. */
-  ended({ reason, connectedAfter, lasted }: Ended): Millis {
+  /** Called when an attempt or a session has ended, or has become slow. Returns how long to wait before the next step. */
+  ended({ addr, reason, connectedAfter, lasted }: Ended): Millis {
     if (lasted >= STEADY) {
       this.#backoff.reset();
       this.#deadRounds = 0;
-      this.#foundBusy.clear();
       this.#beginRound();
-      this.#lost = this.#current;
+      this.#lost = addr;
       this.#start = this.#random.int(STARTS) / STARTS;
     }
     this.#hasReachedAny ||= connectedAfter !== undefined;

@@ -206,6 +206,7 @@ test('session: a manager without a leader is the reason for its absence, rather 
 test('session: passes the manager’s other messages to their handlers', async () => {
   const { clock, transport, events, end } = setUp(['a']);
   await clock.advance(0);
+  transport.receive(welcome);
   transport.receive({
     managers: {
       addrs: ['a', 'b'],
@@ -222,7 +223,7 @@ test('session: passes the manager’s other messages to their handlers', async (
   assert.deepEqual(events, ['managers a,b, worker', 'log l', 'cancel l', 'ended']);
 });
 
-test('session: leaves a manager that does not answer heartbeats, and waits longer if earlier answers were late', async () => {
+test('session: leaves a manager whose host does not answer, and waits longer if the managers are late', async () => {
   const { clock, transport, end } = setUp(['a', 'b']);
   const answering = { welcome: { ...welcome.welcome, answers_heartbeats: true } };
   await clock.advance(0);
@@ -230,11 +231,10 @@ test('session: leaves a manager that does not answer heartbeats, and waits longe
   await clock.advance(2.5 * PERIOD - 1);
   assert.deepEqual(transport.opened, ['a']);
   await clock.advance(1);
-  assert.deepEqual(transport.opened, ['a', 'b']);
+  assert.deepEqual([transport.opened, transport.links], [['a', 'b'], 1]);
   transport.receive(answering);
-  await clock.advance(2 * PERIOD);
-  transport.receive({ heartbeat: {} }); // after four heartbeats
-  await clock.advance(4.5 * PERIOD - 1);
+  transport.receive({ heartbeat: { delay: PERIOD } });
+  await clock.advance(5.5 * PERIOD - 1);
   assert.deepEqual(transport.opened, ['a', 'b']);
   await clock.advance(1);
   assert.equal(transport.opened.length, 3);

@@ -28,7 +28,7 @@ async function setUp(t: TestContext, handlers: Partial<DispatcherHandlers>) {
       error ? reject(error) : resolve(),
     );
   });
-  const link = new GrpcLink('manager', connect(Dispatcher, { unix }));
+  const link = new GrpcLink('manager', () => connect(Dispatcher, { unix }));
   t.after(async () => {
     link.close();
     server.forceShutdown();
@@ -60,7 +60,7 @@ test('transport: messages go both ways; the end of the session by the manager is
       ends.push(reason);
       resolve();
     };
-    const stream = link.session({ onConnected, onMessage, onEnd });
+    const stream = link.session({ onAccepted: () => undefined, onConnected, onMessage, onEnd });
     stream.send({ hello: { description: { hostname: 'h1' } } });
   });
   await ended;
@@ -75,7 +75,9 @@ test('transport: messages go both ways; the end of the session by the manager is
 test('transport: a killed manager ends the session', async (t) => {
   const { server, link } = await setUp(t, { Session: (call) => void call.write({ managers: { addrs: ['a'] } }) });
   const onMessage = (): void => server.forceShutdown();
-  const reason = await new Promise<Error>((onEnd) => link.session({ onConnected: () => undefined, onMessage, onEnd }));
+  const reason = await new Promise<Error>((onEnd) =>
+    link.session({ onAccepted: () => undefined, onConnected: () => undefined, onMessage, onEnd }),
+  );
   assert.ok(hasCode(reason, 'UNREACHABLE') || hasCode(reason, 'CANCELLED'), reason.message);
 });
 
@@ -87,7 +89,7 @@ test('transport: a manager that does not lead ends the session and names the lea
     },
   });
   const reason = await new Promise<Error>((onEnd) => {
-    link.session({ onConnected: () => undefined, onMessage: () => undefined, onEnd });
+    link.session({ onAccepted: () => undefined, onConnected: () => undefined, onMessage: () => undefined, onEnd });
   });
   assert.ok(reason instanceof SwarmError && reason.code === 'RAFT_NOT_LEADER');
   assert.equal(reason.leader, '10.0.0.2:2377');
@@ -97,26 +99,31 @@ test('transport: the session ends if nothing listens at the address', async (t) 
   const { server, link } = await setUp(t, {});
   server.forceShutdown();
   const onConnected = (): never => assert.fail('nobody is there');
-  const reason = await new Promise<Error>((onEnd) => link.session({ onConnected, onMessage: () => undefined, onEnd }));
+  const reason = await new Promise<Error>((onEnd) =>
+    link.session({ onAccepted: () => undefined, onConnected, onMessage: () => undefined, onEnd }),
+  );
   assert.ok(hasCode(reason, 'UNREACHABLE'), reason.message);
 });
 
-test('transport: a host that accepts the connection but sends nothing does not count as connected', async (t) => {
+test('transport: a host that accepts the connection but sends nothing is not connected, and its handshake ends with the link', async (t) => {
   const sockets: Socket[] = [];
   const mute = createServer((socket) => void sockets.push(socket));
   await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
   const addr = `127.0.0.1:${(mute.address() as AddressInfo).port}`;
-  const link = new GrpcLink(addr, connect(Dispatcher, { addr, trust: 'nobody' }));
+  const link = new GrpcLink(addr, (options) => connect(Dispatcher, { addr, trust: 'nobody' }, options));
   t.after(() => {
     for (const socket of sockets) socket.destroy();
     mute.close();
   });
   const onConnected = (): never => assert.fail('it has proven nothing');
   const onEnd = (): never => assert.fail('we close the link ourselves');
-  link.session({ onConnected, onMessage: () => undefined, onEnd });
+  const onAccepted = t.mock.fn();
+  link.session({ onAccepted, onConnected, onMessage: () => undefined, onEnd });
   const [socket] = (await once(mute, 'connection')) as [Socket];
   await once(socket, 'data'); // the client's first message of the TLS handshake
+  assert.deepEqual([onAccepted.mock.callCount(), await link.isHostResponsive()], [1, true]);
   link.close();
+  await once(socket, 'close');
 });
 
 test('transport: log lines arrive in order; after the manager’s answer no more can be sent', async (t) => {
@@ -151,9 +158,14 @@ test('transport: a link that found no manager does not reconnect after it is clo
   const { port } = server.address() as AddressInfo;
   t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
   const client = connect(Dispatcher, { addr: `127.0.0.1:${port}`, trust: 'nobody' });
-  const link = new GrpcLink('manager', client);
+  const link = new GrpcLink('manager', () => client);
   await new Promise((resolve) => {
-    const stream = link.session({ onConnected: () => assert.fail(), onMessage: () => assert.fail(), onEnd: resolve });
+    const stream = link.session({
+      onAccepted: () => undefined,
+      onConnected: () => assert.fail(),
+      onMessage: () => assert.fail(),
+      onEnd: resolve,
+    });
     stream.send({ heartbeat: {} });
   });
   link.close();

@@ -6,15 +6,17 @@ import { Dispatcher } from '../proto/load.js';
 import type { LogPublicationInput } from '../proto/gen/swarm/v1/LogPublication.js';
 import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
 import { parseAddr } from '../proto/rpc/address.js';
-import { asThrown, connect } from '../proto/rpc/client.js';
+import { asThrown, connect, type ConnectOptions } from '../proto/rpc/client.js';
 import { startToMetadata, type DaemonStart } from '../proto/rpc/daemon-start.js';
 import type { LiveIdentity } from '../proto/rpc/identity.js';
+import type { TcpConnection } from '../proto/rpc/tcp-connection.js';
 import type { Link, LogSink, SessionEvents, SessionStream, Transport } from './transport.js';
 
 /** gRPC over mutual TLS. `start` is called for each session. */
 export function grpcTransport(identity: LiveIdentity, start?: () => DaemonStart): Transport {
-  const client = (addr: string): Client => connect(Dispatcher, { addr, identity }, { keepalive: 'seldom' });
-  return { open: (addr) => new GrpcLink(addr, client(addr), start?.()), knock };
+  const open = (addr: string): Link =>
+    new GrpcLink(addr, (options) => connect(Dispatcher, { addr, identity }, options), start?.());
+  return { open, knock };
 }
 
 function knock(addr: string, signal: AbortSignal): Promise<boolean> {
@@ -52,12 +54,22 @@ export class GrpcLink implements Link {
   readonly #client: Client;
   readonly #metadata: Metadata;
   readonly #cancels = new Set<() => void>();
+  #connection: TcpConnection | undefined;
+  #onAccepted: (() => void) | undefined;
 
   /** `addr` is for messages. The link closes the client. */
-  constructor(addr: string, client: Client, start?: DaemonStart) {
+  constructor(addr: string, createClient: (options: ConnectOptions) => Client, start?: DaemonStart) {
     this.#metadata = start ? startToMetadata(start) : new Metadata();
     this.#addr = addr;
-    this.#client = client;
+    const onConnection = (connection: TcpConnection): void => {
+      this.#connection = connection;
+      this.#onAccepted?.();
+    };
+    this.#client = createClient({ keepalive: 'seldom', onConnection });
+  }
+
+  async isHostResponsive(): Promise<boolean> {
+    return (await this.#connection?.isHostResponsive()) ?? false;
   }
 
   session(events: SessionEvents): SessionStream {
@@ -74,6 +86,7 @@ export class GrpcLink implements Link {
       events.onEnd(reason);
     };
     this.#cancels.add(cancel);
+    this.#onAccepted = () => void (over || events.onAccepted());
     whenConnected(this.#client, () => {
       if (!over) events.onConnected();
     });

@@ -11,6 +11,8 @@ export interface Transport {
 }
 
 export interface SessionEvents {
+  /** Called when the manager's kernel has accepted the connection. */
+  onAccepted(): void;
   /** Called once, before the first message, when both sides are connected and authenticated. */
   onConnected(): void;
   onMessage(message: ManagerMessage): void;
@@ -21,6 +23,8 @@ export interface SessionEvents {
 export interface Link {
   session(events: SessionEvents): SessionStream;
   publishLogs(): LogSink;
+  /** See TcpConnection. False before `onAccepted`. */
+  isHostResponsive(): Promise<boolean>;
   /** Ends all streams of this connection. */
   close(): void;
 }

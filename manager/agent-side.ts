@@ -50,6 +50,7 @@ export function serveAgents(options: ManagerOptions, foundation: Foundation, asL
     dialLeader: (addr) => dialLeader(dialer, addr),
     delay: () => raft.delay,
     silenceOf: (id) => (raft.status().peers?.get(id)?.silentTicks ?? 0) * TICK_MS,
+    probeHost: (addr) => dialer.probeHost(addr),
     barrier: () => raft.readBarrier(),
     onSample: (nodeId, sample) => recentUse.take(nodeId, sample),
   });

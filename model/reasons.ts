@@ -44,8 +44,8 @@ const TASK_REASONS = [
 ] as const;
 
 const NODE_REASONS = [
-  'busy', // its host answers, but its daemon is late
-  'unreachable', // it would be down, but its `down_after` is not over
+  'busy', // it is suspect: its host answers, but its daemon is late
+  'unreachable', // it is suspect: its host does not answer, or only its `down_after` keeps it from being down
   'restarting', // its daemon has announced that it returns
   'copied', // another machine also runs as this node
   'refused', // it has reported something impossible

@@ -130,6 +130,7 @@ const NEVER_SHOWN = new Set([
   'accept_older_data',
   'write_records',
   'oom_killed_at',
+  'host_reachable',
   'presence',
   'lost_images',
   'unsurveyed_nodes',

@@ -124,6 +124,7 @@ export class FakeTransport implements Transport {
         return { send: (message) => void this.#sent.push(message) };
       },
       publishLogs: () => this.sink(),
+      isHostResponsive: () => Promise.resolve(false),
       close: () => {
         this.links--;
         this.#session = undefined;

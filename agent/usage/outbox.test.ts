@@ -8,7 +8,7 @@ import { SampleOutbox } from './outbox.js';
 function setUp() {
   const clock = new SimClock();
   const sent: AgentMessageInput[] = [];
-  const line = { isBehind: false, send: (message: AgentMessageInput) => sent.push(message) };
+  const line = { isBehind: false, areManagersLate: false, send: (message: AgentMessageInput) => sent.push(message) };
   const outbox = new SampleOutbox(line, clock);
   /** Returns the ages, in seconds, of what was sent meanwhile. */
   const measure = async (times: number): Promise<number[]> => {
@@ -43,4 +43,12 @@ test('outbox: a session that is behind gets nothing until it has caught up', asy
   assert.deepEqual(await measure(2), []);
   line.isBehind = false;
   assert.deepEqual(await measure(1), [20, 10, 0]);
+});
+
+test('outbox: managers that are late get no old samples', async () => {
+  const { line, outbox, measure } = setUp();
+  await measure(5);
+  line.areManagersLate = true;
+  outbox.begun({ takes_samples: true });
+  assert.deepEqual(await measure(2), [0, 0]);
 });

@@ -9,6 +9,7 @@ import type { Measured } from './measured.js';
 interface Line {
   send(message: AgentMessageInput): unknown;
   readonly isBehind: boolean;
+  readonly areManagersLate: boolean;
 }
 
 export class SampleOutbox {
@@ -31,13 +32,17 @@ export class SampleOutbox {
     this.#sentUntil = undefined;
   }
 
-  /** While the session is behind, samples wait here, where they delay no heartbeat, until they are too old. */
+  /**
+   * While the session is behind, samples wait here, where they delay no heartbeat, until they are too old. Managers that
+   * are late get only the newest: after an election, the old ones of all nodes would come at once.
+   */
   add({ tasks, ...rest }: Measured, at: Millis): void {
     const sample = { ...rest, tasks: tasks.map(({ task, use }) => ({ task_id: task.id, use })) };
     this.#kept = [...this.#kept.filter((one) => one.at > at - SAMPLES_KEPT), { at, sample }];
     const sentUntil = this.#sentUntil;
     if (sentUntil === undefined || this.#line.isBehind) return;
-    for (const one of this.#kept.filter((each) => each.at > sentUntil))
+    const unsent = this.#kept.filter((each) => each.at > sentUntil);
+    for (const one of this.#line.areManagersLate ? unsent.slice(-1) : unsent)
       this.#line.send({ sample: { ...one.sample, age: this.#clock.monotonic() - one.at, sent_at: this.#clock.now() } });
     this.#sentUntil = at;
   }

@@ -1,7 +1,8 @@
 /** A node without an engine. Its session, its reports and its samples' way are those of a real agent. */
 import { describeNode } from '../../agent/description.js';
 import { Reporter } from '../../agent/reporter.js';
-import { Sessions, type SessionHandlers } from '../../agent/session.js';
+import type { SessionHandlers } from '../../agent/session-receiver.js';
+import { Sessions } from '../../agent/session.js';
 import { FakeEngine } from '../../agent/testing/fake-engine.js';
 import { grpcTransport } from '../../agent/transport-grpc.js';
 import { SampleOutbox } from '../../agent/usage/outbox.js';
@@ -55,7 +56,8 @@ export class SimulatedNode {
   readonly #outbox: SampleOutbox;
   readonly #witness: Witness | undefined;
   #managers: readonly string[];
-  #lastOpened = '';
+  /** A session gets the list of managers before its assignments. */
+  #listedBy = '';
   #takesSamples = false;
 
   constructor(options: SimulatedNodeOptions) {
@@ -72,7 +74,7 @@ export class SimulatedNode {
     const start = { name: hostname, isCopy: false };
     const transport = (isWitness ? grpcTransport : skimmingTransport)(identity, () => start);
     this.#sessions = new Sessions({
-      transport: { ...transport, open: (addr) => transport.open((this.#lastOpened = addr)) },
+      transport,
       managers: () => this.#managers,
       clock: new ClockOfNode(),
       backoff: new Backoff({ first: 100, most: 5_000, random: new SystemRandom() }),
@@ -111,13 +113,14 @@ export class SimulatedNode {
       onLogRules: () => undefined,
       onAssignments: (assignments, reply) => {
         if (this.servedBy === undefined) this.sessionsBegun++;
-        this.servedBy = this.#lastOpened;
+        this.servedBy = this.#listedBy;
         this.#witness?.assign(assignments);
         if (assignments.networks && !assignments.needs_no_ack)
           reply({ network_ack: { sequence: assignments.sequence, err: '' } });
         this.tasks.assign(assignments);
       },
-      onManagers: ({ addrs }) => {
+      onManagers: ({ addrs }, addr) => {
+        this.#listedBy = addr;
         if (addrs.length > 0) this.#managers = addrs;
       },
       onBegun: (welcome) => {

@@ -2,14 +2,13 @@
  * The agent's transport, made cheaper in ways that managers cannot see. It drops the records of networks before it
  * decodes a message: a thousand nodes get millions of these. And it reads the node's key once, not for each connection.
  */
-import { createSecureContext } from 'node:tls';
-import { ChannelCredentials, makeClientConstructor, type ChannelOptions } from '@grpc/grpc-js';
+import { makeClientConstructor } from '@grpc/grpc-js';
 import protobuf from 'protobufjs/minimal.js';
 import { GrpcLink, grpcTransport } from '../../agent/transport-grpc.js';
 import type { Transport } from '../../agent/transport.js';
 import { Dispatcher } from '../../proto/load.js';
 import { fieldsOf } from '../../proto/messages.js';
-import { checkManager, connect } from '../../proto/rpc/client.js';
+import { connect } from '../../proto/rpc/client.js';
 import type { DaemonStart } from '../../proto/rpc/daemon-start.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 
@@ -47,17 +46,8 @@ const Skimming = makeClientConstructor(
 ) as unknown as typeof Dispatcher;
 
 export function skimmingTransport(identity: LiveIdentity, start: () => DaemonStart): Transport {
-  const { rootPem: ca, certificatePem: cert, keyPem: key, clusterId } = identity.current;
-  const credentials = ChannelCredentials.createFromSecureContext(createSecureContext({ ca, cert, key }), {
-    checkServerIdentity: (_, certificate) => checkManager(certificate, clusterId),
-  });
-  class Client extends Skimming {
-    constructor(address: string, _: ChannelCredentials, options?: ChannelOptions) {
-      super(address, credentials, options);
-    }
-  }
   return {
     ...grpcTransport(identity),
-    open: (addr) => new GrpcLink(addr, connect(Client, { addr, identity }, { keepalive: 'seldom' }), start()),
+    open: (addr) => new GrpcLink(addr, (options) => connect(Skimming, { addr, identity }, options), start()),
   };
 }

@@ -7,6 +7,7 @@ import type { AgentMessage } from '../../proto/gen/swarm/v1/AgentMessage.js';
 import type { ManagerMessage } from '../../proto/gen/swarm/v1/ManagerMessage.js';
 import { codec } from '../../proto/messages.js';
 import { makeNode, makeNodeDescription, makeService, makeTask } from '../../proto/objects.js';
+import type { HostProbeResult } from '../../proto/rpc/host-probe.js';
 import type { NodeState, Task, TaskState } from '../../proto/types.js';
 import { agentLinks } from '../agent-links.js';
 import type { Wire } from '../cluster/sessions/session.js';
@@ -81,6 +82,8 @@ export async function cluster(...changes: StoreChange[]) {
   const store = await storeWith(clock, [web, newNode('n1'), newNode('n2'), ...changes]);
   const managers = ['10.0.0.9:2377'];
   const fatal: unknown[] = [];
+  /** By host:port. Other hosts do not answer. */
+  const probes = new Map<string, HostProbeResult>();
   let other: string | undefined;
   /** Controls the raft member, and reports a leader. */
   const raft = {
@@ -99,6 +102,7 @@ export async function cluster(...changes: StoreChange[]) {
     dialLeader: () => () => ({ send: () => {}, close: () => {} }), // another leader never answers
     delay: () => 0,
     silenceOf: (id) => raft.silences.get(id) ?? 0,
+    probeHost: (addr) => Promise.resolve(probes.get(addr) ?? 'silent'),
     onSample: () => {},
     barrier: () => raft.barrier(),
     onFatal: (error) => fatal.push(error),
@@ -115,7 +119,18 @@ export async function cluster(...changes: StoreChange[]) {
     await clock.advance(0);
     return agent;
   };
-  return { clock, store, sessions, dispatcher, sendTo, self, managers, raft, fatal, stateOf, join };
+  /** Joins nodes that send their heartbeats by themselves. */
+  const keepAlive = async (...ids: string[]): Promise<void> => {
+    for (const id of ids) {
+      const { session } = await join(id);
+      const beat = (): void => {
+        session.receive({ heartbeat: {} });
+        clock.after(500, beat);
+      };
+      beat();
+    }
+  };
+  return { clock, store, sessions, dispatcher, sendTo, self, managers, raft, probes, fatal, stateOf, join, keepAlive };
 }
 
 export async function change(store: MemoryStore, id: string, fields: Partial<Task>): Promise<void> {

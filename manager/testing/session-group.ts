@@ -72,6 +72,7 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
       dialLeader: (addr) => dial(id, addr.replace(':2377', '')),
       delay: () => 0,
       silenceOf: () => 0,
+      probeHost: (addr) => Promise.resolve(members.has(addr.replace(':2377', '')) ? 'open' : 'silent'),
       barrier: () => Promise.resolve(),
       onSample: () => undefined,
       onFatal: (error) => {

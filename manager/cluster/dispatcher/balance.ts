@@ -6,7 +6,7 @@ import type { Clock, Millis } from '../../../lib/clock.js';
 import { isReader } from '../../../model/node/readers.js';
 import type { StoreView } from '../../store/types.js';
 import { managerAddr } from '../members/addresses.js';
-import type { Relay, Seat } from './seats.js';
+import type { Relay, RegisteredSession } from './session-registry.js';
 
 /**
  * A smaller difference, in sessions or as a share, is not worth a new connection. The agents of a lost manager choose at
@@ -22,7 +22,7 @@ const STEADY: Millis = 5_000;
 const SAME_NODE_AFTER: Millis = 600_000;
 
 export interface Move {
-  seat: Seat;
+  session: RegisteredSession;
   /** host:port of a manager. */
   to: string;
 }
@@ -42,20 +42,22 @@ export class Balance {
   next(relays: Iterable<Relay>): Move[] {
     const now = this.#clock.monotonic();
     if (now - this.#lastAt < PAUSE) return [];
-    const steady = [...relays].filter(({ since }) => now - since >= STEADY).sort((a, b) => a.seats.size - b.seats.size);
+    const steady = [...relays]
+      .filter(({ since }) => now - since >= STEADY)
+      .sort((a, b) => a.sessions.size - b.sessions.size);
     const [fewest, most] = [steady[0], steady.at(-1)];
     if (!fewest || !most) return [];
-    const difference = most.seats.size - fewest.seats.size;
-    if (difference <= Math.max(DIFFERENCE_MIN, SHARE_MIN * most.seats.size)) return [];
+    const difference = most.sessions.size - fewest.sessions.size;
+    if (difference <= Math.max(DIFFERENCE_MIN, SHARE_MIN * most.sessions.size)) return [];
     const to = managerAddr(this.#view, fewest.managerId);
     if (to === undefined) return [];
     for (const [nodeId, at] of this.#movedAt) if (now - at >= SAME_NODE_AFTER) this.#movedAt.delete(nodeId);
-    const mean = steady.reduce((sum, { seats }) => sum + seats.size, 0) / steady.length;
-    const count = Math.min(MOVES_AT_ONCE, most.seats.size - mean, mean - fewest.seats.size);
-    const seats = [...most.seats].filter(({ nodeId }) => this.#mayMove(nodeId)).slice(0, Math.ceil(count));
-    for (const { nodeId } of seats) this.#movedAt.set(nodeId, now);
+    const mean = steady.reduce((sum, { sessions }) => sum + sessions.size, 0) / steady.length;
+    const count = Math.min(MOVES_AT_ONCE, most.sessions.size - mean, mean - fewest.sessions.size);
+    const sessions = [...most.sessions].filter(({ nodeId }) => this.#mayMove(nodeId)).slice(0, Math.ceil(count));
+    for (const { nodeId } of sessions) this.#movedAt.set(nodeId, now);
     this.#lastAt = now;
-    return seats.map((seat) => ({ seat, to }));
+    return sessions.map((session) => ({ session, to }));
   }
 
   /** A reader's calls end with its session. An agent without tunnels needs the leader. */

@@ -110,16 +110,17 @@ test('dispatcher: a report that could not be stored ends the session instead of 
   assert.ok(!agent.got.some(({ status_ack }) => status_ack));
 });
 
-test('dispatcher: a node is down when five heartbeats are missing, whether its stream is open or not', async () => {
-  const { clock, stateOf, join } = await cluster();
+test('dispatcher: a node whose host does not answer is down after five heartbeats, whether its stream is open or not', async () => {
+  const { clock, stateOf, join, keepAlive } = await cluster(newNode('n3'), newNode('n4'));
+  await keepAlive('n3', 'n4');
   const [one, two] = [await join('n1'), await join('n2')];
   await clock.advance(2_000);
   two.session.closed(); // the last sign of the node
   await clock.advance(100);
   one.session.receive({ heartbeat: {} });
-  await clock.advance(2_449); // 2.5 s, and the time to read what has arrived
+  await clock.advance(2_399);
   assert.deepEqual([stateOf('n1'), stateOf('n2')], ['ready', 'ready']);
-  await clock.advance(1);
+  await clock.advance(150); // 2.5 s, and the time to read what has arrived
   assert.deepEqual([stateOf('n1'), stateOf('n2')], ['ready', 'down']);
   await clock.advance(100);
   assert.equal(stateOf('n1'), 'down');
@@ -128,8 +129,9 @@ test('dispatcher: a node is down when five heartbeats are missing, whether its s
   assert.equal(stateOf('n1'), 'ready');
 });
 
-test('dispatcher: a node whose kernel answers is shown as busy and still gets tasks, unless it hangs for long', async () => {
-  const { clock, store, join } = await cluster();
+test('dispatcher: a node whose kernel answers is shown as busy, unless it hangs for long', async () => {
+  const { clock, store, join, keepAlive } = await cluster();
+  await keepAlive('n2');
   const status = () => {
     const { state, message } = must(store.view.nodes.get('n1'), 'n1').status;
     return `${state} ${message.split(':')[0] ?? ''}`.trim();
@@ -137,7 +139,7 @@ test('dispatcher: a node whose kernel answers is shown as busy and still gets ta
   const agent = await join('n1', () => Promise.resolve(true));
   await clock.advance(2_549);
   assert.equal(status(), 'ready');
-  assert.deepEqual(agent.got.at(-1), { heartbeat: {} }, 'its system has something to acknowledge');
+  assert.deepEqual(agent.got.at(-1), { heartbeat: { delay: 0 } }, 'its system has something to acknowledge');
   await clock.advance(1);
   assert.equal(status(), 'ready busy');
   await clock.advance(5_000);
@@ -146,6 +148,7 @@ test('dispatcher: a node whose kernel answers is shown as busy and still gets ta
   assert.equal(status(), 'ready');
   await clock.advance(16_000);
   assert.equal(status(), 'down heartbeat failure');
+  assert.ok(hasCode(agent.ended, 'SESSION_RENEWED'), 'no stop of a task waits for it');
 });
 
 test('dispatcher: a node that has recovered is not shown as busy forever if that cannot be stored', async () => {
@@ -167,7 +170,9 @@ test('dispatcher: a node that has recovered is not shown as busy forever if that
 test('dispatcher: a node that goes down gives the reason, if it can', async () => {
   const { clock, store, join } = await cluster();
   const agent = await join('n1');
-  agent.session.receive({ farewell: { why: 'its container engine does not answer', returns: false, leaves: false } });
+  agent.session.receive({
+    farewell: { why: 'its container engine does not answer', returns: false, leaves: false, keeps_containers: false },
+  });
   await clock.advance(5_000);
   const { state, message } = must(store.view.nodes.get('n1'), 'n1').status;
   assert.deepEqual([state, message], ['down', 'its container engine does not answer']);
@@ -176,7 +181,9 @@ test('dispatcher: a node that goes down gives the reason, if it can', async () =
 test('dispatcher: a node that leaves is down at once, and stays down unless it comes back', async () => {
   const { clock, store, stateOf, join } = await cluster();
   const agent = await join('n1');
-  agent.session.receive({ farewell: { why: 'it has left the swarm', returns: false, leaves: true } });
+  agent.session.receive({
+    farewell: { why: 'it has left the swarm', returns: false, leaves: true, keeps_containers: false },
+  });
   await clock.advance(0);
   const { status } = must(store.view.nodes.get('n1'), 'n1');
   assert.deepEqual([status.state, status.message, status.has_left], ['down', 'it has left the swarm', true]);
@@ -193,7 +200,9 @@ test('dispatcher: a node whose daemon restarts has more time to return, but not 
   const { clock, store, stateOf, join } = await cluster();
   const leaves = async (): Promise<void> => {
     const agent = await join('n1');
-    agent.session.receive({ farewell: { why: 'its daemon was stopped', returns: true, leaves: false } });
+    agent.session.receive({
+      farewell: { why: 'its daemon was stopped', returns: true, leaves: false, keeps_containers: false },
+    });
     agent.session.closed();
   };
   await leaves();
@@ -210,7 +219,9 @@ test('dispatcher: a node whose daemon restarts has more time to return, but not 
 test('dispatcher: a leader whose daemon restarts gets that time too, from the next leader', async () => {
   const { clock, stateOf, dispatcher, join } = await cluster();
   const agent = await join('n1');
-  agent.session.receive({ farewell: { why: 'its daemon was stopped', returns: true, leaves: false } });
+  agent.session.receive({
+    farewell: { why: 'its daemon was stopped', returns: true, leaves: false, keeps_containers: false },
+  });
   agent.session.closed();
   await clock.advance(100);
   await dispatcher.stop();
@@ -224,7 +235,9 @@ test('dispatcher: a leader whose daemon restarts gets that time too, from the ne
 test('dispatcher: a farewell to an earlier leader does not explain why a node is down now', async () => {
   const { clock, store, dispatcher, join } = await cluster();
   const agent = await join('n1');
-  agent.session.receive({ farewell: { why: 'its container engine does not answer', returns: false, leaves: false } });
+  agent.session.receive({
+    farewell: { why: 'its container engine does not answer', returns: false, leaves: false, keeps_containers: false },
+  });
   agent.session.closed();
   await clock.advance(0);
   await dispatcher.stop(); // meanwhile, the node may have connected to another leader
@@ -260,7 +273,8 @@ test('dispatcher: when a copy of a node disappears, the reason why the node itse
 });
 
 test('dispatcher: a new leader gives agents time to find it before it marks them down', async () => {
-  const { clock, stateOf, join } = await cluster(newNode('n3', 'ready'), newNode('n4', 'ready'));
+  const { clock, stateOf, join, keepAlive } = await cluster(newNode('n3', 'ready'), newNode('n4', 'ready'));
+  await keepAlive('n1', 'n2');
   await clock.advance(6_000);
   const agent = await join('n3');
   await clock.advance(2_000);

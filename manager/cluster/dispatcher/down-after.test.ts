@@ -42,7 +42,9 @@ test('down-after: a new leader waits too, until the setting is removed', async (
 
 test('down-after: a node that says that its engine has stopped is not waited for', async () => {
   const { after, agent } = await distant();
-  agent.session.receive({ farewell: { why: 'its container engine does not answer', returns: false, leaves: false } });
+  agent.session.receive({
+    farewell: { why: 'its container engine does not answer', returns: false, leaves: false, keeps_containers: false },
+  });
   agent.session.closed();
   assert.equal(await after(4), 'down farewell');
 });

@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
-import { SimClock, type Clock } from '../../../lib/clock.js';
 import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
 import type { MemoryStore } from '../../store/memory-store.js';
 import type { StoreChange } from '../../store/types.js';
 import { Agent, change, cluster, hello, newNode, newTask, report } from '../../testing/dispatcher.js';
-import { Liveness } from '../sessions/liveness.js';
 
 const OTHER = '10.0.0.2:2377';
 
@@ -30,9 +28,6 @@ const newManager = (id: string): StoreChange => ({
     manager_status: { addr: `${id}:2377`, reachability: 'reachable' },
   }),
 });
-/** The members loop does this within two seconds. */
-const markUnreachable = (store: MemoryStore, id: string): Promise<void> =>
-  changeNode(store, id, { manager_status: { leader: false, addr: `${id}:2377`, reachability: 'unreachable' } });
 
 test('fail-over: no agent gets a full set before the lead is confirmed, and it then gets the latest state', async () => {
   const { clock, store, raft, join } = await cluster(newTask('a', 'n1', 'running'));
@@ -167,12 +162,14 @@ test('fail-over: under a new leader, an unchanged node and repeated reports chan
   await dispatcher.stop();
   const { index } = store.view;
   dispatcher.start();
-  await clock.advance(4_500);
+  await clock.advance(3_900);
   const after = await join('n1');
   after.session.receive(report(2, ['a', 'running']));
   await clock.advance(2_000);
   after.session.receive({ heartbeat: {} });
-  await clock.advance(550);
+  await clock.advance(2_000);
+  after.session.receive({ heartbeat: {} });
+  await clock.advance(1_000);
   assert.equal(stateOf('n1'), 'ready');
   assert.ok(after.got.some(({ status_ack }) => status_ack?.sequence === 2));
   assert.equal([...store.view.tasks.values()][0]?.status.state, 'running');
@@ -184,45 +181,61 @@ test('fail-over: under a new leader, an unchanged node and repeated reports chan
 });
 
 test('fail-over: a short heartbeat period leaves agents the same time to find a new leader', async () => {
-  const { clock, store, dispatcher, stateOf } = await cluster(newNode('n3', 'ready'));
+  const { clock, store, dispatcher, stateOf } = await cluster();
   await dispatcher.stop();
   await store.update(() => [
     { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', spec: { heartbeat_period: 2e8 } }) },
   ]);
   dispatcher.start();
-  await clock.advance(7_049);
-  assert.equal(stateOf('n3'), 'ready');
+  await clock.advance(6_999);
+  assert.equal(stateOf('n1'), 'unknown');
   await clock.advance(1);
-  assert.equal(stateOf('n3'), 'down');
+  assert.equal(stateOf('n1'), 'down');
 });
 
-test('fail-over: a node whose manager is silent too gets no more time than any other', async () => {
-  const nodes = [newManager('dead'), newManager('slow'), newNode('worker', 'ready')];
-  const { clock, store, dispatcher, stateOf } = await cluster(...nodes);
-  const states = (): string[] => ['dead', 'slow', 'worker'].map(stateOf);
+test('fail-over: a manager whose host is gone gets no time to reconnect, and a stalled one gets the most', async () => {
+  const nodes = [newManager('dead'), newManager('stalled'), newNode('worker', 'ready')];
+  const { clock, probes, dispatcher, stateOf, keepAlive } = await cluster(...nodes, newNode('n3'));
+  const after = async (ms: number): Promise<string> => {
+    await clock.advance(ms);
+    return ['dead', 'stalled', 'worker'].map(stateOf).join();
+  };
+  probes.set('stalled:2377', 'open');
   await dispatcher.stop();
   dispatcher.start();
-  await markUnreachable(store, 'dead');
-  await clock.advance(2_549);
-  assert.deepEqual(states(), ['ready', 'ready', 'ready']);
-  await clock.advance(1);
-  assert.deepEqual(states(), ['down', 'ready', 'ready']);
-  await clock.advance(4_499);
-  assert.deepEqual(states(), ['down', 'ready', 'ready']);
-  await clock.advance(51);
-  assert.deepEqual(states(), ['down', 'down', 'down']);
+  await keepAlive('n1', 'n2', 'n3');
+  assert.equal(await after(2_499), 'ready,ready,ready');
+  assert.equal(await after(1), 'down,ready,ready');
+  assert.equal(await after(4_500), 'down,ready,down');
+  assert.equal(await after(7_999), 'down,ready,down');
+  assert.equal(await after(1), 'down,down,down');
 });
 
 test('fail-over: the silence of the last leader before the election counts against its node', async () => {
-  const { clock, store, raft, dispatcher, stateOf } = await cluster(newManager('dead'));
+  const { clock, raft, dispatcher, stateOf } = await cluster(newManager('dead'));
   await dispatcher.stop();
   raft.silences.set('dead', 1_000);
   dispatcher.start();
-  await markUnreachable(store, 'dead');
-  await clock.advance(1_549);
+  await clock.advance(1_499);
   assert.equal(stateOf('dead'), 'ready');
   await clock.advance(1);
   assert.equal(stateOf('dead'), 'down');
+});
+
+test('fail-over: a new leader notices when the host of a node that is down stops answering', async () => {
+  const { clock, store, probes, dispatcher, join, keepAlive } = await cluster();
+  const status = () => must(store.view.nodes.get('n1'), 'n1').status;
+  await keepAlive('n2');
+  probes.set('10.0.0.1:2377', 'closed');
+  (await join('n1')).session.closed();
+  await clock.advance(20_000);
+  await dispatcher.stop();
+  dispatcher.start();
+  await clock.advance(20_000);
+  assert.deepEqual([status().state, status().host_reachable], ['down', true]);
+  probes.clear();
+  await clock.advance(3_000);
+  assert.deepEqual([status().state, status().host_reachable], ['down', false]);
 });
 
 test('fail-over: a node whose hello takes the manager long does not count as silent', async () => {
@@ -240,36 +253,4 @@ test('fail-over: a node whose hello takes the manager long does not count as sil
   await clock.advance(1);
   assert.equal(stateOf('n3'), 'down', 'from then on it must beat');
   assert.ok(store.view.nodes.get('n1'));
-});
-
-test('liveness: what arrived while the manager stood still is read before a node counts as down', async () => {
-  const clock = new SimClock();
-  const expired: string[] = [];
-  const liveness = new Liveness({ clock, expired: (nodeId) => expired.push(nodeId) });
-  liveness.watch('n1', 1_000);
-  await clock.advance(1_000); // timers fire before sockets are read
-  liveness.heard('n1');
-  await clock.advance(1_049);
-  assert.deepEqual(expired, []);
-  await clock.advance(1);
-  assert.deepEqual(expired, ['n1']);
-});
-
-test('liveness: time in which the manager itself stood still does not count against the nodes', async () => {
-  const inner = new SimClock();
-  let stoodStill = 0;
-  const clock: Clock = {
-    now: () => inner.now() + stoodStill,
-    monotonic: () => inner.monotonic() + stoodStill,
-    after: (ms, fn) => inner.after(ms, fn),
-  };
-  const expired: string[] = [];
-  const liveness = new Liveness({ clock, expired: (nodeId) => expired.push(nodeId) });
-  liveness.watch('n1', 3_000);
-  await inner.advance(1_000);
-  stoodStill = 60_000;
-  await inner.advance(4_799); // the timer for 2.75 s fired a minute late, and gave 3 s more
-  assert.deepEqual(expired, []);
-  await inner.advance(1);
-  assert.deepEqual(expired, ['n1']);
 });

@@ -53,7 +53,9 @@ test('relays: a farewell reaches the next leader too', async () => {
   const { lead, pass, down, join } = await sessionGroup(['n1']);
   const agent = await join('n1', 'm3');
   await lead(undefined);
-  agent.session.receive({ farewell: { why: 'its daemon was stopped', returns: true, leaves: false } });
+  agent.session.receive({
+    farewell: { why: 'its daemon was stopped', returns: true, leaves: false, keeps_containers: false },
+  });
   await lead('m2');
   agent.session.closed();
   await pass(15_000);
@@ -191,11 +193,11 @@ test('relays: a tenth of the nodes is declared down at once, a third slowly, and
   await pass(12_000);
   assert.equal(down().length, 6);
   await pass(2_000);
-  assert.equal(down().length, 6 + 2 * 2);
+  assert.equal(down().length, 8);
   const waiting = names(24).filter((id) => !down().includes(id));
   for (const id of waiting) await join(id, 'm1');
   await pass(20_000);
-  assert.equal(down().length, 6 + 2 * 2);
+  assert.equal(down().length, 8);
 });
 
 test('relays: the leader spreads sessions over the managers, and moves no node twice', async () => {

@@ -1,25 +1,27 @@
 /** The dispatcher's work during one term of the leader: the links of the managers, and what arrives over them. */
 import { must } from '../../../lib/assert.js';
-import type { Cancel, Millis } from '../../../lib/clock.js';
+import type { Cancel } from '../../../lib/clock.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
+import { parseAddr } from '../../../proto/rpc/address.js';
 import type { Commit } from '../../store/types.js';
 import { fromLeader, type Link, type LinkEvents } from '../sessions/link.js';
-import { Liveness } from '../sessions/liveness.js';
+import { HeartbeatMonitor } from '../sessions/heartbeat-monitor.js';
 import type { NetworkProjection } from '../sessions/networks/projection.js';
 import { managerMessages } from '../sessions/session.js';
 import { RELAY_GRACE } from '../sessions/timing.js';
 import { Balance } from './balance.js';
 import { NetworkChecks } from './network-checks.js';
-import { Presence, type PresenceOptions } from './presence.js';
-import { Reception, type ReceptionOptions } from './reception.js';
-import { Seats, tell, tellEnd, type Relay } from './seats.js';
+import { NodeStatusTracker, type NodeStatusOptions } from './node-status.js';
+import { SessionHandler, type SessionHandlerOptions } from './session-handler.js';
+import { SessionRegistry, sendToSession, sendSessionEnd, type Relay } from './session-registry.js';
 import { StatusWriter } from './status-writer.js';
 import { WithdrawalRounds } from './withdrawal-rounds.js';
 
-export interface TermOptions extends ReceptionOptions, Pick<PresenceOptions, 'delay' | 'silenceOf'> {
+export interface TermOptions
+  extends SessionHandlerOptions, Pick<NodeStatusOptions, 'delay' | 'silenceOf' | 'probeHost'> {
   /** Returns what nodes must know about networks, by this manager's store. */
   projection: () => NetworkProjection;
 }
@@ -30,14 +32,14 @@ export type Caller = Pick<Relay, 'managerId' | 'isHostResponsive'>;
 export class Term {
   readonly checks: NetworkChecks;
   readonly #options: TermOptions;
-  readonly #seats = new Seats();
+  readonly #registry = new SessionRegistry();
   readonly #writer: StatusWriter;
-  readonly #presence: Presence;
-  readonly #reception: Reception;
+  readonly #nodes: NodeStatusTracker;
+  readonly #handler: SessionHandler;
   readonly #rounds: WithdrawalRounds;
   readonly #balance: Balance;
   /** Watches the managers. */
-  readonly #liveness: Liveness;
+  readonly #monitor: HeartbeatMonitor;
   readonly #onOpened: () => void;
   readonly #unwatch: Cancel;
 
@@ -45,73 +47,75 @@ export class Term {
   constructor(options: TermOptions, onOpened: () => void) {
     const { store, clock, log, projection } = options;
     const { view } = store;
-    const seats = this.#seats;
-    const { relays } = seats;
+    const registry = this.#registry;
+    const { relays } = registry;
     const writer = new StatusWriter(store, log);
     this.#options = options;
     this.#onOpened = onOpened;
     this.#writer = writer;
-    this.#presence = new Presence({
+    this.#nodes = new NodeStatusTracker({
       ...options,
       writer,
-      sessions: () => ({ open: seats.size, late: [...relays.values()].reduce((sum, { late }) => sum + late, 0) }),
-      hasSession: (nodeId) => seats.of(nodeId) !== undefined,
-      endSession: (nodeId, error) => this.#reception.end(nodeId, error),
-      onSearchOver: (nodeId) => this.#rounds.searchOver(nodeId),
+      port: parseAddr(options.self.addr).port,
+      countLateSessions: () => [...relays.values()].reduce((sum, { late }) => sum + late, 0),
+      hasSession: (nodeId) => registry.get(nodeId) !== undefined,
+      endSession: (nodeId, error) => this.#handler.end(nodeId, error),
+      onFailed: (nodeId) => this.#disconnect(nodeId),
+      onReconnectEnd: (nodeId) => this.#rounds.endWaitFor(nodeId),
     });
-    this.#reception = new Reception({ ...options, seats, writer, presence: this.#presence });
-    const searchingIn = (networkIds: readonly string[]): string[] =>
-      [...this.#presence.searching.keys()].filter((nodeId) => projection().takesPart(nodeId, networkIds));
-    this.#rounds = new WithdrawalRounds({ view, clock, relays, searchingIn });
+    this.#handler = new SessionHandler({ ...options, registry, writer, nodes: this.#nodes });
+    const findReconnecting = (networkIds: readonly string[]): string[] =>
+      [...this.#nodes.reconnecting].filter((nodeId) => projection().takesPart(nodeId, networkIds));
+    this.#rounds = new WithdrawalRounds({ view, clock, relays, findReconnecting });
     this.#balance = new Balance(view, clock);
     this.checks = new NetworkChecks({ ...options, view, sendTo: (nodeId, message) => this.sendTo(nodeId, message) });
     const relay = (managerId: string): Relay => must(relays.get(managerId), 'a manager that is watched');
-    this.#liveness = new Liveness({
+    this.#monitor = new HeartbeatMonitor({
       clock,
-      ask: (id) => this.#answerBeat(relay(id)),
-      answers: async (id) => (await relay(id).isHostResponsive?.()) === true,
-      busy: (id) => this.#noteBusy(relay(id), true),
-      recovered: (id) => this.#noteBusy(relay(id), false),
-      expired: (id) => this.#lose(relay(id), swarmError('CANCELLED', { why: 'no beat came in time' }), RELAY_GRACE),
+      ping: (id) => this.#answerBeat(relay(id)),
+      isHostResponsive: async (id) => (await relay(id).isHostResponsive?.()) === true,
+      onSilent: (id) => this.#handleSilentRelay(relay(id)),
+      onRecovered: (id) => this.#handleRecoveredRelay(relay(id)),
+      onLost: (id, { isHostGone }) => this.#lose(relay(id), noBeat(), isHostGone),
     });
-    this.#presence.start();
+    this.#nodes.start();
     if (view.cluster()?.tests_paths)
       this.checks.paths
         .storeState()
         .catch((error: unknown) => log.warn({ err: messageOf(error) }, 'cannot end the path test of the last leader'));
-    this.#unwatch = store.watch((commit) => this.#note(commit));
+    this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
   }
 
   /** `error`: for the managers. They keep their sessions for the next leader. */
   async stop(error: Error): Promise<void> {
     this.#unwatch();
-    this.#liveness.clear();
-    this.#presence.stop();
+    this.#monitor.clear();
+    this.#nodes.stop();
     this.#rounds.clear();
     this.checks.stop(error);
-    for (const relay of [...this.#seats.relays.values()]) this.#close(relay, error);
+    for (const relay of [...this.#registry.relays.values()]) this.#close(relay, error);
     await this.#writer.stop();
   }
 
   get sessions(): number {
-    return this.#seats.size;
+    return this.#registry.size;
   }
   /** Returns false if the node has no session. */
   sendTo(nodeId: string, message: ManagerMessageInput): boolean {
-    const seat = this.#seats.of(nodeId);
-    if (seat) tell(seat, { tell: managerMessages.encode(message) });
-    return seat !== undefined;
+    const session = this.#registry.get(nodeId);
+    if (session) sendToSession(session, { manager_message: managerMessages.encode(message) });
+    return session !== undefined;
   }
 
   /** Takes a manager's link, and ends its earlier one. Closes it, and returns undefined, if it is no manager. */
   accept(caller: Caller, link: Link<FromLeader>): LinkEvents<ToLeader> | undefined {
     const { clock } = this.#options;
-    const { relays } = this.#seats;
+    const { relays } = this.#registry;
     const { managerId } = caller;
     if (!this.#isManager(managerId)) return void link.close(noManager(managerId));
     const before = relays.get(managerId);
     if (before) this.#lose(before, swarmError('CANCELLED', { why: 'the manager has a newer link' }));
-    const relay: Relay = { ...caller, link, since: clock.monotonic(), seats: new Set(), late: 0 };
+    const relay: Relay = { ...caller, link, since: clock.monotonic(), sessions: new Set(), late: 0 };
     relays.set(managerId, relay);
     this.#watch(relay);
     this.#rounds.restart();
@@ -124,7 +128,7 @@ export class Term {
 
   #receive(relay: Relay, message: ToLeader): void {
     const { node_id: nodeId, session_id: sessionId, beat, question, answer, arrival, departure } = message;
-    this.#liveness.heard(relay.managerId);
+    this.#monitor.recordHeartbeat(relay.managerId);
     if (beat) {
       relay.late = beat.late_sessions;
       this.#watch(relay);
@@ -135,50 +139,66 @@ export class Term {
     if (answer) return this.#rounds.answered(relay, answer.id);
     if (arrival) {
       const { addr, continues } = arrival;
-      if (this.#reception.arrive({ nodeId, sessionId, relay, addr, continues }, arrival) && !continues)
+      if (this.#handler.register({ nodeId, sessionId, relay, addr, continues }, arrival) && !continues)
         this.#onOpened();
       return;
     }
-    const found = this.#seats.of(nodeId);
-    const seat = found?.relay === relay && found.sessionId === sessionId ? found : undefined;
-    if (departure) return this.#reception.departed(nodeId, seat, departure);
-    if (!seat) return;
-    if (message.said) this.#reception.said(seat, message.said);
+    const found = this.#registry.get(nodeId);
+    const session = found?.relay === relay && found.sessionId === sessionId ? found : undefined;
+    if (departure) return this.#handler.handleDeparture(nodeId, session, departure);
+    if (!session) return;
+    if (message.agent_message) this.#handler.handleMessage(session, message.agent_message);
     else if (message.checked) this.checks.answered(message.checked);
-    else if (message.busy) this.#presence.noteBusy(nodeId, message.busy.is_busy);
+    else if (message.busy) {
+      session.isSilent = message.busy.is_busy;
+      this.#nodes.setSilent(nodeId, session.isSilent);
+    }
   }
   #watch({ managerId }: Relay): void {
-    this.#liveness.watch(managerId, RELAY_GRACE + 2 * this.#options.delay());
+    this.#monitor.watch(managerId, RELAY_GRACE + 2 * this.#options.delay());
   }
   #answerBeat({ link }: Relay): void {
     link.send(fromLeader({ beat: { index: this.#options.store.view.index } }));
   }
-  /** A manager's own agent is as late as the manager. The others notice that themselves, and move. */
-  #noteBusy(relay: Relay, isBusy: boolean): void {
-    if (this.#seats.of(relay.managerId)?.relay === relay) this.#presence.noteBusy(relay.managerId, isBusy);
+  /** The link stays. The manager's own agent is as late as the manager, and the others look for another one. */
+  #handleSilentRelay({ managerId, sessions }: Relay): void {
+    for (const { nodeId } of sessions) {
+      if (nodeId === managerId) this.#nodes.setSilent(nodeId, true);
+      else this.#nodes.managerLost(nodeId);
+    }
+    this.#rounds.restart();
+  }
+  #handleRecoveredRelay({ sessions }: Relay): void {
+    for (const { nodeId, isSilent = false } of sessions) this.#nodes.setSilent(nodeId, isSilent);
+  }
+  /** Ends the connections of a node that has failed, so that no stop of a task waits for its confirmation. */
+  #disconnect(nodeId: string): void {
+    this.#handler.end(nodeId, swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
+    const relay = this.#registry.relays.get(nodeId);
+    if (relay && this.#monitor.isSilent(nodeId)) this.#lose(relay, noBeat());
   }
   /** Moves no sessions while nodes search for a manager, so those that were moved last have arrived. */
   #rebalance(): void {
-    if (this.#presence.searching.size > 0) return;
-    const moves = this.#balance.next(this.#seats.relays.values());
-    for (const { seat, to } of moves) {
-      this.#seats.delete(seat);
-      tellEnd(seat, swarmError('SESSION_RENEWED', { why: `${to} has fewer sessions` }, { leader: to }));
-      this.#presence.lostManager(seat.nodeId, 0);
+    if (this.#nodes.reconnecting.size > 0) return;
+    const moves = this.#balance.next(this.#registry.relays.values());
+    for (const { session, to } of moves) {
+      this.#registry.delete(session);
+      sendSessionEnd(session, swarmError('SESSION_RENEWED', { why: `${to} has fewer sessions` }, { leader: to }));
+      this.#nodes.managerLost(session.nodeId);
     }
     if (moves.length > 0) this.#rounds.restart();
   }
 
-  #note({ events }: Commit): void {
+  #handleCommit({ events }: Commit): void {
     for (const { kind, action, object } of events) {
       if (kind !== 'node') continue;
       const { id } = object;
       if (action === 'remove') {
-        this.#reception.end(id, swarmError('NODE_REMOVED', { id }));
-        this.#presence.forget(id);
+        this.#handler.end(id, swarmError('NODE_REMOVED', { id }));
+        this.#nodes.forget(id);
       }
       // Its store no longer follows, so its agents, its own too, would not learn of that.
-      const relay = this.#seats.relays.get(id);
+      const relay = this.#registry.relays.get(id);
       if (relay && !this.#isManager(id)) this.#lose(relay, noManager(id));
     }
   }
@@ -187,25 +207,28 @@ export class Term {
     return nodeId === self.nodeId || Boolean(store.view.nodes.get(nodeId)?.manager_status);
   }
 
-  /** `silentFor`: how long the manager was silent before. */
-  #lose(relay: Relay, error: Error, silentFor: Millis = 0): void {
+  #lose(relay: Relay, error: Error, isHostGone = false): void {
     const { managerId: manager } = relay;
-    const nodeIds = [...relay.seats].map(({ nodeId }) => nodeId);
+    const nodeIds = [...relay.sessions].map(({ nodeId }) => nodeId);
     this.#options.log.info(
       { manager, sessions: nodeIds.length, why: messageOf(error) },
       'the link of a manager has ended',
     );
     this.#close(relay, error);
-    for (const nodeId of nodeIds) this.#presence.lostManager(nodeId, silentFor);
+    for (const nodeId of nodeIds) {
+      if (isHostGone && nodeId === manager) this.#nodes.sessionEnded(nodeId, { isHostGone });
+      else this.#nodes.managerLost(nodeId);
+    }
     this.#rounds.restart();
   }
   #close(relay: Relay, error: Error): void {
-    this.#seats.relays.delete(relay.managerId);
-    this.#liveness.forget(relay.managerId);
-    for (const seat of [...relay.seats]) this.#seats.delete(seat);
+    this.#registry.relays.delete(relay.managerId);
+    this.#monitor.forget(relay.managerId);
+    for (const session of [...relay.sessions]) this.#registry.delete(session);
     relay.link.close(error);
   }
 }
 
+const noBeat = (): Error => swarmError('CANCELLED', { why: 'no beat came in time' });
 const noManager = (id: string): Error =>
   swarmError('ROLE_REFUSED', { method: 'serving agents', needed_role: 'manager', id, role: 'worker' });

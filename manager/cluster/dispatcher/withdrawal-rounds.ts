@@ -8,14 +8,14 @@ import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestio
 import type { StoreView } from '../../store/types.js';
 import { fromLeader } from '../sessions/link.js';
 import { patienceFor } from '../sessions/networks/withdrawals.js';
-import type { Relay } from './seats.js';
+import type { Relay } from './session-registry.js';
 
 export interface RoundsOptions {
   view: Pick<StoreView, 'index'>;
   clock: Clock;
   relays: ReadonlyMap<string, Relay>;
   /** Returns the nodes that search for a manager, and may send connections into the networks. */
-  searchingIn: (networkIds: readonly string[]) => string[];
+  findReconnecting: (networkIds: readonly string[]) => string[];
 }
 
 interface Round {
@@ -39,12 +39,12 @@ export class WithdrawalRounds {
 
   /** The asker's store may still lack a status that it knows to be stored, so the leader's index counts too. */
   asked(asker: Relay, question: InForceQuestion): void {
-    const { view, clock, searchingIn } = this.#options;
+    const { view, clock, findReconnecting } = this.#options;
     const id = ++this.#begun;
     const round: Round = {
       asker,
       question: { ...question, index: Math.max(question.index, view.index) },
-      nodes: new Set(searchingIn(question.network_ids)),
+      nodes: new Set(findReconnecting(question.network_ids)),
       relays: new Set(),
       cancel: clock.after(patienceFor(question), () => this.#rounds.delete(id)),
     };
@@ -57,7 +57,7 @@ export class WithdrawalRounds {
     this.#drop(id);
     round.asker.link.send(fromLeader({ answer: { id: round.question.id } }));
   }
-  searchOver(nodeId: string): void {
+  endWaitFor(nodeId: string): void {
     for (const [id, round] of this.#rounds)
       if (round.nodes.delete(nodeId) && round.nodes.size === 0) this.#askAll(id, round);
   }

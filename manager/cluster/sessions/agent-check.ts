@@ -270,7 +270,9 @@ const message = fields<AgentMessage>({
       }),
     ),
   ),
-  farewell: optional(fields<Farewell>({ why: anything, returns: anything, leaves: anything })),
+  farewell: optional(
+    fields<Farewell>({ why: anything, returns: anything, leaves: anything, keeps_containers: anything }),
+  ),
   withdrawal_request: anything,
   sample: optional(sample),
   open_requests: optional(fields<OpenRequests>({ task_ids: list(id, limits.session_queue_max) })),

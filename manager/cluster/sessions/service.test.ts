@@ -42,6 +42,7 @@ async function served(t: TestContext) {
     dialLeader: () => assert.fail('there is no other manager'),
     delay: () => 0,
     silenceOf: () => 0,
+    probeHost: () => Promise.resolve('silent'),
     onSample: () => {},
     barrier: () => Promise.resolve(),
     onFatal: (error) => assert.ifError(error),

@@ -16,7 +16,7 @@ export interface Wire {
   /** Takes an encoded ManagerMessage. Returns false when the stream's buffer is full, until `drained`. */
   send: (message: Buffer) => boolean;
   close: (error?: Error) => void;
-  /** Whether the node's kernel has acknowledged everything that was sent. Missing if that cannot be known. */
+  /** See TcpConnection. Missing if that cannot be known. */
   isHostResponsive?: () => Promise<boolean>;
 }
 

@@ -27,15 +27,15 @@ import type { Commit, Store } from '../../store/types.js';
 import { agentFault, bounded, refusalFor } from './agent-check.js';
 import { NodeDependencies } from './dependencies.js';
 import { Feed } from './feed.js';
+import { HeartbeatMonitor } from './heartbeat-monitor.js';
 import { IndexWaiters } from './index-waiters.js';
-import { Liveness } from './liveness.js';
 import type { NetworkProjection } from './networks/projection.js';
 import { SessionNetworks } from './networks/session-networks.js';
 import { managerMessages, Session, type Wire } from './session.js';
 import { connectPatience, graceOf, heartbeatPeriod } from './timing.js';
 import { Uplink, type LeaderRoute } from './uplink.js';
 
-const HEARTBEAT = managerMessages.encode({ heartbeat: {} });
+const PUNCTUAL_HEARTBEAT = managerMessages.encode({ heartbeat: {} });
 
 export interface SessionsOptions {
   store: Pick<Store, 'view' | 'watch'>;
@@ -74,7 +74,7 @@ export interface AgentSession {
 }
 
 /** A session, with what each new leader must learn about it. */
-interface Guest {
+interface SessionEntry {
   session: Session;
   node: Arrival;
   /** Undefined before the hello. */
@@ -88,10 +88,10 @@ export class Sessions {
   readonly #options: SessionsOptions;
   readonly #log: Log;
   /** By the id of the session. A node has two while the leader decides between them. */
-  readonly #guests = new Map<string, Guest>();
+  readonly #entries = new Map<string, SessionEntry>();
   readonly #applied = new IndexWaiters();
   readonly #uplink: Uplink;
-  readonly #liveness: Liveness;
+  readonly #monitor: HeartbeatMonitor;
   readonly #networks: SessionNetworks;
   readonly #feed: Feed;
   #unwatch: Cancel | undefined;
@@ -106,9 +106,9 @@ export class Sessions {
       ...shared,
       period: () => heartbeatPeriod(store.view),
       arrivalWait: () => connectPatience(store.view) + 2 * delay(),
-      lateSessions: () => this.#liveness.late,
+      lateSessions: () => this.#monitor.countLate(),
       onLinked: () => this.#announceAll(),
-      onMessage: (message) => this.#obey(message),
+      onMessage: (message) => this.#handleLeaderMessage(message),
       onLost: () => this.#endAll(noLink(options.leaderAddr())),
     });
     this.#networks = new SessionNetworks({
@@ -120,16 +120,16 @@ export class Sessions {
     this.#feed = new Feed({
       ...shared,
       networks: this.#networks,
-      onWelcome: ({ id }, period) => this.#liveness.watch(id, graceOf(period, delay())),
+      onWelcome: ({ id }, period) => this.#monitor.watch(id, graceOf(period, delay())),
     });
-    const guest = (id: string): Guest => must(this.#guests.get(id), 'a session that is watched');
-    this.#liveness = new Liveness({
+    const getEntry = (id: string): SessionEntry => must(this.#entries.get(id), 'a session that is watched');
+    this.#monitor = new HeartbeatMonitor({
       clock,
-      ask: (id) => guest(id).session.send(HEARTBEAT),
-      answers: (id) => guest(id).session.isHostResponsive(),
-      busy: (id) => this.#tell(guest(id), { busy: { is_busy: true } }),
-      recovered: (id) => this.#tell(guest(id), { busy: { is_busy: false } }),
-      expired: (id) => this.#endSilent(guest(id)),
+      ping: (id) => this.#sendHeartbeat(getEntry(id).session),
+      isHostResponsive: (id) => getEntry(id).session.isHostResponsive(),
+      onSilent: (id) => this.#sendToLeader(getEntry(id), { busy: { is_busy: true } }),
+      onRecovered: (id) => this.#sendToLeader(getEntry(id), { busy: { is_busy: false } }),
+      onLost: (id, { isHostGone }) => this.#endSilent(getEntry(id), isHostGone),
     });
   }
 
@@ -137,7 +137,7 @@ export class Sessions {
     const { store } = this.#options;
     this.#networks.rebuild();
     this.#applied.reached(store.view.index);
-    this.#unwatch = store.watch((commit) => this.#note(commit));
+    this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
     this.#uplink.start();
   }
   /** The link ends first, so that the leader gives the agents time to find another manager. */
@@ -164,10 +164,10 @@ export class Sessions {
   open(node: Arrival, wire: Wire): AgentSession {
     const { store, random, delay, leaderAddr } = this.#options;
     if (!this.#uplink.works) throw noLink(leaderAddr());
-    if (this.#guests.size >= limits.sessions_max)
+    if (this.#entries.size >= limits.sessions_max)
       throw swarmError('LIMIT_REACHED', { what: 'the number of sessions', limit: limits.sessions_max });
     const close = (error?: Error): void => {
-      this.#forget(guest, error);
+      this.#forget(entry, error);
       wire.close(error);
     };
     const session = new Session({
@@ -177,11 +177,11 @@ export class Sessions {
       dependencies: new NodeDependencies(store.view, node.id),
       networks: this.#networks.forNode(node.id),
     });
-    const guest: Guest = { session, node, departure: { cause: 'closed', detail: '' } };
-    this.#guests.set(session.id, guest);
-    this.#liveness.watch(session.id, graceOf(heartbeatPeriod(store.view), delay()));
+    const entry: SessionEntry = { session, node, departure: { cause: 'closed', detail: '' } };
+    this.#entries.set(session.id, entry);
+    this.#monitor.watch(session.id, graceOf(heartbeatPeriod(store.view), delay()));
     return {
-      receive: (message) => this.#receive(guest, message),
+      receive: (message) => this.#receive(entry, message),
       drained: () => session.drained(),
       closed: () => session.end(),
     };
@@ -196,74 +196,79 @@ export class Sessions {
     return !session.isOver;
   }
 
-  #receive(guest: Guest, said: AgentMessage): void {
-    const { session, arrival } = guest;
+  #receive(entry: SessionEntry, received: AgentMessage): void {
+    const { session, arrival } = entry;
     if (session.isOver) return;
-    this.#liveness.heard(session.id);
-    if (Boolean(arrival) === Boolean(said.hello)) {
+    this.#monitor.recordHeartbeat(session.id);
+    if (Boolean(arrival) === Boolean(received.hello)) {
       const expected = 'hello as the first message, once';
       return session.end(swarmError('INVALID_FIELD', { field: 'message', value: 'other', expected }));
     }
-    if (said.heartbeat) return session.send(HEARTBEAT);
-    const fault = agentFault(said);
+    if (received.heartbeat) return this.#sendHeartbeat(session);
+    const fault = agentFault(received);
     if (fault) {
       const error = refusalFor(fault);
-      guest.departure = { cause: 'invalid', detail: error.message };
+      entry.departure = { cause: 'invalid', detail: error.message };
       return session.end(error);
     }
-    const message = bounded(said);
-    if (message.hello) return this.#greet(guest, message.hello);
+    const message = bounded(received);
+    if (message.hello) return this.#handleHello(entry, message.hello);
     if (message.network_ack) return this.#networks.acknowledged(session, message.network_ack);
     if (message.open_requests) return session.progress.openRequests(message.open_requests.task_ids);
     if (message.withdrawal_request) return this.#networks.withdrawNode(session);
     if (message.network_report) {
       const report = message.network_report;
       const index = session.progress.hasAll(report.sequence) ? this.projection.index : 0;
-      return this.#tell(guest, { checked: { report, index } });
+      return this.#sendToLeader(entry, { checked: { report, index } });
     }
     if (message.description && arrival) arrival.description = message.description;
-    if (message.farewell) guest.farewell = message.farewell;
-    this.#tell(guest, { said: message });
+    if (message.farewell) entry.farewell = message.farewell;
+    this.#sendToLeader(entry, { agent_message: message });
+  }
+  #sendHeartbeat(session: Session): void {
+    const delay = Math.round(this.#options.delay());
+    session.send(delay === 0 ? PUNCTUAL_HEARTBEAT : { heartbeat: { delay } });
   }
   /** How long the leader takes to answer says nothing about the node, so it is not watched meanwhile. */
-  #greet(guest: Guest, hello: AgentHello): void {
-    const { session, node } = guest;
+  #handleHello(entry: SessionEntry, hello: AgentHello): void {
+    const { session, node } = entry;
     const { addr, start = '', isCopy = false } = node;
-    guest.arrival = { addr, start, is_copy: isCopy, description: hello.description, continues: false };
-    this.#liveness.forget(session.id);
+    entry.arrival = { addr, start, is_copy: isCopy, description: hello.description, continues: false };
+    this.#monitor.forget(session.id);
     this.#networks.expect(session, hello);
-    this.#announce(guest);
+    this.#announce(entry);
   }
 
   #announceAll(): void {
-    for (const guest of this.#guests.values()) this.#announce(guest);
+    for (const entry of this.#entries.values()) this.#announce(entry);
     this.#networks.linked();
   }
-  #announce(guest: Guest): void {
-    const { session, arrival, farewell } = guest;
-    if (arrival) this.#tell(guest, { arrival: { ...arrival, continues: session.isStarted } });
-    if (farewell) this.#tell(guest, { said: { farewell } });
+  #announce(entry: SessionEntry): void {
+    const { session, arrival, farewell } = entry;
+    if (arrival) this.#sendToLeader(entry, { arrival: { ...arrival, continues: session.isStarted } });
+    if (farewell) this.#sendToLeader(entry, { agent_message: { farewell } });
+    if (this.#monitor.isSilent(session.id)) this.#sendToLeader(entry, { busy: { is_busy: true } });
   }
   /** If the link does not work, the message is lost. The agent repeats what matters after the next `welcome`. */
-  #tell({ session }: Guest, message: Partial<ToLeader>): void {
+  #sendToLeader({ session }: SessionEntry, message: Partial<ToLeader>): void {
     this.#uplink.send({ node_id: session.nodeId, session_id: session.id, ...message });
   }
 
-  #obey(message: FromLeader): void {
+  #handleLeaderMessage(message: FromLeader): void {
     if (message.question) return this.#networks.asked(message.question);
     if (message.answer) return this.#networks.answered(message.answer);
-    const session = this.#guests.get(message.session_id)?.session;
+    const session = this.#entries.get(message.session_id)?.session;
     if (!session) return;
     if (message.admitted) this.#applied.when(message.admitted.index, () => session.isOver || this.#feed.admit(session));
     else if (message.stored) session.send({ status_ack: message.stored });
     else if (message.end) session.end(errorOf(message.end));
-    else if (message.tell) {
+    else if (message.manager_message) {
       session.flush();
-      session.send(message.tell);
+      session.send(message.manager_message);
     }
   }
 
-  #note(commit: Commit): void {
+  #handleCommit(commit: Commit): void {
     if (commit.reset) {
       this.#endAll(swarmError('SESSION_RENEWED', { why: 'its manager has fallen behind the others' }));
       this.#networks.rebuild();
@@ -273,21 +278,21 @@ export class Sessions {
   }
 
   /** The leader first learns how many others are late: if many are, the fault may be with the managers. */
-  #endSilent(guest: Guest): void {
+  #endSilent(entry: SessionEntry, isHostGone: boolean): void {
     this.#uplink.beat();
-    guest.departure = { cause: 'silent', detail: '' };
-    guest.session.end(swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
+    if (isHostGone) entry.departure = { cause: 'silent', detail: '' };
+    entry.session.end(swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
   }
   #endAll(error: Error): void {
-    for (const { session } of [...this.#guests.values()]) session.end(error);
+    for (const { session } of [...this.#entries.values()]) session.end(error);
   }
-  #forget(guest: Guest, error: Error | undefined): void {
-    const { session, departure } = guest;
+  #forget(entry: SessionEntry, error: Error | undefined): void {
+    const { session, departure } = entry;
     this.#log.info({ node: session.nodeId, why: error ? messageOf(error) : 'the agent left' }, 'session ended');
-    this.#guests.delete(session.id);
-    this.#liveness.forget(session.id);
+    this.#entries.delete(session.id);
+    this.#monitor.forget(session.id);
     this.#feed.forget(session);
-    this.#tell(guest, { departure });
+    this.#sendToLeader(entry, { departure });
     this.#networks.ended(session);
   }
 }

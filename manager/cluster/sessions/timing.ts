@@ -10,8 +10,8 @@ const PERIOD_DEFAULT: Millis = 1_000;
 const NODES_PER_PERIOD = 200;
 const SCALED_PERIOD_MAX: Millis = 10_000;
 /**
- * A node that is silent for this many periods is down. Agents send two heartbeats per period, so five are missing. The
- * state is stored within three periods.
+ * A node that is silent for this many periods is suspect, or down if its host does not answer. Agents send two
+ * heartbeats per period, so five are missing.
  */
 const GRACE_PERIODS = 2.5;
 
@@ -23,9 +23,12 @@ const RETURN_PER_NODE: Millis = 2.5;
 /** The agents of a smaller cluster come at once. */
 const CROWD = 50;
 
+/** Each such delay of the managers adds the usual time once more to a timeout, up to a limit. */
+const SLOWDOWN = { delay: 100, max: 20 };
+
 /** Time between two beats of a manager to the leader. */
 export const RELAY_BEAT: Millis = 500;
-/** The leader gives up a manager that is silent for this long. */
+/** The agents of a manager that is silent for this long must find another. */
 export const RELAY_GRACE: Millis = 2_500;
 const RELAY_PATIENCE_MIN: Millis = 3_000;
 /** The leader waits for this many periods until nodes have noticed that their manager is lost. */
@@ -48,8 +51,11 @@ export const connectPatience = (view: StoreView): Millis =>
 export const returnWithin = (view: StoreView): Millis =>
   view.nodes.size < CROWD ? 0 : Math.min(view.nodes.size * RETURN_PER_NODE, heartbeatPeriod(view));
 
-/** How long agents may wait in line at managers that are late by `delay`: as long again for each crowd of nodes. */
-export const queueTime = (view: StoreView, delay: Millis): Millis => Math.floor(view.nodes.size / CROWD) * delay;
+/**
+ * Returns the factor by which a timeout grows while the managers are late by `delay`. As in Lifeguard (Dadgar, Phillips
+ * and Currey, 2018), an observer that is slow itself distrusts what it observes.
+ */
+export const computeSlowdown = (delay: Millis): number => Math.min(SLOWDOWN.max, 1 + delay / SLOWDOWN.delay);
 
 /** How long a node may be silent. `delay`: by how much the managers are late, since nodes have to wait for them. */
 export const graceOf = (period: Millis, delay: Millis): Millis => GRACE_PERIODS * period + 2 * delay;

@@ -1,7 +1,7 @@
 /**
  * Keeps this manager's link to the leader, and decides whether the manager may serve agents. It may while a leader
  * answers its beats, and its store follows the leader's. It also may for some seconds after that, so that sessions
- * outlive an election.
+ * outlive an election, and for much longer if it hears the leader in raft and the managers are only late.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { onBeat } from '../../../lib/beats.js';
@@ -14,7 +14,7 @@ import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
 import { WRITES_FIRST } from '../../loops/leadership.js';
 import type { IndexWaiters } from './index-waiters.js';
 import { toLeader, type Dial, type Link } from './link.js';
-import { RELAY_BEAT, relayPatience } from './timing.js';
+import { computeSlowdown, RELAY_BEAT, relayPatience } from './timing.js';
 
 /** A new leader takes links only once it has applied its log, which follows the election within milliseconds. */
 const REDIAL = { first: 20, most: 2_000 };
@@ -128,7 +128,12 @@ export class Uplink {
         signal.removeEventListener('abort', end);
         resolve();
       };
-      const cancel = this.#options.clock.after(this.#options.arrivalWait(), end);
+      const wait = (): Cancel =>
+        this.#options.clock.after(this.#options.arrivalWait(), () => {
+          if (this.#slowdown > 1) cancel = wait();
+          else end();
+        });
+      let cancel = wait();
       this.#arrivals.add(end);
       signal.addEventListener('abort', end);
     });
@@ -195,11 +200,17 @@ export class Uplink {
     const { clock, delay, onLost } = this.#options;
     this.#stopBeating = clock.after(onBeat(clock, RELAY_BEAT), () => {
       this.#keepBeating();
-      if (++this.#unanswered * RELAY_BEAT <= this.#patience + 2 * delay()) return this.beat();
+      if (++this.#unanswered * RELAY_BEAT <= this.#patience * this.#slowdown + 2 * delay()) return this.beat();
       this.#unanswered = 0;
       this.#dial();
       onLost();
+      this.#answerArrivals();
     });
+  }
+  /** A leader that hears this manager in raft knows its delay, and waits as much longer for its nodes. */
+  get #slowdown(): number {
+    const { leader, delay } = this.#options;
+    return leader() ? computeSlowdown(delay()) : 1;
   }
   get #patience(): Millis {
     return relayPatience(this.#options.period());

@@ -1,5 +1,5 @@
 /** What one agent has been sent, read from the messages on their way into it. */
-import type { SessionEvents, Transport } from '../../../agent/transport.js';
+import type { Link, SessionEvents, Transport } from '../../../agent/transport.js';
 import type { Clock, Millis } from '../../../lib/clock.js';
 import type { Assignments } from '../../../proto/gen/swarm/v1/Assignments.js';
 import type { RoutedService } from '../../../proto/gen/swarm/v1/RoutedService.js';
@@ -13,6 +13,8 @@ export class Inbox {
   /** The records for its proxy, by key. */
   readonly routes = new Map<string, RoutedService>();
   readonly targets = new Map<string, RouteTarget>();
+  /** That of the last session. */
+  #link: Link | undefined;
   readonly #clock: Clock;
   readonly #onAssignments: (assignments: Assignments) => void;
 
@@ -28,10 +30,11 @@ export class Inbox {
       open: (addr) => {
         const link = transport.open(addr);
         return {
-          session: (events) => link.session(this.#overhear(addr, events)),
+          session: (events) => link.session(this.#overhear(addr, link, events)),
+          isHostResponsive: () => link.isHostResponsive(),
           publishLogs: () => link.publishLogs(),
           close: () => {
-            this.session = undefined;
+            if (this.#link === link) this.session = undefined;
             link.close();
           },
         };
@@ -39,7 +42,7 @@ export class Inbox {
     };
   }
 
-  #overhear(addr: string, events: SessionEvents): SessionEvents {
+  #overhear(addr: string, link: Link, events: SessionEvents): SessionEvents {
     const parts: Assignments[] = [];
     return {
       ...events,
@@ -47,7 +50,8 @@ export class Inbox {
         const { assignments } = message;
         if (assignments) parts.push(assignments);
         if (assignments && assignments.kind !== 'part') {
-          this.session ??= { addr, since: this.#clock.monotonic() };
+          if (this.#link !== link) this.session = { addr, since: this.#clock.monotonic() };
+          this.#link = link;
           if (assignments.kind === 'full') this.secrets.clear();
           if (assignments.kind === 'full' && !assignments.resumes_networks)
             for (const records of [this.routes, this.targets]) records.clear();

@@ -1,14 +1,21 @@
 /** A client of any gRPC service, with as much of grpc-js's client and channel as the product uses. */
 import { connectivityState, Metadata, status, type ServiceError, type StatusObject } from '@grpc/grpc-js';
 import type { TimedCall } from '../../../proto/rpc/client.js';
+import { SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
 import type { DialOptions } from '../../../proto/rpc/transport.js';
 import { dial, type Accepted, type Party } from './connection.js';
 import type { Socket } from './socket.js';
 import { ending, Stream, type Method, type ToClient, type ToServer } from './stream.js';
 
-/** How long a cut lasts until a client notices it, by how often it sends pings. */
-const PATIENCE = { often: 7_000, seldom: 40_000, never: 120_000 };
+/** As the pings of proto/rpc/client.ts, and the kernel's probes of an idle connection. */
+const KEEPALIVES = {
+  often: { period: 2_500, timeout: 7_000 },
+  host: { period: 2_500, timeout: 7_000 },
+  seldom: { period: 11_000, timeout: SILENCE_MAX },
+  never: { period: 11_000, timeout: 120_000 },
+};
 
+type Packet = Parameters<Socket['send']>;
 type Callback = (error: ServiceError | null, response?: object) => void;
 
 export class Channel {
@@ -21,7 +28,7 @@ export class Channel {
   /** Set by the handshake. */
   #far: Accepted | undefined;
   /** Packets that wait for the handshake. */
-  #early: (() => void)[] = [];
+  #early: Packet[] = [];
   #watchers: (() => void)[] = [];
   #isClosed = false;
 
@@ -63,21 +70,18 @@ export class Channel {
     let server: ToServer | undefined;
     let response: object | undefined;
     const isOpen = (): boolean => this.#calls.has(finish);
-    const send = (packet: () => void): void => void (isOpen() && this.#send(packet));
+    const send = (...packet: Packet): void => void (isOpen() && this.#send(packet));
     const call = new Stream({
       write: (message, arrived) => {
         const bytes = method.requestSerialize(message);
-        send(() => {
-          server?.message(bytes);
-          arrived();
-        });
+        send(() => server?.message(bytes), arrived);
       },
       end: () => send(() => server?.halfClose()),
     });
     const finish = (end: StatusObject): void => {
       if (!this.#calls.delete(finish)) return;
       cancelTimeout?.();
-      if (this.#isClosed && this.#calls.size === 0) this.#socket?.close();
+      if (this.#isClosed && this.#calls.size === 0) this.#socket?.destroy();
       const error = end.code === status.OK ? null : Object.assign(new Error(end.details), end);
       queueMicrotask(() => {
         if (callback) return callback(error, response);
@@ -110,20 +114,21 @@ export class Channel {
     return Object.assign(call, { cancel: () => giveUp(status.CANCELLED, 'Cancelled on client') });
   }
 
-  #send(packet: () => void): void {
-    if (this.#far) return this.#socket?.send(packet);
+  #send(packet: Packet): void {
+    if (this.#far) return this.#socket?.send(...packet);
     this.#early.push(packet);
     this.#socket ??= this.#connect();
   }
   #connect(): Socket {
-    const { nodeId, keepalive = 'never' } = this.#options;
-    const socket = dial(this.#party, this.#addr, PATIENCE[keepalive], (far) => {
+    const { nodeId, keepalive = 'never', onConnection } = this.#options;
+    const onOpen = (far: Accepted): void => {
       const { identity } = far;
-      if (identity.role !== 'manager' || identity.nodeId !== (nodeId ?? identity.nodeId)) return socket.close();
+      if (identity.role !== 'manager' || identity.nodeId !== (nodeId ?? identity.nodeId)) return socket.destroy();
       this.#far = far;
-      for (const packet of this.#early.splice(0)) socket.send(packet);
+      for (const packet of this.#early.splice(0)) socket.send(...packet);
       for (const watcher of this.#watchers.splice(0)) watcher();
-    });
+    };
+    const socket = dial(this.#party, this.#addr, KEEPALIVES[keepalive], { onConnection, onOpen });
     socket.onClose = () => {
       const detail = this.#far ? 'Connection dropped' : 'No connection established';
       this.#socket = this.#far = undefined;
@@ -135,6 +140,6 @@ export class Channel {
   /** Calls that have begun continue. */
   #close(): void {
     this.#isClosed = true;
-    if (!this.#far || this.#calls.size === 0) this.#socket?.close();
+    if (!this.#far || this.#calls.size === 0) this.#socket?.destroy();
   }
 }

@@ -4,6 +4,8 @@ import type { Surroundings } from '../surroundings.js';
 
 export class Network {
   readonly around: Surroundings;
+  /** Whether the host's firewall drops connections to its cluster port while no manager listens there. */
+  dropsProbes: (host: string) => boolean = () => false;
   readonly #cuts = new Set<readonly [one: string, others: readonly string[]]>();
   readonly #watchers = new Set<() => void>();
 

@@ -18,7 +18,7 @@ import { Socket } from './socket.js';
 import { ending, Stream, type Method, type ToClient, type ToServer } from './stream.js';
 
 /** As long as the real server's pings take to find a client that has vanished. */
-const PATIENCE = 30_000;
+const KEEPALIVE = { period: 10_000, timeout: 30_000 };
 const FIRST_PORT = 32_768;
 
 type Answer = (error: StatusObject | null, response?: object) => void;
@@ -55,18 +55,18 @@ export class Server implements ClusterServer, Listener {
   }
   close(): Promise<void> {
     this.#stopListening();
-    for (const socket of [...this.#sockets.values()]) socket.close();
+    for (const socket of [...this.#sockets.values()]) socket.destroy();
     return Promise.resolve();
   }
 
   accept(host: string, { nodeId, clusterId, role }: Identity): Accepted {
     const { network, process: owner, log } = this.#party;
     const peer = `${host}:${FIRST_PORT + this.#accepted++}`;
-    const socket = new Socket({ network, owner, from: parseAddr(this.#addr).host, to: host, patience: PATIENCE });
+    const socket = new Socket({ network, owner, from: parseAddr(this.#addr).host, to: host, keepalive: KEEPALIVE });
     const { isRemoved, isReader } = this.#standings;
     const caller = { kind: 'node', nodeId, clusterId, role } as const;
-    const isAcknowledged = (): Promise<boolean> => Promise.resolve(socket.isOpen && socket.isAcknowledged);
-    const gate = { caller, isRemoved, isReader, isAcknowledged, peer, log, refusals: log };
+    const isHostResponsive = (): Promise<boolean> => socket.isHostResponsive();
+    const gate = { caller, isRemoved, isReader, isHostResponsive, peer, log, refusals: log };
     const calls = new Set<() => void>();
     this.#sockets.set(peer, socket);
     socket.onClose = () => {
@@ -100,10 +100,7 @@ export class Server implements ClusterServer, Listener {
     const stream = new Stream({
       write: (message, arrived) => {
         const bytes = method.responseSerialize(message);
-        socket.send(() => {
-          client.message(bytes);
-          arrived();
-        });
+        socket.send(() => client.message(bytes), arrived);
       },
       end: () => {
         const last = outcome;

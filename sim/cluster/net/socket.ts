@@ -1,32 +1,46 @@
 /**
  * One end of a TCP connection. A packet is a function that runs at the other end. Packets arrive in order and with a
- * delay. Those sent during a cut arrive after it, since the kernel would repeat them.
+ * delay. Those sent during a cut arrive after it, since the kernel would repeat them. The other kernel acknowledges a
+ * packet at once, also while its process reads none.
  */
 import type { Cancel, Millis } from '../../../lib/clock.js';
+import type { TcpConnection } from '../../../proto/rpc/tcp-connection.js';
 import type { Process } from '../host/process.js';
 import type { Network } from './network.js';
 
 /** After a cut, the kernel's next attempt comes within this time. */
 const RESEND: Millis = 200;
+/** By then, the kernel has repeated a packet twice without an acknowledgement. */
+const RETRANSMITTED: Millis = 800;
+
+/** How one end notices a cut while it has nothing else to send. */
+export interface Keepalive {
+  /** Between two pings, or probes of the kernel. */
+  period: Millis;
+  /** How long a cut must last until this end gives the connection up. */
+  timeout: Millis;
+}
 
 export interface SocketOptions {
   network: Network;
   owner: Process;
   from: string;
   to: string;
-  /** How long a cut must last until this end gives the connection up. */
-  patience: Millis;
+  keepalive: Keepalive;
 }
 
-export class Socket {
+export class Socket implements TcpConnection {
   /** Called once, unless the owner has ended. */
   onClose: () => void = () => undefined;
-  /** Set by the handshake. */
+  /** Set when the other kernel accepts the connection. */
   peer: Socket | undefined;
+  readonly owner: Process;
   readonly #options: SocketOptions;
   readonly #unwatch: Cancel;
   readonly #disown: Cancel;
   #packets: (() => void)[] = [];
+  /** Since when a packet or a ping has waited for its acknowledgement. */
+  #unacknowledgedSince: Millis = Infinity;
   #isOpen = true;
   #isDue = false;
   /** Set during a cut. */
@@ -34,33 +48,51 @@ export class Socket {
 
   constructor(options: SocketOptions) {
     this.#options = options;
+    this.owner = options.owner;
     this.#unwatch = options.network.watch(() => this.#noteCut());
-    this.#disown = options.owner.holds(() => this.close());
+    this.#disown = options.owner.holds(() => this.destroy());
     this.#noteCut();
   }
   get isOpen(): boolean {
-    return this.#isOpen && this.#options.owner.isAlive;
+    return this.#isOpen && this.owner.isAlive;
   }
-  /** Whether the other host has confirmed all packets. */
-  get isAcknowledged(): boolean {
-    return this.#packets.length === 0;
+  get #now(): Millis {
+    return this.owner.clock.monotonic();
   }
 
-  send(arrive: () => void): void {
-    if (this.isOpen) this.#post(() => this.peer?.isOpen !== false && arrive());
+  isHostResponsive(): Promise<boolean> {
+    return Promise.resolve(this.isOpen && this.#now - this.#unacknowledgedSince < RETRANSMITTED);
   }
-  close(): void {
+  /** `onRead` runs in the other process, and `onAcknowledged` in this one. */
+  send(onRead: () => void, onAcknowledged?: () => void): void {
+    this.sendToKernel(() => {
+      const { peer } = this;
+      if (!peer?.isOpen) return;
+      peer.owner.handle(() => peer.isOpen && onRead());
+      if (onAcknowledged) this.owner.handle(onAcknowledged);
+    });
+  }
+  /** `onArrival` runs without the other process. */
+  sendToKernel(onArrival: () => void): void {
+    if (this.isOpen) this.#post(onArrival);
+  }
+  destroy(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#disown();
     this.#post(() => {
       this.#unwatch();
-      this.peer?.close();
+      this.peer?.reset();
     });
-    if (this.#options.owner.isAlive) this.onClose();
+    if (this.owner.isAlive) this.onClose();
+  }
+  /** The other host has closed or refused the connection. The owner first reads what has arrived before. */
+  reset(): void {
+    this.owner.handle(() => this.destroy());
   }
 
   #post(packet: () => void): void {
+    this.#unacknowledgedSince = Math.min(this.#unacknowledgedSince, this.#now);
     this.#packets.push(packet);
     this.#deliverWithin(5);
   }
@@ -75,15 +107,18 @@ export class Socket {
     if (this.#cancelGivingUp) return;
     const packets = this.#packets;
     this.#packets = [];
+    this.#unacknowledgedSince = Infinity;
     for (const packet of packets) packet();
   };
   #noteCut(): void {
-    const { network, from, to, patience } = this.#options;
+    const { network, from, to, keepalive } = this.#options;
     if (network.isCut(from, to)) {
-      this.#cancelGivingUp ??= network.around.clock.after(patience, () => this.close());
+      this.#unacknowledgedSince = Math.min(this.#unacknowledgedSince, this.#now + keepalive.period);
+      this.#cancelGivingUp ??= this.owner.clock.after(keepalive.timeout, () => this.destroy());
     } else if (this.#cancelGivingUp) {
       this.#cancelGivingUp();
       this.#cancelGivingUp = undefined;
+      if (this.#packets.length === 0) this.#unacknowledgedSince = Infinity;
       this.#deliverWithin(RESEND);
     }
   }

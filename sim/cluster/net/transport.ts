@@ -8,7 +8,7 @@ import type { ClientConstructor } from '../../../proto/rpc/client.js';
 import type { DaemonStart } from '../../../proto/rpc/daemon-start.js';
 import type { ClusterTransport, DialOptions } from '../../../proto/rpc/transport.js';
 import { Channel } from './channel.js';
-import { handshake, type Party } from './connection.js';
+import { handshake, probeHost, type Party } from './connection.js';
 import { Server } from './server.js';
 import type { Method } from './stream.js';
 
@@ -27,6 +27,7 @@ export const managerTransport = (party: Party, ownAddr: string): ClusterTranspor
     const found = await handshake(party, addr, HANDSHAKE_MS);
     if (found?.nodeId !== nodeId) throw swarmError('UNREACHABLE', { addr, detail: `${nodeId} does not answer` });
   },
+  probeHost: (addr) => probeHost(party, addr),
   whoAnswers: async (addr) => {
     const found = await handshake(party, addr, HANDSHAKE_MS);
     return found && { ...found, notBefore: 0, notAfter: Infinity, serial: '' };
@@ -35,10 +36,10 @@ export const managerTransport = (party: Party, ownAddr: string): ClusterTranspor
 });
 
 export const agentTransport = (party: Party, start: DaemonStart): Transport => ({
-  open: (addr) => new GrpcLink(addr, connect(party, Dispatcher, addr, { keepalive: 'seldom' }), start),
+  open: (addr) => new GrpcLink(addr, (options) => connect(party, Dispatcher, addr, options), start),
   knock: (addr, signal) =>
     new Promise((resolve) => {
       signal.addEventListener('abort', () => resolve(false), { once: true });
-      void handshake(party, addr, HANDSHAKE_MS).then((found) => resolve(found !== undefined));
+      void probeHost(party, addr).then((result) => resolve(result === 'open'));
     }),
 });

@@ -9,7 +9,7 @@ import { changedHosts } from '../../../../model/route/maintenance.js';
 import { runsProxy } from '../../../../model/route/settings.js';
 import type { NodeNetwork } from '../../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { sameMessage } from '../../../../proto/objects.js';
-import type { Network, Node, NodeDescription, Service, Task } from '../../../../proto/types.js';
+import type { Network, Node, NodeDescription, NodeStatus, Service, Task } from '../../../../proto/types.js';
 import { needsWireguard } from '../../../rules/networks/reserved-ports.js';
 import { changesTraffic } from '../../../rules/tasks/canary-traffic.js';
 import type { Commit, EventOf, StoreEvent, StoreView } from '../../../store/types.js';
@@ -230,9 +230,8 @@ export class NetworkProjection {
     } else this.#putNode(node);
     const changesPart = old !== undefined && [runsProxy, isBehindNat].some((fact) => fact(old) !== fact(node));
     if (changesPart || !sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
-    // Whether its tasks serve depends only on its state, and their lasting names on its description.
-    const isDown = node.status.state === 'down';
-    if (!old || (old.status.state === 'down') !== isDown || !isSameHost(old.description, node.description)) {
+    // Whether its tasks serve depends on its status, and their lasting names on its description.
+    if (!old || !isSameState(old.status, node.status) || !isSameHost(old.description, node.description)) {
       const tasks = [...this.#view.tasks.byNode(node.id)];
       this.#putTasks(new Set(tasks.flatMap((task) => [task, ...abandonedBeside(task, this.#view)])));
     }
@@ -332,6 +331,9 @@ export class NetworkProjection {
     if (count === 0 || (count === 1 && by === 1)) this.#touched.nodes.add(nodeId);
   }
 }
+
+const isSameState = (a: NodeStatus, b: NodeStatus): boolean =>
+  (a.state === 'down') === (b.state === 'down') && a.host_reachable === b.host_reachable;
 
 function isSameHost(a: NodeDescription | null, b: NodeDescription | null): boolean {
   return a?.hostname === b?.hostname && sameMessage(a?.platform, b?.platform);

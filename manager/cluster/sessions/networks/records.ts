@@ -4,6 +4,7 @@ import { encryptionOf, encryptionStateOf, isBehindNat } from '../../../../model/
 import { bridgeMacOf, macOf } from '../../../../model/network/facts.js';
 import { isUsable } from '../../../../model/network/needs.js';
 import { isLoopback, isOfHost } from '../../../../model/network/reach.js';
+import { isHostReachable } from '../../../../model/node/suspicion.js';
 import { containerName } from '../../../../model/task/name.js';
 import { isReadyForPeers, runsForPeers } from '../../../../model/task/readiness.js';
 import { isTerminal } from '../../../../model/task/state.js';
@@ -25,7 +26,7 @@ import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
 import { lastingNames } from './lasting-names.js';
-import { isReplaced } from './replaced.js';
+import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
  * Records that go to the same nodes. The records of a network go to the nodes that take part in it. The records of
@@ -83,22 +84,21 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
 }
 
 /** Whether the task can get new connections, by its last known status: it runs, is healthy, ready and wanted. */
-export const isWilling = ({ status, desired_state, run }: Task): boolean =>
-  !run && isReadyForPeers({ status }) && !status.withdrawn && desired_state === 'running';
+export const isWilling = (task: Task): boolean => isAble(task) && task.desired_state === 'running';
+const isAble = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
 
 /**
  * Whether all nodes send new connections to the task. Its node must be up, and must have reported the task since it was
  * last down. The node itself ignores that: it was there all the time, and if the task runs, local clients can use it.
+ *
+ * While the host of a node that is down answers, its tasks keep their clients until they are replaced. Some never are,
+ * such as a database with its volume.
  */
 export function isServing(task: Task, view: StoreView): boolean {
-  const node = view.nodes.get(task.node_id);
-  return (
-    isWilling(task) &&
-    !task.status.unheard &&
-    node !== undefined &&
-    node.status.state !== 'down' &&
-    !getsNoTraffic(task, view)
-  );
+  const { status } = view.nodes.get(task.node_id) ?? {};
+  if (!status || !isAble(task) || getsNoTraffic(task, view)) return false;
+  if (status.host_reachable) return isWilling(task) || awaitsReplacement(task, view);
+  return isWilling(task) && status.state !== 'down' && !task.status.unheard;
 }
 
 /** Returns the service's names and virtual addresses, and the ports that it publishes through the mesh. */
@@ -183,7 +183,7 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
       mac,
       aliases,
       lasting_names: [],
-      serving: node.status.state !== 'down',
+      serving: isHostReachable(node),
       replaced: false,
     };
     records.push({ group: network_id, kind: 'endpoints', value, own: value, isLocal: false });

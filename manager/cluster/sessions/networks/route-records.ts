@@ -79,6 +79,7 @@ export function targetRecords(task: Task, view: StoreView): ProjectedRecord[] {
 
 const isLost = (task: Task, view: StoreView): boolean =>
   view.nodes.get(task.node_id)?.status.state === 'down' &&
+  !isServing(task, view) &&
   isAtLeast(task.status.state, 'running') &&
   !isTerminal(task.status.state) &&
   isRouted(task, view);

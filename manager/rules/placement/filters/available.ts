@@ -1,21 +1,18 @@
 import { isLeaving } from '../../../../model/node/reboot.js';
-import { nodeReason } from '../../../../model/reasons.js';
-import type { Availability, Node } from '../../../../proto/types.js';
+import { isSuspect } from '../../../../model/node/suspicion.js';
+import type { Availability } from '../../../../proto/types.js';
 import type { NodeInfo } from '../node-info.js';
 import { nodes, type Demand, type Filter } from './filter.js';
-
-const isUnreachable = ({ status }: Node): boolean => status.message !== '' && nodeReason(status) === 'unreachable';
 
 const demandOf = (...accepted: Availability[]): Demand => ({
   key: accepted.join(),
   isOfNode: true,
-  fits: ({ node }) =>
-    node.status.state === 'ready' && accepted.includes(node.spec.availability) && !isUnreachable(node),
+  fits: ({ node }) => node.status.state === 'ready' && accepted.includes(node.spec.availability) && !isSuspect(node),
   refusals: ({ node }: NodeInfo) => {
     const reasons: string[] = [];
     const { state, message } = node.status;
     if (state !== 'ready') reasons.push(`the node is ${state}${message === '' ? '' : `: ${message}`}`);
-    else if (isUnreachable(node)) reasons.push('the node is unreachable');
+    else if (isSuspect(node)) reasons.push(`the node is ${node.status.reason_code}`);
     if (!accepted.includes(node.spec.availability)) reasons.push(`its availability is ${node.spec.availability}`);
     return reasons;
   },

@@ -5,10 +5,12 @@ export interface FarewellInput {
   'why'?: (string);
   'returns'?: (boolean);
   'leaves'?: (boolean);
+  'keeps_containers'?: (boolean);
 }
 
 export interface Farewell {
   'why': (string);
   'returns': (boolean);
   'leaves': (boolean);
+  'keeps_containers': (boolean);
 }

@@ -12,10 +12,10 @@ export interface FromLeaderInput {
   'admitted'?: (_swarm_v1_StoreIndexInput | null);
   'end'?: (_swarm_v1_SessionEndInput | null);
   'stored'?: (_swarm_v1_StatusAckInput | null);
-  'tell'?: (Buffer | Uint8Array | string);
+  'manager_message'?: (Buffer | Uint8Array | string);
   'question'?: (_swarm_v1_InForceQuestionInput | null);
   'answer'?: (_swarm_v1_InForceAnswerInput | null);
-  'message'?: "beat"|"admitted"|"end"|"stored"|"tell"|"question"|"answer";
+  'message'?: "beat"|"admitted"|"end"|"stored"|"manager_message"|"question"|"answer";
 }
 
 export interface FromLeader {
@@ -24,7 +24,7 @@ export interface FromLeader {
   'admitted'?: (_swarm_v1_StoreIndex | null);
   'end'?: (_swarm_v1_SessionEnd | null);
   'stored'?: (_swarm_v1_StatusAck | null);
-  'tell'?: (Buffer);
+  'manager_message'?: (Buffer);
   'question'?: (_swarm_v1_InForceQuestion | null);
   'answer'?: (_swarm_v1_InForceAnswer | null);
 }

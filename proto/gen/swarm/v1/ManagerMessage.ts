@@ -7,7 +7,7 @@ import type { LogRequestInput as _swarm_v1_LogRequestInput, LogRequest as _swarm
 import type { LogCancelInput as _swarm_v1_LogCancelInput, LogCancel as _swarm_v1_LogCancel } from '../../swarm/v1/LogCancel.js';
 import type { ManagerListInput as _swarm_v1_ManagerListInput, ManagerList as _swarm_v1_ManagerList } from '../../swarm/v1/ManagerList.js';
 import type { NetworkCheckInput as _swarm_v1_NetworkCheckInput, NetworkCheck as _swarm_v1_NetworkCheck } from '../../swarm/v1/NetworkCheck.js';
-import type { HeartbeatInput as _swarm_v1_HeartbeatInput, Heartbeat as _swarm_v1_Heartbeat } from '../../swarm/v1/Heartbeat.js';
+import type { HeartbeatResponseInput as _swarm_v1_HeartbeatResponseInput, HeartbeatResponse as _swarm_v1_HeartbeatResponse } from '../../swarm/v1/HeartbeatResponse.js';
 import type { TunnelRequestInput as _swarm_v1_TunnelRequestInput, TunnelRequest as _swarm_v1_TunnelRequest } from '../../swarm/v1/TunnelRequest.js';
 import type { WithdrawalAckInput as _swarm_v1_WithdrawalAckInput, WithdrawalAck as _swarm_v1_WithdrawalAck } from '../../swarm/v1/WithdrawalAck.js';
 import type { LogRulesInput as _swarm_v1_LogRulesInput, LogRules as _swarm_v1_LogRules } from '../../swarm/v1/LogRules.js';
@@ -20,7 +20,7 @@ export interface ManagerMessageInput {
   'log_cancel'?: (_swarm_v1_LogCancelInput | null);
   'managers'?: (_swarm_v1_ManagerListInput | null);
   'network_check'?: (_swarm_v1_NetworkCheckInput | null);
-  'heartbeat'?: (_swarm_v1_HeartbeatInput | null);
+  'heartbeat'?: (_swarm_v1_HeartbeatResponseInput | null);
   'tunnel_request'?: (_swarm_v1_TunnelRequestInput | null);
   'withdrawal_ack'?: (_swarm_v1_WithdrawalAckInput | null);
   'log_rules'?: (_swarm_v1_LogRulesInput | null);
@@ -35,7 +35,7 @@ export interface ManagerMessage {
   'log_cancel'?: (_swarm_v1_LogCancel | null);
   'managers'?: (_swarm_v1_ManagerList | null);
   'network_check'?: (_swarm_v1_NetworkCheck | null);
-  'heartbeat'?: (_swarm_v1_Heartbeat | null);
+  'heartbeat'?: (_swarm_v1_HeartbeatResponse | null);
   'tunnel_request'?: (_swarm_v1_TunnelRequest | null);
   'withdrawal_ack'?: (_swarm_v1_WithdrawalAck | null);
   'log_rules'?: (_swarm_v1_LogRules | null);

@@ -29,6 +29,7 @@ export interface NodeStatusInput {
   'down_since'?: (string);
   'has_left'?: (boolean);
   'reason_code'?: (string);
+  'host_reachable'?: (boolean);
 }
 
 export interface NodeStatus {
@@ -38,4 +39,5 @@ export interface NodeStatus {
   'down_since': (string);
   'has_left': (boolean);
   'reason_code': (string);
+  'host_reachable': (boolean);
 }

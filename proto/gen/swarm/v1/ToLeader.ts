@@ -14,13 +14,13 @@ export interface ToLeaderInput {
   'session_id'?: (string);
   'beat'?: (_swarm_v1_RelayBeatInput | null);
   'arrival'?: (_swarm_v1_SessionArrivalInput | null);
-  'said'?: (_swarm_v1_AgentMessageInput | null);
+  'agent_message'?: (_swarm_v1_AgentMessageInput | null);
   'checked'?: (_swarm_v1_CheckedNetworksInput | null);
   'busy'?: (_swarm_v1_SessionBusyInput | null);
   'departure'?: (_swarm_v1_SessionDepartureInput | null);
   'question'?: (_swarm_v1_InForceQuestionInput | null);
   'answer'?: (_swarm_v1_InForceAnswerInput | null);
-  'message'?: "beat"|"arrival"|"said"|"checked"|"busy"|"departure"|"question"|"answer";
+  'message'?: "beat"|"arrival"|"agent_message"|"checked"|"busy"|"departure"|"question"|"answer";
 }
 
 export interface ToLeader {
@@ -28,7 +28,7 @@ export interface ToLeader {
   'session_id': (string);
   'beat'?: (_swarm_v1_RelayBeat | null);
   'arrival'?: (_swarm_v1_SessionArrival | null);
-  'said'?: (_swarm_v1_AgentMessage | null);
+  'agent_message'?: (_swarm_v1_AgentMessage | null);
   'checked'?: (_swarm_v1_CheckedNetworks | null);
   'busy'?: (_swarm_v1_SessionBusy | null);
   'departure'?: (_swarm_v1_SessionDeparture | null);

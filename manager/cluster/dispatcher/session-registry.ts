@@ -9,51 +9,53 @@ export interface Relay {
   readonly managerId: string;
   readonly link: Link<FromLeader>;
   readonly since: Millis;
-  /** Whether the manager's kernel has acknowledged everything that was sent. Missing if that cannot be known. */
+  /** See TcpConnection. Missing if that cannot be known. */
   readonly isHostResponsive?: (() => Promise<boolean>) | undefined;
-  readonly seats: Set<Seat>;
+  readonly sessions: Set<RegisteredSession>;
   /** How many of its sessions have missed heartbeats. */
   late: number;
 }
 
 /** A session, as the leader knows it. */
-export interface Seat {
+export interface RegisteredSession {
   readonly nodeId: string;
   readonly sessionId: string;
   readonly relay: Relay;
   readonly addr: string;
   /** It began before this link did. */
   readonly continues: boolean;
+  /** Its manager has reported that the agent is silent, and that its host answers. */
+  isSilent?: boolean;
 }
 
-export class Seats {
+export class SessionRegistry {
   /** By the id of the manager. */
   readonly relays = new Map<string, Relay>();
-  readonly #byNode = new Map<string, Seat>();
+  readonly #byNode = new Map<string, RegisteredSession>();
 
   get size(): number {
     return this.#byNode.size;
   }
-  of(nodeId: string): Seat | undefined {
+  get(nodeId: string): RegisteredSession | undefined {
     return this.#byNode.get(nodeId);
   }
-  isCurrent(seat: Seat): boolean {
-    return this.#byNode.get(seat.nodeId) === seat;
+  isCurrent(session: RegisteredSession): boolean {
+    return this.#byNode.get(session.nodeId) === session;
   }
-  /** The node must have no other seat. */
-  add(seat: Seat): void {
-    this.#byNode.set(seat.nodeId, seat);
-    seat.relay.seats.add(seat);
+  /** The node must have no other session. */
+  add(session: RegisteredSession): void {
+    this.#byNode.set(session.nodeId, session);
+    session.relay.sessions.add(session);
   }
-  delete(seat: Seat): void {
-    if (seat.relay.seats.delete(seat)) this.#byNode.delete(seat.nodeId);
+  delete(session: RegisteredSession): void {
+    if (session.relay.sessions.delete(session)) this.#byNode.delete(session.nodeId);
   }
 }
 
-export function tell({ relay, sessionId }: Seat, message: Partial<FromLeader>): void {
+export function sendToSession({ relay, sessionId }: RegisteredSession, message: Partial<FromLeader>): void {
   relay.link.send(fromLeader({ session_id: sessionId, ...message }));
 }
 /** Makes the manager end the session with this error. */
-export function tellEnd(seat: Seat, { code, message, leader = '' }: SwarmError): void {
-  tell(seat, { end: { code, text: message, manager: leader } });
+export function sendSessionEnd(session: RegisteredSession, { code, message, leader = '' }: SwarmError): void {
+  sendToSession(session, { end: { code, text: message, manager: leader } });
 }

@@ -1,0 +1,160 @@
+/**
+ * One connection to a manager, from the first packet to the end of its session. A manager that takes too long makes it
+ * slow, and the agent may then try another. It ends only if the manager's host does not answer, or after SILENCE_MAX.
+ */
+import { onBeat } from '../lib/beats.js';
+import { nanosToMillis, type Cancel, type Clock, type Millis } from '../lib/clock.js';
+import { swarmError } from '../lib/errors.js';
+import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
+import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
+import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
+import { SILENCE_MAX } from '../proto/rpc/tcp-connection.js';
+import { HeartbeatPacer } from './heartbeats.js';
+import { afterListening } from './pause.js';
+import type { Attempt, Ended } from './route.js';
+import type { Link, SessionStream } from './transport.js';
+
+/** `dialing`: until the manager's kernel accepts. `handshaking`: TLS. `connected`: until the welcome. */
+export type ConnectionPhase = 'dialing' | 'handshaking' | 'connected' | 'welcomed' | 'ended';
+
+export interface ConnectionEvents {
+  onConnected(): void;
+  /** The phase is `welcomed` before the first call. */
+  onMessage(message: ManagerMessage): void;
+  onSlow(outcome: Ended): void;
+  /** A manager that was slow sends a message again. */
+  onRecovered(): void;
+  /** Called once, also after `end`. No other call follows. */
+  onEnd(outcome: Ended): void;
+}
+
+/** Time between two checks of a slow manager's host. */
+const HOST_CHECK: Millis = 2_000;
+
+export class ManagerConnection {
+  readonly addr: string;
+  readonly link: Link;
+  readonly heartbeats = new HeartbeatPacer();
+  readonly #attempt: Attempt;
+  readonly #clock: Clock;
+  readonly #events: ConnectionEvents;
+  readonly #stream: SessionStream;
+  readonly #openedAt: Millis;
+  #phase: ConnectionPhase = 'dialing';
+  #connectedAfter: Millis | undefined;
+  #welcomedAt: Millis | undefined;
+  /** Set while the manager takes too long. `isReported`: its host has answered since. */
+  #overdue: { since: Millis; detail: string; isReported: boolean } | undefined;
+  /** The timeout of the phase, or the next heartbeat. */
+  #cancelTimer: Cancel;
+  #cancelHostCheck: Cancel | undefined;
+
+  constructor(link: Link, attempt: Attempt, clock: Clock, events: ConnectionEvents) {
+    this.addr = attempt.addr;
+    this.link = link;
+    this.#attempt = attempt;
+    this.#clock = clock;
+    this.#events = events;
+    this.#openedAt = clock.monotonic();
+    const { connectTimeout } = attempt;
+    this.#cancelTimer = afterListening(clock, connectTimeout, () =>
+      this.end(this.#toError(describeTimeout('connection', connectTimeout))),
+    );
+    this.#stream = link.session({
+      onAccepted: () => void (this.#phase === 'dialing' && this.#enter('handshaking', attempt.handshakeTimeout)),
+      onConnected: () => this.#handleConnected(),
+      onMessage: (message) => this.#receive(message),
+      onEnd: (reason) => this.end(reason),
+    });
+  }
+
+  get phase(): ConnectionPhase {
+    return this.#phase;
+  }
+  get isSlow(): boolean {
+    return this.#overdue?.isReported ?? false;
+  }
+  /** Whether messages that can wait should wait. */
+  get isBehind(): boolean {
+    return this.heartbeats.isOverdue || (this.#stream.isBehind?.() ?? false);
+  }
+
+  send(message: AgentMessageInput): void {
+    if (this.#phase !== 'ended') this.#stream.send(message);
+  }
+  end(reason: Error): void {
+    if (this.#phase === 'ended') return;
+    this.#phase = 'ended';
+    this.#cancelTimer();
+    this.#cancelHostCheck?.();
+    this.link.close();
+    this.#events.onEnd(this.#toOutcome(reason));
+  }
+
+  #enter(phase: 'handshaking' | 'connected', timeout: Millis): void {
+    this.#phase = phase;
+    this.#clearOverdue();
+    this.#cancelTimer();
+    const detail = describeTimeout(phase === 'connected' ? 'welcome' : 'connection', timeout);
+    this.#cancelTimer = afterListening(this.#clock, timeout, () => this.#markOverdue(detail));
+  }
+  #handleConnected(): void {
+    this.#connectedAfter = this.#clock.monotonic() - this.#openedAt;
+    if (this.#phase !== 'welcomed') this.#enter('connected', this.#attempt.welcomeTimeout);
+    this.#events.onConnected();
+  }
+  #receive(message: ManagerMessage): void {
+    if (this.#phase === 'ended') return;
+    const wasSlow = this.isSlow;
+    this.#clearOverdue();
+    this.heartbeats.recordResponse();
+    if (message.heartbeat) this.heartbeats.delay = message.heartbeat.delay;
+    if (message.welcome) this.#startHeartbeats(message.welcome);
+    this.#events.onMessage(message);
+    if (wasSlow) this.#events.onRecovered();
+  }
+  #startHeartbeats({ heartbeat_period, answers_heartbeats }: Welcome): void {
+    const { heartbeats } = this;
+    const beat = (): void => {
+      this.#cancelTimer = this.#clock.after(onBeat(this.#clock, heartbeats.interval), beat);
+      if (!answers_heartbeats || heartbeats.tick()) this.send({ heartbeat: {} });
+      if (heartbeats.isSilent && !this.#overdue) this.#markOverdue('it does not answer heartbeats');
+    };
+    this.#phase = 'welcomed';
+    this.#welcomedAt ??= this.#clock.monotonic();
+    heartbeats.interval = nanosToMillis(heartbeat_period) / 2;
+    this.#cancelTimer();
+    this.#cancelTimer = this.#clock.after(heartbeats.interval, beat);
+  }
+
+  #markOverdue(detail: string): void {
+    this.#overdue = { since: this.#clock.monotonic(), detail, isReported: false };
+    void this.#checkHost();
+  }
+  #clearOverdue(): void {
+    this.#overdue = undefined;
+    this.#cancelHostCheck?.();
+  }
+  async #checkHost(): Promise<void> {
+    const overdue = this.#overdue;
+    const isResponsive = await this.link.isHostResponsive();
+    if (!overdue || overdue !== this.#overdue || this.#phase === 'ended') return;
+    const reason = this.#toError(overdue.detail);
+    if (!isResponsive || this.#clock.monotonic() - overdue.since > SILENCE_MAX) return this.end(reason);
+    this.#cancelHostCheck = this.#clock.after(HOST_CHECK, () => void this.#checkHost());
+    if (overdue.isReported) return;
+    overdue.isReported = true;
+    this.#events.onSlow(this.#toOutcome(reason));
+  }
+
+  #toError(detail: string): Error {
+    return swarmError('UNREACHABLE', { addr: this.addr, detail });
+  }
+  #toOutcome(reason: Error): Ended {
+    const lasted = this.#welcomedAt === undefined ? 0 : this.#clock.monotonic() - this.#welcomedAt;
+    return { addr: this.addr, reason, connectedAfter: this.#connectedAfter, lasted };
+  }
+}
+
+const describeTimeout = (what: string, timeout: Millis): string =>
+  `no ${what} within ${Math.round(timeout / 100) / 10} s`;

@@ -1,0 +1,124 @@
+/** Checks the sequence of one session's messages, and passes them to the parts of the agent. */
+import { must } from '../lib/assert.js';
+import { messageOf, swarmError } from '../lib/errors.js';
+import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
+import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
+import type { LogRequest } from '../proto/gen/swarm/v1/LogRequest.js';
+import type { LogRules } from '../proto/gen/swarm/v1/LogRules.js';
+import type { ManagerList } from '../proto/gen/swarm/v1/ManagerList.js';
+import type { ManagerMessage } from '../proto/gen/swarm/v1/ManagerMessage.js';
+import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
+import type { NetworkPosition } from '../proto/gen/swarm/v1/NetworkPosition.js';
+import type { TunnelRequest } from '../proto/gen/swarm/v1/TunnelRequest.js';
+import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
+import { joinedNetworkChanges } from '../proto/network-changes.js';
+import { Unpacker } from '../proto/packed-records.js';
+import type { ManagerConnection } from './manager-connection.js';
+import type { Reporter } from './reporter.js';
+import type { Link } from './transport.js';
+
+export type Reply = (message: AgentMessageInput) => void;
+
+export interface SessionHandlers {
+  /** `reply` sends to the manager of these assignments, or nowhere once its session has ended. */
+  onAssignments(assignments: Assignments, reply: Reply): void;
+  /** `addr`: the manager that has sent the list. */
+  onManagers(managers: ManagerList, addr: string): void;
+  /** A manager asks which of its networks are in force here. `sequence` is that of its last assignments. */
+  onNetworkCheck(check: NetworkCheck, sequence: number, reply: Reply): void;
+  onLogRules(rules: LogRules): void;
+  onLogRequest(request: LogRequest, link: Link): void;
+  onLogCancel(subscriptionId: string): void;
+  /** Called when a manager needs a connection to this node. */
+  onTunnelRequest(request: TunnelRequest): void;
+  /**
+   * Called when a manager reports that this machine is a copy of a node that is connected. Repeated with each attempt.
+   */
+  onCopied(reason: Error): void;
+  /** Called when a session has begun, and again when it continues under a leader that knows nothing of it yet. */
+  onBegun(welcome: Welcome): void;
+  /** Called with the answer to `withdrawal_request`. */
+  onWithdrawn(): void;
+  /** Called when a session has ended, and with it the manager's requests for logs. */
+  onEnded(): void;
+}
+
+/** Lasts for all sessions of the agent. */
+export class SessionReceiver {
+  /** Of the network records that this node has. Null: unknown. */
+  position: NetworkPosition | null = null;
+  readonly #handlers: SessionHandlers;
+  readonly #reporter: Reporter;
+
+  constructor(handlers: SessionHandlers, reporter: Reporter) {
+    this.#handlers = handlers;
+    this.#reporter = reporter;
+  }
+
+  /** Returns the handler for the messages of one connection. */
+  listen(connection: ManagerConnection): (message: ManagerMessage) => void {
+    const handlers = this.#handlers;
+    const { addr, link } = connection;
+    const reply: Reply = (message) => connection.send(message);
+    const unpacker = new Unpacker();
+    let sequence = 0;
+    let parts: Assignments[] = []; // of a full set that is not complete yet
+    const onAssignments = (assignments: Assignments): void => {
+      const isExpected = assignments.kind !== 'increment' || (sequence > 0 && parts.length === 0);
+      const fits = assignments.sequence === sequence + 1 && isExpected;
+      if (!fits) return connection.end(swarmError('OUT_OF_SEQUENCE', { got: assignments.sequence, last: sequence }));
+      sequence = assignments.sequence;
+      try {
+        if (assignments.networks) unpacker.unpack(assignments.packed_records, assignments.networks);
+      } catch (error) {
+        const detail = `its network records cannot be read: ${messageOf(error)}`;
+        return connection.end(swarmError('UNREACHABLE', { addr, detail }));
+      }
+      parts.push(assignments);
+      if (assignments.kind === 'part') return;
+      const whole = joinParts(parts);
+      this.position = positionAfter(whole, this.position);
+      handlers.onAssignments(whole, reply);
+      parts = [];
+    };
+    return (message) => {
+      if (message.welcome) {
+        this.#reporter.connected((status_report) => reply({ status_report }));
+        handlers.onBegun(message.welcome);
+      } else if (message.assignments) onAssignments(message.assignments);
+      else if (message.status_ack) this.#reporter.acknowledged(message.status_ack.sequence);
+      else if (message.withdrawal_ack) handlers.onWithdrawn();
+      else if (message.log_rules) handlers.onLogRules(message.log_rules);
+      else if (message.log_request) handlers.onLogRequest(message.log_request, link);
+      else if (message.log_cancel) handlers.onLogCancel(message.log_cancel.subscription_id);
+      else if (message.tunnel_request) handlers.onTunnelRequest(message.tunnel_request);
+      else if (message.managers) handlers.onManagers(message.managers, addr);
+      else if (message.network_check) handlers.onNetworkCheck(message.network_check, sequence, reply);
+    };
+  }
+}
+
+/** Joins the parts of a full set. */
+function joinParts(parts: readonly Assignments[]): Assignments {
+  const last = must(parts.at(-1), 'a message');
+  if (parts.length === 1) return last;
+  const networks = parts.flatMap((part) => part.networks ?? []);
+  return {
+    ...last,
+    update_tasks: parts.flatMap((part) => part.update_tasks),
+    update_secrets: parts.flatMap((part) => part.update_secrets),
+    update_configs: parts.flatMap((part) => part.update_configs),
+    project_versions: parts.find((part) => part.project_versions)?.project_versions ?? null,
+    networks: networks.length > 0 ? joinedNetworkChanges(networks) : null,
+    network_position: parts.findLast((part) => part.networks)?.network_position ?? null,
+  };
+}
+
+/** See Assignments.network_position. */
+function positionAfter(
+  { networks, network_position: told }: Assignments,
+  before: NetworkPosition | null,
+): NetworkPosition | null {
+  if (!networks) return before;
+  return told?.source === '' ? before && { ...before, index: told.index } : told;
+}

@@ -1,0 +1,60 @@
+/**
+ * Limits the rate at which nodes are marked down. The more nodes are silent at once, the more likely the fault is with
+ * the managers or their network. Replacing their tasks would then start them twice, and add to the load.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { isMostSilent } from '../../../model/node/suspicion.js';
+
+/** Of the nodes that are not down. */
+export interface SilenceCounts {
+  nodes: number;
+  silent: number;
+}
+
+export interface EvictionRequest extends SilenceCounts {
+  hostAnswers: boolean;
+  /** For how long the node's time has been over. */
+  overdue: Millis;
+}
+
+/** Many nodes are more than this share, and at least this number. One manager of five serves a fifth of the nodes. */
+const MANY = { share: 0.15, nodes: 5 };
+/** If many are silent, each gets this much more time to return. */
+const MANY_WAIT: Millis = 10_000;
+/** The share of the nodes that is evicted in a second, if their hosts do not answer. */
+const RATE = { many: 0.02, most: 0.002 };
+/** The longest time between two evictions, and the time between those of hosts that answer. */
+const INTERVAL_MAX: Millis = 10_000;
+
+const areManySilent = ({ nodes, silent }: SilenceCounts): boolean =>
+  silent >= MANY.nodes && silent > MANY.share * nodes;
+
+/** Returns the time that must have passed since the last eviction of this kind. Infinity: the node is not evicted. */
+export function computeEvictionInterval(counts: SilenceCounts, hostAnswers: boolean): Millis {
+  const isMost = isMostSilent(counts);
+  if (hostAnswers) return isMost ? Infinity : INTERVAL_MAX;
+  if (!isMost && !areManySilent(counts)) return 0;
+  return Math.min(INTERVAL_MAX, 1_000 / (counts.nodes * RATE[isMost ? 'most' : 'many']));
+}
+
+export class EvictionLimiter {
+  readonly #tick: Millis;
+  /** A hung daemon never delays the eviction of a dead host. */
+  readonly #lastAt = { answering: -Infinity, dead: -Infinity };
+
+  /** `tick`: how often the caller asks. The rate holds although it asks late by up to that time. */
+  constructor(tick: Millis) {
+    this.#tick = tick;
+  }
+
+  /** Returns whether the node may be evicted now, and if so, counts it as evicted. */
+  tryEvict(request: EvictionRequest, now: Millis): boolean {
+    if (areManySilent(request) && request.overdue < MANY_WAIT) return false;
+    const kind = request.hostAnswers ? 'answering' : 'dead';
+    const interval = computeEvictionInterval(request, request.hostAnswers);
+    const due = this.#lastAt[kind] + interval;
+    if (interval === Infinity || due > now) return false;
+    this.#lastAt[kind] = now - due < this.#tick ? due : now;
+    return true;
+  }
+}

@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { SimClock } from '../../../lib/clock.js';
+import { makeNode } from '../../../proto/objects.js';
+import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
+import { emptyTables } from '../../store/kinds.js';
+import { FailureDetector, type SilenceReport } from './failure-detector.js';
+
+/** Nodes n0, n1, …, of which n0 is a manager. */
+function setUp(count: number, { delay = 0, probe = 'silent' as HostProbeResult } = {}) {
+  const [clock, view] = [new SimClock(0), emptyTables()];
+  const hosts = { probe, probes: 0 };
+  const put = (i: number, more: Parameters<typeof makeNode>[0] = {}): void => {
+    const manager_status = i === 0 ? { addr: '10.0.0.1:2377' } : null;
+    view
+      .of('node')
+      .put(makeNode({ id: `n${i}`, status: { state: 'ready', addr: '10.0.0.2' }, manager_status, ...more }));
+  };
+  for (let i = 0; i < count; i++) put(i);
+  const suspicions: string[] = [];
+  const evictions: { id: string; at: number; isHostUp: boolean }[] = [];
+  const gone: string[] = [];
+  const detector = new FailureDetector({
+    view,
+    clock,
+    port: 2377,
+    probeHost: () => (hosts.probes++, Promise.resolve(hosts.probe)),
+    delay: () => delay,
+    countLateSessions: () => 0,
+    onSuspect: (id, reason) => suspicions.push(`${id} ${reason} ${clock.monotonic()}`),
+    onFailed: () => undefined,
+    onEvict: (id, { isHostUp }) => {
+      evictions.push({ id, at: clock.monotonic() / 1000, isHostUp });
+      put(Number(id.slice(1)), { status: { state: 'down', addr: '10.0.0.2' } });
+    },
+    onHostGone: (id) => gone.push(id),
+    onReconnectEnd: () => undefined,
+  });
+  /** Silences the workers n1 to n`last`. */
+  const silence = (last: number, report: SilenceReport): void => {
+    for (let i = 1; i <= last; i++) detector.reportSilence(`n${i}`, report);
+  };
+  const times = (): number[] => evictions.map(({ at }) => at);
+  return { clock, detector, hosts, put, silence, suspicions, evictions, times, gone };
+}
+const HUNG: SilenceReport = { cause: 'unexplained', host: 'up', duration: 2_500, isConnected: true };
+const DEAD: SilenceReport = { cause: 'unexplained', host: 'gone', duration: 2_500 };
+
+// The node, its cause, what probes find, and the seconds until it is down: with punctual managers, and 2 s late.
+for (const [id, cause, probe, punctual, late] of [
+  ['n1', 'unexplained', 'silent', 2.5, 130],
+  ['n1', 'unexplained', 'closed', 15, 300],
+  ['n1', 'unexplained', 'unknown', 15, 300],
+  ['n1', 'reconnecting', 'silent', 7, 220],
+  ['n1', 'reconnecting', 'closed', 15, 300],
+  ['n1', 'restarting', 'silent', 17.5, 430],
+  ['n1', 'stopped', 'closed', 2.5, 6.5],
+  ['n0', 'reconnecting', 'silent', 2.5, 6.5],
+  ['n0', 'reconnecting', 'open', 15, 300],
+  ['n0', 'reconnecting', 'closed', 15, 15],
+] as const)
+  test(`failure detector: a ${id === 'n0' ? 'manager' : 'worker'} that is ${cause}, with a ${probe} port`, async () => {
+    const measure = async (delay: number): Promise<number[]> => {
+      const { clock, detector, times } = setUp(5, { delay, probe });
+      detector.reportSilence(id, { cause });
+      await clock.advance(600_000);
+      return times();
+    };
+    assert.deepEqual([await measure(0), await measure(2_000)], [[punctual], [late]]);
+  });
+
+test('failure detector: a node that returns in time costs no probe and no suspicion', async () => {
+  const { clock, detector, hosts, silence, suspicions } = setUp(5);
+  silence(1, { cause: 'reconnecting' });
+  await clock.advance(1_500);
+  assert.equal(detector.reportHeartbeat('n1'), false);
+  await clock.advance(60_000);
+  assert.deepEqual([hosts.probes, suspicions, clock.next()], [0, [], undefined]);
+});
+
+test('failure detector: a host that has answered and then dies does not get the time of a hung daemon', async () => {
+  const { clock, hosts, silence, suspicions, evictions } = setUp(5, { probe: 'closed' });
+  silence(1, { cause: 'unexplained' });
+  await clock.advance(5_000);
+  hosts.probe = 'silent';
+  await clock.advance(3_000);
+  assert.deepEqual([suspicions, evictions], [['n1 busy 2500'], [{ id: 'n1', at: 6.5, isHostUp: false }]]);
+});
+
+test('failure detector: the host of an evicted node is watched, unless it has never answered a probe', async () => {
+  for (const probe of ['closed', 'silent'] as const) {
+    const { clock, hosts, silence, evictions, gone } = setUp(5, { probe });
+    silence(1, { ...HUNG, isConnected: false });
+    await clock.advance(60_000);
+    assert.deepEqual([evictions, gone], [[{ id: 'n1', at: 12.5, isHostUp: true }], []]);
+    hosts.probe = 'silent';
+    await clock.advance(3_000);
+    assert.deepEqual(gone, probe === 'closed' ? ['n1'] : []);
+  }
+});
+
+test('eviction: hung daemons are given up one in ten seconds, and delay no dead host', async () => {
+  const { clock, detector, silence, evictions } = setUp(9);
+  silence(3, HUNG);
+  await clock.advance(13_000);
+  detector.reportSilence('n8', DEAD);
+  await clock.advance(60_000);
+  assert.deepEqual(
+    evictions.map(({ id, at }) => `${id} ${at}`),
+    ['n1 12.5', 'n8 13', 'n2 22.5', 'n3 32.5'],
+  );
+});
+
+test('eviction: while most nodes are silent, none whose host answers is evicted, unless it is drained', async () => {
+  for (const count of [3, 100]) {
+    const { clock, put, silence, suspicions, evictions } = setUp(count);
+    const silent = Math.floor(count / 2) + 1;
+    silence(silent, HUNG);
+    await clock.advance(600_000);
+    assert.deepEqual([evictions, suspicions.length], [[], silent]);
+    put(2, { spec: { availability: 'drain' } });
+    await clock.advance(250);
+    assert.equal(evictions[0]?.id, 'n2');
+  }
+});
+
+test('eviction: a few dead hosts go at once, and many or most at a limited rate', async () => {
+  const measure = async (count: number, dead: number): Promise<number[]> => {
+    const { clock, silence, times } = setUp(count);
+    silence(dead, DEAD);
+    await clock.advance(1_000_000);
+    assert.equal(times().length, dead);
+    return times();
+  };
+  assert.deepEqual(await measure(5, 2), [0, 0]);
+  assert.deepEqual(await measure(5, 4), [0, 10, 20, 20.25]);
+  assert.deepEqual((await measure(100, 30)).slice(0, 3), [10, 10.75, 11.25]);
+  assert.deepEqual((await measure(100, 90)).slice(0, 3), [10, 15.25, 20.25]);
+  const inFirstSecond = (await measure(1_000, 300)).filter((at, _, [first = 0]) => at < first + 1).length;
+  assert.ok(inFirstSecond >= 15 && inFirstSecond <= 20, `${inFirstSecond} of 1,000`);
+});

@@ -1,0 +1,234 @@
+/**
+ * Follows each node from its last heartbeat until it is heard again. Silence makes it suspect. It has failed when its
+ * host does not answer, or when its daemon stays silent although the managers keep up (silence.ts). A failed node is
+ * evicted as soon as its `down_after` and the rate limit allow (eviction-limiter.ts).
+ */
+import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+import type { Node } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { computeSlowdown, heartbeatPeriod } from '../sessions/timing.js';
+import { EvictionLimiter, type SilenceCounts } from './eviction-limiter.js';
+import { HostEvidence, isHostUp, type HostProbeOptions, type HostState } from './host-evidence.js';
+import {
+  computeTimeouts,
+  getSuspicionTime,
+  hasFailed,
+  isConclusive,
+  type Silence,
+  type SilenceCause,
+  type SilenceTimeouts,
+} from './silence.js';
+
+const TICK: Millis = 250;
+/** Probes begin this long before a node is suspect, so that their results are there by then. */
+const PROBE_LEAD: Millis = 2_250;
+
+/** `busy`: the node's host answers. */
+export type SuspicionReason = 'busy' | 'unreachable';
+
+export interface FailureDetectorOptions extends HostProbeOptions {
+  view: StoreView;
+  clock: Clock;
+  /** Returns by how much the managers are late at present, beyond the usual delay. */
+  delay: () => Millis;
+  /** Counts the sessions that have missed heartbeats, and are not reported as silent yet. */
+  countLateSessions: () => number;
+  /** Called again if the reason changes. */
+  onSuspect: (nodeId: string, reason: SuspicionReason) => void;
+  /** Nothing should wait for the node any more, even if it keeps its tasks. */
+  onFailed: (nodeId: string) => void;
+  onEvict: (nodeId: string, evidence: { isHostUp: boolean }) => void;
+  /** Called when the host of an evicted node stops answering. */
+  onHostGone: (nodeId: string) => void;
+  /** Called when a node leaves `reconnecting`. */
+  onReconnectEnd: (nodeId: string) => void;
+}
+
+export interface SilenceReport {
+  cause: SilenceCause;
+  /** Default: unknown. */
+  host?: HostState;
+  /** How long it has lasted already. */
+  duration?: Millis;
+  /** A manager has a connection to the node, and reports if its host stops answering. */
+  isConnected?: boolean;
+}
+
+interface SilentNode extends Omit<Silence, 'host'> {
+  evidence: HostEvidence;
+  isConnected: boolean;
+  /** Up to when the durations are counted. */
+  countedAt: Millis;
+  suspicion?: SuspicionReason;
+  failedAt?: Millis;
+  isEvicted?: boolean;
+}
+
+export class FailureDetector {
+  readonly #options: FailureDetectorOptions;
+  readonly #limiter = new EvictionLimiter(TICK);
+  /** The longest silent first. */
+  readonly #nodes = new Map<string, SilentNode>();
+  readonly #reconnecting = new Set<string>();
+  #lastReconnectAt = -Infinity;
+  #cancelTick: Cancel | undefined;
+
+  constructor(options: FailureDetectorOptions) {
+    this.#options = options;
+  }
+
+  /** The nodes that look for a manager. They may work, with their networks as they were when they lost the last one. */
+  get reconnecting(): ReadonlySet<string> {
+    return this.#reconnecting;
+  }
+
+  /** A further report about the same silence only adds evidence. */
+  reportSilence(nodeId: string, { cause, host, duration = 0, isConnected = false }: SilenceReport): void {
+    const known = this.#nodes.get(nodeId);
+    if (known) {
+      known.isConnected = isConnected;
+      if (host) known.evidence.state = host;
+    } else {
+      const evidence = new HostEvidence(this.#options, host ?? 'unknown');
+      const durations = { duration, weightedDuration: duration, countedAt: this.#now };
+      this.#nodes.set(nodeId, { cause, evidence, isConnected, ...durations });
+      if (cause === 'reconnecting') this.#reconnecting.add(nodeId);
+    }
+    if (duration > 0) this.#scheduleTick(0);
+    else if (!this.#cancelTick) this.#scheduleTick(TICK);
+  }
+  /** Returns whether the node was suspect. */
+  reportHeartbeat(nodeId: string): boolean {
+    const wasSuspect = this.#nodes.get(nodeId)?.suspicion !== undefined;
+    if (this.#reconnecting.has(nodeId)) this.#lastReconnectAt = this.#now;
+    this.forget(nodeId);
+    return wasSuspect;
+  }
+  /** Watches the host of a node that an earlier leader has evicted. */
+  watchEvicted(nodeId: string): void {
+    this.reportSilence(nodeId, { cause: 'unexplained', host: 'up' });
+    const silent = this.#nodes.get(nodeId);
+    if (silent) silent.isEvicted = true;
+  }
+  forget(nodeId: string): void {
+    this.#nodes.delete(nodeId);
+    this.#endReconnect(nodeId);
+  }
+  stop(): void {
+    this.#cancelTick?.();
+    this.#nodes.clear();
+  }
+
+  get #now(): Millis {
+    return this.#options.clock.monotonic();
+  }
+  #scheduleTick(after: Millis): void {
+    this.#cancelTick?.();
+    this.#cancelTick = this.#options.clock.after(after, () => {
+      this.#cancelTick = undefined;
+      if (this.#nodes.size === 0) return;
+      this.#scheduleTick(TICK);
+      this.#tick();
+    });
+  }
+  #tick(): void {
+    const { view, delay } = this.#options;
+    const now = this.#now;
+    const timeouts = computeTimeouts(view, delay());
+    const slowdown = computeSlowdown(delay());
+    const probeInterval = heartbeatPeriod(view) * slowdown;
+    const failed: [Node, SilentNode][] = [];
+    for (const [id, silent] of this.#nodes) {
+      const node = view.nodes.get(id);
+      if (!node) continue;
+      // A late tick counts no more than a punctual one: the node's messages may wait to be read.
+      const elapsed = now - silent.countedAt;
+      silent.countedAt = now;
+      silent.duration += Math.min(elapsed, TICK);
+      silent.weightedDuration += Math.min(elapsed / slowdown, TICK);
+      if (needsProbe(node, silent, timeouts)) silent.evidence.probe(node, now, probeInterval);
+      if (silent.isEvicted) this.#checkHost(id, silent);
+      else if (this.#checkFailure(id, silent, timeouts, slowdown)) failed.push([node, silent]);
+      else if (silent.duration >= getSuspicionTime(toSilence(silent), timeouts)) this.#suspect(id, silent);
+    }
+    if (failed.length > 0) this.#evictAll(failed);
+  }
+
+  /** Returns whether the node has failed. */
+  #checkFailure(nodeId: string, silent: SilentNode, timeouts: SilenceTimeouts, slowdown: number): boolean {
+    if (silent.failedAt !== undefined) return true;
+    const silence = toSilence(silent);
+    if (!hasFailed(silence, timeouts)) return false;
+    // While others still arrive, it may be waiting in line behind them.
+    const areOthersArriving = this.#now - this.#lastReconnectAt < timeouts.grace * slowdown;
+    if (silent.cause === 'reconnecting' && areOthersArriving && !isConclusive(silence)) return false;
+    silent.failedAt = this.#now;
+    this.#endReconnect(nodeId);
+    this.#options.onFailed(nodeId);
+    return true;
+  }
+  #evictAll(failed: readonly [Node, SilentNode][]): void {
+    const counts = this.#countSilent();
+    for (const [node, silent] of failed) {
+      const hostAnswers = isHostUp(silent.evidence.state);
+      const isTolerated = node.status.state === 'ready' && silent.duration < nanosToMillis(node.spec.down_after ?? 0);
+      if (silent.cause !== 'stopped' && (isTolerated || !this.#isWithinLimit(node, silent, counts))) {
+        this.#suspect(node.id, silent, isTolerated ? 'unreachable' : undefined);
+        continue;
+      }
+      silent.isEvicted = true;
+      if (!hostAnswers) this.#nodes.delete(node.id);
+      this.#options.onEvict(node.id, { isHostUp: hostAnswers });
+    }
+  }
+  /** A drain is the user's decision that the node's tasks run elsewhere. */
+  #isWithinLimit({ spec, manager_status }: Node, silent: SilentNode, counts: SilenceCounts): boolean {
+    if (spec.availability === 'drain') return true;
+    const hostAnswers = isHostUp(silent.evidence.state);
+    // Nodes that only look for a manager cast no doubt on the evidence against a host.
+    const isCertain = !hostAnswers && (silent.cause !== 'reconnecting' || manager_status !== null);
+    const others = isCertain ? this.#reconnecting.size : 0;
+    const overdue = this.#now - (silent.failedAt ?? this.#now);
+    return this.#limiter.tryEvict({ ...counts, silent: counts.silent - others, hostAnswers, overdue }, this.#now);
+  }
+  #countSilent(): SilenceCounts {
+    const counts = { nodes: 0, silent: this.#options.countLateSessions() };
+    for (const { id, status } of this.#options.view.nodes.values()) {
+      const silent = this.#nodes.get(id);
+      if (status.state === 'down' || silent?.isEvicted) continue;
+      counts.nodes++;
+      if (silent && !isExpected(silent)) counts.silent++;
+    }
+    return counts;
+  }
+
+  #suspect(nodeId: string, silent: SilentNode, reason = getSuspicionReason(silent)): void {
+    if (silent.suspicion === reason) return;
+    silent.suspicion = reason;
+    this.#options.onSuspect(nodeId, reason);
+  }
+  #checkHost(nodeId: string, { evidence }: SilentNode): void {
+    if (isHostUp(evidence.state)) return;
+    this.#nodes.delete(nodeId);
+    this.#options.onHostGone(nodeId);
+  }
+  #endReconnect(nodeId: string): void {
+    if (this.#reconnecting.delete(nodeId)) this.#options.onReconnectEnd(nodeId);
+  }
+}
+
+const toSilence = (silent: SilentNode): Silence => ({ ...silent, host: silent.evidence.state });
+
+const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
+  isHostUp(evidence.state) ? 'busy' : 'unreachable';
+
+/** Whether the node has announced its silence, and keeps to that. */
+const isExpected = ({ cause, failedAt }: SilentNode): boolean =>
+  cause === 'stopped' || (cause === 'restarting' && failedAt === undefined);
+
+/** Most nodes return before they need one. Managers are few, and one that is gone fails sooner than it is suspect. */
+function needsProbe(node: Node, silent: SilentNode, timeouts: SilenceTimeouts): boolean {
+  if (silent.isConnected || silent.evidence.state === 'gone') return false;
+  if (silent.isEvicted || node.manager_status) return true;
+  return silent.duration >= getSuspicionTime(toSilence(silent), timeouts) - PROBE_LEAD;
+}

@@ -1,0 +1,72 @@
+/** What the leader knows about the host of a silent node: from the node's last connection, and from probes. */
+import type { Millis } from '../../../lib/clock.js';
+import { isBehindNat } from '../../../model/network/encryption.js';
+import { formatAddr } from '../../../proto/rpc/address.js';
+import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
+import type { Node } from '../../../proto/types.js';
+
+/**
+ * - `up`: its kernel answers.
+ * - `no_daemon`: it also shows that no daemon runs, since a manager's port is closed.
+ * - `gone`: its kernel should answer, and does not.
+ * - `no_answer`: it has answered no probe, which a worker behind a firewall or NAT never does.
+ */
+export type HostState = 'unknown' | 'up' | 'no_daemon' | 'gone' | 'no_answer';
+
+export const isHostUp = (state: HostState): boolean => state === 'up' || state === 'no_daemon';
+
+export interface HostProbeOptions {
+  probeHost: (addr: string) => Promise<HostProbeResult>;
+  /** The cluster port of workers, where nothing listens. Taken from this manager. */
+  port: number;
+}
+
+/** So many probes in a row must be lost. They are sent this far apart, without waiting for each other. */
+const MISSES_MIN = 3;
+const RETRY_INTERVAL: Millis = 500;
+
+export class HostEvidence {
+  state: HostState;
+  readonly #options: HostProbeOptions;
+  #hasAnswered = false;
+  /** Since the last answer. */
+  #sent = 0;
+  #missed = 0;
+  #sentAt = -Infinity;
+
+  constructor(options: HostProbeOptions, state: HostState) {
+    this.#options = options;
+    this.state = state;
+  }
+
+  /** Sends a probe if one is due. `interval`: the time between two, while the state is not in doubt. */
+  probe(node: Node, now: Millis, interval: Millis): void {
+    const isInDoubt = this.#sent > 0 && this.#sent < MISSES_MIN;
+    if (now - this.#sentAt < (isInDoubt ? RETRY_INTERVAL : interval)) return;
+    this.#sentAt = now;
+    this.#sent++;
+    const isManager = Boolean(node.manager_status?.addr);
+    const addr = this.#findAddr(node);
+    if (addr === undefined) this.#record('silent', isManager);
+    else void this.#options.probeHost(addr).then((result) => this.#record(result, isManager));
+  }
+
+  /** The router in front of a worker would answer in its place. */
+  #findAddr(node: Node): string | undefined {
+    const { manager_status: manager, status } = node;
+    if (manager?.addr) return manager.addr;
+    if (status.addr === '' || isBehindNat(node)) return undefined;
+    return formatAddr({ host: status.addr, port: this.#options.port });
+  }
+  #record(result: HostProbeResult, isManager: boolean): void {
+    if (result === 'unknown') return;
+    if (result !== 'silent') {
+      this.#hasAnswered = true;
+      this.#sent = this.#missed = 0;
+      this.state = isManager && result === 'closed' ? 'no_daemon' : 'up';
+    } else if (++this.#missed >= MISSES_MIN) {
+      if (isManager || this.#hasAnswered) this.state = 'gone';
+      else if (this.state === 'unknown') this.state = 'no_answer';
+    }
+  }
+}

@@ -1,0 +1,207 @@
+import { rfc3339, type Millis } from '../../../lib/clock.js';
+import { SwarmError } from '../../../lib/errors.js';
+import { NO_MESSAGE, nodeReason, type NodeMessage } from '../../../model/reasons.js';
+import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
+import type { NodeStatus } from '../../../proto/types.js';
+import type { LoopOptions } from '../../loops/keyed-loop.js';
+import type { Arrival } from '../sessions/sessions.js';
+import { graceOf, heartbeatPeriod } from '../sessions/timing.js';
+import { Clones } from './clones.js';
+import { FailureDetector, type FailureDetectorOptions, type SilenceReport } from './failure-detector.js';
+import { Refusals } from './refusals.js';
+import type { StatusWriter } from './status-writer.js';
+
+/** Stored, so that the next leader waits for the node too, if the leader itself restarts. */
+const RESTARTING: NodeMessage = { message: 'its daemon restarts', reason_code: 'restarting' };
+const SUSPECT = {
+  busy: { message: 'busy: its host answers, but its daemon is late', reason_code: 'busy' },
+  unreachable: { message: 'unreachable, but it keeps its tasks', reason_code: 'unreachable' },
+} as const satisfies Record<string, NodeMessage>;
+const NO_HEARTBEAT: NodeMessage = { message: 'heartbeat failure', reason_code: 'no_heartbeat' };
+const farewell = (why: string): NodeMessage => ({ message: why, reason_code: 'farewell' });
+const refusal = ({ message }: Error): NodeMessage => ({ message: `refused: ${message}`, reason_code: 'refused' });
+const copiedTo = (addr: string): NodeMessage => ({
+  message: `not alone: another machine, at ${addr}, also runs as this node, and is refused: run "swarm leave" there, then join it again`,
+  reason_code: 'copied',
+});
+
+type DetectorInputs = 'delay' | 'probeHost' | 'port' | 'countLateSessions' | 'onFailed' | 'onReconnectEnd';
+
+export interface NodeStatusOptions extends LoopOptions, Pick<FailureDetectorOptions, DetectorInputs> {
+  writer: StatusWriter;
+  /** Returns how long a manager has been silent in raft, and 0 for other nodes. */
+  silenceOf: (nodeId: string) => Millis;
+  hasSession: (nodeId: string) => boolean;
+  /** Ends the node's session, if it has one. */
+  endSession: (nodeId: string, error: SwarmError) => void;
+}
+
+/** Passes the events of sessions to the failure detector, and stores its verdicts. It lasts for one term of the leader. */
+export class NodeStatusTracker {
+  readonly #options: NodeStatusOptions;
+  readonly #detector: FailureDetector;
+  readonly #refusals: Refusals;
+  readonly #clones: Clones;
+  /** What nodes have said before the end of their last session. */
+  readonly #farewells = new Map<string, Farewell>();
+  #isStopped = false;
+
+  constructor(options: NodeStatusOptions) {
+    const { store, clock, log } = options;
+    this.#options = options;
+    this.#refusals = new Refusals(clock);
+    this.#clones = new Clones({ clock, onCopy: (nodeId, addr) => this.#storeCopy(nodeId, addr) });
+    this.#detector = new FailureDetector({
+      ...options,
+      view: store.view,
+      onSuspect: (nodeId, reason) => {
+        if (store.view.nodes.get(nodeId)?.status.state !== 'ready') return;
+        log.warn({ node: nodeId }, SUSPECT[reason].message);
+        this.#storeMessage(nodeId, SUSPECT[reason]);
+      },
+      onEvict: (nodeId, { isHostUp }) => this.#evict(nodeId, isHostUp),
+      onHostGone: (nodeId) => this.#storeHostGone(nodeId),
+    });
+  }
+
+  /** This manager begins to lead, and has heard from no node yet. The last leader may have been silent for a while. */
+  start(): void {
+    const { store, silenceOf } = this.#options;
+    this.#clones.begin();
+    for (const { id, status } of store.view.nodes.values()) {
+      const cause = nodeReason(status) === 'restarting' ? 'restarting' : 'reconnecting';
+      if (status.state !== 'down') this.#detector.reportSilence(id, { cause, duration: silenceOf(id) });
+      else if (status.host_reachable) this.#detector.watchEvicted(id);
+    }
+  }
+  stop(): void {
+    this.#isStopped = true;
+    this.#detector.stop();
+    this.#clones.begin();
+  }
+  /** See FailureDetector.reconnecting. */
+  get reconnecting(): ReadonlySet<string> {
+    return this.#detector.reconnecting;
+  }
+
+  /** Throws NODE_COPIED, or the error for which the node was recently refused. */
+  checkAdmission(node: Arrival, lastAddr: string): void {
+    this.#refusals.checkMayCome(node.id);
+    this.#clones.checkMayCome(node, lastAddr);
+  }
+  sessionStarted(nodeId: string): void {
+    this.#clones.came(nodeId);
+    this.#farewells.delete(nodeId);
+    this.#detector.reportHeartbeat(nodeId);
+  }
+  sessionEnded(nodeId: string, { isHostGone }: { isHostGone: boolean }): void {
+    const evidence = isHostGone ? ({ host: 'gone', duration: this.#grace } as const) : {};
+    this.#reportDisconnect(nodeId, { cause: 'unexplained', ...evidence });
+  }
+  /** The node has to find another manager. */
+  managerLost(nodeId: string): void {
+    this.#reportDisconnect(nodeId, { cause: 'reconnecting' });
+  }
+  /** The node has a session, and its host answers. `isSilent`: its heartbeats have been missing for its grace period. */
+  setSilent(nodeId: string, isSilent: boolean): void {
+    const report = { cause: 'unexplained', host: 'up', duration: this.#grace, isConnected: true } as const;
+    if (isSilent) return this.#detector.reportSilence(nodeId, report);
+    this.#clones.came(nodeId);
+    if (!this.#detector.reportHeartbeat(nodeId)) return;
+    this.#options.log.info({ node: nodeId }, 'the node keeps up again');
+    this.#storeMessage(nodeId, NO_MESSAGE);
+  }
+  /** The node was removed. */
+  forget(nodeId: string): void {
+    this.#refusals.forget(nodeId);
+    this.#clones.forget(nodeId);
+    this.#farewells.delete(nodeId);
+    this.#detector.forget(nodeId);
+  }
+
+  /** The node has sent something impossible. It must have no session. */
+  refuse(nodeId: string, error: SwarmError): void {
+    this.#refusals.refuse(nodeId, error);
+    this.#detector.forget(nodeId);
+    this.#storeDown(nodeId, refusal(error));
+  }
+  recordFarewell(nodeId: string, said: Farewell): void {
+    this.#farewells.set(nodeId, said);
+    if (said.leaves) this.#storeDown(nodeId, farewell(said.why), { has_left: true });
+    else if (said.returns) this.#storeMessage(nodeId, RESTARTING);
+  }
+
+  get #grace(): Millis {
+    const { store, delay } = this.#options;
+    return graceOf(heartbeatPeriod(store.view), delay());
+  }
+  /** What the node itself has said about the end of its session takes precedence over `report`. */
+  #reportDisconnect(nodeId: string, report: SilenceReport): void {
+    const node = this.#options.store.view.nodes.get(nodeId);
+    const said = this.#farewells.get(nodeId);
+    this.#clones.left(nodeId);
+    if (!node || (node.status.has_left && said?.leaves)) return;
+    if (!said) this.#detector.reportSilence(nodeId, report);
+    else if (said.returns) this.#detector.reportSilence(nodeId, { ...report, cause: 'restarting' });
+    else
+      this.#detector.reportSilence(nodeId, {
+        host: said.keeps_containers ? 'up' : 'gone',
+        ...report,
+        cause: 'stopped',
+      });
+  }
+
+  /** Stores that another machine, at `addr`, also runs as the node. Undefined: it no longer does. */
+  #storeCopy(nodeId: string, addr: string | undefined): void {
+    const note = addr === undefined ? NO_MESSAGE : copiedTo(addr);
+    const stored = this.#options.store.view.nodes.get(nodeId)?.status ?? NO_MESSAGE;
+    // A message that was stored since, such as why the node is down, stays.
+    if (addr === undefined ? nodeReason(stored) !== 'copied' : stored.message === note.message) return;
+    this.#options.log.warn({ node: nodeId }, note.message || 'the copy of the node is gone');
+    this.#storeMessage(nodeId, note);
+  }
+  /** Stores a message that `node ls` shows. The node's state does not change. */
+  #storeMessage(nodeId: string, note: NodeMessage): void {
+    this.#store(nodeId, note, (error) => {
+      // Otherwise the old message would stay. The next hello clears it.
+      if (note === NO_MESSAGE) this.#options.endSession(nodeId, error);
+    });
+  }
+
+  #evict(nodeId: string, host_reachable: boolean): void {
+    const refused = this.#refusals.of(nodeId);
+    if (refused) return this.#storeDown(nodeId, refusal(refused));
+    this.#options.log.warn({ node: nodeId, host_reachable }, 'node is down: no heartbeat');
+    const said = this.#farewells.get(nodeId);
+    this.#storeDown(nodeId, said ? farewell(said.why) : NO_HEARTBEAT, { host_reachable });
+  }
+  #storeDown(
+    nodeId: string,
+    why: NodeMessage,
+    more: Partial<Pick<NodeStatus, 'has_left' | 'host_reachable'>> = {},
+  ): void {
+    const { store, clock, hasSession } = this.#options;
+    const status = { state: 'down', ...why, down_since: rfc3339(clock.now()), host_reachable: false, ...more } as const;
+    this.#store(nodeId, status, () => {
+      if (hasSession(nodeId)) return;
+      const duration = this.#grace - heartbeatPeriod(store.view);
+      this.#detector.forget(nodeId);
+      this.#detector.reportSilence(nodeId, { cause: 'stopped', host: status.host_reachable ? 'up' : 'gone', duration });
+    });
+  }
+  #storeHostGone(nodeId: string): void {
+    this.#options.log.warn({ node: nodeId }, 'the host of a node that is down no longer answers');
+    this.#store(nodeId, { host_reachable: false }, () => {
+      if (!this.#options.hasSession(nodeId)) this.#detector.watchEvicted(nodeId);
+    });
+  }
+  /** `onFailure` is not called once the term is over. */
+  #store(nodeId: string, status: Partial<NodeStatus>, onFailure: (error: SwarmError) => void): void {
+    const { writer, log, onFatal } = this.#options;
+    writer.node(nodeId, { status }).catch((error: unknown) => {
+      if (!(error instanceof SwarmError)) return onFatal(error);
+      log.warn({ node: nodeId, err: error }, 'cannot store the status of a node yet');
+      if (!this.#isStopped) onFailure(error);
+    });
+  }
+}

@@ -1,0 +1,75 @@
+/** Decides when a silent node is suspect, and when it has failed. Pure. */
+import type { Millis } from '../../../lib/clock.js';
+import type { StoreView } from '../../store/types.js';
+import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
+import type { HostState } from './host-evidence.js';
+
+/**
+ * - `unexplained`: its heartbeats have stopped, or its session has ended.
+ * - `reconnecting`: it has lost its manager, or this leader is new.
+ * - `restarting`: it has said that its daemon restarts.
+ * - `stopped`: it has said that it can run no tasks.
+ */
+export type SilenceCause = 'unexplained' | 'reconnecting' | 'restarting' | 'stopped';
+
+export interface Silence {
+  cause: SilenceCause;
+  host: HostState;
+  /** Without the time in which the leader itself was stalled. */
+  duration: Millis;
+  /** The same, but counted more slowly while the managers are late: see `computeSlowdown`. */
+  weightedDuration: Millis;
+}
+
+export interface SilenceTimeouts {
+  grace: Millis;
+  /** Until an agent has noticed the loss of its manager. */
+  notice: Millis;
+  /** Until it has found another. */
+  reconnect: Millis;
+  restart: Millis;
+  hungDaemon: Millis;
+}
+
+const NOTICE_MIN: Millis = 4_000;
+/** An agent may try so many managers in vain. With more of seven gone, there is no leader. */
+const MANAGERS_GONE = 3;
+/** Time that a daemon may take to restart on a small or busy host. Its containers keep running meanwhile. */
+const RESTART: Millis = 15_000;
+/** A daemon may hang for ever, and then its tasks must run elsewhere. */
+const HUNG_DAEMON = { periods: 15, min: 15_000 };
+
+/** `delay`: by how much the managers are late. */
+export function computeTimeouts(view: StoreView, delay: Millis): SilenceTimeouts {
+  const period = heartbeatPeriod(view);
+  const grace = graceOf(period, delay);
+  const notice = Math.max(SEARCH_PERIODS * period, NOTICE_MIN) + 2 * delay;
+  return {
+    grace,
+    notice,
+    reconnect: notice + MANAGERS_GONE * connectPatience(view),
+    restart: RESTART + grace,
+    hungDaemon: Math.max(HUNG_DAEMON.periods * period, HUNG_DAEMON.min),
+  };
+}
+
+/** Returns the duration after which the node gets no new tasks. */
+export function getSuspicionTime({ cause }: Silence, timeouts: SilenceTimeouts): Millis {
+  if (cause === 'restarting') return timeouts.restart;
+  return cause === 'reconnecting' ? timeouts.notice : timeouts.grace;
+}
+
+/** Whether slow managers cannot be the cause of the silence. */
+export const isConclusive = ({ cause, host }: Silence): boolean =>
+  cause === 'stopped' || host === 'gone' || host === 'no_daemon';
+
+export function hasFailed(silence: Silence, timeouts: SilenceTimeouts): boolean {
+  const duration = isConclusive(silence) ? silence.duration : silence.weightedDuration;
+  return duration >= Math.max(getFailureTime(silence, timeouts), silence.cause === 'restarting' ? timeouts.restart : 0);
+}
+
+function getFailureTime({ cause, host }: Silence, { grace, reconnect, hungDaemon }: SilenceTimeouts): Millis {
+  if (cause === 'stopped' || host === 'gone') return grace;
+  if (host === 'no_answer') return cause === 'reconnecting' ? reconnect : grace;
+  return hungDaemon;
+}

@@ -1,0 +1,124 @@
+import type { Cancel, Clock, Millis } from '../../../lib/clock.js';
+import { SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
+
+export interface HeartbeatMonitorOptions {
+  clock: Clock;
+  /** Must send the peer something that its kernel has to acknowledge. */
+  ping: (id: string) => void;
+  /** See TcpConnection. */
+  isHostResponsive: (id: string) => Promise<boolean>;
+  /** Called once when the peer has been silent for its grace period, but its host answers. */
+  onSilent: (id: string) => void;
+  /** Called when such a peer is heard again. */
+  onRecovered: (id: string) => void;
+  /** Called when the connection is of no more use. The peer is no longer watched. */
+  onLost: (id: string, why: { isHostGone: boolean }) => void;
+}
+
+interface Peer {
+  grace: Millis;
+  heardAt: Millis;
+  state: 'heard' | 'pinged' | 'silent';
+  cancel: Cancel;
+}
+
+/** The ping precedes the end of the grace period by this much, so that the kernel can retransmit it twice. */
+const PING_LEAD: Millis = 1_250;
+/** Time to read what has arrived while the timer was due. */
+const READ_TIME: Millis = 50;
+/** After a longer stall of this process, its peers may be waiting for an answer, so their silence starts anew. */
+const STALL_MIN: Millis = 1_000;
+/** A silent peer's host is checked this often in a grace period. */
+const CHECKS_PER_GRACE = 5;
+
+/**
+ * Watches the heartbeats on open connections: the sessions of agents, or the links of managers. A silent peer keeps its
+ * connection while its host answers. A heartbeat costs no timer. Time by which this process is late does not count,
+ * since timers fire before waiting messages are read.
+ */
+export class HeartbeatMonitor {
+  readonly #options: HeartbeatMonitorOptions;
+  readonly #peers = new Map<string, Peer>();
+
+  constructor(options: HeartbeatMonitorOptions) {
+    this.#options = options;
+  }
+
+  /** Starts a new grace period, unless the peer is silent already. */
+  watch(id: string, grace: Millis): void {
+    if (this.isSilent(id)) return;
+    this.forget(id);
+    const peer: Peer = { grace, heardAt: this.#now, state: 'heard', cancel: () => {} };
+    this.#peers.set(id, peer);
+    this.#schedule(id, peer);
+  }
+  recordHeartbeat(id: string): void {
+    const peer = this.#peers.get(id);
+    if (!peer) return;
+    peer.heardAt = this.#now;
+    const wasSilent = peer.state === 'silent';
+    peer.state = 'heard';
+    if (wasSilent) this.#options.onRecovered(id);
+  }
+  forget(id: string): void {
+    this.#peers.get(id)?.cancel();
+    this.#peers.delete(id);
+  }
+  clear(): void {
+    for (const id of [...this.#peers.keys()]) this.forget(id);
+  }
+
+  isSilent(id: string): boolean {
+    return this.#peers.get(id)?.state === 'silent';
+  }
+  /** Counts the peers that have used up half of their grace period, and are not reported as silent yet. */
+  countLate(): number {
+    const now = this.#now;
+    let late = 0;
+    for (const { heardAt, grace, state } of this.#peers.values())
+      if (state !== 'silent' && now - heardAt > grace / 2) late++;
+    return late;
+  }
+
+  get #now(): Millis {
+    return this.#options.clock.monotonic();
+  }
+  #schedule(id: string, peer: Peer): void {
+    const { heardAt, grace, state } = peer;
+    const due = {
+      heard: heardAt + computePingTime(grace),
+      pinged: heardAt + grace + READ_TIME,
+      silent: this.#now + grace / CHECKS_PER_GRACE,
+    }[state];
+    peer.cancel = this.#options.clock.after(due - this.#now, () => {
+      const late = this.#now - due;
+      peer.heardAt = late > STALL_MIN ? this.#now : peer.heardAt + late;
+      if (late > STALL_MIN && peer.state === 'pinged') peer.state = 'heard';
+      void this.#check(id, peer);
+    });
+  }
+  async #check(id: string, peer: Peer): Promise<void> {
+    const { ping, isHostResponsive, onSilent, onLost } = this.#options;
+    const { grace, heardAt, state } = peer;
+    const silence = this.#now - heardAt;
+    if (state === 'heard' && silence >= computePingTime(grace)) {
+      peer.state = 'pinged';
+      ping(id);
+    } else if (state === 'silent' || (state === 'pinged' && silence >= grace)) {
+      const isHostGone = !(await isHostResponsive(id));
+      if (this.#peers.get(id) !== peer) return;
+      if (peer.state === 'heard') return this.#schedule(id, peer);
+      if (isHostGone || silence > SILENCE_MAX) {
+        this.#peers.delete(id);
+        return onLost(id, { isHostGone });
+      }
+      peer.state = 'silent';
+      if (state === 'silent') ping(id);
+      else onSilent(id);
+    }
+    // A callback may have ended the connection.
+    if (this.#peers.get(id) === peer) this.#schedule(id, peer);
+  }
+}
+
+const computePingTime = (grace: Millis): Millis => Math.max(grace / 2, grace - PING_LEAD);
