@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { MANAGERS } from '../e2e/fleet/managers.js';
-import { competeWithHosts } from '../e2e/lab/busy.js';
 import { countOf } from '../e2e/lab/flags.js';
 import type { Lab } from '../e2e/lab/lab.js';
 import { CHECKOUT } from '../e2e/lab/programs.js';
@@ -12,6 +11,7 @@ import type { Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import { caseOf, USUAL_CASES, type Case } from './scale/cases.js';
 import { Cluster } from './scale/cluster.js';
+import type { ProcessorLimit } from './scale/limit.js';
 import { complaints, keepLogs } from './scale/logs.js';
 import { isFaulty, Meter, type Outcome } from './scale/measure.js';
 import { layOut } from './scale/nodes.js';
@@ -23,20 +23,19 @@ import { STEPS, stepsOf, type Step } from './scale/steps.js';
 interface Settings {
   steps: readonly Step[];
   patience: Millis;
-  /** The number of busy loops that run once all tasks are created. */
-  busy: number;
+  limit: ProcessorLimit | undefined;
   /** The folder for CPU profiles, if they are wanted. */
   profile: string | undefined;
 }
 
-async function runCase(lab: Lab, size: Case, { steps, patience, busy, profile }: Settings): Promise<Result> {
+async function runCase(lab: Lab, size: Case, { steps, patience, limit, profile }: Settings): Promise<Result> {
   const folder = join(profile ?? join(tmpdir(), lab.name), size.name);
   if (profile !== undefined) {
     mkdirSync(folder, { recursive: true });
     for (const host of MANAGERS) lab.install(host, join(CHECKOUT, 'dist')); // unpacked, so that profiles name the files
   }
   const cluster = new Cluster(lab, size, profile === undefined ? undefined : folder);
-  const meter = new Meter(cluster, patience);
+  const meter = new Meter(cluster, patience, limit);
   const outcomes: Outcome[] = [];
   try {
     await cluster.managers.form();
@@ -45,7 +44,6 @@ async function runCase(lab: Lab, size: Case, { steps, patience, busy, profile }:
       outcomes.push(outcome);
       printStep(size, outcome);
       if (outcome.failure !== undefined) break;
-      if (step.name === 'create') competeWithHosts(lab.name, busy);
     }
   } catch (error) {
     console.log(`${size.name} FAILED: ${messageOf(error)}`);
@@ -67,7 +65,8 @@ async function main(): Promise<boolean> {
     options: {
       steps: { type: 'string' },
       patience: { type: 'string', default: '240' },
-      busy: { type: 'string' },
+      limit: { type: 'string' },
+      'limit-for': { type: 'string', default: '240' },
       profile: { type: 'string' },
     },
   });
@@ -75,7 +74,13 @@ async function main(): Promise<boolean> {
   const settings: Settings = {
     steps: values.steps === undefined ? STEPS : stepsOf(values.steps.split(',')),
     patience: 1000 * countOf({ patience: values.patience }, 'patience'),
-    busy: values.busy === undefined ? 0 : countOf({ busy: values.busy }, 'busy'),
+    limit:
+      values.limit === undefined
+        ? undefined
+        : {
+            cores: countOf({ limit: values.limit }, 'limit') / 100,
+            duration: 1000 * countOf({ 'limit-for': values['limit-for'] }, 'limit-for'),
+          },
     profile: values.profile === undefined ? undefined : resolve(values.profile),
   };
   const results: Result[] = [];

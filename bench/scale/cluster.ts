@@ -1,6 +1,7 @@
 /** The cluster of one case: what should be true of it, and how far it is from that. */
 import type { Lab } from '../../e2e/lab/lab.js';
 import { parseAddr } from '../../proto/rpc/address.js';
+import { unary } from '../../proto/rpc/client.js';
 import type { ServiceStatus } from '../../proto/gen/swarm/v1/ServiceStatus.js';
 import type { Case } from './cases.js';
 import { Managers } from './managers.js';
@@ -32,7 +33,11 @@ export class Cluster {
 
   /** Returns the number of sessions at each manager that runs. */
   async sessions(): Promise<Map<string, number>> {
-    const counts = Object.entries((await this.nodes.count()).sessionsAt);
+    return this.groupByManager((await this.nodes.count()).sessionsAt);
+  }
+  /** Turns counts by address into counts by host, for the managers that run. */
+  groupByManager(byAddress: Record<string, number>): Map<string, number> {
+    const counts = Object.entries(byAddress);
     const at = (host: string): number =>
       counts.find(([addr]) => parseAddr(addr).host === this.lab.address(host))?.[1] ?? 0;
     return new Map(this.managers.running.map((host) => [host, at(host)]));
@@ -53,6 +58,15 @@ export class Cluster {
   }
   async lacksAnything(): Promise<string[]> {
     return [...(await this.lacksSessions()), ...(await this.lacksTasks()), ...(await this.lacksStatuses())];
+  }
+  /** By the managers' records of those among them that were killed. */
+  async lacksEvictions(): Promise<string[]> {
+    const lacking: string[] = [];
+    for (const ref of this.managers.killed) {
+      const { status } = await this.managers.call(`read ${ref}`, (control) => unary(control, 'GetNode', { ref }));
+      if (status?.state !== 'down') lacking.push(`${ref} is not down`);
+    }
+    return lacking;
   }
   /** By the managers' list of services. */
   async lacksStoredTasks(): Promise<string[]> {

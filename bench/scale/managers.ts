@@ -23,6 +23,8 @@ const REPEAT_AFTER: Millis = 50;
 export class Managers {
   /** The leader when it was last looked for. */
   leader = 'h1';
+  /** While it is true, a call that fails is repeated without end. */
+  isStarved = false;
   readonly #lab: Lab;
   readonly #nodeFlag: string;
   /** Of those that run, by host. */
@@ -81,13 +83,14 @@ export class Managers {
 
   /** Repeats the call until it succeeds, as a patient user would during an election. */
   async call<T>(what: string, call: (control: ControlClient) => Promise<T>): Promise<T> {
-    for (const end = performance.now() + REPEAT_FOR; ; await pause(REPEAT_AFTER)) {
+    for (let end = performance.now() + REPEAT_FOR; ; await pause(REPEAT_AFTER)) {
       const control = this.control();
       try {
         return await call(control);
       } catch (error) {
         this.check();
         const code = error instanceof SwarmError ? ` (${error.code})` : '';
+        if (this.isStarved) end = performance.now() + REPEAT_FOR;
         if (performance.now() > end) throw new Error(`${what}: ${messageOf(error)}${code}`, { cause: error });
       }
     }

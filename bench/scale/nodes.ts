@@ -3,6 +3,7 @@ import { launchFleet, type Fleet } from '../../e2e/fleet/fleet.js';
 import { MANAGERS } from '../../e2e/fleet/managers.js';
 import type { FleetAnswers, FleetOrder, FleetState } from '../../e2e/fleet/orders.js';
 import type { Lab } from '../../e2e/lab/lab.js';
+import { must } from '../../lib/assert.js';
 import { SystemClock, type Millis } from '../../lib/clock.js';
 import { resolvesWithin } from '../../lib/within.js';
 
@@ -36,7 +37,7 @@ export class Nodes {
   readonly #layout: Map<string, string[]>;
   readonly #fleets = new Map<string, Fleet>();
   /** By host, also of those that are off. */
-  readonly #sessionsBegun = new Map<string, number>();
+  readonly #lastStates = new Map<string, FleetState>();
 
   constructor(lab: Lab, layout: ReadonlyMap<string, string[]>) {
     this.#lab = lab;
@@ -78,12 +79,14 @@ export class Nodes {
   async count(): Promise<FleetState> {
     const { hosts } = this;
     const states = await this.ask('count');
-    for (const [index, host] of hosts.entries()) this.#sessionsBegun.set(host, states[index]?.sessionsBegun ?? 0);
+    for (const [index, host] of hosts.entries()) this.#lastStates.set(host, must(states[index], 'an answer'));
+    const all = [...this.#lastStates.values()];
     return {
       running: sum(states.map((state) => state.running)),
       unconfirmed: sum(states.map((state) => state.unconfirmed)),
       sessionsAt: merged(states.map((state) => state.sessionsAt)),
-      sessionsBegun: sum(this.#sessionsBegun.values()),
+      sessionsBegun: sum(all.map((state) => state.sessionsBegun)),
+      sessionsEndedAt: merged(all.map((state) => state.sessionsEndedAt)),
     };
   }
 }

@@ -3,7 +3,7 @@ import { MANAGERS } from '../../e2e/fleet/managers.js';
 import type { Millis } from '../../lib/clock.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Case } from './cases.js';
-import { isFaulty, type Events, type Outcome } from './measure.js';
+import { isFaulty, type Events, type Harm, type LimitPhases, type Outcome } from './measure.js';
 import { sum } from './nodes.js';
 import type { Reading } from './probe.js';
 import type { Step } from './steps.js';
@@ -52,13 +52,27 @@ function costs(readings: readonly Reading[]): string[] {
 const markInWords = ({ what, after, aim }: Mark): string =>
   `${what} ${seconds(after)}${aim === undefined ? '' : ` (aim ${seconds(aim)})`}`;
 
-function eventsInWords({ elected, down, deadDown, twice, sessionsBegun, endings }: Events): string[] {
-  const listed = (what: string, all: readonly string[]): string =>
-    `${what} ${all.length}${all.length > 0 ? ` (${someOf(all, 3)})` : ''}`;
-  const counts = [listed('elections', elected), listed('live nodes down', down), listed('started twice', twice)];
+const formatList = (what: string, all: readonly string[]): string =>
+  `${what} ${all.length}${all.length > 0 ? ` (${someOf(all, 3)})` : ''}`;
+
+const formatHarm = ({ down, twice, sessionsLost }: Harm): string =>
+  `${formatList('live nodes down', down)}, ${formatList('started twice', twice)}, healthy sessions lost ${sessionsLost}`;
+
+function formatPhases({ liftedAfter, hasRecovered, sessions, during, after }: LimitPhases): string[] {
+  const state = hasRecovered ? 'recovered' : `NOT recovered, ${sessions} sessions`;
+  return [
+    `with the limit, until ${seconds(liftedAfter)} (${state}): ${formatHarm(during)}`,
+    `after the limit: ${formatHarm(after)}`,
+  ];
+}
+
+function eventsInWords(events: Events): string[] {
+  const { elected, deadDown, sessionsBegun, endings, phases } = events;
+  const when = deadDown.length > 0 ? ` (after ${seconds(most(deadDown))})` : '';
   const frequent = Object.entries(endings).sort(([, a], [, b]) => b - a);
   return [
-    `${counts.join(', ')}, dead nodes down ${deadDown}, sessions begun ${sessionsBegun}`,
+    `${formatList('elections', elected)}, dead nodes down ${deadDown.length}${when}, sessions begun ${sessionsBegun}`,
+    ...(phases ? formatPhases(phases) : [formatHarm(events)]),
     ...frequent.slice(0, ENDINGS_SHOWN).map(([why, count]) => `${count} × ended: ${why}`),
   ];
 }
@@ -113,6 +127,7 @@ export function printTable(results: readonly Result[], steps: readonly Step[]): 
     count('elections (the kill causes one)', ({ elected }) => elected.length),
     count('live nodes marked down', ({ down }) => down.length),
     count('tasks started twice', ({ twice }) => twice.length),
+    row('kill: healthy sessions lost', (outcomes) => String(named('kill', outcomes)[0]?.events?.sessionsLost ?? '')),
     inCreate('the leader', ({ readings, leader }) => [readings.get(leader) ?? []].flat()),
     inCreate('all managers', ofManagers),
     inCreate('the fleet', ofFleet),

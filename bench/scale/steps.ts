@@ -19,6 +19,8 @@ export interface Step {
   partOf?: string;
   /** For how long the cluster is watched after it, for false verdicts. */
   watch: Millis;
+  /** Whether `--limit` applies to it. */
+  isLimited?: boolean;
   run: (cluster: Cluster, stopwatch: Stopwatch, signal: AbortSignal) => Promise<void>;
 }
 
@@ -34,7 +36,7 @@ export const STEPS: readonly Step[] = [
   { name: 'rest', watch: 10_000, run: () => Promise.resolve() },
   { name: 'network', watch: BRIEFLY, run: createUnusedNetwork },
   { name: 'tasks', watch: BRIEFLY, run: getTasks },
-  { name: 'kill', watch: AFTER_ELECTION, run: killLeader },
+  { name: 'kill', watch: AFTER_ELECTION, isLimited: true, run: killLeader },
   { name: 'return', partOf: 'kill', watch: BRIEFLY, run: startKilled },
   { name: 'lose', watch: BRIEFLY, run: loseTenth },
   { name: 'update', watch: BRIEFLY, run: update },

@@ -25,6 +25,7 @@ const [manager = '', token = '', host = '', ...names] = process.argv.slice(2);
 const remoteAddr = `${manager}:2377`;
 const nodes = new Map<string, SimulatedNode>();
 const runs: Run[] = [];
+const sessionsEndedAt: Record<string, number> = {};
 let endings: Record<string, number> = {};
 let failures = 0;
 let outages = 0;
@@ -48,12 +49,13 @@ function add(index: number, identity: Identity): void {
     isWitness: index % WITNESS_EVERY === 0,
     log,
     onRun: (run) => runs.push(run),
+    onSessionEnded: (addr) => (sessionsEndedAt[addr] = (sessionsEndedAt[addr] ?? 0) + 1),
   });
   nodes.set(hostname, node);
 }
 
 function count(): FleetState {
-  const state: FleetState = { running: 0, unconfirmed: 0, sessionsAt: {}, sessionsBegun: 0 };
+  const state: FleetState = { running: 0, unconfirmed: 0, sessionsAt: {}, sessionsBegun: 0, sessionsEndedAt };
   for (const { tasks, servedBy, sessionsBegun } of nodes.values()) {
     state.running += tasks.running.size;
     state.unconfirmed += Number(!tasks.areStored);

@@ -43,6 +43,8 @@ export interface SimulatedNodeOptions {
   isWitness: boolean;
   log: Log;
   onRun: (run: Run) => void;
+  /** Only for sessions that have got their full set. `addr`: that of the manager. */
+  onSessionEnded: (addr: string) => void;
 }
 
 export class SimulatedNode {
@@ -128,6 +130,7 @@ export class SimulatedNode {
         this.#outbox.begun(welcome);
       },
       onEnded: () => {
+        if (this.servedBy !== undefined) this.#options.onSessionEnded(this.servedBy);
         this.servedBy = undefined;
         this.#outbox.ended();
       },

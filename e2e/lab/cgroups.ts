@@ -99,14 +99,14 @@ export function createCgroups(lab: string, host: string): string[] {
 /** Microseconds. It is the kernel's default, and that of `docker run --cpus`. */
 const QUOTA_PERIOD = 100_000;
 
-/** Holds all processes of a host together to this part of one core. */
-export function limitProcessor(lab: string, host: string, cores: number): void {
-  const quota = Math.round(cores * QUOTA_PERIOD);
+/** Holds all processes of a host together to this part of one core. Undefined lifts the limit. */
+export function limitProcessor(lab: string, host: string, cores: number | undefined): void {
+  const quota = cores === undefined ? undefined : Math.round(cores * QUOTA_PERIOD);
   const hierarchy = hierarchies().find(({ version, controllers }) => version === 2 || controllers.includes('cpu'));
   if (!hierarchy) throw new Error('this machine has no cgroup controller for the processor');
   const cgroup = join(labCgroup(hierarchy.mount, lab), host);
-  if (hierarchy.version === 2) writeFileSync(join(cgroup, 'cpu.max'), `${quota} ${QUOTA_PERIOD}`);
-  else writeFileSync(join(cgroup, 'cpu.cfs_quota_us'), String(quota));
+  if (hierarchy.version === 2) writeFileSync(join(cgroup, 'cpu.max'), `${quota ?? 'max'} ${QUOTA_PERIOD}`);
+  else writeFileSync(join(cgroup, 'cpu.cfs_quota_us'), String(quota ?? -1));
 }
 
 /** Returns the seconds of processor time of all processes that the lab has had. */
