@@ -43,6 +43,7 @@ export function blameOf(lead: Traced, problems: readonly Traced[], facts: Facts)
 
 function ofLoss(lead: Traced, problems: readonly Traced[], facts: Facts): Blame {
   const losses = problems.filter(({ rule }) => rule.topic === 'lost');
+  if (lead.rule.code === 'nodes_silent') return { title: lead.title, advice: lead.advice, wayBack: null };
   const names = [...groupBy(losses, ({ key }) => key).values()].flatMap(([first]) => first?.subject.name ?? []);
   const ids = losses.filter(({ rule }) => rule.code === 'node_down').map(({ subject }) => subject.id);
   const nodes = ids.flatMap((id) => facts.view.nodes.get(id) ?? []);

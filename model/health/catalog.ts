@@ -15,6 +15,7 @@ type Group = keyof typeof RULES;
 const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   clock_wrong: 'the clock of a node differs from the others, or from the dates of their certificates',
   node_down: 'a node does not answer, unless it is a worker that is drained or has left',
+  nodes_silent: 'most nodes are silent, so none whose host answers is marked down',
   manager_unreachable: 'the other managers cannot reach a manager',
   engine_rules_missing: 'the firewall rules of an engine were flushed, so its containers cannot reach outside',
   route_diverted: 'a policy rule of a host, such as that of a VPN, takes the traffic of overlay networks',
@@ -24,7 +25,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   host_check_failed: 'a host lacks a program, a module or a setting that a node needs',
   node_copied: 'a clone of a host claims to be its node, and is refused',
   path_broken: 'a node cannot reach the tasks of another node that is up, or loses large packets to them',
-  node_unreachable: 'a node does not answer, and its --down-after is not over',
+  node_unreachable: 'a node does not answer, but is not marked down yet',
   proxy_failed: 'the proxy of a node has failed',
   proxy_outdated: 'the proxy of a node serves an outdated configuration',
   disk_exhausted: 'a disk of a node is full',

@@ -173,6 +173,8 @@ class Tracer {
     const { kind, id } = problem.subject;
     const disk = problem.rule.code === 'manager_unreachable' ? this.#ofNode(id, ['disk_exhausted']) : undefined;
     if (disk) return disk;
+    const firstSilent = problem.rule.code === 'nodes_silent' ? this.#firstWith(problem) : undefined;
+    if (firstSilent) return firstSilent;
     if (isLoss(problem)) {
       const clock = this.#clockAgainst(id);
       if (clock) return clock;

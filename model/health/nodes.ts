@@ -5,6 +5,7 @@ import { formatSpan } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Node, Task } from '../../proto/types.js';
 import { nodeArgument, nodeName } from '../node/name.js';
+import { isMostSilent, isSuspect } from '../node/suspicion.js';
 import { nodeReason } from '../reasons.js';
 import { FULL } from '../usage/disks.js';
 import { recordAdvice } from './dead-records.js';
@@ -14,6 +15,7 @@ import { wasLostWith } from './slots.js';
 /** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
 const CERTIFICATE_LEFT = 0.1;
 const NAMED_MAX = 8;
+const KEEPS_TRAFFIC = '. Its host answers, so tasks that cannot move keep their traffic';
 
 /** Whether a user has taken the node out of service. Managers are often drained for good, and still needed. */
 export const isExcused = ({ spec, status, manager_status }: Node): boolean =>
@@ -30,9 +32,10 @@ export function nodeDown(node: Node, facts: Facts): Finding | undefined {
   const name = nodeName(node);
   const title = `${node.manager_status ? 'manager' : 'node'} ${name} is down`;
   const services = [...new Set(tasksLostWith(node, facts).map(({ service_name }) => service_name))].sort();
+  const had = services.length > 0 ? `. It had tasks of ${someOf(services, 8)}` : '';
   return {
     title,
-    text: `${title}${message && ` (${message})`}${services.length > 0 ? `. It had tasks of ${someOf(services, 8)}` : ''}`,
+    text: `${title}${message && ` (${message})`}${had}${node.status.host_reachable ? KEEPS_TRAFFIC : ''}`,
     since: parseTime(down_since || node.updated_at),
     advice: 'Check its host, its swarmd and its network',
   };
@@ -53,15 +56,49 @@ export function lossAdvice(nodes: readonly Node[], steps: readonly string[], { v
   return `${records}${check} gone for good, ${[...steps, removal].join(', then ')}`;
 }
 
-export function nodeUnreachable(node: Node): Finding | undefined {
-  if (nodeReason(node.status) !== 'unreachable' || isExcused(node)) return undefined;
+/** Each suspect node has this problem, and their causes are grouped into one. */
+export function findMostSilent(node: Node, facts: Facts): Finding | undefined {
+  if (!isSuspect(node)) return undefined;
+  const counts = countSilent(facts);
+  if (counts.silent < 2 || !isMostSilent(counts)) return undefined;
+  return {
+    title: `${counts.silent} of ${counts.nodes} nodes are silent`,
+    text: `node ${nodeName(node)} is ${node.status.message}`,
+    since: counts.since,
+    advice:
+      'While most nodes are silent, those whose hosts answer keep their tasks. Check the load and the network of the managers, and swarmd on these nodes. To move the tasks of one anyway, drain it',
+  };
+}
+
+interface SilentNodes {
+  nodes: number;
+  silent: number;
+  /** When the last of them became suspect. */
+  since: Millis;
+}
+const silentNodes = new WeakMap<Facts, SilentNodes>();
+
+function countSilent(facts: Facts): SilentNodes {
+  const known = silentNodes.get(facts);
+  if (known) return known;
+  const nodes = [...facts.view.nodes.values()].filter(({ status }) => status.state !== 'down');
+  const times = nodes.filter(isSuspect).map(({ updated_at }) => parseTime(updated_at));
+  const counts = { nodes: nodes.length, silent: times.length, since: Math.max(...times) };
+  silentNodes.set(facts, counts);
+  return counts;
+}
+
+export function nodeUnreachable(node: Node, facts: Facts): Finding | undefined {
+  if (nodeReason(node.status) !== 'unreachable' || isExcused(node) || findMostSilent(node, facts)) return undefined;
   const name = nodeName(node);
   const title = `node ${name} is unreachable`;
+  const downAfter = nanosToMillis(node.spec.down_after ?? 0);
+  const move = downAfter > 0 ? `use "swarm node update --down-after 0 ${name}"` : 'drain it';
   return {
     title,
-    text: `${title}. It keeps its tasks for up to ${formatSpan(nanosToMillis(node.spec.down_after ?? 0))}`,
+    text: `${title}. It keeps its tasks ${downAfter > 0 ? `for up to ${formatSpan(downAfter)}` : 'until it is marked down'}`,
     since: parseTime(node.updated_at),
-    advice: `Check its host and its network. To move its tasks now, use "swarm node update --down-after 0 ${name}"`,
+    advice: `Check its host and its network. To move its tasks ${downAfter > 0 ? 'now' : 'sooner'}, ${move}`,
   };
 }
 

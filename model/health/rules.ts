@@ -21,7 +21,15 @@ import { drainBlocked } from './drains.js';
 import { hostFault } from './host-faults.js';
 import { imageMissing } from './images.js';
 import { networkFull, networkUses, type NetworkUse } from './networks.js';
-import { certificateOverdue, managerUnreachable, memoryFull, nodeCopied, nodeDown, nodeUnreachable } from './nodes.js';
+import {
+  certificateOverdue,
+  findMostSilent,
+  managerUnreachable,
+  memoryFull,
+  nodeCopied,
+  nodeDown,
+  nodeUnreachable,
+} from './nodes.js';
 import { problemKeyOf } from './occasions.js';
 import { oomKills } from './oom-kills.js';
 import { pathBroken } from './paths.js';
@@ -49,6 +57,7 @@ import { doubtRule, preciousSplit, shadowedVolume } from './volumes.js';
 const NODE_RULES = [
   { code: 'clock_wrong', topic: 'clock', severity: 'warning', waits: 4, find: clockWrong },
   { code: 'node_down', topic: 'lost', severity: 'critical', waits: 1, find: nodeDown },
+  { code: 'nodes_silent', topic: 'lost', severity: 'critical', waits: 1, find: findMostSilent },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
   {
     code: 'engine_rules_missing',

@@ -50,6 +50,8 @@ function ofNode(node: Node, { view }: Facts): string | undefined {
   if (status.has_left) return `node ${name} has left. Use "swarm node rm ${name}" to remove it`;
   if (node.reboot) return `node ${name} ${rebootText(node.reboot, status.state === 'ready')}`;
   if (nodeReason(status) === 'restarting') return `the daemon of node ${name} restarts`;
+  if (nodeReason(status) === 'busy')
+    return `the daemon of node ${name} is late. The node keeps its tasks, and gets no new ones`;
   if (spec.availability !== 'drain') return undefined;
   if (status.state === 'down') return `node ${name} is drained, and down`;
   const left = leftOn(node.id, [...view.tasks.byNode(node.id)]).length;

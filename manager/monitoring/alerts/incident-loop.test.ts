@@ -101,6 +101,20 @@ test('nodes that are lost together are one message, and one that is lost later i
   assert.deepEqual(world.messages, ['firing: 2 nodes are lost: n1, n2', 'firing: node n3 is down']);
 });
 
+test('one busy node gives no message, and most of them give one', async () => {
+  const world = await AlertWorld.start();
+  const set = (id: string, message: string, reason_code = message) =>
+    world.setNode(id, { status: { state: 'ready', message, reason_code } });
+  await set('n1', 'busy');
+  await world.pass(5 * MINUTE);
+  await set('n2', 'unreachable');
+  await world.pass(5 * MINUTE);
+  assert.deepEqual(world.messages, ['firing: 2 of 3 nodes are silent']);
+  for (const id of ['n1', 'n2']) await set(id, '');
+  await world.pass(10 * MINUTE);
+  assert.deepEqual(world.messages.slice(1), ['resolved: Over: 2 of 3 nodes are silent']);
+});
+
 test('a node that comes and goes gives no further messages', async () => {
   const world = await AlertWorld.start();
   for (let round = 0; round < 5; round++) {

@@ -15,6 +15,7 @@ export const toneOfTrouble = ({ severity }: Trouble): Tone => (severity === 'cri
 export const WORDS_OF_RULES: Record<string, string> = {
   clock_wrong: 'Clock wrong',
   node_down: 'Down',
+  nodes_silent: 'Silent',
   node_unreachable: 'Unreachable',
   manager_unreachable: 'Unreachable',
   engine_rules_missing: 'Rules flushed',

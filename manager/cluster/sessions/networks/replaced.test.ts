@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { SimClock } from '../../../../lib/clock.js';
+import { makeTask } from '../../../../proto/objects.js';
 import type { Node, Task } from '../../../../proto/types.js';
 import { newNode, web } from '../../../testing/dispatcher.js';
 import { inNetwork, network } from '../../../testing/networks.js';
@@ -23,14 +24,17 @@ async function setUp() {
       const task = must(tasks.get(id), id);
       return [{ action: 'update', kind: 'task', object: { ...task, ...change(task) } }];
     });
-  const setNode = (id: string, state: Node['status']['state']) =>
+  const setNode = (id: string, state: Node['status']['state'], host_reachable = false) =>
     store.update(({ nodes }) => {
       const node = must(nodes.get(id), id);
-      return [{ action: 'update', kind: 'node', object: { ...node, status: { ...node.status, state } } }];
+      return [
+        { action: 'update', kind: 'node', object: { ...node, status: { ...node.status, state, host_reachable } } },
+      ];
     });
   for (const id of ['n1', 'n2', 'n3']) await setNode(id, 'ready');
   const isReplaced = (seenBy = 'n2') => recordsFor(projection, seenBy).endpoints.get('old/7')?.replaced;
-  return { store, setTask, setNode, isReplaced };
+  const isServing = () => recordsFor(projection, 'n2').endpoints.get('old/7')?.serving;
+  return { store, setTask, setNode, isReplaced, isServing };
 }
 
 test('replaced: a task on a lost node is, while its successor has a node that answers', async () => {
@@ -55,3 +59,28 @@ test('replaced: a task that is told to stop without a successor is, only while i
   await setNode('n1', 'ready');
   assert.equal(isReplaced(), false);
 });
+
+test('serving: a task that stays on a node that is down keeps its traffic while the host answers', async () => {
+  const { setTask, setNode, isServing } = await setUp();
+  await setNode('n1', 'down', true);
+  await setTask('old', ({ status }) => ({ status: { ...status, unheard: true } }));
+  assert.equal(isServing(), true);
+  await setNode('n1', 'ready', true);
+  assert.equal(isServing(), true, 'also until its node reports it again');
+  await setNode('n1', 'down', true);
+  await setNode('n1', 'down', false);
+  assert.equal(isServing(), false);
+});
+
+for (const hasVolume of [false, true])
+  test(`serving: a task ${hasVolume ? 'with a volume loses' : 'keeps'} its traffic before its successor has a node`, async () => {
+    const { store, setTask, setNode, isServing } = await setUp();
+    const mounts = hasVolume ? [{ type: 'volume', source: 'data', target: '/data' } as const] : [];
+    const { spec } = makeTask({ spec: { container_spec: { mounts } } });
+    await setNode('n1', 'down', true);
+    await store.update(() => [inNetwork('next', '', 'pending', [])]);
+    await setTask('old', () => ({ spec, desired_state: 'shutdown' }));
+    assert.equal(isServing(), !hasVolume);
+    await setTask('next', ({ status }) => ({ node_id: 'n3', status: { ...status, state: 'assigned' } }));
+    assert.equal(isServing(), false);
+  });
