@@ -264,3 +264,5 @@ export const FORMER_ROUTES_LEVEL = 17;
 export const REMOVALS_LEVEL = 17;
 /** From this level on, nodes report which services have written to which directories, and services have a data epoch. */
 export const WRITE_RECORDS_LEVEL = 18;
+/** From this level on, the status of a node that is down says whether its host answers. */
+export const HOST_REACHABLE_LEVEL = 19;

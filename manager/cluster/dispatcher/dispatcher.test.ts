@@ -110,21 +110,20 @@ test('dispatcher: a report that could not be stored ends the session instead of 
   assert.ok(!agent.got.some(({ status_ack }) => status_ack));
 });
 
-test('dispatcher: a node whose host does not answer is down after five heartbeats, whether its stream is open or not', async () => {
+test('dispatcher: a node is down after five heartbeats if its host is gone, and later if only its daemon has ended', async () => {
   const { clock, stateOf, join, keepAlive } = await cluster(newNode('n3'), newNode('n4'));
   await keepAlive('n3', 'n4');
   const [one, two] = [await join('n1'), await join('n2')];
-  await clock.advance(2_000);
-  two.session.closed(); // the last sign of the node
-  await clock.advance(100);
-  one.session.receive({ heartbeat: {} });
-  await clock.advance(2_399);
+  two.session.closed(); // a firewall drops the probes, but only a host that is up closes a connection
+  await clock.advance(2_549); // 2.5 s, and the time to read what has arrived
   assert.deepEqual([stateOf('n1'), stateOf('n2')], ['ready', 'ready']);
-  await clock.advance(150); // 2.5 s, and the time to read what has arrived
-  assert.deepEqual([stateOf('n1'), stateOf('n2')], ['ready', 'down']);
-  await clock.advance(100);
-  assert.equal(stateOf('n1'), 'down');
+  await clock.advance(1);
+  assert.deepEqual([stateOf('n1'), stateOf('n2')], ['down', 'ready']);
   assert.ok(hasCode(one.ended, 'SESSION_RENEWED'));
+  await clock.advance(12_400);
+  assert.equal(stateOf('n2'), 'ready');
+  await clock.advance(250);
+  assert.equal(stateOf('n2'), 'down');
   await join('n1');
   assert.equal(stateOf('n1'), 'ready');
 });
@@ -197,7 +196,8 @@ test('dispatcher: a node that leaves is down at once, and stays down unless it c
 });
 
 test('dispatcher: a node whose daemon restarts has more time to return, but not forever', async () => {
-  const { clock, store, stateOf, join } = await cluster();
+  const { clock, store, stateOf, join, keepAlive } = await cluster();
+  await keepAlive('n2');
   const leaves = async (): Promise<void> => {
     const agent = await join('n1');
     agent.session.receive({

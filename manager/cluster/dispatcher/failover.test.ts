@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../lib/assert.js';
 import { hasCode, SwarmError, swarmError } from '../../../lib/errors.js';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { makeCluster, makeNode } from '../../../proto/objects.js';
 import type { Node } from '../../../proto/types.js';
 import type { MemoryStore } from '../../store/memory-store.js';
@@ -223,7 +224,11 @@ test('fail-over: the silence of the last leader before the election counts again
 });
 
 test('fail-over: a new leader notices when the host of a node that is down stops answering', async () => {
-  const { clock, store, probes, dispatcher, join, keepAlive } = await cluster();
+  const { clock, store, probes, dispatcher, join, keepAlive } = await cluster({
+    action: 'create',
+    kind: 'cluster',
+    object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }),
+  });
   const status = () => must(store.view.nodes.get('n1'), 'n1').status;
   await keepAlive('n2');
   probes.set('10.0.0.1:2377', 'closed');

@@ -1,9 +1,11 @@
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
+import { HOST_REACHABLE_LEVEL } from '../../../model/features/table.js';
 import { NO_MESSAGE, nodeReason, type NodeMessage } from '../../../model/reasons.js';
 import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
 import type { NodeStatus } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import type { Arrival } from '../sessions/sessions.js';
 import { graceOf, heartbeatPeriod } from '../sessions/timing.js';
 import { Clones } from './clones.js';
@@ -94,9 +96,10 @@ export class NodeStatusTracker {
     this.#farewells.delete(nodeId);
     this.#detector.reportHeartbeat(nodeId);
   }
-  sessionEnded(nodeId: string, { isHostGone }: { isHostGone: boolean }): void {
-    const evidence = isHostGone ? ({ host: 'gone', duration: this.#grace } as const) : {};
-    this.#reportDisconnect(nodeId, { cause: 'unexplained', ...evidence });
+  /** `host`: `up` if it has closed the connection, which a dead host cannot. Undefined: the leader has ended it. */
+  sessionEnded(nodeId: string, host?: 'up' | 'gone'): void {
+    const duration = host === 'gone' ? this.#grace : 0;
+    this.#reportDisconnect(nodeId, { cause: 'unexplained', duration, ...(host && { host }) });
   }
   /** The node has to find another manager. */
   managerLost(nodeId: string): void {
@@ -141,14 +144,10 @@ export class NodeStatusTracker {
     const said = this.#farewells.get(nodeId);
     this.#clones.left(nodeId);
     if (!node || (node.status.has_left && said?.leaves)) return;
-    if (!said) this.#detector.reportSilence(nodeId, report);
-    else if (said.returns) this.#detector.reportSilence(nodeId, { ...report, cause: 'restarting' });
-    else
-      this.#detector.reportSilence(nodeId, {
-        host: said.keeps_containers ? 'up' : 'gone',
-        ...report,
-        cause: 'stopped',
-      });
+    if (!said) return this.#detector.reportSilence(nodeId, report);
+    if (said.returns) return this.#detector.reportSilence(nodeId, { ...report, cause: 'restarting' });
+    const host = said.keeps_containers && report.host !== 'gone' ? 'up' : 'gone';
+    this.#detector.reportSilence(nodeId, { ...report, cause: 'stopped', host });
   }
 
   /** Stores that another machine, at `addr`, also runs as the node. Undefined: it no longer does. */
@@ -168,7 +167,8 @@ export class NodeStatusTracker {
     });
   }
 
-  #evict(nodeId: string, host_reachable: boolean): void {
+  #evict(nodeId: string, isHostUp: boolean): void {
+    const host_reachable = isHostUp && clusterLevel(this.#options.store.view) >= HOST_REACHABLE_LEVEL;
     const refused = this.#refusals.of(nodeId);
     if (refused) return this.#storeDown(nodeId, refusal(refused));
     this.#options.log.warn({ node: nodeId, host_reachable }, 'node is down: no heartbeat');

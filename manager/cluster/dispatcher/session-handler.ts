@@ -81,7 +81,7 @@ export class SessionHandler {
       this.#refuse(nodeId, new SwarmError('INVALID_FIELD', detail));
     else if (session) {
       registry.delete(session);
-      nodes.sessionEnded(nodeId, { isHostGone: cause === 'silent' });
+      nodes.sessionEnded(nodeId, cause === 'silent' ? 'gone' : 'up');
     }
   }
   /** Ends the node's session, if it has one. */
@@ -91,7 +91,7 @@ export class SessionHandler {
     if (!session) return;
     registry.delete(session);
     sendSessionEnd(session, error);
-    nodes.sessionEnded(nodeId, { isHostGone: false });
+    nodes.sessionEnded(nodeId);
   }
 
   /** Throws the error for the agent. */

@@ -216,7 +216,7 @@ export class Term {
     );
     this.#close(relay, error);
     for (const nodeId of nodeIds) {
-      if (isHostGone && nodeId === manager) this.#nodes.sessionEnded(nodeId, { isHostGone });
+      if (isHostGone && nodeId === manager) this.#nodes.sessionEnded(nodeId, 'gone');
       else this.#nodes.managerLost(nodeId);
     }
     this.#rounds.restart();

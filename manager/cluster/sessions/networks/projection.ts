@@ -66,6 +66,8 @@ export class NetworkProjection {
   readonly #ranges = new Map<string, readonly string[]>();
   /** The number of published ports, and of services with routes. With any of them, every node is in the mesh. */
   readonly #entrances = { ports: 0, routes: 0 };
+  /** The nodes that are down, and whose hosts answer. Whether their tasks serve depends on all others of a service. */
+  readonly #downButReachable = new Set<string>();
   #ingress: string | undefined;
   #encrypts = false;
   #index: number;
@@ -135,6 +137,7 @@ export class NetworkProjection {
     for (const event of commit.events) dispatch(this.#watches, event);
     const withTaskChanges = commit.events.flatMap((event) => (event.kind === 'task' ? event.object.service_id : []));
     for (const id of new Set(withTaskChanges)) this.#followExpectation(id);
+    for (const id of this.#downButReachable) this.#putTasks(this.#view.tasks.byNode(id));
     return this.#touched;
   }
   /** Forgets the records that were removed up to `index`. An agent that has not learnt of them needs all records. */
@@ -227,6 +230,7 @@ export class NetworkProjection {
     if (event.action === 'remove') {
       this.#put('node', node.id, []);
       this.#setRanges(node.id, []);
+      this.#downButReachable.delete(node.id);
     } else this.#putNode(node);
     const changesPart = old !== undefined && [runsProxy, isBehindNat].some((fact) => fact(old) !== fact(node));
     if (changesPart || !sameMessage(old?.attachments, node.attachments)) this.#touched.nodes.add(node.id);
@@ -272,6 +276,8 @@ export class NetworkProjection {
     for (const host of new Set(hosts)) this.#put('host', host, certificateRecords(host, this.#view));
   }
   #putNode(node: Node): void {
+    if (node.status.state === 'down' && node.status.host_reachable) this.#downButReachable.add(node.id);
+    else this.#downButReachable.delete(node.id);
     this.#put('node', node.id, nodeRecords(node, this.#view, this.#encrypts));
     this.#setRanges(node.id, rangesOf(node, this.#view));
   }

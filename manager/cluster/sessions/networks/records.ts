@@ -22,6 +22,7 @@ import type { Network, Node, NodeDescription, Service, Task } from '../../../../
 import { attachedOf } from '../../../rules/networks/attached.js';
 import { dataPathPortOf } from '../../../rules/networks/reserved-ports.js';
 import { getsNoTraffic } from '../../../rules/tasks/canary-traffic.js';
+import { isLost } from '../../../rules/tasks/task.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
@@ -92,13 +93,19 @@ const isAble = ({ status, run }: Task): boolean => !run && isReadyForPeers({ sta
  * last down. The node itself ignores that: it was there all the time, and if the task runs, local clients can use it.
  *
  * While the host of a node that is down answers, its tasks keep their clients until they are replaced. Some never are,
- * such as a database with its volume.
+ * such as a database with its volume. Nobody reports their health, so any other task that serves is the better choice.
  */
 export function isServing(task: Task, view: StoreView): boolean {
-  const { status } = view.nodes.get(task.node_id) ?? {};
-  if (!status || !isAble(task) || getsNoTraffic(task, view)) return false;
-  if (status.host_reachable) return isWilling(task) || awaitsReplacement(task, view);
-  return isWilling(task) && status.state !== 'down' && !task.status.unheard;
+  const node = view.nodes.get(task.node_id);
+  if (!node || !isAble(task) || getsNoTraffic(task, view)) return false;
+  const { state, host_reachable } = node.status;
+  if (state !== 'down') return isWilling(task) && (host_reachable || !task.status.unheard);
+  return host_reachable && (isWilling(task) || awaitsReplacement(task, view)) && !isServedElsewhere(task, view);
+}
+
+function isServedElsewhere({ service_id }: Task, view: StoreView): boolean {
+  for (const other of view.tasks.byService(service_id)) if (!isLost(other, view) && isServing(other, view)) return true;
+  return false;
 }
 
 /** Returns the service's names and virtual addresses, and the ports that it publishes through the mesh. */

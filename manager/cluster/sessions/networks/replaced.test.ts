@@ -15,7 +15,7 @@ async function setUp() {
   const store = await storeWith(new SimClock(), [
     ...[web, network('7', 7), ...['n1', 'n2', 'n3'].map((id) => newNode(id))],
     inNetwork('old', 'n1', 'running', ['10.0.7.2']),
-    inNetwork('peer', 'n2', 'running', ['10.0.7.3'], 'web', [], 2),
+    inNetwork('peer', 'n2', 'starting', ['10.0.7.3'], 'web', [], 2),
   ]);
   const projection = new NetworkProjection(store.view);
   store.watch((commit) => void projection.note(commit));
@@ -68,6 +68,10 @@ test('serving: a task that stays on a node that is down keeps its traffic while 
   await setNode('n1', 'ready', true);
   assert.equal(isServing(), true, 'also until its node reports it again');
   await setNode('n1', 'down', true);
+  await setTask('peer', ({ status }) => ({ status: { ...status, state: 'running' } }));
+  assert.equal(isServing(), false, 'another task serves');
+  await setNode('n2', 'down');
+  assert.equal(isServing(), true);
   await setNode('n1', 'down', false);
   assert.equal(isServing(), false);
 });

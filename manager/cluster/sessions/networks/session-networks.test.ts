@@ -154,7 +154,7 @@ test('networks: a node that was away may still connect its clients to a task, so
     inNetwork('b', 'n2', 'running', ['10.0.7.3']),
   ]);
   first.agent.session.closed();
-  for (let passed = 0; passed < 5_000; passed += 500) {
+  for (let passed = 0; passed < 16_000; passed += 500) {
     two.agent.session.receive({ heartbeat: {} });
     await clock.advance(500);
   }
