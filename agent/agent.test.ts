@@ -23,6 +23,7 @@ async function setUp(t: TestContext) {
   const clock = new SimClock();
   const engine = new FakeEngine({ clock, images: { app: {} } });
   const host = new FakeHost(engine);
+  const probes = new FakeProbes();
   const at = { address: '192.0.2.1', isStandIn: false, isOfInterface: false };
   const begin = async (options: { nodeId?: string; managers?: string[] } & Partial<Tunnels['volumeWork']> = {}) => {
     const { nodeId = 'n1', managers = ['m1'], ...work } = options;
@@ -30,7 +31,7 @@ async function setUp(t: TestContext) {
     const volumeWork = { check: done, mark: done, removeLeft: done, ...work };
     const transport = new FakeTransport();
     const agent = new Agent({
-      probes: new FakeProbes().probes,
+      probes: probes.probes,
       nodeId,
       transport,
       managers: () => managers,
@@ -52,7 +53,7 @@ async function setUp(t: TestContext) {
     await clock.advance(0);
     return { agent, transport };
   };
-  return { clock, engine, host, at, begin };
+  return { clock, engine, host, probes, at, begin };
 }
 
 const welcome: ManagerMessage = {
@@ -334,4 +335,57 @@ test('agent: retries nothing after it was stopped while a network had errors', a
   await agent.stop();
   await clock.advance(60_000);
   assert.equal(clock.next(), undefined);
+});
+
+test('agent: while its runtime hangs it reports a fault, and failed checks cost no task its traffic', async (t) => {
+  const { clock, engine, probes, begin } = await setUp(t);
+  const { agent, transport } = await begin();
+  const spec = { container_spec: { image: 'app' }, ready: { command: ['true'] } };
+  transport.receive(welcome);
+  transport.receive(full([assignedTask('t1'), assignedTask('t2', { slot: 2, spec })]));
+  await clock.advance(1_000);
+  assert.deepEqual(reported(transport).sort(), ['t1:running', 't2:running']);
+  transport.receive({ status_ack: { sequence: 1 } });
+  const readFaults = () =>
+    transport.sent().flatMap(({ description, status_report }) => {
+      const updates = status_report?.updates ?? [];
+      assert.ok(!updates.some(({ status }) => status?.withdrawn || status?.not_ready));
+      return description ? [description.faults?.map(({ code }) => code)] : [];
+    });
+  const { id } = engine.ofTask('t1');
+
+  engine.latency['ping-runtime'] = 60_000;
+  probes.answer = () => 'hangs';
+  engine.setHealth(id, 'unhealthy');
+  await clock.advance(59_000);
+  assert.deepEqual(readFaults(), [['runtime_unavailable']]);
+
+  delete engine.latency['ping-runtime'];
+  probes.answer = () => 'passed';
+  await clock.advance(30_000);
+  assert.deepEqual(readFaults(), [[]]);
+  assert.equal(engine.ofTask('t1').state, 'running');
+
+  engine.ofTask('t1').checkedAt = clock.now(); // the next check fails too, which causes no event
+  await clock.advance(10_000);
+  assert.equal(engine.ofTask('t1').state, 'exited');
+  await agent.stop();
+});
+
+test('agent: a container whose start ends after its task was moved is stopped, and has not failed', async (t) => {
+  const { clock, engine, begin } = await setUp(t);
+  const { agent, transport } = await begin();
+  engine.latency.start = 120_000;
+  transport.receive(welcome);
+  transport.receive(full([assignedTask('t1')]));
+  await clock.advance(61_000);
+  assert.equal(transport.sent().findLast((one) => one.description)?.description?.faults?.length, 1);
+  const update_tasks = [assignedTask('t1', { desired_state: 'shutdown' })];
+  transport.receive({ assignments: makeAssignments('increment', 2, { update_tasks }) });
+  await clock.advance(61_000);
+  transport.receive({ status_ack: { sequence: 1 } });
+  await clock.advance(1_000);
+  assert.equal(reported(transport).at(-1), 't1:shutdown');
+  assert.equal(engine.ofTask('t1').state, 'exited');
+  await agent.stop();
 });

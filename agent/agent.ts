@@ -15,6 +15,7 @@ import { NODE_LABEL } from '../engine/labels.js';
 import { checkNoForeignServer, checkNoNewerWrites } from './directories/start-guard.js';
 import { WriteJournal } from './directories/write-journal.js';
 import type { EngineInfo } from './engine/engine.js';
+import { RuntimeMonitor } from './engine/runtime-monitor.js';
 import { watchEngine } from './engine/watch.js';
 import { TaskFolder, type TaskFiles } from './dependencies/folder.js';
 import { DependencyStore } from './dependencies/store.js';
@@ -179,9 +180,11 @@ export class Agent {
       ...files,
     });
     const reporter = new Reporter({ clock });
+    const runtime = new RuntimeMonitor({ engine, clock, log, onChange: () => this.#describe() });
     const worker: Worker = new Worker(
       {
         engine,
+        runtime,
         puller: this.#room,
         store,
         preparer,
@@ -281,7 +284,7 @@ export class Agent {
           bootId,
           hostSubnets: networks.hostSubnets.known,
           shortcomings: shortcomings?.known ?? [],
-          faults: [...networks.faults, ...(shortcomings?.faults ?? []), ...faults],
+          faults: [...runtime.faults, ...networks.faults, ...(shortcomings?.faults ?? []), ...faults],
           proxy: proxy?.status,
           paths: networks.paths.status,
           dataPathMtu: networks.paths.mtu,
@@ -303,6 +306,7 @@ export class Agent {
         clock,
         backoff: new Backoff({ ...RECONNECT, random }),
         log,
+        runtime,
         beforeUp: (told) => this.#prepare(told),
         onUp: (told, containers) => {
           // The engine may have fixed a problem, or its absence may have been one.

@@ -23,6 +23,7 @@ import type { Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
 import type { WriteJournal } from './directories/write-journal.js';
 import type { ContainerSummary, Engine, EngineEvent } from './engine/engine.js';
+import type { RuntimeMonitor } from './engine/runtime-monitor.js';
 import { NO_ERROR } from '../model/reasons.js';
 import type { DependencyStore } from './dependencies/store.js';
 import type { TaskLogs } from './kept-logs/kept-logs.js';
@@ -39,6 +40,7 @@ import type { RunningTask } from './usage/sampler.js';
 
 export interface WorkerOptions extends RemovalHooks {
   engine: Engine;
+  runtime?: RuntimeMonitor;
   /** Default: the engine. */
   puller?: ImagePuller;
   /** Secrets and configs that managers have sent. The preparer reads them. */
@@ -242,7 +244,7 @@ export class Worker {
     });
   }
   #start(entry: Entry): void {
-    const { engine, preparer, probes, clock, random, log, state, logs, keptVolumes, journal } = this.#options;
+    const { engine, runtime, preparer, probes, clock, random, log, state, logs, keptVolumes, journal } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
       if (this.#halted) return;
       entry.status = status;
@@ -260,7 +262,8 @@ export class Worker {
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };
     logs?.note({ ...task, status });
-    entry.runner = new TaskRunner({ ...shared, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report }, start);
+    const deps = { ...shared, runtime, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report };
+    entry.runner = new TaskRunner(deps, start);
   }
   #report(entry: Entry): void {
     const { task, status } = entry;

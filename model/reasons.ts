@@ -23,6 +23,7 @@ const TASK_REASONS = [
   'volume_held', // it is stopped or waits, since a move, a backup or a restore needs its volume for a moment
   'volume_replaced', // it is stopped, since another copy of its volume has become the true one
   'node_unfit', // it is stopped, since its node no longer meets its constraints
+  'node_unhealthy', // it is stopped before it has run, since its node cannot start containers
   'owner_ended', // it is stopped, since the task whose network it shares ends
   'follows_member', // it is stopped, since a service that shares its network needs another node
   'node_left',

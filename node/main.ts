@@ -8,6 +8,7 @@ import type { StopReason } from '../agent/agent.js';
 import { SystemCommands } from '../agent/network/commands.js';
 import { KernelMeter } from '../agent/usage/kernel-meter.js';
 import { DockerEngine } from '../agent/engine/docker.js';
+import { EngineInfoCache } from '../agent/engine/info-cache.js';
 import { SystemdUnit } from '../agent/engine/systemd-unit.js';
 import { checkHost } from '../host/check.js';
 import { hostView } from '../host/view.js';
@@ -115,7 +116,12 @@ async function run(flags: Flags): Promise<void> {
     },
     ...(flags.metrics && { metricsAt: flags.metrics }),
     page,
-    engine: new DockerEngine({ addr: engine, clock, unit }),
+    engine: new DockerEngine({
+      addr: engine,
+      clock,
+      unit,
+      infoCache: new EngineInfoCache(`${socketPath}.engine`, clock),
+    }),
     ...memoryFolders(flags.stateDir),
     allowed: flags.allow,
     commands: new SystemCommands({ clock }),

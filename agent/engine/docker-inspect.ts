@@ -44,6 +44,12 @@ export interface InfoAnswer extends EngineStorage {
     | null;
 }
 
+/** The part of GET /version that is used here. */
+export interface VersionAnswer {
+  ApiVersion: string;
+  Components?: { Name: string }[] | null;
+}
+
 /** GET /distribution/{name}/json. */
 export interface DistributionAnswer {
   Descriptor: { digest: string };
@@ -125,7 +131,7 @@ export function readContainer(answer: ContainerInspectInfo, emptySince: Millis, 
     oomKilled: state.OOMKilled,
     error: state.Error,
     health: state.Running ? readHealth(state.Health?.Status) : 'none',
-    ...(state.Running && state.Health?.Status === 'unhealthy' && { complaint: readComplaint(state.Health.Log) }),
+    ...(state.Running && state.Health?.Status === 'unhealthy' && readFailedCheck(state.Health.Log)),
     ...(state.Running && state.Health?.Status === 'starting' && { check: readCheck(config, apiMinor) }),
     ports: readPorts(answer.NetworkSettings.Ports),
     addresses: state.Running ? readAddresses(answer.NetworkSettings.Networks) : [],
@@ -154,6 +160,13 @@ export function readCheck({ Shell, Healthcheck = {} }: CheckAnswer, apiMinor: nu
     startPeriod: StartPeriod,
     startInterval: StartInterval || (apiMinor < DEFAULT_START_INTERVAL_SINCE ? 0 : DEFAULT_START_INTERVAL),
   };
+}
+
+function readFailedCheck(
+  log: { Start: string; ExitCode: number; Output: string }[] | null,
+): Pick<Container, 'complaint' | 'checkedAt'> {
+  const checkedAt = parseTime(log?.at(-1)?.Start ?? '');
+  return { complaint: readComplaint(log), ...(checkedAt > 0 && { checkedAt }) };
 }
 
 function readHealth(status: string | undefined): Container['health'] {

@@ -277,3 +277,18 @@ test('docker engine: a log that the engine cannot read to its end yields the lin
   await assert.rejects(read(), (error) => hasCode(error, 'ENGINE_REFUSED') && /unexpected EOF/.test(String(error)));
   assert.deepEqual(lines, ['a']);
 });
+
+test('docker engine: the runtime is down if the engine no longer lists containerd', async (t) => {
+  let Components = [{ Name: 'Podman Engine' }];
+  const server = createServer((_, response) => response.end(JSON.stringify({ Components })));
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close().closeAllConnections());
+  const { port } = server.address() as AddressInfo;
+  const engine = new DockerEngine({ addr: `tcp://127.0.0.1:${port}`, clock: new SystemClock() });
+  await engine.pingRuntime();
+  Components = [{ Name: 'Engine' }, { Name: 'containerd' }];
+  await engine.pingRuntime();
+  Components = [{ Name: 'Engine' }];
+  await assert.rejects(engine.pingRuntime(), /containerd failed: it is not running/);
+});

@@ -33,7 +33,9 @@ import {
   type DistributionAnswer,
   type EventAnswer,
   type InfoAnswer,
+  type VersionAnswer,
 } from './docker-inspect.js';
+import type { EngineInfoCache } from './info-cache.js';
 import { LogLimit } from './log-limit.js';
 import { jsonLines } from '../../engine/streams/lines.js';
 import { limits } from '../../lib/limits.js';
@@ -85,18 +87,22 @@ export class DockerEngine implements Engine {
   readonly #logLimit: LogLimit;
   readonly #pullSilence: Millis;
   readonly #clock: Clock;
+  readonly #infoCache: EngineInfoCache | undefined;
+  #usesContainerd = false;
 
   /** `addr`: unix:///path or tcp://host:port. Throws INVALID_FIELD for anything else. */
   constructor(options: {
     addr: string;
     clock: Clock;
     unit?: EngineUnit | undefined;
+    infoCache?: EngineInfoCache;
     timeouts?: Partial<EngineTimeouts>;
   }) {
     const { look, act, pull } = { ...TIMEOUTS, ...options.timeouts };
     this.addr = options.addr;
     this.unit = options.unit;
     this.#clock = options.clock;
+    this.#infoCache = options.infoCache;
     const guard = options.unit?.guard;
     const plain = new EngineClient(options.addr, { guard, timeout: look });
     const version = VersionChoice.forTasks(plain);
@@ -113,9 +119,20 @@ export class DockerEngine implements Engine {
     await this.#call({ action: 'pinging failed' }, () => this.#looking.get('/_ping'));
   }
 
-  async info(): Promise<EngineInfo> {
+  /** The engine asks containerd for its version. It waits for one that hangs, and omits one that is not running. */
+  async pingRuntime(): Promise<void> {
+    const action = 'asking for the version of containerd failed';
+    const { Components } = await this.#call({ action }, () => this.#looking.get<VersionAnswer>('/version'));
+    if (Components?.some(({ Name }) => Name === 'containerd')) this.#usesContainerd = true;
+    else if (this.#usesContainerd) throw swarmError('ENGINE_REFUSED', { action, detail: 'it is not running' });
+  }
+
+  info(): Promise<EngineInfo> {
+    return this.#infoCache?.get({ ping: () => this.ping(), info: () => this.#fetchInfo() }) ?? this.#fetchInfo();
+  }
+  async #fetchInfo(): Promise<EngineInfo> {
     const ask = () =>
-      Promise.all([this.#looking.get<InfoAnswer>('/info'), this.#looking.get<{ ApiVersion: string }>('/version')]);
+      Promise.all([this.#looking.get<InfoAnswer>('/info'), this.#looking.get<VersionAnswer>('/version')]);
     const [info, { ApiVersion }] = await this.#call({ action: 'asking for the engine’s facts failed' }, ask);
     return { ...readInfo(info, ApiVersion), emulated: await emulatedArchitectures() };
   }

@@ -107,6 +107,8 @@ export interface Container {
   health: ContainerHealth;
   /** For an unhealthy container: how its last check failed. */
   complaint?: string;
+  /** For an unhealthy container: when its last check began, by the host's clock. */
+  checkedAt?: Millis;
   /** For a container whose health is `starting`. */
   check?: ContainerCheck;
   ports: ContainerPort[];
@@ -216,6 +218,8 @@ export interface Engine {
   readonly addr: string;
   /** Resolves when the engine answers. Even a busy engine answers at once. */
   ping(): Promise<void>;
+  /** Resolves when the runtime behind the engine answers too. It starts no container. */
+  pingRuntime(): Promise<void>;
   info(): Promise<EngineInfo>;
   /**
    * Returns the registry's data about the image, and pulls nothing. `registryAuth`: base64url of the engine's

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { getEventListeners } from 'node:events';
 import test, { type TestContext } from 'node:test';
 import { Backoff } from '../../lib/backoff.js';
-import { SimClock } from '../../lib/clock.js';
+import { SimClock, type Clock } from '../../lib/clock.js';
 import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { EngineInfo } from './engine.js';
@@ -11,6 +11,13 @@ import { watchEngine } from './watch.js';
 
 function watched(t: TestContext) {
   const clock = new SimClock();
+  /** No timer of the watch fires before this time. */
+  const stall = { until: 0 };
+  const stalling: Clock = {
+    now: () => clock.now(),
+    monotonic: () => clock.monotonic(),
+    after: (ms, fn) => clock.after(Math.max(ms, stall.until - clock.monotonic()), fn),
+  };
   const engine = new FakeEngine({ clock });
   const news: string[] = [];
   let isReady = false;
@@ -24,8 +31,8 @@ function watched(t: TestContext) {
     onEvent: () => undefined,
     onInfo: (info: EngineInfo) => news.push(`${info.cpus} cpus`),
   };
-  void watchEngine({ engine, nodeId: 'n1', clock, backoff, log: silentLog, ...tell }, signal);
-  return { clock, engine, news, signal };
+  void watchEngine({ engine, nodeId: 'n1', clock: stalling, backoff, log: silentLog, ...tell }, signal);
+  return { clock, engine, news, signal, stall };
 }
 
 function stopper(): { signal: AbortSignal; abort: () => void } {
@@ -61,6 +68,15 @@ test('an engine that hangs is down within 15 s, and up again when it answers', a
   for (const call of ['ping', 'events', 'info', 'list'] as const) delete engine.latency[call];
   await clock.advance(61_000);
   assert.deepEqual(news, ['up', 'down', 'up']);
+});
+
+test('time in which this process stood still does not count against the engine', async (t) => {
+  const { clock, engine, news, stall } = watched(t);
+  await clock.advance(4_000);
+  stall.until = clock.monotonic() + 21_000;
+  engine.latency.ping = 20_001; // the answer is read just after the timers that are overdue
+  await clock.advance(25_000);
+  assert.deepEqual(news, ['up']);
 });
 
 test('attempts to reach an engine that stays away leave no listeners behind', async (t) => {

@@ -16,9 +16,10 @@ import type { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { pause } from '../pause.js';
+import { afterListening, pause } from '../pause.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import type { ContainerSummary, Engine, EngineEvent, EngineInfo } from './engine.js';
+import type { RuntimeMonitor } from './runtime-monitor.js';
 import type { EngineStop } from './unit.js';
 
 export interface EngineWatchOptions {
@@ -27,6 +28,8 @@ export interface EngineWatchOptions {
   clock: Clock;
   backoff: Backoff;
   log: Log;
+  /** Runs while the engine is up. */
+  runtime?: Pick<RuntimeMonitor, 'watch'>;
   /** Runs before `onUp`. If it throws, the engine counts as gone. */
   beforeUp?: (info: EngineInfo) => Promise<void>;
   onUp: (info: EngineInfo, containers: readonly ContainerSummary[]) => void;
@@ -85,6 +88,7 @@ async function subscription(options: EngineWatchOptions, signal: AbortSignal): P
     if (signal.aborted) return signal.reason;
     backoff.reset();
     log.info({ engine: engine.addr, version: info.version, containers: containers.length }, 'the engine answers');
+    if (options.runtime) cancels.push(options.runtime.watch());
     onUp(info, containers);
     cancels.push(watchSilence(options, ended), watchFacts(options, info));
     const reason = await end;
@@ -101,7 +105,8 @@ function watchSilence({ engine, clock }: EngineWatchOptions, onSilent: (reason: 
   let cancel: Cancel;
   const ask = (): void => {
     const detail = `no answer for ${String(PING_TIMEOUT / 1000)} s`;
-    cancel = clock.after(PING_TIMEOUT, () => onSilent(swarmError('ENGINE_UNREACHABLE', { addr: engine.addr, detail })));
+    const onTimeout = (): void => onSilent(swarmError('ENGINE_UNREACHABLE', { addr: engine.addr, detail }));
+    cancel = afterListening(clock, PING_TIMEOUT, onTimeout);
     engine.ping().then(() => {
       if (over) return;
       cancel();

@@ -9,6 +9,7 @@ import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
+import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
 import { pause } from '../pause.js';
 import { answered, readinessOf, READY, type ProbeResult, type Readiness, type Verdict } from './readiness.js';
 
@@ -38,6 +39,7 @@ export interface Probes {
 
 export interface CheckerDeps {
   probes: Probes;
+  runtime?: RuntimeMonitor | undefined;
   clock: Clock;
 }
 
@@ -96,7 +98,10 @@ export class Checker {
     const limit = { ms: nanosToMillis(check.timeout), late: () => new Error('the check is late'), signal };
     const interval = nanosToMillis(check.interval);
     for (let before = first; !signal.aborted;) {
-      const answer = await inTime(clock, limit, probe);
+      const startedAt = clock.monotonic();
+      let answer = await inTime(clock, limit, probe);
+      const isFailedCommand = before.isReady && typeof answer === 'object' && check.command.length > 0;
+      if (isFailedCommand && !signal.aborted && (await this.#hasRuntimeStalled(startedAt))) answer = undefined;
       if (signal.aborted) return;
       const after = answer ? answered(before, answer, check, clock.monotonic()) : before;
       this.#readiness = after;
@@ -106,6 +111,11 @@ export class Checker {
       const sooner = isStarting ? startingPause(clock.monotonic() - first.since) : Infinity;
       await pause(clock, Math.min(interval, sooner), signal);
     }
+  }
+  /** A command that the runtime could not run must not cost the task its traffic. */
+  async #hasRuntimeStalled(since: Millis): Promise<boolean> {
+    const { runtime, clock } = this.#deps;
+    return runtime !== undefined && !(await runtime.hasBeenResponsiveFor(clock.monotonic() - since));
   }
 }
 

@@ -3,14 +3,15 @@
  * about the container. It chooses no step, and leaves errors to the runner.
  */
 import { assertNever } from '../../lib/assert.js';
-import { nanosToMillis, type Clock } from '../../lib/clock.js';
+import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { containerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
-import type { Engine } from '../engine/engine.js';
+import type { Container, Engine } from '../engine/engine.js';
+import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
 import { returnsWithin, type ContainerWatch, type Fact } from './container-watch.js';
 import { CopyWait } from './copy-wait.js';
 import type { Made } from './create.js';
@@ -23,8 +24,12 @@ import type { Wakeup } from './wakeup.js';
 
 export type Effect = Exclude<Step['do'], 'wait' | 'report' | 'withdraw'> | 'remove';
 
+/** A check that fails again causes no event. */
+const HEALTH_POLL_PERIOD: Millis = 5_000;
+
 export interface EffectDeps extends RemovalHooks {
   engine: Engine;
+  runtime?: RuntimeMonitor | undefined;
   preparer: Preparer;
   images: Images;
   gate: Gate;
@@ -44,6 +49,7 @@ export interface Runner {
   /** The container whose network namespace the task joins. */
   ownerContainerId(): string | undefined;
   learn(fact: Fact): void;
+  inspectAgain(): void;
   onCreated(made: Made): void;
   /** The container holds its volumes, so this stays true. */
   onDriverVolumes(names: string[]): void;
@@ -57,6 +63,7 @@ export class Effects {
   readonly #wakeup: Wakeup;
   readonly #copyWait = new CopyWait();
   #hasAskedVolumes = false;
+  #cancelHealthPoll: Cancel | undefined;
 
   constructor(deps: EffectDeps, runner: Runner, wakeup: Wakeup) {
     this.#deps = deps;
@@ -77,7 +84,7 @@ export class Effects {
         const answeredIn = clock.monotonic() - asked;
         // The report of its end must name what it has written last, or its successor might start without that.
         if (container.state === 'exited') await runner.lookForWrites();
-        return runner.learn({ is: 'inspected', container, answeredIn });
+        return runner.learn({ is: 'inspected', container: await this.#verifyHealth(container), answeredIn });
       }
       case 'create':
         return this.#create();
@@ -103,6 +110,17 @@ export class Effects {
       default:
         assertNever(effect);
     }
+  }
+
+  /** While the runtime is stalled, every health check fails. The container then counts as not checked yet. */
+  async #verifyHealth(container: Container): Promise<Container> {
+    const { runtime, clock } = this.#deps;
+    this.#cancelHealthPoll?.();
+    if (!runtime || container.health !== 'unhealthy' || !this.#runner.isWanted()) return container;
+    const now = clock.now();
+    if (await runtime.hasBeenResponsiveFor(now - (container.checkedAt ?? now))) return container;
+    this.#cancelHealthPoll = clock.after(HEALTH_POLL_PERIOD, () => this.#runner.inspectAgain());
+    return { ...container, health: 'starting' };
   }
 
   async #create(): Promise<void> {
@@ -135,7 +153,7 @@ export class Effects {
   }
 
   async #start(id: string): Promise<void> {
-    const { engine, gate, preparer } = this.#deps;
+    const { engine, runtime, gate, preparer } = this.#deps;
     const runner = this.#runner;
     if (runner.awaitsManager() && !(await preparer.hasFiles(runner.task()))) return this.#awaitManager();
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
@@ -146,7 +164,9 @@ export class Effects {
       await engine.connectNetwork(network, id, endpoint);
     }
     const start = async (): Promise<void> => {
-      if (runner.isWanted()) await engine.startContainer(id); // it may have been cancelled while others were started
+      if (!runner.isWanted()) return; // it may have been cancelled while others were started
+      const started = engine.startContainer(id);
+      await (runtime?.trackStart(runner.task().spec, started) ?? started);
     };
     await gate.run(start, { urgent: true });
     runner.learn({ is: 'outdated' });

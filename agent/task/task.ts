@@ -238,6 +238,7 @@ export class TaskRunner implements PodTask {
       awaitsManager: () => this.#assignment === 'unconfirmed' && !this.#isHalted,
       ownerContainerId: () => this.#deps.pods.ownerOf(this)?.knownId,
       learn: (fact) => this.#learn(fact),
+      inspectAgain: () => this.look(),
       onCreated: ({ container, note, warning }) => {
         this.#learn({ is: 'created', container });
         this.#past.note = note;

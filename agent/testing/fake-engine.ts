@@ -44,6 +44,7 @@ export interface ImageBehaviour {
 
 export type EngineCall =
   | 'ping'
+  | 'ping-runtime'
   | 'info'
   | 'distribution'
   | 'pull'
@@ -202,6 +203,7 @@ export class FakeEngine implements Engine {
   setHealth(id: string, health: ContainerHealth): void {
     const container = this.#container(id);
     container.health = health;
+    if (health === 'unhealthy') container.checkedAt = this.#clock.now();
     this.#emit(container, { kind: 'health_status' });
   }
   write(id: string, stream: EngineLogLine['stream'], text: string): void {
@@ -221,6 +223,9 @@ export class FakeEngine implements Engine {
 
   ping(): Promise<void> {
     return this.#call('ping', () => undefined);
+  }
+  pingRuntime(): Promise<void> {
+    return this.#call('ping-runtime', () => undefined);
   }
   info(): Promise<EngineInfo> {
     return this.#call('info', () => ({ ...this.facts }));

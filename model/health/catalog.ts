@@ -17,6 +17,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   node_down: 'a node does not answer, unless it is a worker that is drained or has left',
   nodes_silent: 'most nodes are silent, so none whose host answers is marked down',
   manager_unreachable: 'the other managers cannot reach a manager',
+  runtime_unavailable: 'a node cannot start containers',
   engine_rules_missing: 'the firewall rules of an engine were flushed, so its containers cannot reach outside',
   route_diverted: 'a policy rule of a host, such as that of a VPN, takes the traffic of overlay networks',
   firewall_refused: 'the firewall of a host refuses the rules that overlay networks need',

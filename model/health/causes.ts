@@ -26,7 +26,7 @@ const NOTICED: Millis = 15_000;
 /** A service that lacks tasks, and whose tasks fail, has one failure in two stages. */
 const STAGES = ['tasks', 'failures'];
 /** The problems of a node that keep tasks from starting there, and those that break its paths. */
-const STOP_STARTS = ['disk_exhausted', 'engine_rules_missing'];
+const STOP_STARTS = ['disk_exhausted', 'runtime_unavailable', 'engine_rules_missing'];
 const BREAK_PATHS = ['route_diverted', 'firewall_refused'];
 /** For a fault of a node, its other problems that explain the fault. */
 const BEHIND_FAULT: Record<string, readonly string[]> = {
@@ -204,6 +204,8 @@ class Tracer {
     if (lack) return lack;
     const direct = problem.rule.topic === 'tasks' ? (this.#volumeProblemOf(state) ?? this.#lossOfTasks(id)) : undefined;
     if (direct) return direct;
+    const runtime = problem.rule.topic === 'tasks' ? this.#findRuntimeFault(state) : undefined;
+    if (runtime) return runtime;
     const external = this.#externalCauseOf(problem);
     if (external?.kind === 'gone') return this.#lossOf(external.nodeId);
     if (external?.kind === 'cannot_start') return this.#ofNode(external.node.id, STOP_STARTS);
@@ -287,6 +289,14 @@ class Tracer {
       if (loss) return loss;
     }
     return undefined;
+  }
+
+  /** A slot's task waits on a node that cannot start containers, or has found no other place than that node. */
+  #findRuntimeFault({ slots }: ServiceState): Problem | undefined {
+    return slots
+      .filter(({ state }) => state === 'starting' || state === 'slow' || state === 'no_place')
+      .map(({ task, tasks }) => task.node_id || tasks.findLast(({ node_id }) => node_id !== '')?.node_id)
+      .flatMap((nodeId) => this.#ofNode(nodeId ?? '', ['runtime_unavailable']) ?? [])[0];
   }
 
   #failedDependency({ spec }: Service): Problem | undefined {

@@ -8,6 +8,7 @@ import { nodeName } from '../node/name.js';
 import type { Facts, Finding } from './problem.js';
 
 const TITLES: Record<Exclude<FaultCode, 'degraded'>, (node: string) => string> = {
+  runtime_unavailable: (node) => `node ${node} cannot start containers`,
   engine_rules_missing: (node) => `the engine of node ${node} has lost its firewall rules`,
   route_diverted: (node) => `a policy rule of node ${node} diverts its overlay traffic`,
   firewall_refused: (node) => `the firewall of node ${node} refuses the rules of swarmd`,

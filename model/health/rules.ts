@@ -60,6 +60,13 @@ const NODE_RULES = [
   { code: 'nodes_silent', topic: 'lost', severity: 'critical', waits: 1, find: findMostSilent },
   { code: 'manager_unreachable', topic: 'lost', severity: 'critical', waits: 1, find: managerUnreachable },
   {
+    code: 'runtime_unavailable',
+    topic: 'runtime',
+    severity: 'critical',
+    waits: 1,
+    find: hostFault('runtime_unavailable'),
+  },
+  {
     code: 'engine_rules_missing',
     topic: 'engine',
     severity: 'critical',

@@ -4,6 +4,7 @@ import type { Node, NodeDescription } from '../../proto/types.js';
 
 /** Each is also the code of a rule in model/health/, except for `degraded`, which is a note. */
 export const FAULT_CODES = [
+  'runtime_unavailable',
   'engine_rules_missing',
   'route_diverted',
   'firewall_refused',
@@ -24,6 +25,11 @@ export const RUN_CHECK = 'Run "swarm check" on that host';
 export function faultsOf({ description, status }: Node, code: FaultCode): NodeFault[] {
   if (!description || status.state === 'down') return [];
   return [...description.faults, ...inabilitiesOf(description)].filter((fault) => knownCodeOf(fault) === code);
+}
+
+/** Whether the node has reported that it cannot start containers. */
+export function hasRuntimeFault({ description }: Node): boolean {
+  return description?.faults.some(({ code }) => code === 'runtime_unavailable') ?? false;
 }
 
 const knownCodeOf = ({ code }: NodeFault): FaultCode =>

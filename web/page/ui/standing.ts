@@ -18,6 +18,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   nodes_silent: 'Silent',
   node_unreachable: 'Unreachable',
   manager_unreachable: 'Unreachable',
+  runtime_unavailable: 'Runtime down',
   engine_rules_missing: 'Rules flushed',
   route_diverted: 'Traffic diverted',
   firewall_refused: 'Rules refused',

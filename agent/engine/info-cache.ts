@@ -1,0 +1,57 @@
+/**
+ * The engine's last facts, in a file that lasts until the host reboots. The engine asks containerd for some of them, so
+ * it gives none while containerd hangs. A daemon that starts then could not describe its node, which would be down
+ * although its containers serve.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { Clock, Millis } from '../../lib/clock.js';
+import { trySystemCall } from '../../lib/system-errors.js';
+import { BUILD } from '../../lib/version.js';
+import { resolvesWithin } from '../../lib/within.js';
+import type { Engine, EngineInfo } from './engine.js';
+
+/** How long fresh facts are awaited from an engine that has answered a ping. */
+const FRESH_TIMEOUT: Millis = 5_000;
+/** Another build may know other facts. The last line shows that the file is complete. */
+const TRAILER = `\n${BUILD}\n`;
+
+export class EngineInfoCache {
+  readonly #path: string;
+  readonly #clock: Clock;
+  #text: string;
+  #overdueRequests = 0;
+
+  constructor(path: string, clock: Clock) {
+    this.#path = path;
+    this.#clock = clock;
+    this.#text = trySystemCall(
+      () => readFileSync(path, 'utf8'),
+      () => '',
+    );
+  }
+
+  /** Returns fresh facts, or the last ones if the engine answers only pings. */
+  async get(engine: Pick<Engine, 'ping' | 'info'>): Promise<EngineInfo> {
+    const fetch = async (): Promise<EngineInfo> => this.#save(await engine.info());
+    if (!this.#text.endsWith(TRAILER)) return fetch();
+    await engine.ping();
+    if (this.#overdueRequests === 0) {
+      const fresh = fetch();
+      if (await resolvesWithin(this.#clock, FRESH_TIMEOUT, fresh)) return fresh;
+      this.#overdueRequests++;
+      void Promise.allSettled([fresh]).then(() => this.#overdueRequests--);
+    }
+    return JSON.parse(this.#text.slice(0, -TRAILER.length)) as EngineInfo;
+  }
+
+  #save(info: EngineInfo): EngineInfo {
+    const text = JSON.stringify(info) + TRAILER;
+    if (text === this.#text) return info;
+    this.#text = text;
+    trySystemCall(
+      () => writeFileSync(this.#path, text, { mode: 0o600 }),
+      () => undefined, // the next daemon then waits for the engine
+    );
+    return info;
+  }
+}

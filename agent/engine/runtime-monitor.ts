@@ -1,0 +1,184 @@
+/**
+ * Detects an engine that answers pings but cannot start containers, as when containerd hangs. Like the kubelet's check
+ * of the runtime status, it probes the runtime itself, so the fault appears and clears without any task. A start that
+ * hangs is a second signal, for what the probe does not reach, such as runc.
+ */
+import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { messageOf } from '../../lib/errors.js';
+import type { Log } from '../../lib/log.js';
+import type { Fault } from '../../model/node/faults.js';
+import type { TaskSpec } from '../../proto/types.js';
+import { afterListening, pause } from '../pause.js';
+import type { Engine } from './engine.js';
+
+/**
+ * The engine gives up the start of a health check after 30 s. The sum of these two is less, so a stall is known before
+ * it has failed a check.
+ */
+const PROBE_PERIOD: Millis = 15_000;
+const STALL_TIMEOUT: Millis = 10_000;
+const RETRY_PERIOD: Millis = 5_000;
+/** Longer than a restart of containerd. */
+const PROBE_TIMEOUT: Millis = 30_000;
+const START_TIMEOUT: Millis = 60_000;
+
+const PROBE_FAULT: Fault = {
+  code: 'runtime_unavailable',
+  text: 'its container runtime (containerd) does not answer',
+  detail: '',
+  advice: 'Run "systemctl status containerd" on that host, and restart it if it hangs',
+};
+const START_FAULT: Fault = {
+  code: 'runtime_unavailable',
+  text: 'its engine has not finished the start of a container for a minute',
+  detail: '',
+  advice: 'Run "journalctl --unit docker --unit containerd" on that host',
+};
+
+export interface RuntimeMonitorOptions {
+  engine: Pick<Engine, 'pingRuntime'>;
+  clock: Clock;
+  log: Log;
+  /** Called when `faults` has changed while the engine is up. */
+  onChange: () => void;
+}
+
+/** A timeout that stays expired until it is cleared. */
+class Deadline {
+  isExpired = false;
+  readonly #clock: Clock;
+  readonly #timeout: Millis;
+  readonly #onChange: () => void;
+  #cancel: Cancel | undefined;
+
+  constructor(clock: Clock, timeout: Millis, onChange: () => void) {
+    this.#clock = clock;
+    this.#timeout = timeout;
+    this.#onChange = onChange;
+  }
+  /** Does nothing if it is set already. */
+  set(): void {
+    this.#cancel ??= afterListening(this.#clock, this.#timeout, () => {
+      this.isExpired = true;
+      this.#onChange();
+    });
+  }
+  clear(): void {
+    this.#cancel?.();
+    this.#cancel = undefined;
+    if (!this.isExpired) return;
+    this.isExpired = false;
+    this.#onChange();
+  }
+}
+
+export class RuntimeMonitor {
+  readonly #options: RuntimeMonitorOptions;
+  readonly #probeDeadline: Deadline;
+  readonly #startDeadline: Deadline;
+  #pendingProbe: Promise<void> | undefined;
+  #pendingStarts = 0;
+  #isWatching = false;
+  #isStalled = false;
+  /** Monotonic. */
+  #stallEndedAt: Millis = -Infinity;
+
+  constructor(options: RuntimeMonitorOptions) {
+    this.#options = options;
+    this.#probeDeadline = new Deadline(options.clock, PROBE_TIMEOUT, () => this.#report());
+    this.#startDeadline = new Deadline(options.clock, START_TIMEOUT, () => this.#report());
+  }
+
+  get faults(): Fault[] {
+    if (this.#probeDeadline.isExpired) return [PROBE_FAULT];
+    return this.#startDeadline.isExpired ? [START_FAULT] : [];
+  }
+
+  /** Probes until it is cancelled. Call it while the engine is up: the absence of the engine is not this fault. */
+  watch(): Cancel {
+    const stop = new AbortController();
+    const run = async (): Promise<void> => {
+      while (!stop.signal.aborted) {
+        await this.#probe();
+        await pause(this.#options.clock, this.#isStalled ? RETRY_PERIOD : PROBE_PERIOD, stop.signal);
+      }
+    };
+    this.#probeDeadline.clear();
+    this.#isWatching = true;
+    void run();
+    return () => {
+      this.#isWatching = false;
+      stop.abort();
+      this.#probeDeadline.clear();
+    };
+  }
+
+  /**
+   * Whether the runtime answers now, and has not stalled within `duration`. Commands in containers go through the
+   * runtime, so otherwise the failure of a check says nothing about its container.
+   */
+  async hasBeenResponsiveFor(duration: Millis): Promise<boolean> {
+    const since = this.#options.clock.monotonic() - duration;
+    if (!this.#isStalled) await this.#probe();
+    return !this.#isStalled && this.#stallEndedAt <= since;
+  }
+
+  /** Awaits the engine's start of a container. Each start that succeeds shows that the engine is merely slow. */
+  async trackStart(spec: TaskSpec, start: Promise<void>): Promise<void> {
+    const weight = dependsOnlyOnNode(spec) ? 1 : 0;
+    this.#pendingStarts += weight;
+    if (this.#pendingStarts > 0) this.#startDeadline.set();
+    try {
+      await start;
+      this.#startDeadline.clear();
+      this.#probeDeadline.clear();
+    } finally {
+      this.#pendingStarts -= weight;
+      if (this.#pendingStarts > 0) this.#startDeadline.set();
+      else this.#startDeadline.clear();
+    }
+  }
+
+  /** Resolves when the runtime has answered or counts as stalled. At most one request is open. */
+  #probe(): Promise<void> {
+    return (this.#pendingProbe ??= new Promise((resolve) => void this.#sendProbe(resolve)));
+  }
+  async #sendProbe(onResult: () => void): Promise<void> {
+    const { engine, clock, log } = this.#options;
+    this.#probeDeadline.set();
+    const cancel = afterListening(clock, STALL_TIMEOUT, () => {
+      this.#isStalled = true;
+      onResult();
+    });
+    try {
+      await engine.pingRuntime();
+      if (this.#isStalled) this.#stallEndedAt = clock.monotonic();
+      this.#isStalled = false;
+      this.#probeDeadline.clear();
+    } catch (error) {
+      this.#isStalled = true;
+      log.debug({ err: messageOf(error) }, 'the container runtime did not answer');
+    }
+    cancel();
+    this.#pendingProbe = undefined;
+    onResult();
+  }
+  #report(): void {
+    if (!this.#isWatching) return;
+    const { log, onChange } = this.#options;
+    const [fault] = this.faults;
+    if (fault) log.warn({ cause: fault.text }, 'this node cannot start containers');
+    else log.info('this node accepts tasks again');
+    onChange();
+  }
+}
+
+/**
+ * A start may wait for the server of a mount or a log driver, or for a runtime of its own. That would happen on every
+ * node, so one such task could make all of them unhealthy in turn.
+ */
+function dependsOnlyOnNode({ container_spec: { mounts, runtime }, log_driver }: TaskSpec): boolean {
+  return mounts.every(({ type }) => type === 'tmpfs') && runtime === '' && isLocalLogDriver(log_driver?.name ?? '');
+}
+
+const isLocalLogDriver = (name: string): boolean => ['', 'json-file', 'local', 'none'].includes(name);
