@@ -16,6 +16,7 @@ import { ownerNode } from './filters/owner-node.js';
 import { platforms } from './filters/platforms.js';
 import { plugins } from './filters/plugins.js';
 import { resources } from './filters/resources.js';
+import { runtime } from './filters/runtime.js';
 import type { NodeInfo } from './node-info.js';
 
 /**
@@ -24,6 +25,7 @@ import type { NodeInfo } from './node-info.js';
  */
 const filters: readonly Filter[] = [
   available,
+  runtime,
   ownerNode,
   staying,
   resources,

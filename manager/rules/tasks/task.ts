@@ -3,6 +3,7 @@ import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { PORT_CHECKS_LEVEL } from '../../../model/features/table.js';
 import { needsAddresses, portsOf } from '../../../model/network/needs.js';
+import { hasRuntimeFault } from '../../../model/node/faults.js';
 import { taskReason } from '../../../model/reasons.js';
 import { routePortsOf } from '../../../model/route/ports.js';
 import { isGlobal } from '../../../model/service/job-runs.js';
@@ -126,7 +127,7 @@ function mayDoJob({ job_iteration, slot, status, desired_state }: Task): boolean
 
 /** Whether any node is open for tasks of the service. */
 export function hasOpenNode(service: Service, view: StoreView): boolean {
-  for (const node of view.nodes.values()) if (takesTasks(node, service)) return true;
+  for (const node of view.nodes.values()) if (takesTasks(node, service) && !hasRuntimeFault(node)) return true;
   return false;
 }
 

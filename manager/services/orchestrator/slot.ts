@@ -47,6 +47,7 @@ import { isExcused, outageOf } from './outage.js';
 import { whyOffPod } from './pods.js';
 import { quickChecksOf } from './quick-checks.js';
 import { continueMove } from './relocate.js';
+import { findTasksToReschedule, isStuckStarting, NODE_UNHEALTHY } from './unhealthy-nodes.js';
 
 /** In swarmkit's wording. */
 const NODE_UNFIT: TaskError = { err: 'assigned node no longer meets constraints', reason_code: 'node_unfit' };
@@ -95,7 +96,7 @@ export function fillSlot(plan: Plan, service: Service, slot: Slot): void {
 /** `service` is in the version that the slot should run. The task also stays `ready` until `startAfter`. */
 function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAfter?: Millis): void {
   const { view } = plan;
-  const alive = tasks.filter((task) => isAlive(task, view));
+  const alive = tasks.filter((task) => isAlive(task, view) && !isStuckStarting(task, service, view));
   // The new task needs the place of the task that serves, which runs until the new one is prepared. A later task may
   // already be stopping.
   const old = alive.findLast((task) => serves(task, view)) ?? alive.at(-1);
@@ -128,9 +129,11 @@ export function tendSlot(plan: Plan, asked: Service, slot: Slot, mayReplace: boo
   if (mayReplace && moveBack(plan, service, slot)) return;
   const wanted = slot.tasks.filter(isWanted);
   const stranded = strandedOf(plan, service, wanted);
+  const stuck = findTasksToReschedule(plan, service, wanted);
   const gone = wanted.filter(
     (task) =>
       hasEnded(task) ||
+      stuck.includes(task) ||
       whyOffVolume(task, service, view) ||
       whyOffPod(plan, task) ||
       isMisplaced(task, service, view, stranded.has(task)) ||
@@ -203,11 +206,8 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
   if (excused) plan.excuse(last);
   for (const task of gone) {
     const isUnfit = !hasEnded(task) && fitsNoMore(task, service, view);
-    dismiss(
-      plan,
-      task,
-      whyOffVolume(task, service, view) ?? whyOffPod(plan, task) ?? (isUnfit ? NODE_UNFIT : undefined),
-    );
+    const nodeError = isUnfit ? NODE_UNFIT : isStuckStarting(task, service, view) ? NODE_UNHEALTHY : undefined;
+    dismiss(plan, task, whyOffVolume(task, service, view) ?? whyOffPod(plan, task) ?? nodeError);
   }
   // With start-first, the old task waits for a successor that runs. One that has done its work has taken over too.
   if (hasFailed && isDone(last) && !last.canary && !isDirty(last, service, view)) {
@@ -288,7 +288,9 @@ function best(tasks: readonly Task[]): Task | undefined {
  */
 function startWhenFree(plan: Plan, service: Service, slot: Slot, task: Task): void {
   const { view, now } = plan;
-  const stopping = slot.tasks.filter((other) => other !== task && !isWanted(other) && isAlive(other, view));
+  const stopping = slot.tasks.filter(
+    (other) => other !== task && !isWanted(other) && isAlive(other, view) && !isStuckStarting(other, service, view),
+  );
   if (stopping.some((other) => sharesCopy(other, service, view))) return;
   const at = Math.max(startsAt(task, now), ...stopping.map((other) => givenUpAt(other, now)));
   if (at > now) plan.wake(at);

@@ -165,6 +165,13 @@ const rows: Row[] = [
     counted: 'cannot encrypt overlay networks on 1 node',
   },
   {
+    what: 'a node that cannot start containers',
+    task: {},
+    node: described({ faults: [{ code: 'runtime_unavailable' }] }),
+    refusals: ['it cannot start containers ("swarm status" says why)'],
+    counted: 'cannot start containers on 1 node',
+  },
+  {
     what: 'a network, where the node has lost a program',
     task: spec({ networks: [{ target: 'plain' }] }),
     node: described({ network_problem: 'nft does not run' }),

@@ -1,0 +1,46 @@
+/**
+ * Decides which tasks leave a node that cannot start containers. Such a node cannot cancel a start either: when its
+ * runtime returns, the container runs until the agent has stopped it. So only tasks that share no data with a successor
+ * leave. They are stopped like those of a node that is down, which uses no restart attempt and fails no update.
+ */
+import type { Millis } from '../../../lib/clock.js';
+import { hasRuntimeFault } from '../../../model/node/faults.js';
+import type { TaskError } from '../../../model/reasons.js';
+import { isAfter, isAtLeast } from '../../../model/task/state.js';
+import type { Mount, Service, Task } from '../../../proto/types.js';
+import { fitsOn } from '../../rules/placement/place.js';
+import { VolumeTerms } from '../../rules/placement/volume-terms.js';
+import type { Plan } from '../../rules/tasks/plan.js';
+import { isInPod } from '../../rules/tasks/pods.js';
+import type { StoreView } from '../../store/types.js';
+
+export const NODE_UNHEALTHY: TaskError = { err: 'its node cannot start containers', reason_code: 'node_unhealthy' };
+/** No event tells the orchestrator that another node has got room. */
+const RETRY_PERIOD: Millis = 10_000;
+
+/** Whether the task has not run, its node cannot start it, and a successor need not wait for its end. */
+export function isStuckStarting(task: Task, service: Service, view: StoreView): boolean {
+  const { state } = task.status;
+  if (!isAtLeast(state, 'assigned') || isAfter(state, 'starting')) return false;
+  const node = view.nodes.get(task.node_id);
+  if (node?.status.state !== 'ready' || !hasRuntimeFault(node)) return false;
+  const isBoundToNode = task.slot === 0 || task.spec.network_owner !== '' || isInPod(service, view);
+  return !isBoundToNode && !task.spec.container_spec.mounts.some(writesSharedData);
+}
+
+/** Returns the stuck tasks for which another node has room. The others keep their place. */
+export function findTasksToReschedule(plan: Plan, service: Service, wanted: readonly Task[]): Task[] {
+  const { view, now } = plan;
+  const stuck = wanted.filter((task) => isStuckStarting(task, service, view));
+  const movable = stuck.filter((task) => fitsElsewhere(task, view));
+  if (movable.length < stuck.length) plan.wake(now + RETRY_PERIOD);
+  return movable;
+}
+
+function fitsElsewhere(task: Task, view: StoreView): boolean {
+  const terms = new VolumeTerms(view, task);
+  return [...view.nodes.values()].some(({ id }) => terms.allows(id) && fitsOn(view, task, id));
+}
+
+/** A tmpfs and an anonymous volume have no source, and belong to one container. */
+const writesSharedData = ({ source, read_only }: Mount): boolean => source !== '' && !read_only;
