@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { HelperResult } from '../host/run-program.js';
 import { SERVICE_LAUNCHER } from '../host/selinux.js';
+import { listMissingSettings, UNIT_MARK } from '../host/unit-resources.js';
 import type { Millis } from '../lib/clock.js';
 import { swarmError } from '../lib/errors.js';
 import { byteEscapes, shellQuote } from '../lib/shell-quote.js';
@@ -11,8 +12,6 @@ import type { Io } from './app.js';
 /** What it takes to start and stop a daemon. */
 export type DaemonIo = Pick<Io, 'clock' | 'err' | 'onStop' | 'runHelper' | 'swarmd' | 'unitFolder'>;
 
-/** The first line of the units that we wrote, and may change. */
-const MARK = '# Written by "swarm init", "swarm join" or "swarm restore".';
 /** The journal would name the lines after the launcher. */
 const IDENTIFIER = 'SyslogIdentifier=node';
 const LOG_LINES_SHOWN = 15;
@@ -56,7 +55,7 @@ export function unitText(command: readonly string[]): string {
   const at = command.indexOf('--state-dir');
   const stateDir = at < 0 ? undefined : command[at + 1];
   const mounts = stateDir === undefined ? '' : `RequiresMountsFor=${quoted(aboveLineBreak(stateDir))}\n`;
-  return `${MARK}
+  return `${UNIT_MARK}
 # After a change: systemctl daemon-reload, then systemctl restart.
 [Unit]
 Description=swarm-ts node
@@ -72,6 +71,7 @@ RestartSec=200ms
 # Containers are the engine's: stopping this service stops none.
 KillMode=process
 LimitNOFILE=1048576
+${listMissingSettings('').join('\n')}
 
 [Install]
 WantedBy=multi-user.target
@@ -190,7 +190,7 @@ const wordsOf = (path: string): string[] => readFileSync(path, 'utf8').match(/(?
 /** Returns undefined if the unit does not exist. */
 function isOurs(path: string): boolean | undefined {
   try {
-    return readFileSync(path, 'utf8').startsWith(MARK);
+    return readFileSync(path, 'utf8').startsWith(UNIT_MARK);
   } catch {
     return undefined;
   }

@@ -1,4 +1,5 @@
 /** Asks systemd about the host and its units. */
+import { existsSync } from 'node:fs';
 import type { Millis } from './clock.js';
 
 /** Runs a program, and ends it after `timeout`. Never rejects. `code` is undefined if it did not run to its end. */
@@ -11,6 +12,9 @@ export type RunProgram = (
 
 /** A host that shuts down is busy, and may need seconds to start a program. */
 export const SYSTEMD_ANSWER: Millis = 5_000;
+
+/** Whether systemd runs this host (sd_booted(3)). */
+export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
 
 /** Returns the answer of `systemctl is-system-running`, which is any text on a host without systemd. */
 export async function systemState(run: RunProgram): Promise<string> {

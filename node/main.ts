@@ -1,6 +1,6 @@
 #!/usr/bin/env -S node --single-threaded-gc --max-semi-space-size=32
 /** `swarmd`: parses flags, runs one Daemon, handles signals. Only this file reads the environment or calls `exit`. */
-import { existsSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { setDefaultHighWaterMark } from 'node:stream';
 import { Command, Option } from 'commander';
@@ -24,7 +24,7 @@ import { createLog, LOG_LEVELS, type Log, type LogLevel } from '../lib/log.js';
 import { stopPoolingBuffers } from '../lib/own-buffers.js';
 import { SystemRandom } from '../lib/random.js';
 import { isRestartMarked } from '../host/restart-mark.js';
-import { isShuttingDown, staysUp, SYSTEMD_ANSWER, systemState } from '../lib/systemd.js';
+import { hasSystemd, isShuttingDown, staysUp, SYSTEMD_ANSWER, systemState } from '../lib/systemd.js';
 import { BUILD } from '../lib/version.js';
 import { PAGE_FLAGS, pageSettingsOf, type PageFlags } from '../model/access/page-flags.js';
 import { ALLOW_HELP, parseAllow, type OptIn } from '../model/service/opt-ins.js';
@@ -33,6 +33,7 @@ import { interfaceAddresses } from './address/interfaces.js';
 import { Daemon } from './daemon.js';
 import { shortcomingsOf } from './host-faults.js';
 import { LOG_NAME, ownLog } from './own-log.js';
+import { updateOwnUnit } from './own-unit.js';
 import { resolvesWithin } from '../lib/within.js';
 import { PRIORITY, setOwnPriority } from './priority.js';
 
@@ -165,6 +166,13 @@ async function run(flags: Flags): Promise<void> {
   };
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
+
+  if (!hasSystemd()) return;
+  try {
+    await updateOwnUnit({ cgroups: readFileSync('/proc/self/cgroup', 'utf8'), pid: process.pid, run: runHelper, log });
+  } catch (error) {
+    log.warn({ err: messageOf(error) }, 'cannot add resource settings to the unit');
+  }
 }
 
 /** Undefined without an answer from systemd: the host with its containers may be stopping, or may not. */
@@ -177,9 +185,9 @@ async function whyStopped(clock: Clock, socketPath: string): Promise<StopReason 
   return staysUp(state) ? 'restart' : undefined;
 }
 
-/** Returns undefined unless systemd runs this host (sd_booted(3)), and the engine is at Docker's own socket. */
+/** Returns undefined unless systemd runs this host, and the engine is at Docker's own socket. */
 function unitOf(addr: string, clock: Clock, log: Log): SystemdUnit | undefined {
-  if (!existsSync('/run/systemd/system') || !isDockersSocket(addr.replace('unix://', ''))) return undefined;
+  if (!hasSystemd() || !isDockersSocket(addr.replace('unix://', ''))) return undefined;
   return new SystemdUnit({ addr, folder: '/run', run: runHelper, clock, log });
 }
 

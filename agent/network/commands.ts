@@ -11,6 +11,8 @@ import { createInterface } from 'node:readline';
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { resetOomScore } from '../../lib/oom-score.js';
+import { hasSystemd } from '../../lib/systemd.js';
 import { Launcher, type Outcome } from './launcher.js';
 import { ProgramFiles } from './program-files.js';
 
@@ -27,6 +29,8 @@ export interface Commands {
    * SIGKILL. Resolves with the reason of its end. Simulated hosts have no such programs.
    */
   follow?(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string>;
+  /** Like `run`, for a program that leaves a daemon behind. That gets none of swarmd's share of the host. */
+  startDaemon?(argv: readonly string[]): Promise<Outcome>;
   /** Whether a program would run, as far as that is known without starting it. */
   wouldRun?(program: string): boolean | undefined;
 }
@@ -40,7 +44,15 @@ export async function output(commands: Commands, argv: readonly string[], input?
 
 /** The same for programs that a host may lack: returns undefined if the program is missing or cannot be executed. */
 export async function outputIfAny(commands: Commands, argv: readonly string[]): Promise<string | undefined> {
-  const { code, stdout, stderr } = await commands.run(argv);
+  return readOutputIfAny(argv, await commands.run(argv));
+}
+
+/** Returns false if the host lacks the program. Throws COMMAND_FAILED. */
+export async function startDaemon(commands: Commands, argv: readonly string[]): Promise<boolean> {
+  return readOutputIfAny(argv, await (commands.startDaemon?.(argv) ?? commands.run(argv))) !== undefined;
+}
+
+function readOutputIfAny(argv: readonly string[], { code, stdout, stderr }: Outcome): string | undefined {
   if (code === 0) return stdout;
   if (NOT_RUN.includes(code)) return undefined;
   throw commandFailed(argv, stderr.trim() || `exit code ${String(code)}`);
@@ -86,6 +98,14 @@ const ENV = { PATH: SBIN.join(':'), LC_ALL: 'C' };
  */
 const WHILE_INPUT_IS_OPEN = '"$@" & trap "" HUP INT QUIT TERM; exec >&- 2>&-; read -r _; kill -KILL $!; wait $!';
 
+/**
+ * Runs a program in a cgroup of its own, if systemd grants one. Without default dependencies, a shutdown does not stop
+ * it while tasks are still being withdrawn.
+ */
+const IN_OWN_SCOPE = `command -v "$1" >/dev/null || exit 127
+scope='systemd-run --quiet --scope --collect --property=DefaultDependencies=no'
+if $scope true 2>/dev/null; then exec $scope "$@"; else exec "$@"; fi`;
+
 export class SystemCommands implements Commands {
   readonly #clock: Clock;
   readonly #files = new ProgramFiles(SBIN);
@@ -112,6 +132,9 @@ export class SystemCommands implements Commands {
       if (file !== undefined) closeSync(file);
     }
   }
+  startDaemon(argv: readonly string[]): Promise<Outcome> {
+    return this.run(hasSystemd() ? ['sh', '-c', IN_OWN_SCOPE, 'sh', ...argv] : argv);
+  }
   async #launch(argv: readonly string[], input: string): Promise<Outcome> {
     this.#idle = this.#idle.filter(({ isIdle }) => isIdle);
     const launcher = this.#idle.pop() ?? new Launcher(ENV);
@@ -128,7 +151,8 @@ export class SystemCommands implements Commands {
   async follow(argv: readonly string[], onLine: (line: string) => void, signal: AbortSignal): Promise<string> {
     let stderr = '';
     try {
-      const shell = spawn('sh', ['-c', WHILE_INPUT_IS_OPEN, 'sh', ...argv], { env: ENV });
+      const [program, ...args] = resetOomScore(['sh', '-c', WHILE_INPUT_IS_OPEN, 'sh', ...argv]);
+      const shell = spawn(program, args, { env: ENV });
       await once(shell, 'spawn');
       const end = (): void => void shell.stdin.destroy();
       shell.stderr.on('data', (chunk: Buffer) => (stderr = (stderr + chunk.toString()).slice(-DETAIL_MAX)));

@@ -4,6 +4,7 @@
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Socket } from 'node:net';
+import { resetOomScore } from '../../lib/oom-score.js';
 
 export interface Outcome {
   code: number;
@@ -67,7 +68,8 @@ export class Launcher {
 
   /** Throws some failures to start the shell. Others fail the first run. */
   constructor(env: Record<string, string>) {
-    const shell = spawn('sh', [], { env });
+    const [program, ...args] = resetOomScore(['sh']);
+    const shell = spawn(program, args, { env });
     this.#shell = shell;
     shell.on('error', (error) => this.end(error));
     if (shell.pid === undefined) return;

@@ -10,7 +10,7 @@ import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { setKeyCommand } from '../../lib/wireguard.js';
 import { wireguardKey } from '../../proto/check.js';
 import { tunnelAddressOf } from '../../model/network/encryption.js';
-import { output, outputIfAny, runs, type Commands } from './commands.js';
+import { output, outputIfAny, runs, startDaemon, type Commands } from './commands.js';
 import { line } from './line.js';
 import { WIREGUARD } from './names-of-devices.js';
 import { answerOf, type Device } from './readback.js';
@@ -191,7 +191,7 @@ export class Wireguard {
     if (code === 0) return;
     const why = `the kernel cannot make a WireGuard device (${stderr.trim()})`;
     try {
-      if ((await outputIfAny(this.#commands, ['wireguard-go', WIREGUARD])) !== undefined) return;
+      if (await startDaemon(this.#commands, ['wireguard-go', WIREGUARD])) return;
     } catch (error) {
       // Its own messages say little about failures, and much about other things.
       throw swarmError(

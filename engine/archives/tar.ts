@@ -1,8 +1,10 @@
 /** Runs the host's tar, which preserves links, modes and times. */
 import { spawn } from 'node:child_process';
+import { getPriority } from 'node:os';
 import { PassThrough, Readable, type Writable } from 'node:stream';
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
+import { resetOomScore } from '../../lib/oom-score.js';
 import { bufferedPipe } from '../../lib/buffered-pipe.js';
 
 export interface RunningTar {
@@ -16,7 +18,7 @@ export interface RunningTar {
  * By default, GNU tar reads and writes 10 KiB at a time, which takes more than twice as long. It also exits at the end of
  * an archive, and so breaks a stream whose own end comes later. Other versions ignore the variable.
  */
-const PROGRAM = ['TAR_OPTIONS=--blocking-factor=256 --ignore-zeros', 'LC_ALL=C.UTF-8', 'tar'];
+const ENVIRONMENT = ['TAR_OPTIONS=--blocking-factor=256 --ignore-zeros', 'LC_ALL=C.UTF-8'];
 /** Exit code of GNU tar if files changed while they were read. */
 const CHANGED = 1;
 /** Errors after which tar is stopped. GNU tar would continue with the next file, which would fail too. */
@@ -28,7 +30,10 @@ const PARTLY = /: Wrote only \d+ of \d+ bytes$/gm;
 
 /** With `mayChange`, it is no failure if files change while they are read. */
 export function runTar(args: readonly string[], { mayChange = false } = {}): RunningTar {
-  const child = spawn('env', [...PROGRAM, ...args], { stdio: 'pipe' });
+  // It may be busy for hours, so it does not keep swarmd's priority.
+  const nice = getPriority() < 0 ? ['nice', '-n', String(-getPriority())] : [];
+  const [program, ...words] = resetOomScore(['env', ...ENVIRONMENT, ...nice, 'tar', ...args]);
+  const child = spawn(program, words, { stdio: 'pipe' });
   if (child.pid === undefined) {
     // It has not started. In a process that can open no more files, it has no streams either.
     const done = new Promise<void>((_, reject) => {

@@ -195,11 +195,31 @@ test('upgrade: an only manager with systemd upgrades itself, and boots with the 
   assert.match(broken.stdout, /With one manager, changes of the swarm pause/, broken.stderr);
   assert.match(broken.stderr, /the daemon is broken[^]*back on 0.1.0, and well/);
   assert.match(await runs(), both(OLD.version));
+  const show = (unit: string, property: string) => machine.must(['systemctl', 'show', '--value', '-p', property, unit]);
+  const assertResources = async (): Promise<void> => {
+    const low = `${256 * 2 ** 20}\n`;
+    await until('the slice is protected', async () => (await show('system.slice', 'MemoryLow')) === low);
+    assert.equal(await show('swarmd', 'MemoryLow'), low);
+    assert.equal(await show('swarmd', 'OOMScoreAdjust'), '-500\n');
+    assert.equal(await show('swarmd', 'CPUWeight'), '1000\n');
+    const cgroup = 'system.slice/swarmd.service';
+    const weight = `cat /sys/fs/cgroup/${cgroup}/cpu.weight 2>/dev/null || cat /sys/fs/cgroup/cpu/${cgroup}/cpu.shares`;
+    assert.match(await machine.must(['sh', '-c', weight]), /^(1000|10240)$/m);
+  };
+  assert.equal(await show('swarmd', 'OOMScoreAdjust'), '0\n');
   await machine.must(upgrade);
+  await assertResources();
   await machine.reboot();
   await until('the new version runs', async () => both(VERSION).test(await runs()));
+  await assertResources();
 
   await npmInstall('./new.tgz');
+  // A positive score, because a lab may lack the right to set a negative one.
+  await machine.must(['sed', '-i', 's/^OOMScoreAdjust=.*/OOMScoreAdjust=100/', '/etc/systemd/system/swarmd.service']);
   await machine.must(['swarm', 'restart-daemon']);
   assert.match(await machine.must(['systemctl', 'cat', 'swarmd']), /node_modules\/swarm-ts\/dist/);
+  const pid = (await show('swarmd', 'MainPID')).trim();
+  assert.equal(await machine.must(['cat', `/proc/${pid}/oom_score_adj`]), '100\n');
+  const readScores = `for child in $(pgrep -P ${pid} -x sh); do cat /proc/$child/oom_score_adj; done | sort -u`;
+  await until('its shells have no score', async () => (await machine.must(['sh', '-c', readScores])) === '0\n');
 });

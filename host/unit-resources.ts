@@ -1,0 +1,27 @@
+/** The settings of swarmd's systemd unit that keep its share of a busy host. */
+
+/** The first line of the units that we wrote, and may change. */
+export const UNIT_MARK = '# Written by "swarm init", "swarm join" or "swarm restore".';
+/** That of dockerd: tasks are killed first, unless swarmd itself takes half of the memory more than they do. */
+export const OOM_SCORE = -500;
+
+interface Setting {
+  line: string;
+  /** The keys whose values the line would replace, or make systemd ignore. */
+  overrides: readonly string[];
+}
+
+export const OOM_SCORE_LINE = `OOMScoreAdjust=${OOM_SCORE}`;
+const SETTINGS: readonly Setting[] = [
+  // A container or another service has 100. The weight takes nothing from them while swarmd is idle.
+  { line: 'CPUWeight=1000', overrides: ['CPUWeight', 'CPUShares', 'StartupCPUShares'] },
+  // Without it, the kernel evicts swarmd's code under memory pressure, and heartbeats wait for the disk.
+  { line: 'MemoryLow=256M', overrides: ['MemoryLow', 'MemoryLimit'] },
+  { line: OOM_SCORE_LINE, overrides: ['OOMScoreAdjust'] },
+];
+
+/** Returns the lines that a unit lacks. `text`: its file and its drop-ins. */
+export function listMissingSettings(text: string): string[] {
+  const keys = new Set([...text.matchAll(/^[ \t]*(\w+)[ \t]*=/gm)].map(([, key]) => key));
+  return SETTINGS.filter(({ overrides }) => !overrides.some((key) => keys.has(key))).map(({ line }) => line);
+}

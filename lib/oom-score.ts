@@ -1,0 +1,23 @@
+/** Child processes inherit swarmd's protection from the OOM killer (proc(5), oom_score_adj), unless they drop it. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { trySystemCall } from './system-errors.js';
+
+const FILE = '/proc/self/oom_score_adj';
+const RESET_AND_EXEC = `{ echo 0 >${FILE}; } 2>/dev/null; exec "$@"`;
+
+/** Does nothing where the system has no such score, or refuses. */
+export function setOwnOomScore(score: number): void {
+  trySystemCall(
+    () => writeFileSync(FILE, String(score)),
+    () => undefined,
+  );
+}
+
+/** Returns a command that runs `argv` in the same process, with the score of an ordinary program. */
+export function resetOomScore(argv: readonly [string, ...string[]]): readonly [string, ...string[]] {
+  const own = trySystemCall(
+    () => Number(readFileSync(FILE, 'utf8')),
+    () => 0,
+  );
+  return own === 0 ? argv : ['sh', '-c', RESET_AND_EXEC, 'sh', ...argv];
+}

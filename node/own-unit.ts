@@ -1,0 +1,62 @@
+/**
+ * Gives swarmd's systemd unit the resource settings that it lacks (host/unit-resources.ts). The daemon does this itself
+ * at each start, because an upgrade may be carried out by an older `swarm`, or by a package manager and a reboot.
+ */
+import { chmod, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { listMissingSettings, OOM_SCORE, OOM_SCORE_LINE, UNIT_MARK } from '../host/unit-resources.js';
+import type { Log } from '../lib/log.js';
+import { setOwnOomScore } from '../lib/oom-score.js';
+import { unitProperties, type RunProgram } from '../lib/systemd.js';
+
+const SLICE = 'system.slice';
+
+export interface OwnUnitOptions {
+  /** The text of /proc/self/cgroup. */
+  cgroups: string;
+  pid: number;
+  run: RunProgram;
+  log: Log;
+}
+
+/** Leaves alone a unit that a user has written. Throws if a file cannot be written, or systemd refuses. */
+export async function updateOwnUnit({ cgroups, pid, run, log }: OwnUnitOptions): Promise<void> {
+  const name = /\/(swarmd[^/\n]*\.service)$/m.exec(cgroups)?.[1];
+  if (name === undefined) return;
+  const [unit] = await unitProperties(run, [name], ['MainPID', 'FragmentPath']);
+  const path = unit?.['FragmentPath'];
+  if (!path || unit['MainPID'] !== String(pid)) return;
+  const lines = listMissingSettings(await runSystemctl(run, ['cat', name]));
+  const text = await readFile(path, 'utf8');
+  if (!text.startsWith(UNIT_MARK)) return;
+  if (lines.length > 0) {
+    await replaceFile(path, text.replace(/^\[Service\]$/m, ['[Service]', ...lines].join('\n')));
+    // A reload applies the settings of the cgroup to a running service, but not those of its process.
+    await runSystemctl(run, ['daemon-reload']);
+    if (lines.includes(OOM_SCORE_LINE)) setOwnOomScore(OOM_SCORE);
+    log.info({ unit: name, settings: lines }, 'added resource settings to the unit');
+  }
+  await protectSlice(run, name);
+}
+
+/** The kernel protects a cgroup's memory only as far as that of its parent. The setting lasts until the next boot. */
+async function protectSlice(run: RunProgram, name: string): Promise<void> {
+  const [unit, slice] = await unitProperties(run, [name, SLICE], ['Slice', 'MemoryLow', 'MemoryLimit']);
+  const bytes = unit?.['MemoryLow'] ?? '0';
+  if (unit?.['Slice'] !== SLICE || bytes === '0' || slice?.['MemoryLow'] !== '0') return;
+  if ((slice['MemoryLimit'] ?? 'infinity') !== 'infinity') return; // systemd would then ignore that limit
+  await runSystemctl(run, ['set-property', '--runtime', SLICE, `MemoryLow=${bytes}`]);
+}
+
+/** Half a unit, as on a full disk, would keep the daemon from starting. */
+async function replaceFile(path: string, text: string): Promise<void> {
+  const temporary = `${path}.new`;
+  await writeFile(temporary, text, { flush: true });
+  await chmod(temporary, (await stat(path)).mode);
+  await rename(temporary, path);
+}
+
+async function runSystemctl(run: RunProgram, args: readonly string[]): Promise<string> {
+  const { code, output } = await run('systemctl', args, '');
+  if (code !== 0) throw new Error(`systemctl ${args.join(' ')} failed: ${output.trim()}`);
+  return output;
+}
