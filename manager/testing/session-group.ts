@@ -6,6 +6,7 @@ import { silentLog } from '../../lib/log.js';
 import { SeededRandom } from '../../lib/random.js';
 import type { NetworkPosition } from '../../proto/gen/swarm/v1/NetworkPosition.js';
 import { makeNode, makeNodeDescription } from '../../proto/objects.js';
+import type { HostProbeResult } from '../../proto/rpc/host-probe.js';
 import { agentLinks, type AgentLinks } from '../agent-links.js';
 import { dialHere, type Dial } from '../cluster/sessions/link.js';
 import { WRITES_FIRST } from '../loops/leadership.js';
@@ -25,8 +26,14 @@ interface Member extends AgentLinks {
 export async function sessionGroup(workers: readonly string[], ...changes: StoreChange[]) {
   const clock = new SimClock();
   const log: Uint8Array[] = [];
-  /** Managers that apply nothing; those whose links also carry nothing; leaders without the service `Relay`. */
-  const faults = { lags: new Set<string>(), cut: new Set<string>(), old: new Set<string>() };
+  /** Managers that apply nothing; those whose links also carry nothing; those whose links do, although their hosts answer; leaders without the service `Relay`; how late all are. */
+  const faults = {
+    lags: new Set<string>(),
+    cut: new Set<string>(),
+    stalled: new Set<string>(),
+    old: new Set<string>(),
+    delay: 0,
+  };
   const members = new Map<string, Member>();
   const member = (id: string): Member => must(members.get(id), id);
   let leader: string | undefined = 'm1';
@@ -34,14 +41,15 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
   const catchUp = (each: Member, entries = Infinity): void => {
     for (const data of log.slice(each.applied, each.applied + entries)) each.store.apply(++each.applied, data);
   };
+  const probe = (addr: string): HostProbeResult => (IDS.map(addrOf).includes(addr) ? 'open' : 'silent');
   const dial = (from: string, to: string): Dial =>
     dialHere((link) => {
-      const passes = (): boolean => !faults.cut.has(from) && !faults.cut.has(to);
+      const passes = (): boolean => !faults.cut.has(from) && !faults.cut.has(to) && !faults.stalled.has(from);
       const silent = { onMessage: () => undefined, onEnd: () => undefined };
       if (faults.old.has(to)) link.close(swarmError('UNIMPLEMENTED', { addr: addrOf(to), method: 'Connect' }));
       if (faults.old.has(to) || !passes()) return silent;
       const far = member(to).dispatcher.accept(
-        { managerId: from },
+        { managerId: from, isHostResponsive: () => Promise.resolve(faults.stalled.has(from)) },
         {
           send: (message) => void (passes() && link.send(message)),
           close: (error) => void (passes() && link.close(error)),
@@ -70,9 +78,9 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
       managers: () => IDS.map(addrOf),
       leaderAddr: () => (leader === undefined || leader === id ? undefined : addrOf(leader)),
       dialLeader: (addr) => dial(id, addr.replace(':2377', '')),
-      delay: () => 0,
+      delay: () => faults.delay,
       silenceOf: () => 0,
-      probeHost: (addr) => Promise.resolve(members.has(addr.replace(':2377', '')) ? 'open' : 'silent'),
+      probeHost: (addr) => Promise.resolve(faults.cut.has(id) && addr !== addrOf(id) ? 'silent' : probe(addr)),
       barrier: () => Promise.resolve(),
       onSample: () => undefined,
       onFatal: (error) => {

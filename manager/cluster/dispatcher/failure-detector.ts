@@ -141,10 +141,10 @@ export class FailureDetector {
     for (const [id, silent] of this.#nodes) {
       const node = view.nodes.get(id);
       if (!node) continue;
-      // A late tick counts no more than a punctual one: the node's messages may wait to be read.
+      // A stall does not count: the node's messages may be waiting to be read.
       const elapsed = now - silent.countedAt;
       silent.countedAt = now;
-      silent.duration += Math.min(elapsed, TICK);
+      silent.duration += Math.min(elapsed, TICK + delay());
       silent.weightedDuration += Math.min(elapsed / slowdown, TICK);
       if (needsProbe(node, silent, timeouts)) silent.evidence.probe(node, now, probeInterval);
       if (silent.isEvicted) this.#checkHost(id, silent);

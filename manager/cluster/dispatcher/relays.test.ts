@@ -120,6 +120,33 @@ test('relays: in a large cluster, a follower keeps its agents through a long ele
   assert.deepEqual([agent.ended, agent.assignments.length], [undefined, 2]);
 });
 
+test('relays: late managers keep their agents through a slow election, unless they are cut off', async () => {
+  const { faults, pass, lead, join } = await sessionGroup(names(2));
+  const [one, two] = [await join('n1', 'm2'), await join('n2', 'm3')];
+  faults.delay = 1_000;
+  faults.cut.add('m3');
+  await lead(undefined);
+  await pass(6_000);
+  assert.ok(hasCode(two.ended, 'RAFT_NOT_LEADER'));
+  await pass(20_000);
+  await lead('m1');
+  await pass(20_000);
+  assert.equal(one.ended, undefined);
+});
+
+test('relays: the agents of a stalled manager are suspect, and keep their sessions if it continues', async () => {
+  const { faults, pass, store, member, join } = await sessionGroup(names(3));
+  const [agent] = [await join('n1', 'm2'), await join('n2', 'm1'), await join('n3', 'm1')];
+  const reason = (): string => must(store().view.nodes.get('n1'), 'n1').status.reason_code;
+  faults.delay = 500;
+  faults.stalled.add('m2');
+  await pass(10_000);
+  assert.equal(reason(), 'unreachable');
+  faults.stalled.delete('m2');
+  await pass(1_000);
+  assert.deepEqual([reason(), agent.ended, member('m1').dispatcher.sessions.open], ['', undefined, 3]);
+});
+
 test('relays: under a leader of an earlier version, followers send all agents there at once', async () => {
   const { faults, lead, member, join } = await sessionGroup(['n1']);
   const agent = await join('n1', 'm2');

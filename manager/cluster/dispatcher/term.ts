@@ -177,9 +177,9 @@ export class Term {
     const relay = this.#registry.relays.get(nodeId);
     if (relay && this.#monitor.isSilent(nodeId)) this.#lose(relay, noBeat());
   }
-  /** Moves no sessions while nodes search for a manager, so those that were moved last have arrived. */
+  /** Waits until the nodes that were moved last have arrived, and until the managers have time for handshakes. */
   #rebalance(): void {
-    if (this.#nodes.reconnecting.size > 0) return;
+    if (this.#nodes.reconnecting.size > 0 || this.#options.delay() > 0) return;
     const moves = this.#balance.next(this.#registry.relays.values());
     for (const { session, to } of moves) {
       this.#registry.delete(session);

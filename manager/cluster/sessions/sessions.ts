@@ -22,6 +22,7 @@ import type { SessionArrival } from '../../../proto/gen/swarm/v1/SessionArrival.
 import type { SessionDeparture } from '../../../proto/gen/swarm/v1/SessionDeparture.js';
 import type { SessionEnd } from '../../../proto/gen/swarm/v1/SessionEnd.js';
 import type { ToLeader } from '../../../proto/gen/swarm/v1/ToLeader.js';
+import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
 import { notLeader } from '../../loops/not-leader.js';
 import type { Commit, Store } from '../../store/types.js';
 import { agentFault, bounded, refusalFor } from './agent-check.js';
@@ -50,6 +51,7 @@ export interface SessionsOptions {
   leaderAddr: () => string | undefined;
   /** Returns by how much the managers are late at present, beyond the usual delay. */
   delay: () => Millis;
+  probeHost: (addr: string) => Promise<HostProbeResult>;
   /** See NetworkPosition.source. */
   source: string;
 }
@@ -106,6 +108,10 @@ export class Sessions {
       ...shared,
       period: () => heartbeatPeriod(store.view),
       arrivalWait: () => connectPatience(store.view) + 2 * delay(),
+      probeQuorum: async () => {
+        const results = await Promise.all(options.managers().map((addr) => options.probeHost(addr)));
+        return results.filter((result) => result === 'open').length > results.length / 2;
+      },
       lateSessions: () => this.#monitor.countLate(),
       onLinked: () => this.#announceAll(),
       onMessage: (message) => this.#handleLeaderMessage(message),

@@ -1,7 +1,7 @@
 /**
  * Keeps this manager's link to the leader, and decides whether the manager may serve agents. It may while a leader
  * answers its beats, and its store follows the leader's. It also may for some seconds after that, so that sessions
- * outlive an election, and for much longer if it hears the leader in raft and the managers are only late.
+ * outlive an election, and for much longer if the managers are only late, so that no other would serve the agents better.
  */
 import { Backoff } from '../../../lib/backoff.js';
 import { onBeat } from '../../../lib/beats.js';
@@ -16,6 +16,7 @@ import type { IndexWaiters } from './index-waiters.js';
 import { toLeader, type Dial, type Link } from './link.js';
 import { computeSlowdown, RELAY_BEAT, relayPatience } from './timing.js';
 
+const BEATS_PER_PROBE = 4;
 /** A new leader takes links only once it has applied its log, which follows the election within milliseconds. */
 const REDIAL = { first: 20, most: 2_000 };
 
@@ -43,6 +44,8 @@ export interface UplinkOptions {
    * from the others must not hold an agent for longer than a dead one.
    */
   arrivalWait: () => Millis;
+  /** Returns whether the hosts of a majority of the managers, this one included, have their cluster ports open. */
+  probeQuorum: () => Promise<boolean>;
   lateSessions: () => number;
   /** Called when a link begins to work. Its leader knows nothing of this manager's sessions. */
   onLinked: () => void;
@@ -69,6 +72,8 @@ export class Uplink {
   #unanswered = 0;
   /** The leader is of a version that serves all agents itself, or does not count this manager as one. */
   #isRefused = false;
+  /** By the last probe, while there is no leader. */
+  #isCutOff = false;
   #isStarted = false;
   #stopBeating: Cancel = () => undefined;
   #stopRedial: Cancel = () => undefined;
@@ -200,6 +205,7 @@ export class Uplink {
     const { clock, delay, onLost } = this.#options;
     this.#stopBeating = clock.after(onBeat(clock, RELAY_BEAT), () => {
       this.#keepBeating();
+      this.#checkQuorum();
       if (++this.#unanswered * RELAY_BEAT <= this.#patience * this.#slowdown + 2 * delay()) return this.beat();
       this.#unanswered = 0;
       this.#dial();
@@ -207,10 +213,16 @@ export class Uplink {
       this.#answerArrivals();
     });
   }
+  /** Tells a slow election from one that this manager is cut off from. That matters only while it is late. */
+  #checkQuorum(): void {
+    const { leader, delay, probeQuorum } = this.#options;
+    if (leader()) this.#isCutOff = false;
+    else if (delay() > 0 && this.#unanswered % BEATS_PER_PROBE === 1)
+      void probeQuorum().then((isReachable) => (this.#isCutOff = !isReachable));
+  }
   /** A leader that hears this manager in raft knows its delay, and waits as much longer for its nodes. */
   get #slowdown(): number {
-    const { leader, delay } = this.#options;
-    return leader() ? computeSlowdown(delay()) : 1;
+    return this.#isCutOff ? 1 : computeSlowdown(this.#options.delay());
   }
   get #patience(): Millis {
     return relayPatience(this.#options.period());
