@@ -27,9 +27,13 @@ export interface LabOptions {
   progress?: (line: string) => void;
 }
 
-export type Daemon = 'swarmd' | 'engine';
+export type Daemon = 'swarmd' | 'engine' | 'containerd';
 /** Patterns for the daemons' command lines. */
-const PROGRAM: Record<Daemon, RegExp> = { swarmd: /\/node\/main\.js(?: |$)/, engine: /(?:^|\/)dockerd / };
+const PROGRAM: Record<Daemon, RegExp> = {
+  swarmd: /\/node\/main\.js(?: |$)/,
+  engine: /(?:^|\/)dockerd /,
+  containerd: /(?:^|\/)containerd /,
+};
 
 const HOSTS_MAX = 250; // limited by the network 10.77.0.0/24
 
