@@ -65,7 +65,7 @@ test('status: tells what is wrong after a bad deploy, without a node or a majori
   assert.deepEqual(spans, [true]);
 
   await cluster.swarm('alert', 'silence', 'h3', '--for', '2h', '--comment', 'new disk');
-  await lab.kill('h3', 'swarmd');
+  await lab.powerOff('h3');
   await shows('h1', 1, /node h3 is down \(critical, for \d+ seconds?, no alerts\).*node h3, for another .*new disk/s);
 
   await lab.kill('h2', 'swarmd');
