@@ -1,4 +1,4 @@
-// Tier: promises
+// Tier: rest
 /** A task prints more than its node's disk holds. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
