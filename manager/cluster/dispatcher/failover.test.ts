@@ -239,7 +239,7 @@ test('fail-over: a new leader notices when the host of a node that is down stops
   await clock.advance(20_000);
   assert.deepEqual([status().state, status().host_reachable], ['down', true]);
   probes.clear();
-  await clock.advance(3_000);
+  await clock.advance(17_000);
   assert.deepEqual([status().state, status().host_reachable], ['down', false]);
 });
 

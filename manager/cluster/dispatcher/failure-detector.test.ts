@@ -84,19 +84,40 @@ test('failure detector: a host that has answered and then dies does not get the 
   await clock.advance(5_000);
   hosts.probe = 'silent';
   await clock.advance(3_000);
-  assert.deepEqual([suspicions, evictions], [['n1 busy 2500'], [{ id: 'n1', at: 6.5, isHostUp: false }]]);
+  assert.deepEqual([suspicions, evictions], [['n1 busy 2500'], [{ id: 'n1', at: 6.75, isHostUp: false }]]);
 });
 
-test('failure detector: the host of an evicted node is watched, unless it has never answered a probe', async () => {
-  for (const probe of ['closed', 'silent'] as const) {
-    const { clock, hosts, silence, evictions, gone } = setUp(5, { probe });
-    silence(1, { ...HUNG, isConnected: false });
-    await clock.advance(60_000);
-    assert.deepEqual([evictions, gone], [[{ id: 'n1', at: 12.5, isHostUp: true }], []]);
-    hosts.probe = 'silent';
-    await clock.advance(3_000);
-    assert.deepEqual(gone, probe === 'closed' ? ['n1'] : []);
-  }
+test('failure detector: the host of an evicted node may be away for a few seconds', async () => {
+  const { clock, hosts, silence, evictions, gone } = setUp(5, { probe: 'closed' });
+  const pass = async (probe: HostProbeResult, ms: number): Promise<string[]> => {
+    hosts.probe = probe;
+    await clock.advance(ms);
+    return gone;
+  };
+  silence(1, { ...HUNG, isConnected: false });
+  await pass('closed', 600_000);
+  assert.deepEqual(evictions, [{ id: 'n1', at: 12.5, isHostUp: true }]);
+  assert.deepEqual(await pass('silent', 10_000), []);
+  assert.deepEqual(await pass('closed', 60_000), []);
+  assert.deepEqual(await pass('silent', 17_000), ['n1']);
+});
+
+test('failure detector: a host whose firewall drops the probes counts as up for five minutes', async () => {
+  const { clock, silence, gone } = setUp(5);
+  silence(1, { cause: 'unexplained', host: 'up' });
+  await clock.advance(300_000);
+  assert.deepEqual(gone, []);
+  await clock.advance(20_000);
+  assert.deepEqual(gone, ['n1']);
+});
+
+test('failure detector: a host that is switched off after its daemon was stopped does not count as up', async () => {
+  const { clock, hosts, silence, evictions } = setUp(5, { probe: 'closed' });
+  silence(1, { cause: 'restarting', host: 'up' });
+  await clock.advance(100);
+  hosts.probe = 'silent';
+  await clock.advance(20_000);
+  assert.deepEqual(evictions, [{ id: 'n1', at: 17.5, isHostUp: false }]);
 });
 
 test('eviction: hung daemons are given up one in ten seconds, and delay no dead host', async () => {

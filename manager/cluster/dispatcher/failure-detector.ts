@@ -21,7 +21,9 @@ import {
 
 const TICK: Millis = 250;
 /** Probes begin this long before a node is suspect, so that their results are there by then. */
-const PROBE_LEAD: Millis = 2_250;
+const PROBE_LEAD: Millis = 2_000;
+/** The tasks of an evicted node keep their traffic through a shorter outage of its network. */
+const OUTAGE_MAX: Millis = 15_000;
 
 /** `busy`: the node's host answers. */
 export type SuspicionReason = 'busy' | 'unreachable';
@@ -62,6 +64,8 @@ interface SilentNode extends Omit<Silence, 'host'> {
   suspicion?: SuspicionReason;
   failedAt?: Millis;
   isEvicted?: boolean;
+  /** Of an evicted node: since when its host has not answered. */
+  hostLostAt?: Millis | undefined;
 }
 
 export class FailureDetector {
@@ -94,8 +98,7 @@ export class FailureDetector {
       this.#nodes.set(nodeId, { cause, evidence, isConnected, ...durations });
       if (cause === 'reconnecting') this.#reconnecting.add(nodeId);
     }
-    if (duration > 0) this.#scheduleTick(0);
-    else if (!this.#cancelTick) this.#scheduleTick(TICK);
+    this.#scheduleTick(0);
   }
   /** Returns whether the node was suspect. */
   reportHeartbeat(nodeId: string): boolean {
@@ -207,8 +210,9 @@ export class FailureDetector {
     silent.suspicion = reason;
     this.#options.onSuspect(nodeId, reason);
   }
-  #checkHost(nodeId: string, { evidence }: SilentNode): void {
-    if (isHostUp(evidence.state)) return;
+  #checkHost(nodeId: string, silent: SilentNode): void {
+    silent.hostLostAt = isHostUp(silent.evidence.state) ? undefined : (silent.hostLostAt ?? this.#now);
+    if (this.#now - (silent.hostLostAt ?? Infinity) < OUTAGE_MAX) return;
     this.#nodes.delete(nodeId);
     this.#options.onHostGone(nodeId);
   }
@@ -226,9 +230,12 @@ const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
 const isExpected = ({ cause, failedAt }: SilentNode): boolean =>
   cause === 'stopped' || (cause === 'restarting' && failedAt === undefined);
 
-/** Most nodes return before they need one. Managers are few, and one that is gone fails sooner than it is suspect. */
+/**
+ * The first answer tells a host that dies later from one behind a firewall, so probes begin at once. But workers that
+ * lose their manager are many, and most return before they need one.
+ */
 function needsProbe(node: Node, silent: SilentNode, timeouts: SilenceTimeouts): boolean {
-  if (silent.isConnected || silent.evidence.state === 'gone') return false;
-  if (silent.isEvicted || node.manager_status) return true;
-  return silent.duration >= getSuspicionTime(toSilence(silent), timeouts) - PROBE_LEAD;
+  if (silent.isConnected) return false;
+  if (silent.cause !== 'reconnecting' || node.manager_status) return true;
+  return silent.duration >= timeouts.notice - PROBE_LEAD;
 }

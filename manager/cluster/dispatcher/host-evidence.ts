@@ -3,6 +3,7 @@ import type { Millis } from '../../../lib/clock.js';
 import { isBehindNat } from '../../../model/network/encryption.js';
 import { formatAddr } from '../../../proto/rpc/address.js';
 import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
+import { SILENCE_MAX } from '../../../proto/rpc/tcp-connection.js';
 import type { Node } from '../../../proto/types.js';
 
 /**
@@ -23,7 +24,7 @@ export interface HostProbeOptions {
 
 /** So many probes in a row must be lost. They are sent this far apart, without waiting for each other. */
 const MISSES_MIN = 3;
-const RETRY_INTERVAL: Millis = 500;
+const RETRY_INTERVAL: Millis = 250;
 
 export class HostEvidence {
   state: HostState;
@@ -33,6 +34,7 @@ export class HostEvidence {
   #sent = 0;
   #missed = 0;
   #sentAt = -Infinity;
+  #firstSentAt = Infinity;
 
   constructor(options: HostProbeOptions, state: HostState) {
     this.#options = options;
@@ -44,6 +46,7 @@ export class HostEvidence {
     const isInDoubt = this.#sent > 0 && this.#sent < MISSES_MIN;
     if (now - this.#sentAt < (isInDoubt ? RETRY_INTERVAL : interval)) return;
     this.#sentAt = now;
+    this.#firstSentAt = Math.min(this.#firstSentAt, now);
     this.#sent++;
     const isManager = Boolean(node.manager_status?.addr);
     const addr = this.#findAddr(node);
@@ -66,7 +69,8 @@ export class HostEvidence {
       this.state = isManager && result === 'closed' ? 'no_daemon' : 'up';
     } else if (++this.#missed >= MISSES_MIN) {
       if (isManager || this.#hasAnswered) this.state = 'gone';
-      else if (this.state === 'unknown') this.state = 'no_answer';
+      // That the host was up when its connection ended does not count for ever.
+      else if (this.state === 'unknown' || this.#sentAt - this.#firstSentAt > SILENCE_MAX) this.state = 'no_answer';
     }
   }
 }

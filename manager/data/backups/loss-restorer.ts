@@ -19,7 +19,7 @@ import type { Volume } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
 import { ended, updated } from '../../rules/volumes/operation.js';
 import type { Watches } from '../../store/watches.js';
-import { answerToLoss, isLeftBehind, nextTryAt, whyNoRestore, withAnswerToLoss } from './loss.js';
+import { answerToLoss, isLeftBehind, mayStillServe, nextTryAt, whyNoRestore, withAnswerToLoss } from './loss.js';
 import { isGone } from './nodes.js';
 import { withStatus } from './repository.js';
 
@@ -87,7 +87,7 @@ export class LossRestorer extends KeyedLoop {
   /** Returns for how much longer the node is awaited. */
   #patienceWith(nodeId: string): Millis {
     const { store, clock } = this.options;
-    if (store.view.nodes.get(nodeId)?.reboot) {
+    if (store.view.nodes.get(nodeId)?.reboot || mayStillServe(store.view, nodeId)) {
       this.#goneSince.delete(nodeId);
       return LOOK_AGAIN;
     }

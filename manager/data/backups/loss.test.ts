@@ -4,7 +4,7 @@ import { HOUR, MINUTE } from '../../../lib/clock.js';
 import { stale, withTrueCopy } from '../../../model/volume/copies.js';
 import type { RebootInput } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { VolumePolicyInput } from '../../../proto/gen/swarm/v1/VolumePolicy.js';
-import { makeNode } from '../../../proto/objects.js';
+import { makeNode, makeTask } from '../../../proto/objects.js';
 import { awaitsVolume } from '../../rules/volumes/waits.js';
 import { BackupWorld } from './testing/backup-world.js';
 
@@ -28,6 +28,27 @@ test('loss: after ten minutes the volume is restored elsewhere, and the old copy
   await world.cluster.setNode('h1', 'ready');
   assert.deepEqual([world.cluster.records(), world.runsOn], [['data on h2 for db; split on h1'], 'h2']);
   assert.equal(world.nodes.data.get('h1:data'), 'rows');
+});
+
+test('loss: the ten minutes begin when the host stops answering, since its task keeps its clients until then', async () => {
+  const world = await lost();
+  const setReachable = (host_reachable: boolean) => {
+    const node = world.cluster.view.nodes.get('h1')!;
+    return world.cluster.write({
+      action: 'update',
+      kind: 'node',
+      object: { ...node, status: { ...node.status, host_reachable } },
+    });
+  };
+  await setReachable(true);
+  const stranded = makeTask({ id: 'stranded', node_id: 'h1', desired_state: 'running', status: { state: 'running' } });
+  await world.cluster.write({ action: 'create', kind: 'task', object: stranded });
+  await world.pass(HOUR);
+  await setReachable(false);
+  await world.pass(9 * MINUTE);
+  assert.deepEqual(world.cluster.records(), ['data on h1 for db']);
+  await world.pass(3 * MINUTE);
+  assert.equal(world.runsOn, 'h2');
 });
 
 test('loss: a node that was removed counts as lost', async () => {

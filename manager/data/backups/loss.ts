@@ -41,6 +41,12 @@ export function answerToLoss(
   return hasFailed || clusterLevel(view) < FORCED_FAILOVER_LEVEL ? 'automatic restore' : 'forced failover';
 }
 
+/** Whether the tasks of a node that is down may still have clients. Older data must not take the place of theirs. */
+export function mayStillServe(view: StoreView, nodeId: string): boolean {
+  if (!view.nodes.get(nodeId)?.status.host_reachable) return false;
+  return [...view.tasks.byNode(nodeId)].some(({ status }) => status.state === 'running' && !status.withdrawn);
+}
+
 /** Returns why an automatic restore that is under way must not replace the data. */
 export function whyNoRestore(view: StoreView, volume: Volume): string | undefined {
   const answer = answerToLoss(view, volume);

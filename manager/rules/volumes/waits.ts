@@ -47,7 +47,8 @@ export function awaitsVolume(view: StoreView, volume: Volume, refusals: readonly
 function restoreNote({ policy, backup_status: { restore_failure: failure } }: Volume, node: Node | undefined): string {
   if (policy.on_loss !== 'restore' || (node && node.status.state !== 'down')) return '';
   if (failure !== '') return `It was not restored automatically (${failure}). `;
-  return `Its last backup is restored after ${limits.restore_after_loss_ms / 60_000} minutes without the node. `;
+  const what = node?.status.host_reachable ? 'an answer from its host' : 'the node';
+  return `Its last backup is restored after ${limits.restore_after_loss_ms / 60_000} minutes without ${what}. `;
 }
 
 /** Completes a sentence about a node that does not take a task. */
