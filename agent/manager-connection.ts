@@ -104,7 +104,8 @@ export class ManagerConnection {
     this.#events.onConnected();
   }
   #receive(message: ManagerMessage): void {
-    if (this.#phase === 'ended') return;
+    // Before the welcome, a heartbeat only checks this host.
+    if (this.#phase === 'ended' || (this.#phase !== 'welcomed' && message.heartbeat)) return;
     const wasSlow = this.isSlow;
     this.#clearOverdue();
     this.heartbeats.recordResponse();

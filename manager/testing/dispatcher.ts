@@ -52,6 +52,7 @@ export class Agent {
   readonly got: ManagerMessage[] = [];
   readonly session: AgentSession;
   takesMore = true;
+  hasTimedOut = false;
   ended: Error | 'quietly' | undefined;
 
   constructor(sessions: Sessions, node: string | Arrival, isHostResponsive?: () => Promise<boolean>) {
@@ -61,7 +62,10 @@ export class Agent {
         return this.takesMore;
       },
       close: (error) => (this.ended = error ?? 'quietly'),
-      ...(isHostResponsive && { isHostResponsive }),
+      connection: {
+        isHostResponsive: isHostResponsive ?? (() => Promise.resolve(false)),
+        hasTimedOut: () => this.hasTimedOut,
+      },
     };
     this.session = sessions.open(typeof node === 'string' ? { id: node, addr: ADDR } : node, wire);
   }

@@ -49,7 +49,10 @@ export async function sessionGroup(workers: readonly string[], ...changes: Store
       if (faults.old.has(to)) link.close(swarmError('UNIMPLEMENTED', { addr: addrOf(to), method: 'Connect' }));
       if (faults.old.has(to) || !passes()) return silent;
       const far = member(to).dispatcher.accept(
-        { managerId: from, isHostResponsive: () => Promise.resolve(faults.stalled.has(from)) },
+        {
+          managerId: from,
+          connection: { isHostResponsive: () => Promise.resolve(faults.stalled.has(from)), hasTimedOut: () => false },
+        },
         {
           send: (message) => void (passes() && link.send(message)),
           close: (error) => void (passes() && link.close(error)),

@@ -15,7 +15,7 @@ import { wasLostWith } from './slots.js';
 /** Nodes renew their certificates before this part of the lifetime is left (node/identity/renewal.ts). */
 const CERTIFICATE_LEFT = 0.1;
 const NAMED_MAX = 8;
-const KEEPS_TRAFFIC = '. Its host answers, so tasks that cannot move keep their traffic';
+const KEEPS_TRAFFIC = '. Its host answers, so services with no other task still reach theirs there';
 
 /** Whether a user has taken the node out of service. Managers are often drained for good, and still needed. */
 export const isExcused = ({ spec, status, manager_status }: Node): boolean =>
@@ -43,6 +43,8 @@ export function nodeDown(node: Node, facts: Facts): Finding | undefined {
 
 /** `steps`: what must be done before the nodes are removed. */
 export function lossAdvice(nodes: readonly Node[], steps: readonly string[], { view }: Facts): string {
+  if (nodes.length > 0 && nodes.every(({ status }) => status.host_reachable))
+    return `Check swarmd and the engine on ${nodes.length > 1 ? 'these hosts' : 'that host'}, and restart the one that hangs or has stopped`;
   const named = nodes.slice(0, NAMED_MAX);
   const names = named.map((node) => nodeArgument(node, view.nodes)).join(' ');
   const removal = named.some(({ manager_status }) => manager_status)

@@ -11,6 +11,3 @@ export function isSuspect({ status }: Node): boolean {
 
 /** The counts leave out nodes that are down. While most are silent, none whose host answers is marked down. */
 export const isMostSilent = ({ nodes, silent }: { nodes: number; silent: number }): boolean => silent > nodes / 2;
-
-/** Whether other nodes can probably reach the node's containers, even if its daemon or its engine hangs. */
-export const isHostReachable = ({ status }: Node): boolean => status.state !== 'down' || status.host_reachable;

@@ -489,7 +489,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "SessionArrival": () => ({ addr: "", start: "", is_copy: false, description: null, continues: false }),
   "CheckedNetworks": () => ({ report: null, index: 0 }),
   "SessionBusy": () => ({ is_busy: false }),
-  "SessionDeparture": () => ({ cause: "closed", detail: "" }),
+  "SessionDeparture": () => ({ cause: "closed", detail: "", closed_by_host: false }),
   "SessionEnd": () => ({ code: "", text: "", manager: "" }),
   "InForceQuestion": () => ({ network_ids: [], task_ids: [], id: 0, index: 0, drain: 0 }),
   "InForceAnswer": () => ({ id: 0 }),

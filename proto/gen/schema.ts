@@ -488,7 +488,7 @@ export const schema: Readonly<Record<string, string>> = {
   SessionArrival: `{"fields":{"addr":{"type":"string","id":1},"start":{"type":"string","id":2},"is_copy":{"type":"bool","id":3},"description":{"type":"NodeDescription","id":4},"continues":{"type":"bool","id":5}}}`,
   CheckedNetworks: `{"fields":{"report":{"type":"NetworkReport","id":1},"index":{"type":"uint64","id":2}}}`,
   SessionBusy: `{"fields":{"is_busy":{"type":"bool","id":1}}}`,
-  SessionDeparture: `{"fields":{"cause":{"type":"Cause","id":1},"detail":{"type":"string","id":2}},"nested":{"Cause":{"values":{"closed":0,"silent":1,"invalid":2}}}}`,
+  SessionDeparture: `{"fields":{"cause":{"type":"Cause","id":1},"detail":{"type":"string","id":2},"closed_by_host":{"type":"bool","id":3}},"nested":{"Cause":{"values":{"closed":0,"silent":1,"invalid":2}}}}`,
   SessionEnd: `{"fields":{"code":{"type":"string","id":1},"text":{"type":"string","id":2},"manager":{"type":"string","id":3}}}`,
   InForceQuestion: `{"fields":{"id":{"type":"uint64","id":1},"index":{"type":"uint64","id":2},"network_ids":{"rule":"repeated","type":"string","id":3},"task_ids":{"rule":"repeated","type":"string","id":4},"drain":{"type":"int64","id":5}}}`,
   InForceAnswer: `{"fields":{"id":{"type":"uint64","id":1}}}`,

@@ -6,6 +6,7 @@ import type { Log } from '../../lib/log.js';
 import type { Caller, Holder } from './caller.js';
 import { methodName, refusal } from './policy.js';
 import type { SeldomLog } from './strangers.js';
+import type { TcpConnection } from './tcp-connection.js';
 import { toStatus } from './to-status.js';
 
 /** What is known about a call besides its messages. */
@@ -15,8 +16,8 @@ export interface CallFacts {
   method: string;
   /** address:port of the other side, for logs. */
   peer: string;
-  /** See TcpConnection. False for a connection of another kind. */
-  isHostResponsive: () => Promise<boolean>;
+  /** Undefined for a connection of another kind. */
+  connection: TcpConnection | undefined;
   log: Log;
 }
 
@@ -46,7 +47,7 @@ export interface GateOptions {
   /** Returns why a holder may not call a method, such as "LocalNode.Leave". Without it, holders may call none. */
   refusalByRole?: ((holder: Holder, method: string) => SwarmError | undefined) | undefined;
   peer: string;
-  isHostResponsive?: CallFacts['isHostResponsive'] | undefined;
+  connection?: TcpConnection | undefined;
   log: Log;
   /** Log of refused calls. */
   refusals: Pick<SeldomLog, 'info'>;
@@ -68,11 +69,11 @@ export function gate(options: GateOptions): ServerInterceptor {
 
 /** Returns why a call is refused. If it is not, its handler can find the call's facts from now on. */
 export function admit(path: string, metadata: Metadata, options: GateOptions): SwarmError | undefined {
-  const { peer, log, isHostResponsive = () => Promise.resolve(false) } = options;
+  const { peer, log, connection } = options;
   const caller = presently(options);
   const error = whyRefused(path, caller, options);
   if (error) options.refusals.info({ method: path, peer, code: error.code }, error.message);
-  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, isHostResponsive, log });
+  else factsByMetadata.set(metadata, { caller, method: methodName(path), peer, connection, log });
   return error;
 }
 

@@ -235,7 +235,7 @@ export class RpcServer {
         isReader: this.#isReader,
         refusalByRole: this.#refusalByRole,
         peer,
-        isHostResponsive: connection && (() => connection.isHostResponsive()),
+        connection,
         log: this.#log,
         refusals,
       }),

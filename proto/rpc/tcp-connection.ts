@@ -6,21 +6,26 @@ import { isAcknowledging } from './tcp-table.js';
 export interface TcpConnection {
   /** Whether the peer's kernel acknowledges what is sent. Only something that was sent can show that it does not. */
   isHostResponsive(): Promise<boolean>;
-  destroy(): void;
+  /** Whether this side has given the connection up, because the peer's host did not answer. */
+  hasTimedOut(): boolean;
 }
 
 /** A process that is silent for this long loses its connections, although its host answers. */
 export const SILENCE_MAX: Millis = 300_000;
 /** The kernel probes a connection that has been idle for this long, and closes it after ten probes without an answer. */
 const IDLE: Millis = 10_000;
+/** The errors that only a packet from the peer's host can cause. */
+const FROM_PEER = ['ECONNRESET', 'EPIPE'];
 
 /** `socket` must be connected. */
 export function wrapSocket(socket: Socket): TcpConnection {
   const { localPort = 0, remoteAddress: host = '', remotePort: port = 0 } = socket;
+  let hasTimedOut = false;
   socket.setKeepAlive(true, IDLE);
+  socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => (hasTimedOut ||= !FROM_PEER.includes(code)));
   return {
+    hasTimedOut: () => hasTimedOut,
     isHostResponsive: () => isAcknowledging({ localPort, peer: { host, port } }),
-    destroy: () => void socket.destroy(),
   };
 }
 
@@ -35,7 +40,7 @@ export function closeWhenHostIsGone(socket: Socket, connection: TcpConnection, c
     const isSilent = socket.bytesRead === bytesRead;
     bytesRead = socket.bytesRead;
     schedule();
-    if (isSilent && !(await connection.isHostResponsive())) connection.destroy();
+    if (isSilent && !(await connection.isHostResponsive())) socket.destroy(new Error('the host does not answer'));
   };
   const schedule = (): void => {
     cancel = clock.after(1.5 * pingPeriod, () => void check());

@@ -12,9 +12,9 @@ function setUp() {
   /** Connects as the node. Returns whether that was accepted. */
   const come = (start: string, isCopy = false): boolean => {
     try {
-      clones.checkMayCome({ id: 'n1', addr: `at ${start}`, start, isCopy }, 'before');
-      clones.left('n1'); // the earlier session is replaced
-      clones.came('n1');
+      clones.checkAdmission({ id: 'n1', addr: `at ${start}`, start, isCopy }, 'before');
+      clones.sessionEnded('n1'); // the earlier session is replaced
+      clones.sessionStarted('n1');
       return true;
     } catch (error) {
       assert.ok(hasCode(error, 'NODE_COPIED'));
@@ -55,7 +55,7 @@ test('twins: once the other has been away for long, a copy is accepted as all th
   assert.ok(come('old'));
   await clock.advance(3_600_000);
   assert.ok(!come('new', true));
-  clones.left('n1');
+  clones.sessionEnded('n1');
   await clock.advance(599_000);
   assert.ok(!come('new', true));
   await clock.advance(2_000);

@@ -57,7 +57,7 @@ export class Clones {
    * Called when a node requests a session. Throws NODE_COPIED if it is a copy. `lastAddr`: last known address of the
    * node.
    */
-  checkMayCome({ id, addr, start, isCopy = false }: Arrival, lastAddr: string): void {
+  checkAdmission({ id, addr, start, isCopy = false }: Arrival, lastAddr: string): void {
     if (start === undefined) return;
     const known = this.#known.get(id) ?? this.#unknown();
     this.#known.set(id, known);
@@ -77,11 +77,11 @@ export class Clones {
     known.current = start;
   }
   /** The node has a session. */
-  came(nodeId: string): void {
+  sessionStarted(nodeId: string): void {
     const known = this.#known.get(nodeId);
     if (known) known.leftAt = undefined;
   }
-  left(nodeId: string): void {
+  sessionEnded(nodeId: string): void {
     const known = this.#known.get(nodeId);
     if (known) known.leftAt = this.#now;
   }

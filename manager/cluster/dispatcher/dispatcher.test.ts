@@ -128,6 +128,16 @@ test('dispatcher: a node is down after five heartbeats if its host is gone, and 
   assert.equal(stateOf('n1'), 'ready');
 });
 
+test('dispatcher: a connection that has timed out is no sign that its host is up', async () => {
+  const { clock, stateOf, join, keepAlive } = await cluster();
+  await keepAlive('n2');
+  const agent = await join('n1');
+  agent.hasTimedOut = true; // with a long heartbeat period, that comes before the end of the grace period
+  agent.session.closed();
+  await clock.advance(2_500);
+  assert.equal(stateOf('n1'), 'down');
+});
+
 test('dispatcher: a node whose kernel answers is shown as busy, unless it hangs for long', async () => {
   const { clock, store, join, keepAlive } = await cluster();
   await keepAlive('n2');

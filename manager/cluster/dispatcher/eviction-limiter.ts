@@ -12,7 +12,7 @@ export interface SilenceCounts {
 }
 
 export interface EvictionRequest extends SilenceCounts {
-  hostAnswers: boolean;
+  isHostUp: boolean;
   /** For how long the node's time has been over. */
   overdue: Millis;
 }
@@ -30,9 +30,9 @@ const areManySilent = ({ nodes, silent }: SilenceCounts): boolean =>
   silent >= MANY.nodes && silent > MANY.share * nodes;
 
 /** Returns the time that must have passed since the last eviction of this kind. Infinity: the node is not evicted. */
-export function computeEvictionInterval(counts: SilenceCounts, hostAnswers: boolean): Millis {
+export function computeEvictionInterval(counts: SilenceCounts, isHostUp: boolean): Millis {
   const isMost = isMostSilent(counts);
-  if (hostAnswers) return isMost ? Infinity : INTERVAL_MAX;
+  if (isHostUp) return isMost ? Infinity : INTERVAL_MAX;
   if (!isMost && !areManySilent(counts)) return 0;
   return Math.min(INTERVAL_MAX, 1_000 / (counts.nodes * RATE[isMost ? 'most' : 'many']));
 }
@@ -50,8 +50,8 @@ export class EvictionLimiter {
   /** Returns whether the node may be evicted now, and if so, counts it as evicted. */
   tryEvict(request: EvictionRequest, now: Millis): boolean {
     if (areManySilent(request) && request.overdue < MANY_WAIT) return false;
-    const kind = request.hostAnswers ? 'answering' : 'dead';
-    const interval = computeEvictionInterval(request, request.hostAnswers);
+    const kind = request.isHostUp ? 'answering' : 'dead';
+    const interval = computeEvictionInterval(request, request.isHostUp);
     const due = this.#lastAt[kind] + interval;
     if (interval === Infinity || due > now) return false;
     this.#lastAt[kind] = now - due < this.#tick ? due : now;

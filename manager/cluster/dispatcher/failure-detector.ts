@@ -173,26 +173,26 @@ export class FailureDetector {
   #evictAll(failed: readonly [Node, SilentNode][]): void {
     const counts = this.#countSilent();
     for (const [node, silent] of failed) {
-      const hostAnswers = isHostUp(silent.evidence.state);
+      const isUp = isHostUp(silent.evidence.state);
       const isTolerated = node.status.state === 'ready' && silent.duration < nanosToMillis(node.spec.down_after ?? 0);
       if (silent.cause !== 'stopped' && (isTolerated || !this.#isWithinLimit(node, silent, counts))) {
         this.#suspect(node.id, silent, isTolerated ? 'unreachable' : undefined);
         continue;
       }
       silent.isEvicted = true;
-      if (!hostAnswers) this.#nodes.delete(node.id);
-      this.#options.onEvict(node.id, { isHostUp: hostAnswers });
+      if (!isUp) this.#nodes.delete(node.id);
+      this.#options.onEvict(node.id, { isHostUp: isUp });
     }
   }
   /** A drain is the user's decision that the node's tasks run elsewhere. */
   #isWithinLimit({ spec, manager_status }: Node, silent: SilentNode, counts: SilenceCounts): boolean {
     if (spec.availability === 'drain') return true;
-    const hostAnswers = isHostUp(silent.evidence.state);
+    const isUp = isHostUp(silent.evidence.state);
     // Nodes that only look for a manager cast no doubt on the evidence against a host.
-    const isCertain = !hostAnswers && (silent.cause !== 'reconnecting' || manager_status !== null);
+    const isCertain = !isUp && (silent.cause !== 'reconnecting' || manager_status !== null);
     const others = isCertain ? this.#reconnecting.size : 0;
     const overdue = this.#now - (silent.failedAt ?? this.#now);
-    return this.#limiter.tryEvict({ ...counts, silent: counts.silent - others, hostAnswers, overdue }, this.#now);
+    return this.#limiter.tryEvict({ ...counts, silent: counts.silent - others, isHostUp: isUp, overdue }, this.#now);
   }
   #countSilent(): SilenceCounts {
     const counts = { nodes: 0, silent: this.#options.countLateSessions() };
@@ -200,7 +200,7 @@ export class FailureDetector {
       const silent = this.#nodes.get(id);
       if (status.state === 'down' || silent?.isEvicted) continue;
       counts.nodes++;
-      if (silent && !isExpected(silent)) counts.silent++;
+      if (silent && silent.cause !== 'stopped') counts.silent++;
     }
     return counts;
   }
@@ -225,10 +225,6 @@ const toSilence = (silent: SilentNode): Silence => ({ ...silent, host: silent.ev
 
 const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
   isHostUp(evidence.state) ? 'busy' : 'unreachable';
-
-/** Whether the node has announced its silence, and keeps to that. */
-const isExpected = ({ cause, failedAt }: SilentNode): boolean =>
-  cause === 'stopped' || (cause === 'restarting' && failedAt === undefined);
 
 /**
  * The first answer tells a host that dies later from one behind a firewall, so probes begin at once. But workers that

@@ -88,15 +88,15 @@ export class NodeStatusTracker {
 
   /** Throws NODE_COPIED, or the error for which the node was recently refused. */
   checkAdmission(node: Arrival, lastAddr: string): void {
-    this.#refusals.checkMayCome(node.id);
-    this.#clones.checkMayCome(node, lastAddr);
+    this.#refusals.checkAdmission(node.id);
+    this.#clones.checkAdmission(node, lastAddr);
   }
   sessionStarted(nodeId: string): void {
-    this.#clones.came(nodeId);
+    this.#clones.sessionStarted(nodeId);
     this.#farewells.delete(nodeId);
     this.#detector.reportHeartbeat(nodeId);
   }
-  /** `host`: `up` if it has closed the connection, which a dead host cannot. Undefined: the leader has ended it. */
+  /** `host`: `up` if it has closed the connection, which a dead host cannot. Undefined: a manager has ended it. */
   sessionEnded(nodeId: string, host?: 'up' | 'gone'): void {
     const duration = host === 'gone' ? this.#grace : 0;
     this.#reportDisconnect(nodeId, { cause: 'unexplained', duration, ...(host && { host }) });
@@ -109,7 +109,7 @@ export class NodeStatusTracker {
   setSilent(nodeId: string, isSilent: boolean): void {
     const report = { cause: 'unexplained', host: 'up', duration: this.#grace, isConnected: true } as const;
     if (isSilent) return this.#detector.reportSilence(nodeId, report);
-    this.#clones.came(nodeId);
+    this.#clones.sessionStarted(nodeId);
     if (!this.#detector.reportHeartbeat(nodeId)) return;
     this.#options.log.info({ node: nodeId }, 'the node keeps up again');
     this.#storeMessage(nodeId, NO_MESSAGE);
@@ -142,7 +142,7 @@ export class NodeStatusTracker {
   #reportDisconnect(nodeId: string, report: SilenceReport): void {
     const node = this.#options.store.view.nodes.get(nodeId);
     const said = this.#farewells.get(nodeId);
-    this.#clones.left(nodeId);
+    this.#clones.sessionEnded(nodeId);
     if (!node || (node.status.has_left && said?.leaves)) return;
     if (!said) return this.#detector.reportSilence(nodeId, report);
     if (said.returns) return this.#detector.reportSilence(nodeId, { ...report, cause: 'restarting' });

@@ -19,7 +19,7 @@ export class Refusals {
     this.#refused.set(nodeId, { error, until: this.#clock.monotonic() + limits.refused_node_ms });
   }
   /** Throws the error for which the node was recently refused. */
-  checkMayCome(nodeId: string): void {
+  checkAdmission(nodeId: string): void {
     const error = this.of(nodeId);
     if (error) throw error;
     this.#refused.delete(nodeId);

@@ -25,8 +25,8 @@ export function relayHandlers(dispatcher: Dispatcher): RelayHandlers {
       assert(caller.kind === 'node', 'only managers relay sessions'); // proto/rpc/policy.ts
       const hangUp = (error: Error): void => endWithError(call, error);
       const link = new StreamLink<FromLeader, ToLeader>({ stream: call, sent: down, received: up, hangUp });
-      const { isHostResponsive } = factsOf(call);
-      link.listen(dispatcher.accept({ managerId: caller.nodeId, isHostResponsive }, link));
+      const { connection } = factsOf(call);
+      link.listen(dispatcher.accept({ managerId: caller.nodeId, connection }, link));
       signal.addEventListener('abort', () => link.ended(signal.reason as Error));
     },
   };

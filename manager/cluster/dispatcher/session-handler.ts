@@ -75,13 +75,17 @@ export class SessionHandler {
       this.#endOnError(session, writer.node(nodeId, { description: makeNodeDescription(description) }));
   }
   /** `session`: undefined if the session was never admitted, or the leader has ended it. */
-  handleDeparture(nodeId: string, session: RegisteredSession | undefined, { cause, detail }: SessionDeparture): void {
+  handleDeparture(
+    nodeId: string,
+    session: RegisteredSession | undefined,
+    { cause, detail, closed_by_host }: SessionDeparture,
+  ): void {
     const { registry, nodes, store } = this.#options;
     if (cause === 'invalid' && store.view.nodes.get(nodeId))
       this.#refuse(nodeId, new SwarmError('INVALID_FIELD', detail));
     else if (session) {
       registry.delete(session);
-      nodes.sessionEnded(nodeId, cause === 'silent' ? 'gone' : 'up');
+      nodes.sessionEnded(nodeId, cause === 'silent' ? 'gone' : closed_by_host ? 'up' : undefined);
     }
   }
   /** Ends the node's session, if it has one. */

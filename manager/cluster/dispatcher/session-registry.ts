@@ -2,6 +2,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import type { SwarmError } from '../../../lib/errors.js';
 import type { FromLeader } from '../../../proto/gen/swarm/v1/FromLeader.js';
+import type { TcpConnection } from '../../../proto/rpc/tcp-connection.js';
 import { fromLeader, type Link } from '../sessions/link.js';
 
 /** A manager that serves sessions, for the time of one link. */
@@ -9,8 +10,8 @@ export interface Relay {
   readonly managerId: string;
   readonly link: Link<FromLeader>;
   readonly since: Millis;
-  /** See TcpConnection. Missing if that cannot be known. */
-  readonly isHostResponsive?: (() => Promise<boolean>) | undefined;
+  /** Missing for the leader's link to itself. */
+  readonly connection?: TcpConnection | undefined;
   readonly sessions: Set<RegisteredSession>;
   /** How many of its sessions have missed heartbeats. */
   late: number;

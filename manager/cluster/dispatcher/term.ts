@@ -27,7 +27,7 @@ export interface TermOptions
 }
 
 /** A manager that links to the leader. */
-export type Caller = Pick<Relay, 'managerId' | 'isHostResponsive'>;
+export type Caller = Pick<Relay, 'managerId' | 'connection'>;
 
 export class Term {
   readonly checks: NetworkChecks;
@@ -73,7 +73,7 @@ export class Term {
     this.#monitor = new HeartbeatMonitor({
       clock,
       ping: (id) => this.#answerBeat(relay(id)),
-      isHostResponsive: async (id) => (await relay(id).isHostResponsive?.()) === true,
+      isHostResponsive: async (id) => (await relay(id).connection?.isHostResponsive()) === true,
       onSilent: (id) => this.#handleSilentRelay(relay(id)),
       onRecovered: (id) => this.#handleRecoveredRelay(relay(id)),
       onLost: (id, { isHostGone }) => this.#lose(relay(id), noBeat(), isHostGone),

@@ -24,7 +24,7 @@ export function sessionHandler(
       session = sessions.open(node, {
         send: (encoded) => call.write(encoded as ManagerMessageInput), // see proto/load.ts
         close: (error) => (error ? endWithError(call, error) : call.end()),
-        isHostResponsive: factsOf(call).isHostResponsive,
+        connection: factsOf(call).connection,
       });
     } catch (error) {
       return endWithError(call, error);

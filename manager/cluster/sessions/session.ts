@@ -3,6 +3,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
 import { codec } from '../../../proto/messages.js';
+import type { TcpConnection } from '../../../proto/rpc/tcp-connection.js';
 import type { Task } from '../../../proto/types.js';
 import { encodeAssignments, messagesOf } from './assignment-messages.js';
 import type { AssignmentChange } from './assignments.js';
@@ -16,8 +17,7 @@ export interface Wire {
   /** Takes an encoded ManagerMessage. Returns false when the stream's buffer is full, until `drained`. */
   send: (message: Buffer) => boolean;
   close: (error?: Error) => void;
-  /** See TcpConnection. Missing if that cannot be known. */
-  isHostResponsive?: () => Promise<boolean>;
+  connection?: TcpConnection | undefined;
 }
 
 interface Options {
@@ -97,7 +97,7 @@ export class Session {
     if (this.#withheld.delete(task.id)) this.note({ nodeId: this.nodeId, update: task });
   }
   async isHostResponsive(): Promise<boolean> {
-    return (await this.#wire.isHostResponsive?.()) === true;
+    return (await this.#wire.connection?.isHostResponsive()) === true;
   }
 
   /** Sends a message, ahead of the changes that are only recorded. */

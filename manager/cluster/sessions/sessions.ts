@@ -183,13 +183,17 @@ export class Sessions {
       dependencies: new NodeDependencies(store.view, node.id),
       networks: this.#networks.forNode(node.id),
     });
-    const entry: SessionEntry = { session, node, departure: { cause: 'closed', detail: '' } };
+    const entry: SessionEntry = { session, node, departure: { cause: 'closed', detail: '', closed_by_host: false } };
     this.#entries.set(session.id, entry);
     this.#monitor.watch(session.id, graceOf(heartbeatPeriod(store.view), delay()));
     return {
       receive: (message) => this.#receive(entry, message),
       drained: () => session.drained(),
-      closed: () => session.end(),
+      closed: () => {
+        if (session.isOver) return;
+        entry.departure.closed_by_host = wire.connection?.hasTimedOut() !== true;
+        session.end();
+      },
     };
   }
 
@@ -214,7 +218,7 @@ export class Sessions {
     const fault = agentFault(received);
     if (fault) {
       const error = refusalFor(fault);
-      entry.departure = { cause: 'invalid', detail: error.message };
+      entry.departure = { cause: 'invalid', detail: error.message, closed_by_host: false };
       return session.end(error);
     }
     const message = bounded(received);
@@ -286,7 +290,7 @@ export class Sessions {
   /** The leader first learns how many others are late: if many are, the fault may be with the managers. */
   #endSilent(entry: SessionEntry, isHostGone: boolean): void {
     this.#uplink.beat();
-    if (isHostGone) entry.departure = { cause: 'silent', detail: '' };
+    if (isHostGone) entry.departure = { cause: 'silent', detail: '', closed_by_host: false };
     entry.session.end(swarmError('SESSION_RENEWED', { why: 'no heartbeat came in time' }));
   }
   #endAll(error: Error): void {

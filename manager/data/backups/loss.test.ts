@@ -41,7 +41,14 @@ test('loss: the ten minutes begin when the host stops answering, since its task 
     });
   };
   await setReachable(true);
-  const stranded = makeTask({ id: 'stranded', node_id: 'h1', desired_state: 'running', status: { state: 'running' } });
+  const stranded = makeTask({
+    id: 'stranded',
+    service_id: 'db',
+    slot: 9,
+    node_id: 'h1',
+    desired_state: 'running',
+    status: { state: 'running' },
+  });
   await world.cluster.write({ action: 'create', kind: 'task', object: stranded });
   await world.pass(HOUR);
   await setReachable(false);

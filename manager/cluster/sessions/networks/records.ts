@@ -4,10 +4,11 @@ import { encryptionOf, encryptionStateOf, isBehindNat } from '../../../../model/
 import { bridgeMacOf, macOf } from '../../../../model/network/facts.js';
 import { isUsable } from '../../../../model/network/needs.js';
 import { isLoopback, isOfHost } from '../../../../model/network/reach.js';
-import { isHostReachable } from '../../../../model/node/suspicion.js';
 import { containerName } from '../../../../model/task/name.js';
 import { isReadyForPeers, runsForPeers } from '../../../../model/task/readiness.js';
 import { isTerminal } from '../../../../model/task/state.js';
+import { isPromoting, isRelocating } from '../../../../model/volume/activity.js';
+import { volumesUsedBy } from '../../../../model/volume/binding.js';
 import type { LostTarget } from '../../../../proto/gen/swarm/v1/LostTarget.js';
 import type { NetworkEndpoint } from '../../../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NetworkPeer } from '../../../../proto/gen/swarm/v1/NetworkPeer.js';
@@ -23,6 +24,7 @@ import { attachedOf } from '../../../rules/networks/attached.js';
 import { dataPathPortOf } from '../../../rules/networks/reserved-ports.js';
 import { getsNoTraffic } from '../../../rules/tasks/canary-traffic.js';
 import { isLost } from '../../../rules/tasks/task.js';
+import { whyOffVolume } from '../../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
@@ -89,8 +91,8 @@ export const isWilling = (task: Task): boolean => isAble(task) && task.desired_s
 const isAble = ({ status, run }: Task): boolean => !run && isReadyForPeers({ status }) && !status.withdrawn;
 
 /**
- * Whether all nodes send new connections to the task. Its node must be up, and must have reported the task since it was
- * last down. The node itself ignores that: it was there all the time, and if the task runs, local clients can use it.
+ * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task
+ * since it was last down. The node itself ignores that: it was there all the time, and if the task runs, local clients can use it.
  *
  * While the host of a node that is down answers, its tasks keep their clients until they are replaced. Some never are,
  * such as a database with its volume. Nobody reports their health, so any other task that serves is the better choice.
@@ -100,7 +102,15 @@ export function isServing(task: Task, view: StoreView): boolean {
   if (!node || !isAble(task) || getsNoTraffic(task, view)) return false;
   const { state, host_reachable } = node.status;
   if (state !== 'down') return isWilling(task) && (host_reachable || !task.status.unheard);
-  return host_reachable && (isWilling(task) || awaitsReplacement(task, view)) && !isServedElsewhere(task, view);
+  const isNeeded = isWilling(task) || awaitsReplacement(task, view);
+  return host_reachable && isNeeded && hasTrueCopies(task, view) && !isServedElsewhere(task, view);
+}
+
+/** Writes would be lost from the moment that other data begins to take the place of the task's. */
+function hasTrueCopies(task: Task, view: StoreView): boolean {
+  const service = view.services.get(task.service_id);
+  if (!service || whyOffVolume(task, service, view)) return false;
+  return !volumesUsedBy(task, view).some((volume) => isRelocating(volume) || isPromoting(volume));
 }
 
 function isServedElsewhere({ service_id }: Task, view: StoreView): boolean {
@@ -190,7 +200,7 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
       mac,
       aliases,
       lasting_names: [],
-      serving: isHostReachable(node),
+      serving: node.status.state !== 'down' || node.status.host_reachable,
       replaced: false,
     };
     records.push({ group: network_id, kind: 'endpoints', value, own: value, isLocal: false });

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { SimClock } from '../../../../lib/clock.js';
-import { makeTask } from '../../../../proto/objects.js';
+import type { VolumeInput } from '../../../../proto/gen/swarm/v1/Volume.js';
+import { makeTask, makeVolume } from '../../../../proto/objects.js';
 import type { Node, Task } from '../../../../proto/types.js';
 import { newNode, web } from '../../../testing/dispatcher.js';
 import { inNetwork, network } from '../../../testing/networks.js';
@@ -76,15 +77,41 @@ test('serving: a task that stays on a node that is down keeps its traffic while 
   assert.equal(isServing(), false);
 });
 
-for (const hasVolume of [false, true])
-  test(`serving: a task ${hasVolume ? 'with a volume loses' : 'keeps'} its traffic before its successor has a node`, async () => {
-    const { store, setTask, setNode, isServing } = await setUp();
-    const mounts = hasVolume ? [{ type: 'volume', source: 'data', target: '/data' } as const] : [];
-    const { spec } = makeTask({ spec: { container_spec: { mounts } } });
-    await setNode('n1', 'down', true);
-    await store.update(() => [inNetwork('next', '', 'pending', [])]);
-    await setTask('old', () => ({ spec, desired_state: 'shutdown' }));
-    assert.equal(isServing(), !hasVolume);
-    await setTask('next', ({ status }) => ({ node_id: 'n3', status: { ...status, state: 'assigned' } }));
-    assert.equal(isServing(), false);
+test('serving: a task that was given up keeps its traffic until its successor has a node', async () => {
+  const { store, setTask, setNode, isServing } = await setUp();
+  await setNode('n1', 'down', true);
+  await store.update(() => [inNetwork('next', '', 'pending', [])]);
+  await setTask('old', () => ({ desired_state: 'shutdown' }));
+  assert.equal(isServing(), true);
+  await setTask('next', ({ status }) => ({ node_id: 'n3', status: { ...status, state: 'assigned' } }));
+  assert.equal(isServing(), false);
+});
+
+test('serving: a task on a node that is down loses its traffic when other data begins to replace its own', async () => {
+  const { store, setTask, setNode, isServing } = await setUp();
+  const { spec } = makeTask({
+    spec: { container_spec: { mounts: [{ type: 'volume', source: 'data', target: '/d' }] } },
   });
+  const data = makeVolume({
+    id: 'data',
+    name: 'data',
+    node_id: 'n1',
+    services: ['web'],
+    has_data: true,
+    survey: 'done',
+  });
+  const setVolume = (change: VolumeInput) =>
+    store.update(({ volumes }) => [
+      { action: 'update', kind: 'volume', object: makeVolume({ ...must(volumes.get('data'), 'data'), ...change }) },
+    ]);
+  await store.update(() => [{ action: 'create', kind: 'volume', object: data }]);
+  await setTask('old', () => ({ spec, service_name: 'web' }));
+  await setNode('n1', 'down', true);
+  assert.equal(isServing(), true);
+  for (const operation of [{ kind: 'restore' }, { kind: 'move', promotion: 'failover' }] as const) {
+    await setVolume({ operation: { ...operation, state: 'running' } });
+    assert.equal(isServing(), false, operation.kind);
+  }
+  await setVolume({ operation: null, node_id: 'n3' });
+  assert.equal(isServing(), false);
+});

@@ -1,5 +1,4 @@
 /** Decides which tasks lose their connections before they have ended (`NetworkEndpoint.replaced`). Pure. */
-import { localVolumes } from '../../../../model/service/local-volumes.js';
 import { isWanted } from '../../../../model/task/state.js';
 import type { Task } from '../../../../proto/types.js';
 import { hasEnded, isAlive, isLost, tasksOfSlot } from '../../../rules/tasks/task.js';
@@ -19,12 +18,9 @@ export function isReplaced(task: Task, view: StoreView): boolean {
   return successors.length === 0 || successors.some((successor) => isAlive(successor, view));
 }
 
-/**
- * Whether the task was given up with its node, and no other node has room for its successor yet. A task with a volume
- * does not count: it is given up for another copy of its data, and must take no more writes.
- */
+/** Whether the task was given up with its node, and no other node can take its successor yet. */
 export const awaitsReplacement = (task: Task, view: StoreView): boolean =>
-  isAbandoned(task, view) && localVolumes(task.spec).length === 0 && !isReplaced(task, view);
+  isAbandoned(task, view) && !isReplaced(task, view);
 
 /** Returns the tasks for which a change of this task, or of its node, may change `isReplaced`. */
 export function abandonedBeside(task: Task, view: StoreView): Task[] {

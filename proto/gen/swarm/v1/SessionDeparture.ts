@@ -22,9 +22,11 @@ export type _swarm_v1_SessionDeparture_Cause = typeof _swarm_v1_SessionDeparture
 export interface SessionDepartureInput {
   'cause'?: (_swarm_v1_SessionDeparture_CauseInput);
   'detail'?: (string);
+  'closed_by_host'?: (boolean);
 }
 
 export interface SessionDeparture {
   'cause': (_swarm_v1_SessionDeparture_Cause);
   'detail': (string);
+  'closed_by_host': (boolean);
 }
