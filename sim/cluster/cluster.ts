@@ -55,6 +55,7 @@ export class Cluster {
     const managers = size?.managers ?? dice.pick([1, 3, 3]);
     const length = size?.hosts ?? dice.between(managers, managers === 1 ? 4 : 5);
     this.hosts = Array.from({ length }, (_, i) => new Host(i + 1, i < managers ? 'manager' : 'worker', world));
+    this.network.dropsProbes = (target) => this.hosts.some(({ ip, dropsProbes }) => ip === target && dropsProbes);
   }
 
   /** The latest committed state. */
@@ -65,12 +66,12 @@ export class Cluster {
   get members(): Host[] {
     return this.hosts.filter(({ id, hasLeft }) => !hasLeft && this.view.nodes.get(id));
   }
-  /** The managers that run. */
+  /** The managers that run. A user gets no answer from a stalled one. */
   get managers(): Manager[] {
-    return this.hosts.flatMap(({ manager }) => manager ?? []);
+    return this.hosts.flatMap(({ manager, isStalled }) => (manager && !isStalled ? manager : []));
   }
   get leader(): Host | undefined {
-    return this.hosts.find(({ manager }) => manager?.standing.leader);
+    return this.hosts.find(({ manager, isStalled }) => !isStalled && manager?.standing.leader);
   }
   /** How often the managers were restored from a backup. */
   get restores(): number {
@@ -81,8 +82,9 @@ export class Cluster {
   isConnected({ id, ip, daemon, engine }: Host): boolean {
     const serving = this.hosts.find(({ addr }) => addr === daemon?.inbox.session?.addr);
     const reaches = (other: Host | undefined): boolean =>
-      other?.manager?.standing.quorum === true && !this.network.isCut(ip, other.ip);
-    return engine.isUp && this.view.nodes.get(id) !== undefined && reaches(serving) && reaches(this.leader);
+      other?.manager?.standing.quorum === true && !other.isStalled && !this.network.isCut(ip, other.ip);
+    const answers = engine.isUp && !engine.isHanging && !daemon?.isStalled;
+    return answers && this.view.nodes.get(id) !== undefined && reaches(serving) && reaches(this.leader);
   }
 
   /**
@@ -135,7 +137,8 @@ export class Cluster {
   }
 
   #certify({ id, ip }: Machine): NodeRole {
-    const signs = (host: Host): boolean => host.manager?.standing.quorum === true && !this.network.isCut(ip, host.ip);
+    const signs = (host: Host): boolean =>
+      host.manager?.standing.quorum === true && !host.isStalled && !this.network.isCut(ip, host.ip);
     if (!this.hosts.some(signs)) throw swarmError('UNREACHABLE', { addr: 'any manager', detail: 'none can sign' });
     const node = this.view.nodes.get(id);
     if (!node) throw swarmError('NODE_REMOVED', { id });

@@ -4,23 +4,76 @@ import type { Cluster } from './cluster.js';
 import type { Host } from './host/host.js';
 import type { Surroundings } from './surroundings.js';
 
+const LONG_HANG: Millis = 40_000;
+/** For how long a daemon or an engine hangs. The second ends just before a node may be given up. */
+const HANGS: readonly Millis[] = [3_000, 9_800, 9_800, LONG_HANG];
+/** The longest time between two slices of a starved manager. */
+const GAPS: readonly Millis[] = [400, 1_000, 2_500];
+
 export class Faults {
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
   /** The faults that last, as the functions that end them. */
   readonly #lasting = new Set<Cancel>();
+  readonly #watchers: (() => void)[] = [];
+  /** The faults that only slow something down, per thousand. Among many others, they could be blamed for nothing. */
+  readonly #slowdownShare: number;
 
   constructor(cluster: Cluster, around: Surroundings) {
     this.#cluster = cluster;
     this.#around = around;
+    this.#slowdownShare = around.dice.pick([0, 250, 850]);
+    for (const host of cluster.hosts) host.hasFirewall = around.dice.chance(300);
+    const firewalled = cluster.hosts.filter(({ hasFirewall }) => hasFirewall);
+    if (firewalled.length > 0) around.trace(`a firewall drops probes of workers on ${listIds(firewalled)}`);
+  }
+
+  /** Calls `watcher` when a fault has begun or ended. */
+  watch(watcher: () => void): void {
+    this.#watchers.push(watcher);
   }
 
   /** Starts a random fault. */
   strike(): void {
-    const { clock, dice, trace } = this.#around;
+    const { dice } = this.#around;
     const { members, leader } = this.#cluster;
     const host = leader && dice.chance(200) ? leader : dice.pick(members);
     if (!host.isOn) return;
+    if (dice.chance(this.#slowdownShare)) this.#slowDown(host);
+    else this.#break(host);
+    this.#notify();
+  }
+
+  #slowDown(host: Host): void {
+    const { dice } = this.#around;
+    const { members, leader } = this.#cluster;
+    const rank = (each: Host): number => (each === leader ? 2 : each.manager ? 1 : 0);
+    const ms = dice.pick(HANGS);
+    switch (dice.int(8)) {
+      case 0:
+      case 1:
+        return void this.stall([host], ms);
+      case 2:
+      case 3: {
+        const hosts = dice.shuffled(members);
+        // Only managers that keep their majority can evict anybody.
+        if (dice.chance(750)) hosts.sort((a, b) => rank(a) - rank(b));
+        const halfOrMost = Math.max(1, Math.floor(members.length / 2) + dice.int(2));
+        return void this.stall(hosts.slice(0, halfOrMost), dice.pick([ms, LONG_HANG]));
+      }
+      case 4:
+      case 5:
+        return void this.hangEngine(host, ms);
+      default: {
+        const managers = members.filter(({ manager }) => manager);
+        const starved = managers.includes(host) && dice.chance(500) ? [host] : managers;
+        return void this.starve(starved, dice.pick(GAPS), dice.pick([5_000, 20_000, 40_000]));
+      }
+    }
+  }
+  #break(host: Host): void {
+    const { clock, dice, trace } = this.#around;
+    const { members } = this.#cluster;
     const { id, engine } = host;
     const managers = members.filter(({ recordedRole }) => recordedRole === 'manager');
     switch (dice.int(12)) {
@@ -44,7 +97,7 @@ export class Faults {
       }
       case 7:
         engine.disconnect();
-        return void this.#lasts(`the engine of ${id} does not answer`, () => host.isOn && engine.connect());
+        return void this.#lasts(`the engine of ${id} refuses connections`, () => host.isOn && engine.connect());
       case 8: {
         const running = engine.containers.filter(({ state }) => state === 'running');
         if (running.length === 0) return;
@@ -93,6 +146,19 @@ export class Faults {
   isolate(host: Host, ms?: Millis): Cancel {
     return this.#lasts(`${host.id} is cut off from all`, this.#cut(host, this.#cluster.hosts), ms);
   }
+  stall(hosts: readonly Host[], ms: Millis): Cancel {
+    const resumes = hosts.flatMap(({ daemon }) => daemon?.stall() ?? []);
+    return this.#lasts(`swarmd is stalled on ${listIds(hosts)}`, () => resumes.forEach((resume) => resume()), ms);
+  }
+  /** `gap`: the longest time between two slices. */
+  starve(hosts: readonly Host[], gap: Millis, ms: Millis): Cancel {
+    const ends = hosts.flatMap(({ daemon }) => daemon?.starve(gap) ?? []);
+    const what = `swarmd waits up to ${gap} ms for the processor on ${listIds(hosts)}`;
+    return this.#lasts(what, () => ends.forEach((end) => end()), ms);
+  }
+  hangEngine({ id, engine }: Host, ms: Millis): Cancel {
+    return this.#lasts(`the engine of ${id} hangs`, engine.hang(), ms);
+  }
 
   end(): void {
     for (const end of [...this.#lasting]) end();
@@ -107,13 +173,23 @@ export class Faults {
   }
   #lasts(what: string, undo: () => unknown, ms: Millis = this.#around.dice.pick([100, 2_000, 20_000])): Cancel {
     const { clock, trace } = this.#around;
-    const end = (): void => void (this.#lasting.delete(end) && undo());
+    const end = (): void => {
+      if (!this.#lasting.delete(end)) return;
+      undo();
+      this.#notify();
+    };
     trace(`fault: ${what} for ${ms} ms`);
     this.#lasting.add(end);
     clock.after(ms, end);
+    this.#notify();
     return () => {
       trace(`no longer: ${what}`);
       end();
     };
   }
+  #notify(): void {
+    for (const watcher of this.#watchers) watcher();
+  }
 }
+
+const listIds = (hosts: readonly Host[]): string => hosts.map(({ id }) => id).join(', ');

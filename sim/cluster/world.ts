@@ -15,11 +15,13 @@ import { rule, Violation } from '../context.js';
 import { Cluster } from './cluster.js';
 import { Faults } from './faults.js';
 import { NodeCalls } from './host/node-calls.js';
+import { recordLines } from './record-lines.js';
 import { checkAddresses } from './rules/addresses.js';
 import { checkClaims, checkRoutes } from './rules/routes.js';
 import { checkAtRest } from './rules/at-rest.js';
 import { NodeRules } from './rules/nodes.js';
 import { ReleaseRules } from './rules/releases.js';
+import { SlownessRules } from './rules/slowness.js';
 import { Ledger } from './rules/ledger.js';
 import { VolumeRules } from './rules/volumes.js';
 import type { Run } from './run.js';
@@ -30,7 +32,7 @@ import { Database } from './users/database.js';
 import { HostAdmin } from './users/host-admin.js';
 import { ReleaseTeam } from './users/release-team.js';
 import { createSite, routeSite } from './users/site-owner.js';
-import { Specs } from './users/specs.js';
+import { isPinned, Specs } from './users/specs.js';
 import { Workload } from './users/workload.js';
 
 /**
@@ -54,6 +56,7 @@ export class ServiceWorld {
   readonly #volumes: VolumeRules;
   readonly #releases: ReleaseRules;
   readonly #nodes: NodeRules;
+  readonly #slowness: SlownessRules;
   readonly #admin: Admin;
   readonly #workload: Workload;
   readonly #hostAdmin: HostAdmin;
@@ -78,7 +81,8 @@ export class ServiceWorld {
     this.#ledger = new Ledger(cluster, around);
     this.#volumes = new VolumeRules(cluster);
     this.#releases = new ReleaseRules(around.trace);
-    this.#nodes = new NodeRules(cluster, around);
+    this.#slowness = new SlownessRules(cluster, this.#faults, around, isPinned);
+    this.#nodes = new NodeRules(cluster, this.#slowness.history, around);
     const calls: NodeCalls = new NodeCalls(cluster, around, this.#ledger);
     const hasVolumes = around.dice.chance(667);
     const restores = hasVolumes && around.dice.chance(500);
@@ -94,7 +98,7 @@ export class ServiceWorld {
 
   get counts(): Record<string, number> {
     const starts = this.#cluster.hosts.flatMap(({ engine }) => engine.calls.filter((call) => call === 'start')).length;
-    const parts = [this.#nodes, this.#hostAdmin, this.#ledger, this.#owner, this.#releases];
+    const parts = [this.#nodes, this.#slowness, this.#hostAdmin, this.#ledger, this.#owner, this.#releases];
     return parts.reduce((all, { counts }) => ({ ...all, ...counts }), { starts });
   }
 
@@ -144,10 +148,7 @@ export class ServiceWorld {
   #act(): void {
     const { dice } = this.around;
     const { managers } = this.#cluster;
-    if (managers.length === 0 || dice.chance(330)) {
-      this.#faults.strike();
-      return this.#nodes.noteFaults();
-    }
+    if (managers.length === 0 || dice.chance(330)) return this.#faults.strike();
     if (dice.chance(50)) return this.#hostAdmin.act();
     if (this.#database && dice.chance(450))
       return !this.#database.isBusy && dice.chance(700) ? this.#database.act() : this.#owner.act();
@@ -197,6 +198,7 @@ export class ServiceWorld {
     for (let left = ms; left > 0; left -= 1_000) {
       await this.#run.advance(Math.min(left, 1_000));
       await this.#hostAdmin.whileTimeStands();
+      this.#slowness.look();
       this.#nodes.look();
       this.#volumes.look();
       this.#ledger.look();
@@ -209,8 +211,10 @@ export class ServiceWorld {
   }
   #checkCommit(commit: Commit, view: StoreView): void {
     this.#run.countCommit(this.#cluster);
+    if (this.around.showsLogs) recordLines(commit).forEach(this.around.trace);
     checkAddresses(commit, view);
     checkClaims(commit, view);
+    this.#slowness.noteCommit(commit);
     this.#nodes.noteCommit(commit);
     this.#ledger.noteCommit(commit);
     this.#volumes.noteCommit(commit, view);

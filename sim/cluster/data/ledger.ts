@@ -25,7 +25,7 @@ export interface Writer {
 export class Ledger {
   readonly name: string;
   /** `losses`: how often the user has given up confirmed writes. */
-  readonly counts = { confirmed: 0, losses: 0 };
+  readonly counts = { confirmed: 0, 'confirmed while stranded': 0, losses: 0 };
   /** Of the last write that is owed. */
   last: { host: Host; at: Millis } | undefined;
   readonly #around: Surroundings;

@@ -8,13 +8,15 @@ import type { Host } from '../host/host.js';
 import { NodeCalls } from '../host/node-calls.js';
 import { dataOf } from '../postgres/programs.js';
 import type { Servers } from '../postgres/servers.js';
+import { recordLines } from '../record-lines.js';
+import { SlownessRules } from '../rules/slowness.js';
 import type { Run } from '../run.js';
 import type { Surroundings } from '../surroundings.js';
 import { HostAdmin } from '../users/host-admin.js';
 import { Consents } from './consents.js';
 import { Contacts } from './contacts.js';
 import { Ledger } from './ledger.js';
-import { recordLines } from './record-lines.js';
+import { DatabaseNames } from './names.js';
 import { DB, drawSetup, type Setup } from './stack.js';
 
 export class Site {
@@ -23,9 +25,11 @@ export class Site {
   readonly cluster: Cluster;
   readonly calls: NodeCalls;
   readonly faults: Faults;
+  readonly slowness: SlownessRules;
   readonly hostAdmin: HostAdmin;
   readonly contacts: Contacts;
   readonly consents: Consents = new Consents(this);
+  readonly names: DatabaseNames = new DatabaseNames(this);
   readonly ledgers: ReadonlyMap<string, Ledger>;
 
   constructor(run: Run) {
@@ -40,6 +44,7 @@ export class Site {
           run.judge(() => {
             run.countCommit(this.cluster);
             if (around.showsLogs) recordLines(commit).forEach(around.trace);
+            this.slowness.noteCommit(commit);
           }),
         onAssignments: (host, assignments) => this.contacts.noteAssignments(host, assignments),
       },
@@ -47,6 +52,8 @@ export class Site {
     );
     this.calls = new NodeCalls(this.cluster, around, this.consents);
     this.faults = new Faults(this.cluster, around);
+    // All services of the stack are bound to their volumes.
+    this.slowness = new SlownessRules(this.cluster, this.faults, around, () => true);
     this.hostAdmin = new HostAdmin(this.cluster, around, () => undefined);
     this.contacts = new Contacts(this.cluster, around.clock);
     this.ledgers = new Map(this.setup.volumes.map((name) => [name, new Ledger(name, this.contacts, around)]));

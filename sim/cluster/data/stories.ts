@@ -34,6 +34,19 @@ const losePrimary: Story = async (site, user) => {
   back();
 };
 
+/** The primary runs on. Without a standby that can take over, it is stranded, and may then lose its power too. */
+const hangPrimary: Story = async (site) => {
+  const { faults, around, primary, standby } = site;
+  const standbyBack = standby !== primary && around.dice.chance(400) ? lose(site, standby) : undefined;
+  if (standbyBack) await site.wait(DOWN);
+  const resume = around.dice.chance(500) ? faults.stall([primary], LONG) : faults.hangEngine(primary, LONG);
+  await site.wait(9_000, 2 * DOWN, 2 * DOWN);
+  standbyBack?.();
+  if (around.dice.chance(300)) faults.turnOff(primary, DOWN);
+  await site.wait(100, 10_000);
+  resume();
+};
+
 const changePrimary: Story = (site, user) => site.around.dice.pick([switchOver, losePrimary])(site, user);
 
 /** The standby returns, and lacks what the primary has confirmed alone. */
@@ -205,6 +218,8 @@ const collide: Story = async (site, user) => {
 export const STORIES: readonly Story[] = [
   ...[switchOver, losePrimary, loseBoth, loseBoth, removePrimary, putFileBack, moveByHand, putSnapshotBack],
   ...[
+    hangPrimary,
+    hangPrimary,
     setAvailability,
     rebootBoth,
     redeploy,

@@ -36,10 +36,10 @@ export class DataWorld {
   }
 
   get counts(): Record<string, number> {
-    const { consents, servers, calls, hostAdmin } = this.#site;
+    const { consents, servers, calls, hostAdmin, slowness } = this.#site;
     const { base, dump, set } = calls.vault.counts;
     const backups = { 'base backups': base, dumps: dump, sets: set, 'WAL parts': calls.archive.counts.parts };
-    const parts = [this.#site.ledgerOf(DB), consents, servers, hostAdmin, this.#user];
+    const parts = [this.#site.ledgerOf(DB), consents, servers, hostAdmin, slowness, this.#user];
     return parts.reduce((all, { counts }) => ({ ...all, ...counts }), backups);
   }
 
@@ -57,9 +57,11 @@ export class DataWorld {
       while (!state.isOver) {
         await this.#run.advance(TICK);
         await site.hostAdmin.whileTimeStands();
+        site.slowness.look();
         site.contacts.look();
         site.consents.look();
         writeEverywhere(site);
+        site.names.look();
       }
     } finally {
       undo();

@@ -1,4 +1,7 @@
-/** The stack's clients. They reach every container that runs, also on a host that is cut off. */
+/**
+ * The stack's clients. They reach every container that runs, also on a host that is cut off or hangs. That includes
+ * whatever a name leads to, and a connection that is older than the name's records.
+ */
 import { TASK_LABEL } from '../../../engine/labels.js';
 import { dataOf } from '../postgres/programs.js';
 import { hasFreeConnection } from '../postgres/servers.js';
@@ -24,9 +27,10 @@ function commitRows(site: Site): void {
     const { host, container, copy, volume } = primary;
     if (volume !== DB || dataOf(primary).isStandby || !hasFreeConnection(primary)) continue;
     const [row, taskId = ''] = [ledger.newWrite(), container.labels[TASK_LABEL]];
-    servers.commit(primary, row, around.dice.pick(BYTES), () =>
-      ledger.noteConfirmed(row, { host, taskId, writes: copy.writes }),
-    );
+    servers.commit(primary, row, around.dice.pick(BYTES), () => {
+      ledger.noteConfirmed(row, { host, taskId, writes: copy.writes });
+      if (site.names.isReachedWhileStranded(primary)) ledger.counts['confirmed while stranded']++;
+    });
   }
 }
 

@@ -1,6 +1,6 @@
 /** One start of `swarmd`: the real agent, the real manager, and the real steps between the two roles. */
 import { Agent } from '../../../agent/agent.js';
-import { sleep } from '../../../lib/clock.js';
+import { sleep, type Cancel, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Log } from '../../../lib/log.js';
@@ -14,6 +14,7 @@ import { testCipher } from '../../../raft/testing/cipher.js';
 import type { Party } from '../net/connection.js';
 import { agentTransport, managerTransport } from '../net/transport.js';
 import type { Staged } from './disk.js';
+import { createEngineClient } from './engine-client.js';
 import { Inbox } from './inbox.js';
 import { daemonLog } from './log.js';
 import { PORT, type Machine } from './machine.js';
@@ -24,6 +25,9 @@ import { driverOptions, projectMounts, volumeWork } from './volume-work.js';
 
 /** The simulated disks seal nothing. */
 const KEYS = { cipher: testCipher(), lockWith: () => Promise.resolve(false) };
+
+/** For how long a starved daemon has the processor at a time. */
+const SLICE: readonly [Millis, Millis] = [1, 20];
 
 export class Daemon {
   readonly inbox: Inbox;
@@ -39,6 +43,8 @@ export class Daemon {
   readonly #roles: RoleReconciler;
   readonly #agent: Agent;
   readonly #stopping = new AbortController();
+  #stalls = 0;
+  #starvations = 0;
 
   constructor(host: Machine) {
     const { around, network, listeners } = host.world;
@@ -53,6 +59,13 @@ export class Daemon {
     this.#agent = this.#newAgent();
   }
 
+  get isStalled(): boolean {
+    return this.#stalls > 0;
+  }
+  get isStarved(): boolean {
+    return this.#starvations > 0;
+  }
+
   /** With a seed, it founds the cluster. */
   async start(seed?: readonly StoreChange[]): Promise<void> {
     if (seed) await this.#openManager({ kind: 'found', seed });
@@ -61,6 +74,7 @@ export class Daemon {
   }
   /** Ends in good order, as for an upgrade. */
   async stop(): Promise<void> {
+    await this.#process.receive(Promise.resolve());
     this.#stopping.abort();
     await this.#roles.stop();
     await this.#agent.stop('restart');
@@ -73,17 +87,48 @@ export class Daemon {
     void this.#agent.stop(); // only takes its listeners out of the engine
   }
 
+  /** As SIGSTOP. Call the result once, for SIGCONT. */
+  stall(): Cancel {
+    const resume = this.#process.suspend();
+    this.#stalls++;
+    return () => {
+      this.#stalls--;
+      resume();
+    };
+  }
+  /** Gives it the processor only in short slices, which are up to `gap` apart. Call the result once to end that. */
+  starve(gap: Millis): Cancel {
+    const { clock, dice } = this.#host.world.around;
+    let resume: Cancel;
+    let cancelTimer: Cancel;
+    const preempt = (): void => {
+      resume = this.#process.suspend();
+      cancelTimer = clock.after(dice.span(gap / 2, gap), () => {
+        resume();
+        cancelTimer = clock.after(dice.span(...SLICE), preempt);
+      });
+    };
+    preempt();
+    this.#starvations++;
+    return () => {
+      this.#starvations--;
+      cancelTimer();
+      resume();
+    };
+  }
+
   #newAgent(): Agent {
     const host = this.#host;
     const process = this.#process;
     const start = { name: newId(this.#shared.random), isCopy: false };
+    const storage = { disk: host.disk, engine: createEngineClient(host.engine, process) };
     return new Agent({
       ...this.#shared,
       nodeId: host.id,
       bootId: host.bootId,
       transport: this.inbox.tap(agentTransport(this.#party, start)),
       managers: () => (this.manager ? [...new Set([...host.managers, host.addr])] : host.managers),
-      engine: process.reach(host.engine),
+      engine: storage.engine,
       commands: process.reach(host.kernel),
       databases: (path) => process.reach(host.databases(path)),
       journalStorage: () => process.reach(host.journal),
@@ -91,9 +136,9 @@ export class Daemon {
       tunnels: () => ({
         open: () => undefined,
         close: () => undefined,
-        volumeWork: process.reach(volumeWork(host)),
-        driverOptions: process.reach(driverOptions(host)),
-        projectMounts: process.reach(projectMounts(host)),
+        volumeWork: process.reach(volumeWork(storage)),
+        driverOptions: process.reach(driverOptions(storage)),
+        projectMounts: process.reach(projectMounts(storage)),
       }),
       probes: host.checks.probes,
       meter: steadyMeter(host.engine, process.clock),

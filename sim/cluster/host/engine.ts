@@ -1,11 +1,12 @@
 /** An engine whose containers have volumes on the host's disk. */
 import type { ContainerConfig, Created } from '../../../agent/engine/engine.js';
 import { FakeEngine } from '../../../agent/testing/fake-engine.js';
-import type { Clock } from '../../../lib/clock.js';
+import type { Cancel, Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { POSTGRES_IMAGE } from '../postgres/files.js';
 import { IMAGES } from '../users/specs.js';
 import type { Disk } from './disk.js';
+import { EventLoop } from './event-loop.js';
 
 interface Options {
   clock: Clock;
@@ -43,16 +44,22 @@ export class DiskEngine extends FakeEngine {
   readonly driverVolumes = new Set<string>();
   /** What each container has got so far, also those that are removed. */
   readonly created: { config: ContainerConfig; driverVolumes: string[] }[] = [];
+  /** Only its clients wait for it. Containers run on while it is suspended. */
+  readonly loop: EventLoop;
   readonly #options: Options;
   #isUp = true;
 
   constructor(options: Options) {
     super({ clock: options.clock, images: { ...IMAGES, [POSTGRES_IMAGE]: {} } });
     this.#options = options;
+    this.loop = new EventLoop(options.clock);
   }
 
   get isUp(): boolean {
     return this.#isUp;
+  }
+  get isHanging(): boolean {
+    return this.loop.isSuspended;
   }
   /** Returns the containers that have the volume, in any state. */
   usersOf(name: string): FakeEngine['containers'] {
@@ -62,6 +69,10 @@ export class DiskEngine extends FakeEngine {
     return this.usersOf(name).some(({ state }) => state === 'running');
   }
 
+  /** As SIGSTOP: its connections stay open, and it answers nothing until this is cancelled. */
+  hang(): Cancel {
+    return this.loop.suspend();
+  }
   override connect(): void {
     this.#isUp = true;
     super.connect();

@@ -30,6 +30,9 @@ export class EventLoop {
   get isAlive(): boolean {
     return this.#isAlive;
   }
+  get isSuspended(): boolean {
+    return this.#suspensions > 0;
+  }
 
   /** Handles an input now, or when the process continues. Drops it if the process has ended. */
   handle(input: () => void): void {
@@ -64,7 +67,7 @@ export class EventLoop {
    * promises that a callback wakes continue before the next callback.
    */
   #catchUp(): void {
-    if (this.#suspensions > 0) return;
+    if (this.isSuspended) return;
     this.#isBehind = false;
     for (const backlog of [this.#timers, this.#inputs])
       for (const callback of backlog.splice(0)) atEndOfTurn(() => this.#run(callback, backlog));

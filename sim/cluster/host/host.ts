@@ -13,6 +13,9 @@ export class Host extends Machine {
   get manager(): Manager | undefined {
     return this.daemon?.manager;
   }
+  get isStalled(): boolean {
+    return this.daemon?.isStalled === true;
+  }
   get hasLeft(): boolean {
     return this.#hasLeft;
   }

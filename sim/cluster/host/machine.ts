@@ -45,6 +45,8 @@ export class Machine {
   kernel: FakeHost;
   /** "": its node reports none, and so cannot be rebooted by the managers. */
   bootId = '';
+  /** Its firewall drops connections to the cluster port while it is a worker. */
+  hasFirewall = false;
   readonly checks = new FakeProbes();
   /** Ids of the tasks whose secrets are in its tmpfs. */
   readonly filesOfTasks = new Set<string>();
@@ -74,6 +76,9 @@ export class Machine {
   }
   get isOn(): boolean {
     return this.#isOn;
+  }
+  get dropsProbes(): boolean {
+    return this.hasFirewall && this.recordedRole === 'worker';
   }
   /** The addresses of containers to which this host sends new connections. */
   backends(): string[] {

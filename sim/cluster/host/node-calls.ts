@@ -3,6 +3,7 @@ import { getEventListeners } from 'node:events';
 import { must } from '../../../lib/assert.js';
 import { sleep, type Millis } from '../../../lib/clock.js';
 import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
 import type { CallNode } from '../../../manager/access/tunnels/node-calls.js';
 import type { CallName, RequestOf, ResultOf } from '../../../model/volume/calls/calls.js';
 import type { Cluster } from '../cluster.js';
@@ -22,6 +23,8 @@ import { BYTES, Vault } from './vault.js';
 
 /** For a request to arrive, and again for its answer. */
 const DELAYS = [2, 2, 5, 20, 50, 500];
+/** How often a call looks whether its node still hangs. */
+const POLL: Millis = 100;
 /** They would fill the trace. */
 const FREQUENT = ['volume-survey', 'archive-command'];
 
@@ -76,10 +79,18 @@ export class NodeCalls {
       if (!host || !daemon?.inbox.session || !isReached())
         throw swarmError('NODE_AWAY', { node, why: 'it does not answer' });
       if (!host.engine.isUp) throw swarmError('ENGINE_UNREACHABLE', { addr: node, detail: 'connection refused' });
+      const waitWhileHanging = async (): Promise<void> => {
+        for (let waited = 0; isReached() && (daemon.isStalled || host.engine.isHanging); waited += POLL) {
+          if (waited >= limits.node_call_silence_ms) throw swarmError('NODE_CALL_BROKEN', { node, detail: 'silent' });
+          await sleep(clock, POLL, options.signal);
+        }
+        if (!isReached()) throw swarmError('NODE_CALL_BROKEN', { node, detail: 'the answer ended early' });
+      };
+      await waitWhileHanging();
       if (!FREQUENT.includes(name)) trace(`call: ${name} on ${node} ${JSON.stringify(request).slice(0, 100)}`);
       const work = async (...times: Millis[]): Promise<void> => {
         await sleep(clock, dice.pick(times), options.signal);
-        if (!isReached()) throw swarmError('NODE_CALL_BROKEN', { node, detail: 'the answer ended early' });
+        await waitWhileHanging();
       };
       const result = await this.#handle(name, request, host, { ...options, work });
       await work(...DELAYS);

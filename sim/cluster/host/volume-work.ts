@@ -7,8 +7,10 @@ import { mayBeReproducible } from '../../../model/project/mounts.js';
 import { isSameCopy } from '../../../model/volume/marks.js';
 import type { Machine } from './machine.js';
 
+type Storage = Pick<Machine, 'disk' | 'engine'>;
+
 /** The real one finds a volume through the engine. */
-export const volumeWork = ({ disk, engine }: Machine): Tunnels['volumeWork'] => ({
+export const volumeWork = ({ disk, engine }: Storage): Tunnels['volumeWork'] => ({
   check: async (name, { mustExist = false, mark } = {}) => {
     if (!mustExist) return;
     await engine.ping();
@@ -22,7 +24,7 @@ export const volumeWork = ({ disk, engine }: Machine): Tunnels['volumeWork'] => 
 });
 
 /** A project's files are no writes, so the disk only notes that a volume has got them. */
-export const projectMounts = ({ disk, engine }: Machine): TaskProjectMounts => ({
+export const projectMounts = ({ disk, engine }: Storage): TaskProjectMounts => ({
   wanted: { assign: () => Promise.resolve(), running: () => Promise.resolve() },
   prepare: (_task, { mounts }) => Promise.resolve({ mounts, files: [] }),
   beforeStart: async (_task, { project_mounts }) => {
@@ -40,7 +42,7 @@ export const projectMounts = ({ disk, engine }: Machine): TaskProjectMounts => (
 });
 
 /** No simulated user changes the options of a volume. */
-export const driverOptions = ({ engine }: Machine): TaskMounts => ({
+export const driverOptions = ({ engine }: Storage): TaskMounts => ({
   mountFor: (mount) => Promise.resolve(mount),
   beforeStart: () => Promise.resolve(),
   hasDriver: (name) => Promise.resolve(engine.driverVolumes.has(name)),

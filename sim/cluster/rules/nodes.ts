@@ -16,11 +16,10 @@ import type { Cluster } from '../cluster.js';
 import type { Host } from '../host/host.js';
 import type { Surroundings } from '../surroundings.js';
 import { addressesOf } from './addresses.js';
+import { WELL, type HostHistory } from './host-history.js';
 
 /** How long a connected node may keep what it should no longer have. After this time, a task stops in any case. */
 const LAG: Millis = limits.endpoint_withdrawal_ms;
-/** A node that has been well for so long has found a manager, whatever has happened to the others. */
-const WELL: Millis = 15_000;
 
 /** A node may be this far from its last heartbeat, and still seem connected. */
 const UNNOTICED: Millis = 3_000;
@@ -38,10 +37,7 @@ export class NodeRules {
   readonly counts = { withdrawals: 0, secrets: 0, downs: 0, roles: 0, removals: 0 };
   readonly #cluster: Cluster;
   readonly #around: Surroundings;
-  /** When each host last had a fault, or a cut to any other. */
-  readonly #troubled = new Map<Host, Millis>();
-  /** When each host last could not reach the manager of its session. */
-  readonly #cutOff = new Map<Host, Millis>();
+  readonly #history: HostHistory;
   /** By the node's id: when it was last seen well and connected, with its present `down_after`. */
   readonly #attended = new Map<string, Millis>();
   /** Since when connected hosts have had what they should not have, by its description. */
@@ -51,34 +47,18 @@ export class NodeRules {
   /** By the task's id: when it became unwanted while it ran, until its node is told. */
   readonly #stopping = new Map<string, Millis>();
 
-  constructor(cluster: Cluster, around: Surroundings) {
+  constructor(cluster: Cluster, history: HostHistory, around: Surroundings) {
     this.#cluster = cluster;
     this.#around = around;
-    cluster.network.watch(() => this.noteFaults());
+    this.#history = history;
   }
   get #now(): Millis {
     return this.#around.clock.monotonic();
   }
 
-  /** Call it after each fault. */
-  noteFaults(): void {
-    const { hosts, network } = this.#cluster;
-    for (const host of hosts) {
-      const unreachable = hosts.filter(({ ip }) => network.isCut(host.ip, ip));
-      const isUnwell =
-        !host.daemon ||
-        !host.engine.networks ||
-        host.kernel.paused !== undefined ||
-        (host.engine.latency.list ?? 0) > 1;
-      if (isUnwell || unreachable.some(({ isOn }) => isOn)) this.#troubled.set(host, this.#now);
-      if (unreachable.some(({ addr }) => addr === host.daemon?.inbox.session?.addr)) this.#cutOff.set(host, this.#now);
-    }
-  }
-
-  /** Call it when the store has gone back to a backup. All nodes must find their manager then. */
+  /** Call it when the store has gone back to a backup. */
   noteRestore(): void {
     this.#stopping.clear();
-    for (const host of this.#cluster.hosts) this.#troubled.set(host, this.#now);
   }
 
   noteCommit({ events }: Commit): void {
@@ -116,7 +96,6 @@ export class NodeRules {
     const { view, members } = this.#cluster;
     const before = this.#overdue;
     this.#overdue = new Map();
-    this.noteFaults();
     const live = [...view.tasks.values()].filter(({ status }) => !isTerminal(status.state));
     const wanted = new Map(
       live.flatMap((task) => (isUnwanted(task) ? [] : addressesOf(task).map((each) => [each, task]))),
@@ -124,7 +103,8 @@ export class NodeRules {
     for (const host of members) {
       const connected = this.#connectedSince(host);
       if (connected === Infinity) continue;
-      if (this.#now - (this.#troubled.get(host) ?? 0) >= WELL) this.#attended.set(host.id, this.#now);
+      const { broken, hanging } = this.#history.get(host);
+      if (Math.min(broken.falseFor, hanging.falseFor) >= WELL) this.#attended.set(host.id, this.#now);
       const limit = (name: string, what: string): void => {
         const since = Math.max(before.get(what) ?? this.#now, connected);
         this.#overdue.set(what, since);
@@ -144,19 +124,12 @@ export class NodeRules {
   /** Returns since when the host has had its session, with an open way to that manager. Infinity: it has none. */
   #connectedSince(host: Host): Millis {
     const { session } = host.daemon?.inbox ?? {};
-    const manager = this.#cluster.hosts.find(({ addr }) => addr === session?.addr);
-    if (!session || !manager?.manager || this.#cluster.network.isCut(host.ip, manager.ip)) return Infinity;
-    return Math.max(session.since, this.#cutOff.get(host) ?? 0);
+    const { detached } = this.#history.get(host);
+    return !session || detached.isTrue ? Infinity : Math.max(session.since, this.#now - detached.falseFor);
   }
 
   #checkDown({ id, spec, status }: Node): void {
-    const why = status.message;
-    const host = this.#cluster.members.find((each) => each.id === id);
-    // The node of a host that has left is not alive.
-    const well = host ? this.#now - (this.#troubled.get(host) ?? 0) : 0;
     this.counts.downs++;
-    this.#around.trace(`${id} is down: ${why}`);
-    rule(well < WELL, 'no live node is down', () => `${id} has been well for ${Math.round(well)} ms: ${why}`);
     if (nodeReason(status) !== 'no_heartbeat') return;
     const away = this.#now - (this.#attended.get(id) ?? -Infinity);
     const isEarly = away + UNNOTICED < nanosToMillis(spec.down_after ?? 0);
@@ -165,6 +138,7 @@ export class NodeRules {
 
   #checkStop(taskId: string): void {
     const { view, members } = this.#cluster;
+    this.#history.update();
     const [since, task] = [this.#stopping.get(taskId), view.tasks.get(taskId)];
     this.#stopping.delete(taskId);
     if (since === undefined || task?.status.state !== 'running' || task.networks.length === 0) return;
@@ -204,6 +178,9 @@ function hasClients(host: Host, networkId: string, view: StoreView): boolean {
   );
 }
 
-/** A node that counts as down may go on using its own tasks. */
-const mayServe = (task: Task | undefined, host: Host, view: StoreView): boolean =>
-  task !== undefined && (task.node_id === host.id || view.nodes.get(task.node_id)?.status.state === 'ready');
+/** A node that counts as down may go on using its own tasks. So may others, until its host no longer answers. */
+function mayServe(task: Task | undefined, host: Host, view: StoreView): boolean {
+  if (!task) return false;
+  const status = view.nodes.get(task.node_id)?.status;
+  return task.node_id === host.id || status?.state === 'ready' || status?.host_reachable === true;
+}

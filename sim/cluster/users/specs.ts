@@ -6,7 +6,7 @@ import { isJob } from '../../../model/service/mode.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { RouteInput } from '../../../proto/gen/swarm/v1/Route.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import type { Dice } from '../../dice.js';
 
 /** The only volume whose services choose `empty`. All others wait for their data. */
@@ -203,6 +203,10 @@ export class Specs {
 }
 
 const takesMany = (source: string): boolean => source === PER_SLOT || source === UPLOADS;
+
+/** Whether the task waits for the node that has its data. With several replicas, the database has a copy on each. */
+export const isPinned = ({ spec }: Task): boolean =>
+  spec.container_spec.mounts.some(({ source }) => ![LOOSE, SEEDED_FOLDER, DATA].includes(source));
 
 export const nodesIn = (view: StoreView): number => [...view.nodes.values()].length;
 /** Such a service has room for one task on each node. */
