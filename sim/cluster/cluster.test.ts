@@ -3,24 +3,31 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { renderOutcome, renderTally } from './report.js';
-import { sweepClusters } from './sweep.js';
+import { sweepClusters, type Tally } from './sweep.js';
 import { simulateCluster } from './simulate.js';
 
-const SEEDS = 6;
+/** More than the least number run only until the rules have had something to check. */
+const SEEDS = { min: 6, max: 40 };
 const SECONDS = 60;
 
-test(`sim: in ${SEEDS} clusters, everything runs as requested after the faults end`, async () => {
+function hasMuchHappened({ seeds, counts }: Tally): boolean {
+  const { starts = 0, withdrawals, secrets, downs, roles, writes, succeeded } = counts;
+  return (
+    seeds >= SEEDS.min && starts > 10 * seeds && [withdrawals, secrets, downs, roles, writes, succeeded].every(Boolean)
+  );
+}
+
+test(`sim: in ${SEEDS.min} clusters, everything runs as requested after the faults end`, async () => {
   const failures: string[] = [];
   const tally = await sweepClusters(
-    { first: 1, seeds: SEEDS, seconds: SECONDS, jobs: 1, failuresMax: 3, world: 'services' },
+    { first: 1, seeds: SEEDS.max, seconds: SECONDS, jobs: 1, failuresMax: 3, world: 'services' },
     (outcome) => {
       if (outcome.failure) failures.push(renderOutcome(outcome, SECONDS));
     },
+    hasMuchHappened,
   );
   assert.deepEqual(failures, []);
-  const { starts = 0, withdrawals, secrets, downs, roles, writes, succeeded } = tally.counts;
-  const muchHappens = starts > 10 * SEEDS && [withdrawals, secrets, downs, roles, writes, succeeded].every(Boolean);
-  assert.ok(muchHappens, renderTally(tally));
+  assert.ok(hasMuchHappened(tally), renderTally(tally));
 });
 
 test('sim: the seed of a cluster replays exactly', async () => {

@@ -19,12 +19,13 @@ export class Tally {
 }
 
 /**
- * Runs the seeds in their order, until `failuresMax` have failed. Calls `onOutcome` after each. Rejects if a worker
+ * Runs the seeds in their order, until `failuresMax` have failed or `isEnough`. Calls `onOutcome` after each. Rejects if a worker
  * fails.
  */
 export async function sweepClusters(
   { first, seeds, seconds, jobs, failuresMax, world }: Sweep & Pick<Settings, 'world'>,
   onOutcome: (outcome: Outcome, tally: Tally) => void,
+  isEnough: (tally: Tally) => boolean = () => false,
 ): Promise<Tally> {
   const tally = new Tally();
   let next = first;
@@ -36,7 +37,7 @@ export async function sweepClusters(
         resourceLimits,
       });
       const feed = (): void => {
-        if (next < first + seeds && tally.failed.length < failuresMax) worker.postMessage(next++);
+        if (next < first + seeds && tally.failed.length < failuresMax && !isEnough(tally)) worker.postMessage(next++);
         else void worker.terminate();
       };
       worker.on('message', (outcome: Outcome) => {
