@@ -2,6 +2,7 @@
 import type { ClusterMutation } from './cluster-mutation.js';
 import { dataMutations } from './data.js';
 import { directoryMutations } from './directories.js';
+import { slownessMutations } from './slowness.js';
 
 const LEDGER = [
   'no start without the data',
@@ -119,8 +120,8 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'gives proxies tasks that do not serve',
     file: 'manager/cluster/sessions/networks/route-records.ts',
-    find: 'isServing(task, view)',
-    replace: 'true',
+    find: '!isServing(task, view) || awaitsPort(task)',
+    replace: 'awaitsPort(task)',
     seed: 15,
   },
   {
@@ -140,7 +141,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
   {
     title: 'keeps its agents while it is cut off from the leader',
     file: 'manager/cluster/sessions/uplink.ts',
-    find: 'this.#patience + 2 * delay()',
+    find: 'this.#patience * this.#slowdown + 2 * delay()',
     replace: 'Infinity',
     seed: 215,
   },
@@ -204,6 +205,7 @@ export const clusterMutations: readonly ClusterMutation[] = [
     replace: 'isReproducible(task, spec, name)',
     seed: 31,
   },
+  ...slownessMutations,
   ...dataMutations,
   ...directoryMutations,
 ];
