@@ -18,6 +18,8 @@ export class Faults {
   readonly #watchers: (() => void)[] = [];
   /** The faults that only slow something down, per thousand. Among many others, they could be blamed for nothing. */
   readonly #slowdownShare: number;
+  /** No random fault begins before this time. */
+  #quietUntil: Millis = 0;
 
   constructor(cluster: Cluster, around: Surroundings) {
     this.#cluster = cluster;
@@ -35,8 +37,9 @@ export class Faults {
 
   /** Starts a random fault. */
   strike(): void {
-    const { dice } = this.#around;
+    const { clock, dice } = this.#around;
     const { members, leader } = this.#cluster;
+    if (clock.monotonic() < this.#quietUntil) return;
     const host = leader && dice.chance(200) ? leader : dice.pick(members);
     if (!host.isOn) return;
     if (dice.chance(this.#slowdownShare)) this.#slowDown(host);
@@ -45,7 +48,7 @@ export class Faults {
   }
 
   #slowDown(host: Host): void {
-    const { dice } = this.#around;
+    const { clock, dice } = this.#around;
     const { members, leader } = this.#cluster;
     const rank = (each: Host): number => (each === leader ? 2 : each.manager ? 1 : 0);
     const ms = dice.pick(HANGS);
@@ -59,7 +62,10 @@ export class Faults {
         // Only managers that keep their majority can evict anybody.
         if (dice.chance(750)) hosts.sort((a, b) => rank(a) - rank(b));
         const halfOrMost = Math.max(1, Math.floor(members.length / 2) + dice.int(2));
-        return void this.stall(hosts.slice(0, halfOrMost), dice.pick([ms, LONG_HANG]));
+        const isLeftAlone = dice.chance(500);
+        // Nearly any further fault would put the evictions off until the stall is over.
+        if (isLeftAlone) this.#quietUntil = clock.monotonic() + LONG_HANG;
+        return void this.stall(hosts.slice(0, halfOrMost), isLeftAlone ? LONG_HANG : ms);
       }
       case 4:
       case 5:

@@ -14,6 +14,8 @@ import { WELL, type HostHistory } from './host-history.js';
 
 /** By then, punctual managers know that a node is silent, even if they have lost sight of it first. */
 const NOTICED: Millis = 7_000;
+/** The same while they still allow for their own lateness. */
+const NOTICED_LATE: Millis = 12_000;
 /** Managers that were late allow for that for so long. */
 const LATENESS_MEMORY: Millis = 25_000;
 /** Until a host that is off is down: if it has the only fault, and otherwise. */
@@ -64,6 +66,10 @@ export class FailureDetectionRules {
   }
 
   /** For how long one leader has led, with managers that are punctual. */
+  get #punctualFor(): Millis {
+    return Math.min(this.#history.leaderless.falseFor, this.#history.lateManagers.falseFor);
+  }
+  /** The same, with managers that no longer allow for lateness. */
   get #calmFor(): Millis {
     const { leaderless, lateManagers } = this.#history;
     return Math.min(leaderless.falseFor, lateManagers.falseFor - LATENESS_MEMORY);
@@ -99,9 +105,8 @@ export class FailureDetectionRules {
     const [now, last] = [this.#around.clock.monotonic(), this.#lastEviction];
     this.counts['hung daemons evicted']++;
     this.#lastEviction = { id, at: now };
-    const { leaderless, lateManagers } = this.#history;
     // A new leader does not know of earlier evictions, and a late one may commit long after its verdict.
-    const punctualFor = Math.min(leaderless.falseFor, lateManagers.falseFor);
+    const punctualFor = this.#punctualFor;
     const gap = now - last.at;
     rule(
       gap >= EVICTION_INTERVAL - COMMIT || punctualFor < gap + COMMIT,
@@ -118,13 +123,16 @@ export class FailureDetectionRules {
   }
 
   #checkAssignment({ id, node_id, service_name }: Task): void {
-    const silentFor = (host: Host): Millis => Math.min(this.#history.get(host).silent.trueFor, this.#calmFor);
+    const isNoticed = (host: Host): boolean => {
+      const silentFor = this.#history.get(host).silent.trueFor;
+      return Math.min(silentFor, this.#calmFor) > NOTICED || Math.min(silentFor, this.#punctualFor) > NOTICED_LATE;
+    };
     // A daemon that was stopped in good order is expected back, whatever happens to its host then.
     const hadStopped = (host: Host): boolean => {
       const { broken, silent } = this.#history.get(host);
       return broken.trueFor > silent.trueFor;
     };
-    const suspects = this.#cluster.members.filter((host) => silentFor(host) > NOTICED && !hadStopped(host));
+    const suspects = this.#cluster.members.filter((host) => isNoticed(host) && !hadStopped(host));
     if (suspects.length > 0) this.counts['assignments beside a suspect']++;
     rule(
       !suspects.some((host) => host.id === node_id),
