@@ -65,8 +65,7 @@ export class Server implements ClusterServer, Listener {
     const socket = new Socket({ network, owner, from: parseAddr(this.#addr).host, to: host, keepalive: KEEPALIVE });
     const { isRemoved, isReader } = this.#standings;
     const caller = { kind: 'node', nodeId, clusterId, role } as const;
-    const isHostResponsive = (): Promise<boolean> => socket.isHostResponsive();
-    const gate = { caller, isRemoved, isReader, isHostResponsive, peer, log, refusals: log };
+    const gate = { caller, isRemoved, isReader, connection: socket, peer, log, refusals: log };
     const calls = new Set<() => void>();
     this.#sockets.set(peer, socket);
     socket.onClose = () => {

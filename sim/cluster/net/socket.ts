@@ -43,6 +43,7 @@ export class Socket implements TcpConnection {
   #unacknowledgedSince: Millis = Infinity;
   #isOpen = true;
   #isDue = false;
+  #hasTimedOut = false;
   /** Set during a cut. */
   #cancelGivingUp: Cancel | undefined;
 
@@ -62,6 +63,9 @@ export class Socket implements TcpConnection {
 
   isHostResponsive(): Promise<boolean> {
     return Promise.resolve(this.isOpen && this.#now - this.#unacknowledgedSince < RETRANSMITTED);
+  }
+  hasTimedOut(): boolean {
+    return this.#hasTimedOut;
   }
   /** `onRead` runs in the other process, and `onAcknowledged` in this one. */
   send(onRead: () => void, onAcknowledged?: () => void): void {
@@ -114,7 +118,10 @@ export class Socket implements TcpConnection {
     const { network, from, to, keepalive } = this.#options;
     if (network.isCut(from, to)) {
       this.#unacknowledgedSince = Math.min(this.#unacknowledgedSince, this.#now + keepalive.period);
-      this.#cancelGivingUp ??= this.owner.clock.after(keepalive.timeout, () => this.destroy());
+      this.#cancelGivingUp ??= this.owner.clock.after(keepalive.timeout, () => {
+        this.#hasTimedOut = true;
+        this.destroy();
+      });
     } else if (this.#cancelGivingUp) {
       this.#cancelGivingUp();
       this.#cancelGivingUp = undefined;
