@@ -111,6 +111,22 @@ test('worker: after a restart it adopts running containers, reports which have e
   assert.ok(!engine.calls.includes('start') && !engine.calls.includes('create'));
 });
 
+test('worker: after a restart, a task with a volume starts only when a manager still wants it', async () => {
+  const { clock, engine, begin } = node();
+  const mounts: MountInput[] = [{ type: 'volume', source: 'data', target: '/data' }];
+  const tasks = [assignedTask('plain'), assignedTask('db', { spec: { container_spec: { image: 'app', mounts } } })];
+  const before = await begin({ engineUp: false });
+  before.worker.assign(full(tasks));
+  await before.worker.halt();
+
+  const { worker } = await begin(); // no manager answers
+  await clock.advance(60_000);
+  assert.deepEqual([engine.ofTask('plain').state, engine.ofTask('db').state], ['running', 'created']);
+  worker.assign(full(tasks));
+  await clock.advance(0);
+  assert.equal(engine.ofTask('db').state, 'running');
+});
+
 for (const [code, isJob, expected] of [
   [0, false, ['failed', 'its engine or its host was stopped', true]],
   [137, false, ['failed', 'task: non-zero exit (137): its engine or its host was stopped', true]],

@@ -7,6 +7,7 @@ import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../lib/c
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
+import { localVolumes } from '../../model/service/local-volumes.js';
 import { containerName } from '../../model/task/name.js';
 import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
@@ -155,7 +156,7 @@ export class Effects {
   async #start(id: string): Promise<void> {
     const { engine, runtime, gate, preparer } = this.#deps;
     const runner = this.#runner;
-    if (runner.awaitsManager() && !(await preparer.hasFiles(runner.task()))) return this.#awaitManager();
+    if (runner.awaitsManager() && (await this.#needsManager())) return this.#awaitManager();
     await preparer.beforeStart(runner.task(), (archive) => engine.unpackInto(id, archive));
     await preparer.writeProjectFiles(runner.task(), id);
     await preparer.chownClone(runner.task(), id);
@@ -185,7 +186,14 @@ export class Effects {
       this.#deps.log.debug({ task: this.#runner.task().id, err: error.message }, 'cannot look at its volumes');
     }
   }
-  /** The files were lost with the host's memory, and only a manager has their content. */
+  /**
+   * Only a manager knows whether this node still has the true copy of a volume, and has the content of files that were
+   * lost with the host's memory.
+   */
+  async #needsManager(): Promise<boolean> {
+    const task = this.#runner.task();
+    return localVolumes(task.spec).length > 0 || !(await this.#deps.preparer.hasFiles(task));
+  }
   async #awaitManager(): Promise<void> {
     if (this.#runner.awaitsManager()) await this.#wakeup.next;
   }
