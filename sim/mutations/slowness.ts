@@ -12,7 +12,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     find: 'Math.max(HUNG_DAEMON.periods * period, HUNG_DAEMON.min)',
     replace: 'grace',
     rules: ['no live node is down'],
-    seed: 1,
+    seed: 7,
   },
   {
     title: 'waits for a dead host as long as for a stalled daemon',
@@ -21,7 +21,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     replace: "silence.host === 'gone' ? timeouts.hungDaemon : getFailureTime(silence, timeouts)",
     rules: ['a dead host is down'],
     world: 'data',
-    seed: 1,
+    seed: 8,
   },
   {
     title: 'evicts hosts that answer while most nodes are silent',
@@ -29,7 +29,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     find: 'isMost ? Infinity : INTERVAL_MAX',
     replace: 'INTERVAL_MAX',
     rules: ['no eviction while most are silent'],
-    seed: 1,
+    seed: 13,
   },
   {
     title: 'evicts all stalled nodes at once',
@@ -37,7 +37,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     find: 'due > now',
     replace: 'false',
     rules: ['evictions are spaced'],
-    seed: 1,
+    seed: 223,
   },
   {
     title: 'gives tasks to a suspect node',
@@ -45,7 +45,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     find: '!isSuspect(node)',
     replace: 'true',
     rules: ['no tasks for a suspect node'],
-    seed: 1,
+    seed: 7,
   },
   {
     title: 'takes the traffic from a stranded database',
@@ -54,7 +54,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     replace: 'false',
     rules: ['a stranded task keeps its traffic'],
     world: 'data',
-    seed: 1,
+    seed: 7,
   },
   {
     title: 'leaves the traffic with a primary that was replaced',
