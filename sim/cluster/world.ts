@@ -79,7 +79,7 @@ export class ServiceWorld {
     this.#cluster = cluster;
     this.#faults = new Faults(cluster, around);
     this.#ledger = new Ledger(cluster, around);
-    this.#volumes = new VolumeRules(cluster);
+    this.#volumes = new VolumeRules(cluster, around.clock);
     this.#releases = new ReleaseRules(around.trace);
     this.#slowness = new SlownessRules(cluster, this.#faults, around, isPinned);
     this.#nodes = new NodeRules(cluster, this.#slowness.history, around);

@@ -2,7 +2,7 @@
  * Which nodes the managers may give up, and which they must. What has happened to a node comes from its host, and only
  * the verdicts come from the store.
  */
-import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { nanosToMillis, parseTime, type Millis } from '../../../lib/clock.js';
 import type { Commit } from '../../../manager/store/types.js';
 import { nodeReason } from '../../../model/reasons.js';
 import type { Node, Task } from '../../../proto/types.js';
@@ -90,9 +90,11 @@ export class FailureDetectionRules {
   #checkDown({ id, spec, status }: Node): void {
     const host = this.#cluster.members.find((each) => each.id === id);
     if (!host) return;
-    const { broken, hangingLong, cut, off } = this.#history.get(host);
+    const { broken, hangingLong, unobservable, cut, off } = this.#history.get(host);
+    // A leader without a majority may commit its verdict much later.
+    const verdictAge = this.#around.clock.now() - parseTime(status.down_since);
     rule(
-      Math.min(broken.falseFor, hangingLong.falseFor) < WELL,
+      Math.min(broken.falseFor, hangingLong.falseFor, unobservable.falseFor) - verdictAge < WELL,
       'no live node is down',
       () => `${id} has had no fault but short hangs or slow managers: ${status.message}`,
     );

@@ -42,6 +42,7 @@ const HOST_CONDITIONS = [
   'broken', // any fault but a hang or starvation
   'hanging', // its daemon or its engine
   'hangingLong',
+  'unobservable', // it is stalled, drops probes, and no working manager has its connection: just like a dead host
   'detached', // nothing passes between its daemon and the manager of its session
 ] as const;
 export type HostConditions = Readonly<Record<(typeof HOST_CONDITIONS)[number], Condition>>;
@@ -92,7 +93,7 @@ export class HostHistory {
   #updateHost(host: Host): void {
     const { hosts, network } = this.#cluster;
     const { daemon, engine, kernel } = host;
-    const { off, cut, silent, broken, hanging, hangingLong, detached } = this.get(host);
+    const { off, cut, silent, broken, hanging, hangingLong, unobservable, detached } = this.get(host);
     const now = this.#clock.monotonic();
     const isHanging = host.isStalled || engine.isHanging;
     cut.update(hosts.some(({ ip, isOn }) => isOn && network.isCut(host.ip, ip)));
@@ -107,6 +108,8 @@ export class HostHistory {
     if (!isHanging) hangingLong.update(false);
     hanging.update(isHanging);
     const serving = hosts.find(({ addr }) => addr === daemon?.inbox.session?.addr);
-    detached.update(!serving?.manager || serving.isStalled || host.isStalled || network.isCut(host.ip, serving.ip));
+    const hasNoManager = !serving?.manager || serving.isStalled || network.isCut(host.ip, serving.ip);
+    detached.update(hasNoManager || host.isStalled);
+    unobservable.update(hasNoManager && host.isStalled && host.dropsProbes);
   }
 }

@@ -1,4 +1,5 @@
 /** Tasks obey the records of volumes. Whether those are right about the data is for ledger.ts to say. */
+import { parseTime, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Commit, StoreView } from '../../../manager/store/types.js';
 import { isAtLeast, isTerminal, isWanted } from '../../../model/task/state.js';
 import { copyOn } from '../../../model/volume/copies.js';
@@ -17,9 +18,13 @@ export class VolumeRules {
   readonly #cluster: Cluster;
   /** By the task's id: for how many commits it has been wanted on a stale copy. */
   readonly #overdue = new Map<string, number>();
+  readonly #clock: Clock;
+  /** By the service's id: when the commit was applied after which its tasks no longer have their own copies. */
+  readonly #spreadUntil = new Map<string, Millis>();
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster;
+    this.#clock = clock;
   }
 
   noteCommit({ events }: Commit, view: StoreView): void {
@@ -27,8 +32,14 @@ export class VolumeRules {
       if (event.kind === 'volume' && event.action !== 'remove') {
         const { object: volume } = event;
         rule(!copyOn(volume, volume.node_id), 'one true copy', () => JSON.stringify(volume));
-      } else if (event.kind === 'task' && event.action === 'update' && isPlaced(event.object) && !isPlaced(event.old))
-        checkAssignment(view, event.object);
+      } else if (event.kind === 'service' && event.action === 'update') {
+        if (hasOwnCopies(event.old.spec)) this.#spreadUntil.set(event.object.id, this.#clock.now());
+      } else if (event.kind === 'task' && event.action === 'update' && isPlaced(event.object) && !isPlaced(event.old)) {
+        // A slow leader may place a task while the change of its service is on its way through raft.
+        const { service_id, status } = event.object;
+        const wasSpread = parseTime(status.timestamp) <= (this.#spreadUntil.get(service_id) ?? -Infinity);
+        checkAssignment(view, event.object, wasSpread);
+      }
     }
     for (const volume of view.volumes.values()) if (volume.copies.length > 0) this.#checkStale(view, volume);
   }
@@ -58,9 +69,9 @@ export class VolumeRules {
   }
 }
 
-function checkAssignment(view: StoreView, task: Task): void {
+function checkAssignment(view: StoreView, task: Task, wasSpread: boolean): void {
   for (const name of volumeNamesOf(task)) {
-    if (isSpread(task, name, view)) continue;
+    if (isSpread(task, name, view) || (name === DATA && wasSpread)) continue;
     if (name === SEEDED_FOLDER && [...view.volumes.byName(name)].length === 0) continue; // no write is known yet
     const volume = [...view.volumes.byName(name)].find((each) => isBound(task, each, view));
     rule(volume?.survey === 'done' && !volume.hold, 'volumes are ready', () => `${told(task)} was placed too early`);
