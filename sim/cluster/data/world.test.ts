@@ -5,10 +5,10 @@ import test from 'node:test';
 import { coverEvents, traceSeed } from '../coverage.js';
 
 /** None has an outage of ten minutes, which takes as long as two other seeds. */
-const SEEDS = [7, 8, 10];
+const SEEDS = [13, 14, 18];
 const EVENTS = [
   ...['confirmed', 'switchovers', 'base backups', 'dumps', 'WAL parts', 'sets', 'losses'],
-  ...['confirmed while stranded', 'hung daemons evicted', 'dead hosts seen down'],
+  ...['stranded tasks reached', 'hung daemons evicted', 'dead hosts seen down'],
 ];
 
 test('sim: clusters with a database keep their confirmed writes, and replay exactly', async () => {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { coverEvents, traceSeed } from '../coverage.js';
 
-const SEEDS = [82, 21];
+const SEEDS = [88, 21];
 const EVENTS = [
   'VOLUME_HAS_SERVER',
   'OLDER_DATA',
