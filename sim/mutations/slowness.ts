@@ -21,7 +21,7 @@ export const slownessMutations: readonly ClusterMutation[] = [
     replace: "silence.host === 'gone' ? timeouts.hungDaemon : getFailureTime(silence, timeouts)",
     rules: ['a dead host is down'],
     world: 'data',
-    seed: 8,
+    seed: 17,
   },
   {
     title: 'evicts hosts that answer while most nodes are silent',
@@ -50,20 +50,19 @@ export const slownessMutations: readonly ClusterMutation[] = [
   {
     title: 'takes the traffic from a stranded database',
     file: RECORDS,
-    find: '!isServedElsewhere(task, view)',
+    find: 'isWilling(task) || awaitsReplacement(task, view)',
     replace: 'false',
     rules: ['a stranded task keeps its traffic'],
     world: 'data',
-    seed: 7,
+    seed: 13,
   },
   {
     title: 'leaves the traffic with a primary that was replaced',
     file: RECORDS,
-    find: 'awaitsReplacement(task, view)',
+    find: 'isNeeded && hasTrueCopies(task, view) && !isServedElsewhere(task, view)',
     replace: 'true',
-    also: { file: RECORDS, find: 'isLost(other, view)', replace: 'true' },
     rules: ['a name leads to one primary'],
     world: 'data',
-    seed: 1,
+    seed: 13,
   },
 ];
