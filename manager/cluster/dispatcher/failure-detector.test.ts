@@ -7,7 +7,7 @@ import { emptyTables } from '../../store/kinds.js';
 import { FailureDetector, type SilenceReport } from './failure-detector.js';
 
 /** Nodes n0, n1, …, of which n0 is a manager. */
-function setUp(count: number, { delay = 0, probe = 'silent' as HostProbeResult } = {}) {
+function setUp(count: number, { delay = 0, probe = 'silent' }: { delay?: number; probe?: HostProbeResult } = {}) {
   const [clock, view] = [new SimClock(0), emptyTables()];
   const hosts = { probe, probes: 0 };
   const put = (i: number, more: Parameters<typeof makeNode>[0] = {}): void => {

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../../lib/assert.js';
 import { SimClock } from '../../../../lib/clock.js';
+import { FEATURE_LEVEL } from '../../../../lib/version.js';
 import type { VolumeInput } from '../../../../proto/gen/swarm/v1/Volume.js';
-import { makeTask, makeVolume } from '../../../../proto/objects.js';
+import { makeCluster, makeTask, makeVolume } from '../../../../proto/objects.js';
 import type { Node, Task } from '../../../../proto/types.js';
 import { newNode, web } from '../../../testing/dispatcher.js';
 import { inNetwork, network } from '../../../testing/networks.js';
@@ -104,7 +105,10 @@ test('serving: a task on a node that is down loses its traffic when other data b
     store.update(({ volumes }) => [
       { action: 'update', kind: 'volume', object: makeVolume({ ...must(volumes.get('data'), 'data'), ...change }) },
     ]);
-  await store.update(() => [{ action: 'create', kind: 'volume', object: data }]);
+  await store.update(() => [
+    { action: 'create', kind: 'cluster', object: makeCluster({ id: 'c', feature_level: FEATURE_LEVEL }) },
+    { action: 'create', kind: 'volume', object: data },
+  ]);
   await setTask('old', () => ({ spec, service_name: 'web' }));
   await setNode('n1', 'down', true);
   assert.equal(isServing(), true);
