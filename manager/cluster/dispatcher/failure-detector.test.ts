@@ -112,11 +112,12 @@ test('failure detector: a host whose firewall drops the probes counts as up for 
 });
 
 test('failure detector: a host that is switched off after its daemon was stopped does not count as up', async () => {
-  const { clock, hosts, silence, evictions } = setUp(5, { probe: 'closed' });
+  const { clock, hosts, silence, suspicions, evictions } = setUp(5, { probe: 'closed' });
   silence(1, { cause: 'restarting', host: 'up' });
   await clock.advance(100);
   hosts.probe = 'silent';
   await clock.advance(20_000);
+  assert.deepEqual(suspicions, ['n1 unreachable 2500']);
   assert.deepEqual(evictions, [{ id: 'n1', at: 17.5, isHostUp: false }]);
 });
 

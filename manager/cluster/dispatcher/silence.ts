@@ -2,7 +2,7 @@
 import type { Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../store/types.js';
 import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
-import type { HostState } from './host-evidence.js';
+import { isHostUp, type HostState } from './host-evidence.js';
 
 /**
  * - `unexplained`: its heartbeats have stopped, or its session has ended.
@@ -54,8 +54,8 @@ export function computeTimeouts(view: StoreView, delay: Millis): SilenceTimeouts
 }
 
 /** Returns the duration after which the node gets no new tasks. */
-export function getSuspicionTime({ cause }: Silence, timeouts: SilenceTimeouts): Millis {
-  if (cause === 'restarting') return timeouts.restart;
+export function getSuspicionTime({ cause, host }: Silence, timeouts: SilenceTimeouts): Millis {
+  if (cause === 'restarting' && (host === 'unknown' || isHostUp(host))) return timeouts.restart;
   return cause === 'reconnecting' ? timeouts.notice : timeouts.grace;
 }
 

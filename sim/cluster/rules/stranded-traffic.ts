@@ -6,6 +6,8 @@ import { TASK_LABEL } from '../../../engine/labels.js';
 import { canaryPhase } from '../../../model/service/canary.js';
 import { servedRoutes } from '../../../model/route/hosts.js';
 import { leadsToTasks } from '../../../model/route/ports.js';
+import { isPromoting, isRelocating } from '../../../model/volume/activity.js';
+import { volumesUsedBy } from '../../../model/volume/binding.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { rule } from '../../context.js';
 import type { Cluster } from '../cluster.js';
@@ -67,6 +69,8 @@ export class StrandedTrafficRule {
       if (elsewhere.some((other) => other.state === 'running' && other.labels[SERVICE_LABEL] === service.id)) return [];
       // A release may take the traffic from a task that is still wanted.
       if (task.canary || canaryPhase(service) !== undefined) return [];
+      // Its writes would be lost once a standby or a backup has begun to take the place of its data.
+      if (volumesUsedBy(task, view).some((volume) => isPromoting(volume) || isRelocating(volume))) return [];
       return service.spec.mode.global || this.#isPinned(task) ? { task, service } : [];
     });
   }
