@@ -16,6 +16,7 @@ import { toSecond } from '../../../model/volume/spans.js';
 import { clonesOf, isInSync } from '../../../model/volume/standby.js';
 import { makeStandbyStatus, makeVolumeOperation } from '../../../proto/blank.js';
 import type { StandbyStatus, Volume } from '../../../proto/types.js';
+import { serves } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { shownNode } from '../../rules/volumes/find.js';
 import { ended, withOperation } from '../../rules/volumes/operation.js';
@@ -98,7 +99,8 @@ export function withPromotion(volume: Volume, promotion: 'switchover' | 'failove
 export function withPair(stored: Volume, pair: Pair, context: Context, setAside = ''): Volume {
   if (pair.primary !== stored.node_id) return withFields(promoted(stored, pair, context, setAside), pair);
   const { phase: before } = standbyOf(stored);
-  if (before === 'in_doubt' && pair.phase.is === 'reclaiming') return withFields(afterDoubt(stored), pair);
+  if (before === 'in_doubt' && pair.phase.is === 'reclaiming')
+    return withFields(afterDoubt(context.view, stored), pair);
   const isReclaimed = before === 'reclaiming' && pair.phase.is === 'async';
   const isRefused = before === 'promoting' && pair.phase.is === 'leaving';
   const noted = isRefused ? withStandby(stored, { last_clone: null }) : withSyncTime(stored, context.now);
@@ -111,10 +113,15 @@ export function withPair(stored: Volume, pair: Pair, context: Context, setAside 
   return ended(volume, { state: 'failed', message }, context.now);
 }
 
-/** A later epoch shows that the data may have been replaced after the managers' backup. So its clones may have more. */
-function afterDoubt(volume: Volume): Volume {
-  const { epoch, history } = standbyOf(volume);
-  if (epochOf(volume.mark) === epoch && history !== '') return volume;
+/**
+ * A later epoch shows that the data may have been replaced after the managers' backup, and so does a primary that has
+ * restarted since. Then its clones may have more.
+ */
+function afterDoubt(view: StoreView, volume: Volume): Volume {
+  const { epoch, history, followed_task } = standbyOf(volume);
+  const followed = view.tasks.get(followed_task);
+  const hasRestarted = !followed || !serves(followed, view);
+  if (epochOf(volume.mark) === epoch && history !== '' && !hasRestarted) return volume;
   return withStandby(volume, { unproven: clonesOf(volume).map(([id]) => id) });
 }
 

@@ -5,6 +5,7 @@ import { withEpoch } from '../../../model/volume/marks.js';
 import { isInSync } from '../../../model/volume/standby.js';
 import { doubtVolumes } from '../../cluster/recovery/volumes.js';
 import { NEVER } from '../backups/testing/backup-world.js';
+import { withStandby } from './record.js';
 import { StandbyWorld } from './testing/standby-world.js';
 
 test('standby: files that are copied into the primary get a new standby', async () => {
@@ -115,18 +116,20 @@ for (const restarts of [false, true])
     assert.deepEqual([world.stateOf(clone), world.removed], restarts ? ['stale', []] : [undefined, [clone]]);
   });
 
-test('standby: recovered managers keep its volume if the data was replaced after their backup', async () => {
-  for (const epoch of [0, 2]) {
+test('standby: recovered managers keep its volume if the data was replaced, or the primary has restarted, after their backup', async () => {
+  for (const since of ['nothing', 'replaced', 'restarted']) {
     const world = await StandbyWorld.inSync();
     const { cluster, clone } = world;
+    const epoch = since === 'replaced' ? 2 : 0;
     const [doubt] = doubtVolumes(cluster.view, cluster.clock.now());
     assert.equal(doubt?.kind, 'volume');
+    const known = since === 'restarted' ? withStandby(doubt.object, { followed_task: 'ended' }) : doubt.object;
     // As the survey finds the primary's copy.
     await cluster.change({
       ...doubt,
-      object: { ...doubt.object, survey: 'done', mark: withEpoch(doubt.object.mark, epoch) },
+      object: { ...known, survey: 'done', mark: withEpoch(known.mark, epoch) },
     });
     await world.pass(MINUTE);
-    assert.deepEqual([world.stateOf(clone), world.removed], epoch === 0 ? [undefined, [clone]] : ['stale', []]);
+    assert.deepEqual([world.stateOf(clone), world.removed], since === 'nothing' ? [undefined, [clone]] : ['stale', []]);
   }
 });

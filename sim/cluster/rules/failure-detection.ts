@@ -20,6 +20,8 @@ const NOTICED_LATE: Millis = 12_000;
 const LATENESS_MEMORY: Millis = 25_000;
 /** Until a host that is off is down: if it has the only fault, and otherwise. */
 const DEAD_HOST = { alone: 4_000, amongOthers: 20_000 };
+/** A host that was down already keeps its traffic through a shorter outage. */
+const OUTAGE_MAX: Millis = 15_000;
 const EVICTION_INTERVAL: Millis = 10_000;
 /** From a verdict of a punctual leader to its commit. */
 const COMMIT: Millis = 1_000;
@@ -61,6 +63,8 @@ export class FailureDetectionRules {
       const offFor = Math.round(this.#history.get(host).off.trueFor);
       this.counts['dead hosts seen down']++;
       rule(state !== 'ready', 'a dead host is down', () => `${host.id} is ready, and has been off for ${offFor} ms`);
+      const wasDownBefore = this.#around.clock.now() - parseTime(node.status.down_since) > offFor;
+      if (wasDownBefore && !this.#isOverdue(host, OUTAGE_MAX)) continue;
       rule(!host_reachable, 'a dead host is down', () => `${host.id} counts as reachable, after ${offFor} ms off`);
     }
   }
