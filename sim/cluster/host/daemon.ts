@@ -98,6 +98,8 @@ export class Daemon {
   }
   /** Gives it the processor only in short slices, which are up to `gap` apart. Call the result once to end that. */
   starve(gap: Millis): Cancel {
+    // The slices of two would hardly ever meet, which is a stall.
+    if (this.#starvations > 0) return () => undefined;
     const { clock, dice } = this.#host.world.around;
     let resume: Cancel;
     let cancelTimer: Cancel;
