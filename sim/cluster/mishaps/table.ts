@@ -117,7 +117,7 @@ export const MISHAPS: Record<string, Mishap> = {
   'the daemon beside the database dies': {
     strike: (shop) => shop.host('h2').kill(),
     title: /^node h2 is down/,
-    follow: CHECK_HOST,
+    follow: /^Check swarmd and the engine on that host, and restart the one that hangs or has stopped$/,
     byHand: (shop) => shop.host('h2').start(),
   },
   'the volume of the database is deleted': {
