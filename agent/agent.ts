@@ -32,7 +32,7 @@ import type { AgentOptions } from './options.js';
 import { removeAllContainers } from './remove-all.js';
 import { Reporter } from './reporter.js';
 import type { Tunnels } from './tunnels.js';
-import type { Reply } from './session-receiver.js';
+import type { SessionSender } from './session-receiver.js';
 import { Sessions } from './session.js';
 import { AgentState } from './state.js';
 import { Preparer } from './task/prepare.js';
@@ -257,7 +257,7 @@ export class Agent {
         },
       },
     });
-    const send: Reply = (message) => void sessions.send(message);
+    const send: SessionSender = (message) => void sessions.send(message);
     const proxy = this.#options.proxy?.({
       onStatus: () => this.#describe(),
       onOpenRequests: (taskIds) => talk.openRequests(taskIds),

@@ -11,7 +11,7 @@ import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
 import { SILENCE_MAX } from '../proto/rpc/tcp-connection.js';
 import { HeartbeatPacer } from './heartbeats.js';
 import { afterListening } from './pause.js';
-import type { Attempt, Ended } from './route.js';
+import type { ConnectionAttempt, Ended } from './route.js';
 import type { Link, SessionStream } from './transport.js';
 
 /** `dialing`: until the manager's kernel accepts. `handshaking`: TLS. `connected`: until the welcome. */
@@ -35,7 +35,7 @@ export class ManagerConnection {
   readonly addr: string;
   readonly link: Link;
   readonly heartbeats = new HeartbeatPacer();
-  readonly #attempt: Attempt;
+  readonly #attempt: ConnectionAttempt;
   readonly #clock: Clock;
   readonly #events: ConnectionEvents;
   readonly #stream: SessionStream;
@@ -49,7 +49,7 @@ export class ManagerConnection {
   #cancelTimer: Cancel;
   #cancelHostCheck: Cancel | undefined;
 
-  constructor(link: Link, attempt: Attempt, clock: Clock, events: ConnectionEvents) {
+  constructor(link: Link, attempt: ConnectionAttempt, clock: Clock, events: ConnectionEvents) {
     this.addr = attempt.addr;
     this.link = link;
     this.#attempt = attempt;

@@ -15,7 +15,7 @@ import type { AttachedContainer } from '../proto/types.js';
 import type { Proxy } from './ingress/proxy.js';
 import type { Paths } from './network/paths/paths.js';
 import type { Outcome } from './network/record-reconciler.js';
-import type { Reply } from './session-receiver.js';
+import type { SessionSender } from './session-receiver.js';
 
 /** The node checks its networks this often anyway, which finds most solutions. */
 const RETRY_MOST: Millis = 10_000;
@@ -39,7 +39,7 @@ export class NetworkTalk {
   readonly #proxy: ToldProxy | undefined;
   readonly #clock: Clock;
   /** Sends to the manager of the present session. */
-  readonly #send: Reply;
+  readonly #send: SessionSender;
   /** Undefined before the first report. */
   #attached: readonly AttachedContainer[] | undefined;
   #openRequests: readonly string[] = [];
@@ -49,14 +49,14 @@ export class NetworkTalk {
   #wanted = 0;
   #confirmed = 0;
 
-  constructor(options: { networks: ToldNetworks; proxy?: ToldProxy | undefined; clock: Clock; send: Reply }) {
+  constructor(options: { networks: ToldNetworks; proxy?: ToldProxy | undefined; clock: Clock; send: SessionSender }) {
     this.#proxy = options.proxy;
     this.#networks = options.networks;
     this.#clock = options.clock;
     this.#send = options.send;
   }
 
-  assigned({ networks, kind, resumes_networks, needs_no_ack, sequence }: Assignments, reply: Reply): void {
+  assigned({ networks, kind, resumes_networks, needs_no_ack, sequence }: Assignments, reply: SessionSender): void {
     if (!networks) return;
     const set = kind === 'full' && !resumes_networks ? 'full' : 'increment';
     this.#networks.update(networks, set);
@@ -74,7 +74,7 @@ export class NetworkTalk {
   avoid(): void {
     this.#proxy?.avoid(this.#networks.paths.avoidedTasks);
   }
-  check(check: NetworkCheck, sequence: number, reply: Reply): void {
+  check(check: NetworkCheck, sequence: number, reply: SessionSender): void {
     const { check_id } = check;
     const answer = async (): Promise<void> => {
       const found = await this.#find(check);
@@ -114,7 +114,13 @@ export class NetworkTalk {
   #tell(attached: readonly AttachedContainer[]): void {
     this.#send({ attached: { containers: [...attached] } });
   }
-  #acknowledge(inForce: Promise<Outcome>, told: number, sequence: number, reply: Reply, pause = RETRY_FIRST): void {
+  #acknowledge(
+    inForce: Promise<Outcome>,
+    told: number,
+    sequence: number,
+    reply: SessionSender,
+    pause = RETRY_FIRST,
+  ): void {
     void inForce.then(({ err, isStopped }) => {
       // the later changes are applied together with these, and get their own answer
       if (told !== this.#told && err !== '') return;

@@ -44,7 +44,7 @@ const WELCOME_TIMEOUT: Millis = 20_000;
 const IN_A_CROWD = { handshake: 6, welcome: 48 };
 
 /** The timeouts are those of the phases in manager-connection.ts. */
-export interface Attempt {
+export interface ConnectionAttempt {
   addr: string;
   connectTimeout: Millis;
   handshakeTimeout: Millis;
@@ -52,7 +52,7 @@ export interface Attempt {
 }
 
 /** `isDead`: no manager could be reached in the round before the pause. */
-export type Step = Attempt | { pause: Millis; isDead: boolean };
+export type RouteStep = ConnectionAttempt | { pause: Millis; isDead: boolean };
 
 /** How an attempt has ended or become slow. It may have become a session before. */
 export interface Ended {
@@ -87,7 +87,7 @@ export class Route {
   }
 
   /** `known`: addresses of managers, best first. `pending`: those at which a slow attempt still waits. */
-  next(known: readonly string[], pending: readonly string[] = []): Step {
+  next(known: readonly string[], pending: readonly string[] = []): RouteStep {
     for (const addr of pending) this.#tried.add(addr);
     this.#hasReachedAny ||= pending.length > 0;
     const others = known.filter((addr) => addr !== this.#lost);

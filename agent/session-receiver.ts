@@ -17,15 +17,15 @@ import type { ManagerConnection } from './manager-connection.js';
 import type { Reporter } from './reporter.js';
 import type { Link } from './transport.js';
 
-export type Reply = (message: AgentMessageInput) => void;
+export type SessionSender = (message: AgentMessageInput) => void;
 
 export interface SessionHandlers {
   /** `reply` sends to the manager of these assignments, or nowhere once its session has ended. */
-  onAssignments(assignments: Assignments, reply: Reply): void;
+  onAssignments(assignments: Assignments, reply: SessionSender): void;
   /** `addr`: the manager that has sent the list. */
   onManagers(managers: ManagerList, addr: string): void;
   /** A manager asks which of its networks are in force here. `sequence` is that of its last assignments. */
-  onNetworkCheck(check: NetworkCheck, sequence: number, reply: Reply): void;
+  onNetworkCheck(check: NetworkCheck, sequence: number, reply: SessionSender): void;
   onLogRules(rules: LogRules): void;
   onLogRequest(request: LogRequest, link: Link): void;
   onLogCancel(subscriptionId: string): void;
@@ -59,7 +59,7 @@ export class SessionReceiver {
   listen(connection: ManagerConnection): (message: ManagerMessage) => void {
     const handlers = this.#handlers;
     const { addr, link } = connection;
-    const reply: Reply = (message) => connection.send(message);
+    const reply: SessionSender = (message) => connection.send(message);
     const unpacker = new Unpacker();
     let sequence = 0;
     let parts: Assignments[] = []; // of a full set that is not complete yet

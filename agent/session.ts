@@ -19,7 +19,7 @@ import type { NodeDescription } from '../proto/types.js';
 import { ManagerConnection, type ConnectionPhase } from './manager-connection.js';
 import { untilBack } from './reconnect-probe.js';
 import type { Reporter } from './reporter.js';
-import { Route, type Attempt, type Ended } from './route.js';
+import { Route, type ConnectionAttempt, type Ended } from './route.js';
 import { SessionReceiver, type SessionHandlers } from './session-receiver.js';
 import type { Transport } from './transport.js';
 
@@ -191,7 +191,7 @@ export class Sessions {
     if (isDead) this.#startProbing();
   }
 
-  #connect(attempt: Attempt, description: NodeDescription): void {
+  #connect(attempt: ConnectionAttempt, description: NodeDescription): void {
     const { transport, clock } = this.#options;
     const connection: ManagerConnection = new ManagerConnection(transport.open(attempt.addr), attempt, clock, {
       onConnected: () => {

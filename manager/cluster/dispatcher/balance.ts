@@ -6,7 +6,7 @@ import type { Clock, Millis } from '../../../lib/clock.js';
 import { isReader } from '../../../model/node/readers.js';
 import type { StoreView } from '../../store/types.js';
 import { managerAddr } from '../members/addresses.js';
-import type { Relay, RegisteredSession } from './session-registry.js';
+import type { SessionRelay, RegisteredSession } from './session-registry.js';
 
 /**
  * A smaller difference, in sessions or as a share, is not worth a new connection. The agents of a lost manager choose at
@@ -39,7 +39,7 @@ export class Balance {
   }
 
   /** Returns the sessions to move now, and counts them as moved. */
-  next(relays: Iterable<Relay>): Move[] {
+  next(relays: Iterable<SessionRelay>): Move[] {
     const now = this.#clock.monotonic();
     if (now - this.#lastAt < PAUSE) return [];
     const steady = [...relays]

@@ -14,7 +14,7 @@ import { notLeader } from '../../loops/not-leader.js';
 import type { LeaderLoop } from '../../store/types.js';
 import type { Link, LinkEvents } from '../sessions/link.js';
 import type { NetworkChecks } from './network-checks.js';
-import { Term, type Caller, type TermOptions } from './term.js';
+import { Term, type RelayCaller, type TermOptions } from './term.js';
 
 export interface DispatcherOptions extends TermOptions {
   /** Returns host:port of the leader. Undefined if there is none, or if it is this manager. */
@@ -47,7 +47,7 @@ export class Dispatcher implements LeaderLoop {
   }
 
   /** Takes a manager's link, or closes it with RAFT_NOT_LEADER or ROLE_REFUSED. */
-  accept(caller: Caller, link: Link<FromLeader>): LinkEvents<ToLeader> {
+  accept(caller: RelayCaller, link: Link<FromLeader>): LinkEvents<ToLeader> {
     const events = this.#term?.accept(caller, link);
     if (!this.#term) link.close(notLeader(this.#options.leaderAddr()));
     return events ?? { onMessage: () => undefined, onEnd: () => undefined };

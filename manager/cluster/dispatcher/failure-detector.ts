@@ -14,7 +14,7 @@ import {
   getSuspicionTime,
   hasFailed,
   isConclusive,
-  type Silence,
+  type NodeSilence,
   type SilenceCause,
   type SilenceTimeouts,
 } from './silence.js';
@@ -56,7 +56,7 @@ export interface SilenceReport {
   isConnected?: boolean;
 }
 
-interface SilentNode extends Omit<Silence, 'host'> {
+interface SilentNode extends Omit<NodeSilence, 'host'> {
   evidence: HostEvidence;
   isConnected: boolean;
   /** Up to when the durations are counted. */
@@ -221,7 +221,7 @@ export class FailureDetector {
   }
 }
 
-const toSilence = (silent: SilentNode): Silence => ({ ...silent, host: silent.evidence.state });
+const toSilence = (silent: SilentNode): NodeSilence => ({ ...silent, host: silent.evidence.state });
 
 const getSuspicionReason = ({ evidence }: SilentNode): SuspicionReason =>
   isHostUp(evidence.state) ? 'busy' : 'unreachable';

@@ -10,7 +10,7 @@ import type { Node } from '../../../proto/types.js';
  * - `up`: its kernel answers.
  * - `no_daemon`: it also shows that no daemon runs, since a manager's port is closed.
  * - `gone`: its kernel should answer, and does not.
- * - `no_answer`: it has answered no probe, which a worker behind a firewall or NAT never does.
+ * - `no_answer`: it has answered no probe. That proves nothing: a worker behind a firewall or NAT never does.
  */
 export type HostState = 'unknown' | 'up' | 'no_daemon' | 'gone' | 'no_answer';
 

@@ -6,7 +6,7 @@ import type { TcpConnection } from '../../../proto/rpc/tcp-connection.js';
 import { fromLeader, type Link } from '../sessions/link.js';
 
 /** A manager that serves sessions, for the time of one link. */
-export interface Relay {
+export interface SessionRelay {
   readonly managerId: string;
   readonly link: Link<FromLeader>;
   readonly since: Millis;
@@ -21,7 +21,7 @@ export interface Relay {
 export interface RegisteredSession {
   readonly nodeId: string;
   readonly sessionId: string;
-  readonly relay: Relay;
+  readonly relay: SessionRelay;
   readonly addr: string;
   /** It began before this link did. */
   readonly continues: boolean;
@@ -31,7 +31,7 @@ export interface RegisteredSession {
 
 export class SessionRegistry {
   /** By the id of the manager. */
-  readonly relays = new Map<string, Relay>();
+  readonly relays = new Map<string, SessionRelay>();
   readonly #byNode = new Map<string, RegisteredSession>();
 
   get size(): number {

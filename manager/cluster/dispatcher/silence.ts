@@ -5,14 +5,14 @@ import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../se
 import { isHostUp, type HostState } from './host-evidence.js';
 
 /**
- * - `unexplained`: its heartbeats have stopped, or its session has ended.
+ * - `unexplained`: its heartbeats have stopped, or its session has ended without a farewell.
  * - `reconnecting`: it has lost its manager, or this leader is new.
  * - `restarting`: it has said that its daemon restarts.
  * - `stopped`: it has said that it can run no tasks.
  */
 export type SilenceCause = 'unexplained' | 'reconnecting' | 'restarting' | 'stopped';
 
-export interface Silence {
+export interface NodeSilence {
   cause: SilenceCause;
   host: HostState;
   /** Without the time in which the leader itself was stalled. */
@@ -54,21 +54,21 @@ export function computeTimeouts(view: StoreView, delay: Millis): SilenceTimeouts
 }
 
 /** Returns the duration after which the node gets no new tasks. */
-export function getSuspicionTime({ cause, host }: Silence, timeouts: SilenceTimeouts): Millis {
+export function getSuspicionTime({ cause, host }: NodeSilence, timeouts: SilenceTimeouts): Millis {
   if (cause === 'restarting' && (host === 'unknown' || isHostUp(host))) return timeouts.restart;
   return cause === 'reconnecting' ? timeouts.notice : timeouts.grace;
 }
 
 /** Whether slow managers cannot be the cause of the silence. */
-export const isConclusive = ({ cause, host }: Silence): boolean =>
+export const isConclusive = ({ cause, host }: NodeSilence): boolean =>
   cause === 'stopped' || host === 'gone' || host === 'no_daemon';
 
-export function hasFailed(silence: Silence, timeouts: SilenceTimeouts): boolean {
+export function hasFailed(silence: NodeSilence, timeouts: SilenceTimeouts): boolean {
   const duration = isConclusive(silence) ? silence.duration : silence.weightedDuration;
   return duration >= Math.max(getFailureTime(silence, timeouts), silence.cause === 'restarting' ? timeouts.restart : 0);
 }
 
-function getFailureTime({ cause, host }: Silence, { grace, reconnect, hungDaemon }: SilenceTimeouts): Millis {
+function getFailureTime({ cause, host }: NodeSilence, { grace, reconnect, hungDaemon }: SilenceTimeouts): Millis {
   if (cause === 'stopped' || host === 'gone') return grace;
   if (host === 'no_answer') return cause === 'reconnecting' ? reconnect : grace;
   return hungDaemon;

@@ -16,7 +16,7 @@ import { Balance } from './balance.js';
 import { NetworkChecks } from './network-checks.js';
 import { NodeStatusTracker, type NodeStatusOptions } from './node-status.js';
 import { SessionHandler, type SessionHandlerOptions } from './session-handler.js';
-import { SessionRegistry, sendToSession, sendSessionEnd, type Relay } from './session-registry.js';
+import { SessionRegistry, sendToSession, sendSessionEnd, type SessionRelay } from './session-registry.js';
 import { StatusWriter } from './status-writer.js';
 import { WithdrawalRounds } from './withdrawal-rounds.js';
 
@@ -27,7 +27,7 @@ export interface TermOptions
 }
 
 /** A manager that links to the leader. */
-export type Caller = Pick<Relay, 'managerId' | 'connection'>;
+export type RelayCaller = Pick<SessionRelay, 'managerId' | 'connection'>;
 
 export class Term {
   readonly checks: NetworkChecks;
@@ -69,7 +69,7 @@ export class Term {
     this.#rounds = new WithdrawalRounds({ view, clock, relays, findReconnecting });
     this.#balance = new Balance(view, clock);
     this.checks = new NetworkChecks({ ...options, view, sendTo: (nodeId, message) => this.sendTo(nodeId, message) });
-    const relay = (managerId: string): Relay => must(relays.get(managerId), 'a manager that is watched');
+    const relay = (managerId: string): SessionRelay => must(relays.get(managerId), 'a manager that is watched');
     this.#monitor = new HeartbeatMonitor({
       clock,
       ping: (id) => this.#answerBeat(relay(id)),
@@ -108,14 +108,14 @@ export class Term {
   }
 
   /** Takes a manager's link, and ends its earlier one. Closes it, and returns undefined, if it is no manager. */
-  accept(caller: Caller, link: Link<FromLeader>): LinkEvents<ToLeader> | undefined {
+  accept(caller: RelayCaller, link: Link<FromLeader>): LinkEvents<ToLeader> | undefined {
     const { clock } = this.#options;
     const { relays } = this.#registry;
     const { managerId } = caller;
     if (!this.#isManager(managerId)) return void link.close(noManager(managerId));
     const before = relays.get(managerId);
     if (before) this.#lose(before, swarmError('CANCELLED', { why: 'the manager has a newer link' }));
-    const relay: Relay = { ...caller, link, since: clock.monotonic(), sessions: new Set(), late: 0 };
+    const relay: SessionRelay = { ...caller, link, since: clock.monotonic(), sessions: new Set(), late: 0 };
     relays.set(managerId, relay);
     this.#watch(relay);
     this.#rounds.restart();
@@ -126,7 +126,7 @@ export class Term {
     };
   }
 
-  #receive(relay: Relay, message: ToLeader): void {
+  #receive(relay: SessionRelay, message: ToLeader): void {
     const { node_id: nodeId, session_id: sessionId, beat, question, answer, arrival, departure } = message;
     this.#monitor.recordHeartbeat(relay.managerId);
     if (beat) {
@@ -154,21 +154,21 @@ export class Term {
       this.#nodes.setSilent(nodeId, session.isSilent);
     }
   }
-  #watch({ managerId }: Relay): void {
+  #watch({ managerId }: SessionRelay): void {
     this.#monitor.watch(managerId, RELAY_GRACE + 2 * this.#options.delay());
   }
-  #answerBeat({ link }: Relay): void {
+  #answerBeat({ link }: SessionRelay): void {
     link.send(fromLeader({ beat: { index: this.#options.store.view.index } }));
   }
   /** The link stays. The manager's own agent is as late as the manager, and the others look for another one. */
-  #handleSilentRelay({ managerId, sessions }: Relay): void {
+  #handleSilentRelay({ managerId, sessions }: SessionRelay): void {
     for (const { nodeId } of sessions) {
       if (nodeId === managerId) this.#nodes.setSilent(nodeId, true);
       else this.#nodes.managerLost(nodeId);
     }
     this.#rounds.restart();
   }
-  #handleRecoveredRelay({ sessions }: Relay): void {
+  #handleRecoveredRelay({ sessions }: SessionRelay): void {
     for (const { nodeId, isSilent = false } of sessions) this.#nodes.setSilent(nodeId, isSilent);
   }
   /** Ends the connections of a node that has failed, so that no stop of a task waits for its confirmation. */
@@ -207,7 +207,7 @@ export class Term {
     return nodeId === self.nodeId || Boolean(store.view.nodes.get(nodeId)?.manager_status);
   }
 
-  #lose(relay: Relay, error: Error, isHostGone = false): void {
+  #lose(relay: SessionRelay, error: Error, isHostGone = false): void {
     const { managerId: manager } = relay;
     const nodeIds = [...relay.sessions].map(({ nodeId }) => nodeId);
     this.#options.log.info(
@@ -221,7 +221,7 @@ export class Term {
     }
     this.#rounds.restart();
   }
-  #close(relay: Relay, error: Error): void {
+  #close(relay: SessionRelay, error: Error): void {
     this.#registry.relays.delete(relay.managerId);
     this.#monitor.forget(relay.managerId);
     for (const session of [...relay.sessions]) this.#registry.delete(session);

@@ -8,22 +8,22 @@ import type { InForceQuestion } from '../../../proto/gen/swarm/v1/InForceQuestio
 import type { StoreView } from '../../store/types.js';
 import { fromLeader } from '../sessions/link.js';
 import { patienceFor } from '../sessions/networks/withdrawals.js';
-import type { Relay } from './session-registry.js';
+import type { SessionRelay } from './session-registry.js';
 
 export interface RoundsOptions {
   view: Pick<StoreView, 'index'>;
   clock: Clock;
-  relays: ReadonlyMap<string, Relay>;
+  relays: ReadonlyMap<string, SessionRelay>;
   /** Returns the nodes that search for a manager, and may send connections into the networks. */
   findReconnecting: (networkIds: readonly string[]) => string[];
 }
 
 interface Round {
-  asker: Relay;
+  asker: SessionRelay;
   question: InForceQuestion;
   nodes: Set<string>;
   /** The managers that have yet to answer, once no node is missing. */
-  relays: Set<Relay>;
+  relays: Set<SessionRelay>;
   cancel: Cancel;
 }
 
@@ -38,7 +38,7 @@ export class WithdrawalRounds {
   }
 
   /** The asker's store may still lack a status that it knows to be stored, so the leader's index counts too. */
-  asked(asker: Relay, question: InForceQuestion): void {
+  asked(asker: SessionRelay, question: InForceQuestion): void {
     const { view, clock, findReconnecting } = this.#options;
     const id = ++this.#begun;
     const round: Round = {
@@ -51,7 +51,7 @@ export class WithdrawalRounds {
     this.#rounds.set(id, round);
     if (round.nodes.size === 0) this.#askAll(id, round);
   }
-  answered(relay: Relay, id: number): void {
+  answered(relay: SessionRelay, id: number): void {
     const round = this.#rounds.get(id);
     if (!round?.relays.delete(relay) || round.relays.size > 0) return;
     this.#drop(id);

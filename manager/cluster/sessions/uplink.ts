@@ -220,7 +220,7 @@ export class Uplink {
     else if (delay() > 0 && this.#unanswered % BEATS_PER_PROBE === 1)
       void probeQuorum().then((isReachable) => (this.#isCutOff = !isReachable));
   }
-  /** A leader that hears this manager in raft knows its delay, and waits as much longer for its nodes. */
+  /** Unless this manager is cut off, a leader learns its delay from raft, and waits as much longer for its nodes. */
   get #slowdown(): number {
     return this.#isCutOff ? 1 : computeSlowdown(this.#options.delay());
   }

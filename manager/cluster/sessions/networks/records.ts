@@ -92,10 +92,12 @@ const isAble = ({ status, run }: Task): boolean => !run && isReadyForPeers({ sta
 
 /**
  * Whether all nodes send new connections to the task. As a rule, its node must be up, and must have reported the task
- * since it was last down. The node itself ignores that: it was there all the time, and if the task runs, local clients can use it.
+ * since it was last down. The node itself ignores that: it was there all the time, and if the task runs, local clients
+ * can use it.
  *
- * While the host of a node that is down answers, its tasks keep their clients until they are replaced. Some never are,
- * such as a database with its volume. Nobody reports their health, so any other task that serves is the better choice.
+ * While the host of a node that is down answers, its tasks keep their clients until they or their data are
+ * replaced. Some never are, such as a database with its volume. Nobody reports their health, so any other task that
+ * serves is the better choice.
  */
 export function isServing(task: Task, view: StoreView): boolean {
   const node = view.nodes.get(task.node_id);
