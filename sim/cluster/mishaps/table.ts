@@ -25,7 +25,6 @@ const command = (line: string) => (shop: Shop) => shop.swarm(line);
 const rename = (name: string, to: string) => (shop: Shop) => (shop.host(name).engine.facts.hostname = to);
 const DRAIN_DB = command('swarm node update --availability drain --deadline 0s h2');
 const PINNED_DB: Edits = { db: placed('node.hostname==h2') };
-const CHECK_HOST = /Check its host, its swarmd and its network/;
 const FIRST_COMMAND = /"swarm .*?"/;
 const GO_BACK = /To go back.*/;
 
