@@ -131,6 +131,7 @@ const NEVER_SHOWN = new Set([
   'write_records',
   'oom_killed_at',
   'host_reachable',
+  'order_unset',
   'presence',
   'lost_images',
   'unsurveyed_nodes',

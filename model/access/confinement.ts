@@ -151,6 +151,7 @@ const SERVICE: Rules<ServiceSpec> = {
   auto_update: harmless,
   autoscale: harmless,
   sticky: harmless,
+  quorum: harmless,
   canary: harmless,
   keep_logs_off: harmless,
 

@@ -14,6 +14,8 @@ export interface Feature {
    * field stands for everything below it.
    */
   readonly indicators: readonly string[];
+  /** Users do not ask for it, and lose nothing that they rely on if an older caller drops it. */
+  readonly mayBeDropped?: true;
 }
 
 /** Level 1 is the first that nodes report. Its specifications and kinds of object are those of level 0. */
@@ -180,6 +182,8 @@ export const FEATURES: readonly Feature[] = [
       ].map((message) => `${message}.accept_older_data`),
     ],
   },
+  { name: 'x-quorum', level: 20, indicators: ['ServiceSpec.quorum'] },
+  { name: 'update settings without an order', level: 20, indicators: ['UpdateConfig.order_unset'], mayBeDropped: true },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -266,3 +270,5 @@ export const REMOVALS_LEVEL = 17;
 export const WRITE_RECORDS_LEVEL = 18;
 /** From this level on, the status of a node that is down says whether its host answers. */
 export const HOST_REACHABLE_LEVEL = 19;
+/** From this level on, a specification says whether its user has written an update order. */
+export const UNSET_ORDER_LEVEL = 20;

@@ -58,6 +58,12 @@ export function boundNamesOf(task: Mounter, spec: ServiceSpec): string[] {
 export const mayMissWrites = (task: Mounter & { node_id?: string }, view: VolumeLookup): boolean =>
   !task.node_id && (view.cluster()?.unsurveyed_nodes.length ?? 0) > 0;
 
+/** Whether the volume has only files of the project, so that any node can make an equal copy. */
+export const isUnwrittenProjectVolume = (task: Task, spec: ServiceSpec, name: string, view: VolumeLookup): boolean =>
+  isReproducible(task, spec, name) &&
+  !task.status.written_volumes.includes(name) &&
+  [...view.volumes.byName(name)].length === 0;
+
 /**
  * Returns the volumes whose true copies the task needs. A job that is not bound needs only those that belong to
  * another service. `spec`: that of the task's service now.

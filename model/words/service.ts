@@ -110,6 +110,7 @@ const rollout = message<UpdateConfig>({
   failure_action: at('failure_action', withDefault('pause', word)),
   monitor: at('monitor', duration),
   order: at('order', withDefault('stop_first', word)),
+  order_unset: hidden,
 });
 
 /** Returns the short form, followed by what only the long form can say. */

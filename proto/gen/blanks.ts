@@ -1,6 +1,6 @@
 // The values of an empty message.
 export const blanks: Readonly<Record<string, () => object>> = {
-  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null, keep_logs_off: false, stack_backup: null, environment_recipe: null }),
+  "ServiceSpec": () => ({ depends_on: [], volumes: [], routes: [], labels: {}, name: "", task_template: null, mode: null, update_config: null, rollback_config: null, endpoint_spec: null, rebalance: "rebalance_off", networks_beside: false, schedule: "", auto_update: "", autoscale: null, sticky: false, canary: null, keep_logs_off: false, stack_backup: null, quorum: null, environment_recipe: null }),
   "EndpointSpec": () => ({ ports: [], mode: "vip" }),
   "PortConfig": () => ({ name: "", protocol: "tcp", target_port: 0, published_port: 0, publish_mode: "ingress", host_ip: "" }),
   "Endpoint": () => ({ ports: [], virtual_ips: [] }),
@@ -185,7 +185,8 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "GlobalService": () => ({  }),
   "ReplicatedJob": () => ({ max_concurrent: 0, total_completions: 0 }),
   "GlobalJob": () => ({  }),
-  "UpdateConfig": () => ({ parallelism: 0, delay: 0, failure_action: "pause", monitor: 0, max_failure_ratio: 0, order: "stop_first" }),
+  "UpdateConfig": () => ({ parallelism: 0, delay: 0, failure_action: "pause", monitor: 0, max_failure_ratio: 0, order: "stop_first", order_unset: false }),
+  "Quorum": () => ({ group: "", disabled: false }),
   "Canary": () => ({ tasks: 0, promote_after: 0 }),
   "ScheduleStatus": () => ({ schedule: "", settled: "", skipped: "", ended_run: 0, overlapped_run: 0 }),
   "AutoUpdateStatus": () => ({ schedule: "", settled: "", image: "", problem: "", retry_at: "" }),

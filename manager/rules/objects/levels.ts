@@ -72,7 +72,7 @@ export interface StoredSpec {
  * them cannot know what its change means for them.
  */
 export function checkCallerKnows(features: Features, level: number, { what, type, spec }: StoredSpec): void {
-  const unknown = features.above(level, type, spec);
+  const unknown = features.above(level, type, spec).filter(({ mayBeDropped }) => !mayBeDropped);
   const needed = unknown[0]?.level;
   if (needed !== undefined) throw swarmError('CALLER_TOO_OLD', { what, features: namesOf(unknown), level, needed });
 }

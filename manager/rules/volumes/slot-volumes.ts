@@ -1,5 +1,6 @@
 /** What the records of volumes mean for tasks that have a node. The scheduler decides about the others. Pure. */
 import { describeWorkload, findOverlaps, isConflict } from '../../../model/directories/sharing.js';
+import type { DisruptionReason } from '../../../model/disruption/order.js';
 import type { TaskError } from '../../../model/reasons.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isWanted } from '../../../model/task/state.js';
@@ -9,9 +10,8 @@ import { isReplacedOn } from '../../../model/volume/copies.js';
 import { isNamedBySlot, volumeNamesOf, type Mounter } from '../../../model/volume/names.js';
 import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { isInPod, peerTasksOf } from '../tasks/pods.js';
+import { peerTasksOf } from '../tasks/pods.js';
 import { fitsNoMore, hasEnded, isAlive } from '../tasks/task.js';
-import { rulesOf } from '../tasks/update-rules.js';
 import { whyWithFolder } from './host-path-waits.js';
 import { bothWrite, hasHome, isKnown, isOnWrongCopy, needsOf } from './needs.js';
 import { awaitsVolume, leftCopy, stoppedForHold } from './waits.js';
@@ -55,34 +55,22 @@ export function overrulesHistory(task: Task, nodeId: string, service: Service, v
 }
 
 /**
- * Whether the next task of the slot must write to the same copy of a volume as `old`, or is a server on the same data
- * directory, and so cannot run beside it. `x-shared` says that it can.
+ * Returns the volume or folder that keeps the next task of the slot from running beside `old`: both must write to the
+ * same copy, or are servers on the same data directory. `x-shared` says that they can.
  */
-export function sharesCopy(old: Task, service: Service, view: StoreView): boolean {
-  if (old.spec.container_spec.mounts.length === 0) return false;
+export function findSharedCopy(old: Task, service: Service, view: StoreView): DisruptionReason | undefined {
+  if (old.spec.container_spec.mounts.length === 0) return undefined;
   const next = nextOf(old, service);
-  const overlaps = findOverlaps(
+  const need = needsOf(next, service, view).find(
+    ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
+  );
+  if (need) return { code: 'volume', subject: need.name };
+  const directory = findOverlaps(
     describeWorkload(next, service.spec),
     describeWorkload(old, service.spec),
     view.nodes.get(old.node_id),
-  );
-  return (
-    overlaps.some((overlap) => isConflict(overlap, view.cluster())) ||
-    needsOf(next, service, view).some(
-      ({ name, isStrict, isShared }) => isStrict && !isShared && bothWrite(old, next, name),
-    )
-  );
-}
-
-/** Whether `old` must end before the next task of its slot starts, whatever order the service asks for. */
-export const excludesSuccessor = (old: Task, service: Service, view: StoreView): boolean =>
-  isInPod(service, view) || sharesCopy(old, service, view);
-
-/** Whether the next task of a slot runs beside the old one for a short time. `tasks`: those of the slot. */
-export function startsBesideOld(tasks: readonly Task[], service: Service, view: StoreView): boolean {
-  if (!rulesOf(service).isStartFirst) return false;
-  const old = tasks.filter((task) => isWanted(task) && isAlive(task, view));
-  return old.length > 0 && !old.some((task) => excludesSuccessor(task, service, view));
+  ).find((overlap) => isConflict(overlap, view.cluster()))?.own.named;
+  return directory && { code: directory.volume ? 'volume' : 'folder', subject: directory.volume || directory.path };
 }
 
 /**

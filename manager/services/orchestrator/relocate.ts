@@ -18,6 +18,7 @@ import { isUpdatePaused } from '../../../model/service/update-state.js';
 import { isPortOverdue, runsReady, runsUnready } from '../../../model/task/readiness.js';
 import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
+import { movesStartFirst } from '../../rules/disruption/facts.js';
 import { fitsOn } from '../../rules/placement/place.js';
 import { VolumeTerms } from '../../rules/placement/volume-terms.js';
 import { STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
@@ -27,7 +28,7 @@ import { endedByItself, isDirty, isRefused, movesInTurn, newTask, takesTasks } f
 import { readRules } from '../../rules/tasks/update-rules.js';
 import { startsAt, waitsUntil } from '../../rules/tasks/wait.js';
 import { dataNodeOf } from '../../rules/volumes/data-node.js';
-import { excludesSuccessor, movesWithVolume } from '../../rules/volumes/slot-volumes.js';
+import { movesWithVolume } from '../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../store/types.js';
 import { extraStartTime } from './extra-start-time.js';
 import { originOf } from './move-back.js';
@@ -187,7 +188,7 @@ function startMove(plan: Plan, service: Service, slot: Slot, old: Task, cause: C
     return plan.giveUpMove(old, failureOf(failed));
   const after = failed && restartAt(failed, service, plan.now);
   const place = { ...slot.place, node_id: cause.kind === 'asked' ? cause.to : '' };
-  const startsFirst = isStartFirst(service, old, plan.view);
+  const startsFirst = movesStartFirst(old, service, plan.view);
   const task = newTask(plan, service, place, {
     desired_state: after === undefined && startsFirst ? 'running' : 'ready',
     start_after: after === undefined ? '' : rfc3339(after),
@@ -206,7 +207,7 @@ function awaitSuccessor(plan: Plan, service: Service, old: Task, next: Task): vo
   const after = runsUnready(next) ? awaitedUntil(next, plan.now) : startsAt(next, plan.now);
   if (after > plan.now) return plan.wake(after);
   if (runsUnready(next)) plan.desire(next, 'shutdown'); // the move begins again
-  else if (isStartFirst(service, old, plan.view)) {
+  else if (movesStartFirst(old, service, plan.view)) {
     if (next.desired_state === 'ready') plan.desire(next, 'running');
   } else if (isAtLeast(next.status.state, 'ready')) plan.desire(old, 'shutdown');
 }
@@ -215,18 +216,4 @@ function awaitSuccessor(plan: Plan, service: Service, old: Task, next: Task): vo
 function isOpen(nodeId: string, service: Service, view: StoreView): boolean {
   const node = view.nodes.get(nodeId);
   return node !== undefined && takesTasks(node, service);
-}
-
-/**
- * Whether the new task starts before the old one stops. The order of the service's updates decides. Without an update
- * configuration, the new task starts first, unless the two could conflict: through a port of the host, or through files
- * that both write. Two tasks never write to the true copy of a volume at once. An old task that is not ready does not
- * wait for a successor that may never be ready either.
- */
-export function isStartFirst(service: Service, old: Task, view: StoreView): boolean {
-  const { spec } = service;
-  if (excludesSuccessor(old, service, view) || runsUnready(old)) return false;
-  if (spec.update_config) return spec.update_config.order === 'start_first';
-  const hasHostPorts = spec.endpoint_spec?.ports.some((port) => port.publish_mode === 'host') ?? false;
-  return !hasHostPorts && spec.task_template.container_spec.mounts.every((mount) => mount.type === 'tmpfs');
 }

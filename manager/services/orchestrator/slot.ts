@@ -7,6 +7,7 @@ import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-
 import { runsReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
+import { startsBesideOld, updatesStartFirst } from '../../rules/disruption/facts.js';
 import { holdOf } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
@@ -32,14 +33,7 @@ import {
 import { rulesOf } from '../../rules/tasks/update-rules.js';
 import { startsAt, waitsUntil } from '../../rules/tasks/wait.js';
 import { dataAwaitedUntil, dataNodeOf } from '../../rules/volumes/data-node.js';
-import {
-  awaitsRecord,
-  excludesSuccessor,
-  sharesCopy,
-  startsBesideOld,
-  whyOffVolume,
-  whyWithVolume,
-} from '../../rules/volumes/slot-volumes.js';
+import { awaitsRecord, findSharedCopy, whyOffVolume, whyWithVolume } from '../../rules/volumes/slot-volumes.js';
 import { extraStartTime } from './extra-start-time.js';
 import { makeWay } from './make-way.js';
 import { moveBack } from './move-back.js';
@@ -231,10 +225,9 @@ function keepOne(plan: Plan, service: Service, wanted: readonly Task[]): boolean
   const idle = others.filter((task) => task !== old); // they do not serve, so nothing is lost
   for (const task of idle) plan.desire(task, 'shutdown');
   if (!old) return idle.length > 0;
-  const { isStartFirst } = rulesOf(service);
-  if (isStartFirst && successor.follows !== old.id && !excludesSuccessor(old, service, view))
+  if (successor.follows !== old.id && updatesStartFirst(old, service, view))
     return replaceStartFirst(plan, service, old, successor) || idle.length > 0;
-  replaceStopFirst(plan, old, successor, isStartFirst ? STOPPED_FIRST : undefined);
+  replaceStopFirst(plan, old, successor, rulesOf(service).isStartFirst ? STOPPED_FIRST : undefined);
   return true;
 }
 
@@ -291,7 +284,7 @@ function startWhenFree(plan: Plan, service: Service, slot: Slot, task: Task): vo
   const stopping = slot.tasks.filter(
     (other) => other !== task && !isWanted(other) && isAlive(other, view) && !isStuckStarting(other, service, view),
   );
-  if (stopping.some((other) => sharesCopy(other, service, view))) return;
+  if (stopping.some((other) => findSharedCopy(other, service, view))) return;
   const at = Math.max(startsAt(task, now), ...stopping.map((other) => givenUpAt(other, now)));
   if (at > now) plan.wake(at);
   else plan.desire(task, 'running');

@@ -13,6 +13,7 @@ import { isPortOverdue, runsReady, runsUnready } from '../../../model/task/readi
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task, UpdateStatus } from '../../../proto/types.js';
 import { mayRollBackTo } from '../../rules/directories/older-data.js';
+import { updatesStartFirst } from '../../rules/disruption/facts.js';
 import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
 import { withLastLogin, withRevision } from '../../rules/specs/service-history.js';
 import { headStartOf, lifeOf } from '../../rules/tasks/head-start.js';
@@ -23,7 +24,6 @@ import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from '../..
 import { rulesOf, type UpdateRules } from '../../rules/tasks/update-rules.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { dataAwaitedUntil } from '../../rules/volumes/data-node.js';
-import { excludesSuccessor } from '../../rules/volumes/slot-volumes.js';
 import { portConflict } from '../../store/ports.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
@@ -181,8 +181,7 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     if (free-- <= 0 || room-- <= 0 || plan.full) return;
     // A wanted task of the present spec has failed, which is why the slot gets another one.
     const stays = (task: Task): boolean =>
-      isDirty(task, service, view) &&
-      (serves(task, view) || (rules.isStartFirst && !excludesSuccessor(task, service, view)));
+      isDirty(task, service, view) && (serves(task, view) || updatesStartFirst(task, service, view));
     for (const task of slot.tasks) if (isWanted(task) && !stays(task)) plan.desire(task, 'shutdown');
     fillSlot(plan, service, slot);
   }

@@ -14,10 +14,10 @@ import { volumesUsedBy } from '../../../model/volume/binding.js';
 import { slotWarnings } from '../../../model/volume/standby-words.js';
 import { awaitsSync, isInSync, isStandby } from '../../../model/volume/standby.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
+import { movesStartFirst } from '../../rules/disruption/facts.js';
 import { fitsOn } from '../../rules/placement/place.js';
 import { isLost, movesInTurn } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
-import { isStartFirst } from '../orchestrator/relocate.js';
 import { byName } from '../rebalance/rebalance.js';
 
 const isServing = (task: Task, view: StoreView): boolean =>
@@ -73,7 +73,7 @@ export function interruptions(view: StoreView, node: Node): string[] {
       const hasData = localVolumes(service.spec.task_template).length > 0;
       return `${name} is down while ${nodeName(node)} reboots: ${hasData ? 'its data is there' : 'no other node can run it'}.`;
     }
-    if (tasks.length > 1 || isStartFirst(service, moving, view)) return [];
+    if (tasks.length > 1 || movesStartFirst(moving, service, view)) return [];
     return `${name} is down while its only task moves: the old one stops first. The update order start-first avoids that.`;
   });
 }

@@ -15,13 +15,13 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import { findExclusion, startsBesideOld } from '../../rules/disruption/facts.js';
 import { Demands } from '../../rules/placement/demands.js';
 import { runsKnownServer } from '../../rules/placement/directory-terms.js';
 import { assumingImages } from '../../rules/placement/filters/images.js';
 import { joined, ownerTaskFor } from '../../rules/tasks/pods.js';
 import { hasEnded } from '../../rules/tasks/task.js';
 import { trackVolume } from '../../rules/volumes/records.js';
-import { excludesSuccessor, startsBesideOld } from '../../rules/volumes/slot-volumes.js';
 import { draftOf, type Draft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { mustFollowMembers } from '../orchestrator/pods.js';
@@ -153,7 +153,7 @@ const hasVolumes = (task: Task): boolean => volumeNamesOf(task).length > 0;
 function tasksInTheWay(state: ClusterState, { service, succession: { restarted, coming } }: Change): number {
   const [first] = coming;
   if (!first || service.spec.update_config?.order !== 'start_first') return 0;
-  const writers = restarted.filter((task) => excludesSuccessor(task, service, state.view));
+  const writers = restarted.filter((task) => findExclusion(task, service, state.view));
   if (writers.length > 0) return writers.length;
   const demands = Demands.of(first, state.view);
   const hasPlace = (nodeId: string): boolean => {

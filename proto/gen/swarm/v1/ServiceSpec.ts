@@ -11,6 +11,7 @@ import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as 
 import type { CanaryInput as _swarm_v1_CanaryInput, Canary as _swarm_v1_Canary } from '../../swarm/v1/Canary.js';
 import type { RouteInput as _swarm_v1_RouteInput, Route as _swarm_v1_Route } from '../../swarm/v1/Route.js';
 import type { StackBackupPolicyInput as _swarm_v1_StackBackupPolicyInput, StackBackupPolicy as _swarm_v1_StackBackupPolicy } from '../../swarm/v1/StackBackupPolicy.js';
+import type { QuorumInput as _swarm_v1_QuorumInput, Quorum as _swarm_v1_Quorum } from '../../swarm/v1/Quorum.js';
 import type { EnvironmentRecipeInput as _swarm_v1_EnvironmentRecipeInput, EnvironmentRecipe as _swarm_v1_EnvironmentRecipe } from '../../swarm/v1/EnvironmentRecipe.js';
 
 export interface ServiceSpecInput {
@@ -33,6 +34,7 @@ export interface ServiceSpecInput {
   'routes'?: (_swarm_v1_RouteInput)[];
   'keep_logs_off'?: (boolean);
   'stack_backup'?: (_swarm_v1_StackBackupPolicyInput | null);
+  'quorum'?: (_swarm_v1_QuorumInput | null);
   'environment_recipe'?: (_swarm_v1_EnvironmentRecipeInput | null);
 }
 
@@ -56,5 +58,6 @@ export interface ServiceSpec {
   'routes': (_swarm_v1_Route)[];
   'keep_logs_off': (boolean);
   'stack_backup': (_swarm_v1_StackBackupPolicy | null);
+  'quorum': (_swarm_v1_Quorum | null);
   'environment_recipe': (_swarm_v1_EnvironmentRecipe | null);
 }

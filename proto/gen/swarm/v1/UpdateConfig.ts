@@ -42,6 +42,7 @@ export interface UpdateConfigInput {
   'monitor'?: (number | string | Long);
   'max_failure_ratio'?: (number | string);
   'order'?: (_swarm_v1_UpdateConfig_OrderInput);
+  'order_unset'?: (boolean);
 }
 
 export interface UpdateConfig {
@@ -51,4 +52,5 @@ export interface UpdateConfig {
   'monitor': (number);
   'max_failure_ratio': (number);
   'order': (_swarm_v1_UpdateConfig_Order);
+  'order_unset': (boolean);
 }

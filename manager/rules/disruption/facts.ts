@@ -1,0 +1,45 @@
+/** Gathers from the store what model/disruption needs to know about a task. Pure. */
+import {
+  decideOrder,
+  type DisruptionReason,
+  type OrderFacts,
+  type ReplacingAction,
+} from '../../../model/disruption/order.js';
+import { isRollingBack } from '../../../model/service/update-state.js';
+import { runsUnready } from '../../../model/task/readiness.js';
+import { isWanted } from '../../../model/task/state.js';
+import { isUnwrittenProjectVolume } from '../../../model/volume/binding.js';
+import type { Service, Task } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { isInPod } from '../tasks/pods.js';
+import { isAlive } from '../tasks/task.js';
+import { findSharedCopy } from '../volumes/slot-volumes.js';
+
+/** `service` has the specification of the successor of `old`. */
+export function gatherOrderFacts(old: Task, service: Service, view: StoreView, action: ReplacingAction): OrderFacts {
+  const isUnready = action === 'move' && runsUnready(old);
+  return {
+    cluster: view.cluster(),
+    exclusion: findExclusion(old, service, view) ?? (isUnready ? { code: 'not_ready' } : undefined),
+    isUnwritten: (source) => isUnwrittenProjectVolume(old, service.spec, source, view),
+  };
+}
+
+/** Returns why `old` must end before the next task of its slot starts, whatever order the service asks for. */
+export const findExclusion = (old: Task, service: Service, view: StoreView): DisruptionReason | undefined =>
+  isInPod(service, view) ? { code: 'pod' } : findSharedCopy(old, service, view);
+
+export const movesStartFirst = (old: Task, service: Service, view: StoreView): boolean =>
+  decideOrder(service.spec, 'move', gatherOrderFacts(old, service, view, 'move')).isStartFirst;
+
+/** Whether the successor of `old` in an update or a rollback runs beside it for a short time. */
+export function updatesStartFirst(old: Task, service: Service, view: StoreView): boolean {
+  const action = isRollingBack(service) ? 'rollback' : 'update';
+  return decideOrder(service.spec, action, gatherOrderFacts(old, service, view, action)).isStartFirst;
+}
+
+/** The same for all old tasks of a slot. */
+export function startsBesideOld(tasks: readonly Task[], service: Service, view: StoreView): boolean {
+  const old = tasks.filter((task) => isWanted(task) && isAlive(task, view));
+  return old.length > 0 && old.every((task) => updatesStartFirst(task, service, view));
+}

@@ -1,0 +1,65 @@
+/** Says how an action disrupts a service. The loops that act and the commands that warn all ask here. Pure. */
+import type { ServiceSpec } from '../../proto/types.js';
+import { leadsToTasks } from '../route/ports.js';
+import { withAllRoutes } from '../route/service-routes.js';
+import { findQuorumGroup } from './members.js';
+import { decideOrder, type DisruptionReason, type OrderFacts, type ReplacingAction } from './order.js';
+
+/** The actions that stop all affected tasks at once, for longer than a restart takes. */
+export type StoppingAction = 'volume_move' | 'node_stop' | 'backup';
+export type DisruptiveAction = ReplacingAction | StoppingAction;
+
+export interface ServiceDisruption {
+  /**
+   * - `none`: no task that serves is affected.
+   * - `start_first`: each task stops after its successor serves.
+   * - `rolling`: tasks stop first, while others serve.
+   * - `one_member`: one member of a clustered store is down at a time.
+   * - `held`: no task serves for a time, and the proxy holds the requests to its routes.
+   * - `outage`: no task serves for a time, or several members of a store are down.
+   */
+  kind: 'none' | 'start_first' | 'rolling' | 'one_member' | 'held' | 'outage';
+  reason: DisruptionReason;
+}
+
+export interface DisruptionFacts extends OrderFacts {
+  servingTasks: number;
+  /** How many of the serving tasks the action stops. */
+  affectedTasks: number;
+  /** For a stopping action: how many members of the store it stops, in all its services. Default: `affectedTasks`. */
+  affectedMembers?: number;
+}
+
+const STOP_REASONS = { volume_move: 'volume_move', node_stop: 'no_other_node', backup: 'backup' } as const;
+
+const isStopping = (action: DisruptiveAction): action is StoppingAction => action in STOP_REASONS;
+
+/** For a stopping action, `facts.exclusion` gives the reason in more detail. */
+export function assessDisruption(
+  spec: ServiceSpec,
+  action: DisruptiveAction,
+  facts: DisruptionFacts,
+): ServiceDisruption {
+  const { isStartFirst, reason } = isStopping(action)
+    ? { isStartFirst: false, reason: facts.exclusion ?? { code: STOP_REASONS[action] } }
+    : decideOrder(spec, action, facts);
+  const { servingTasks, affectedTasks, affectedMembers = affectedTasks } = facts;
+  if (affectedTasks === 0) return { kind: 'none', reason };
+  if (isStartFirst) return { kind: 'start_first', reason };
+  if (findQuorumGroup(spec, facts.cluster))
+    return { kind: isStopping(action) && affectedMembers > 1 ? 'outage' : 'one_member', reason };
+  if (Math.min(affectedTasks, readBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
+  // A node is gone for longer than a request is held.
+  return { kind: action !== 'node_stop' && holdsRequests(spec) ? 'held' : 'outage', reason };
+}
+
+export const isDowntime = ({ kind }: ServiceDisruption): boolean => kind === 'held' || kind === 'outage';
+
+function readBatchSize(spec: ServiceSpec, action: DisruptiveAction): number {
+  if (isStopping(action)) return Infinity;
+  const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
+  return config ? config.parallelism || Infinity : 1;
+}
+
+const holdsRequests = (spec: ServiceSpec): boolean =>
+  withAllRoutes(spec).routes.some((route) => leadsToTasks(route) && !route.hold_off);

@@ -1,0 +1,41 @@
+/** Recognizes the members of a clustered store, such as etcd or a replica set of MongoDB. Pure. */
+import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import { hasDefault } from '../defaults.js';
+import { STACK_LABEL } from '../labels.js';
+import { localVolumes } from '../service/local-volumes.js';
+import { isNamedBySlot, type Mounter } from '../volume/names.js';
+
+export interface QuorumGroup {
+  /** The same for all services of the store, and for no others. */
+  key: string;
+  /** For people: the value of `x-quorum`, or the name of the service. */
+  name: string;
+}
+
+/** Undefined: the tasks of the service are no members. A guess could slow a set-up that works, so it needs the defaults. */
+export function findQuorumGroup(
+  spec: ServiceSpec,
+  cluster: Pick<Cluster, 'spec'> | undefined,
+): QuorumGroup | undefined {
+  const { name, labels, quorum } = spec;
+  if (quorum?.group) return { key: `${labels[STACK_LABEL] ?? ''}/${quorum.group}`, name: quorum.group };
+  const isRecognized = looksClustered(spec) && cluster !== undefined && hasDefault(cluster, 'slots_are_members');
+  return isRecognized ? { key: name, name } : undefined;
+}
+
+/** Whether the user has named a group, or each of several replicas writes to a volume of its own. */
+export function looksClustered(spec: ServiceSpec): boolean {
+  const { quorum, mode, task_template: template } = spec;
+  if (quorum?.group) return true;
+  if (quorum?.disabled || (mode.replicated?.replicas ?? 0) < 2) return false;
+  const isWritten = (source: string): boolean =>
+    template.container_spec.mounts.some((mount) => mount.source === source && !mount.read_only);
+  const task: Mounter = {
+    service_id: '',
+    service_name: spec.name,
+    service_labels: spec.labels,
+    slot: 1,
+    spec: template,
+  };
+  return localVolumes(template).some((source) => isWritten(source) && isNamedBySlot(source, task));
+}
