@@ -83,6 +83,8 @@ const OMITTED_AT_ZERO = new Set([
   'data_path_mtu',
   'on_loss',
   'shared_by_tasks',
+  'same_dump',
+  'load_offline',
   'standby',
   'promotion',
   'former_id',

@@ -4,6 +4,7 @@ import type { MountSettings } from 'dockerode';
 import { isDockersSocket } from '../../engine/docker-socket.js';
 import { swarmError } from '../../lib/errors.js';
 import { withCopiesOnly } from '../../model/project/mounts.js';
+import { IDLE_COMMAND } from '../../model/volume/calls/backup.js';
 import { makeTask } from '../../proto/objects.js';
 import type { Mount, Task } from '../../proto/types.js';
 import { sealingLabelsOf } from '../dependencies/variables.js';
@@ -78,7 +79,7 @@ export function loaderConfig(config: ContainerConfig, { name, nodeId, volume, st
 /** Returns a container that only waits for commands. */
 export const idleConfig = (config: ContainerConfig): ContainerConfig => ({
   ...config,
-  Entrypoint: ['sh', '-c', 'trap exit TERM; while :; do sleep 3600 & wait; done'],
+  Entrypoint: IDLE_COMMAND,
   Cmd: [],
   StopSignal: 'SIGTERM',
   Healthcheck: { Test: ['NONE'] },

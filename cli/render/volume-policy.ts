@@ -41,6 +41,8 @@ function backupLines(backup: BackupPolicy, isInSets: boolean): string[] {
     Service: service,
     Dump: line(backup.dump),
     Load: line(backup.load),
+    'Load Offline': backup.load_offline ? 'yes' : '',
+    'Same Dump': backup.same_dump ? 'yes' : '',
     Ready: line(backup.ready),
     Before: line(backup.before),
     After: line(backup.after),

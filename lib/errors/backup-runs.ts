@@ -38,6 +38,10 @@ export const backupRuns = {
     'the volume {name} has data on {node}. A restore stops its tasks, and sets that data aside',
     'FAILED_PRECONDITION',
   ),
+  RESTORE_LONE_MEMBER: row(
+    'the volume {name} has the data of one member of {store}, and old data would not agree with the other members. Let a lost member recover from its peers, by the procedure of its program. To go back to a backup, {whole}. To restore only this member anyway, add --alone',
+    'FAILED_PRECONDITION',
+  ),
   RESTORE_UNCLEAR: row('{why}. The restore was in its last step: {left}', 'UNAVAILABLE'),
   BACKUP_NONE: row('the target {target} has no {what}', 'NOT_FOUND'),
   BACKUP_SUSPECT: row('the last backup of {name} is suspect: it has only {size}. {choices}', 'FAILED_PRECONDITION'),

@@ -25,6 +25,7 @@ const OPEN_KEYS = [
   'volumes.*', 'volumes.*.(source|type|read_only|consistency|x-on-loss|x-shared|x-standby)', 'volumes.*.(bind|tmpfs).*',
   'volumes.*.volume.(nocopy|subpath|driver)',
   'volumes.*.x-backup.(to|schedule|test_schedule|method|service|max_pause|max_log_size|timeout)', 'volumes.*.x-backup.keep.*',
+  'volumes.*.x-backup.(same_dump|load_offline)',
   'x-backup.(to|schedule|test_schedule|max_pause|timeout|excluded)', 'x-backup.keep.*',
   // How it is deployed
   'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-keep-logs)',

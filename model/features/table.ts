@@ -184,6 +184,11 @@ export const FEATURES: readonly Feature[] = [
   },
   { name: 'x-quorum', level: 20, indicators: ['ServiceSpec.quorum'] },
   { name: 'update settings without an order', level: 20, indicators: ['UpdateConfig.order_unset'], mayBeDropped: true },
+  {
+    name: 'same_dump and load_offline',
+    level: 20,
+    indicators: ['BackupPolicy.same_dump', 'BackupPolicy.load_offline'],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

@@ -11,6 +11,7 @@ import { fitsPlacement } from '../service/placement.js';
 import { isBeingRestored, isPromoting } from '../volume/activity.js';
 import { isReceiver } from '../volume/archive.js';
 import { waysWithout } from '../volume/doubts.js';
+import { findMembership } from '../volume/membership.js';
 import { fallbacksOf } from '../volume/fallbacks.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
@@ -137,6 +138,7 @@ function recover(volume: Volume, { view, now }: Facts): string {
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
   if (isPromoting(volume)) return `wait for the failover of volume ${name}`;
   const [ways, fallbacks] = [waysWithout(volume, view, now), fallbacksOf(volume, view)];
+  if (findMembership(volume, view.services)) return ways[0] ?? '';
   // Nobody is advised to lose data while a complete copy is at hand, or to lose all while some is.
   if (fallbacks[0]?.asOf === Infinity) return ways.at(-1 - fallbacks.length) ?? '';
   const lack = fallbacks.some(({ kind }) => kind === 'backup') ? '' : ` (volume ${name} has no backup)`;

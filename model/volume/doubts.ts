@@ -7,10 +7,18 @@ import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
-import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
+import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeArgument } from '../node/name.js';
 import { copyOn, isReturned, isSplit, mayLackData } from './copies.js';
-import { fallbacksOf, standbyFallback, type Fallback } from './fallbacks.js';
+import { fallbacksOf, isTrueCopyLost, standbyFallback, type Fallback } from './fallbacks.js';
+import {
+  describeWholeRestore,
+  findMembership,
+  getStoreName,
+  type ServiceLookup,
+  type StoreMembership,
+} from './membership.js';
+import { volumeNamesOf, type Mounter } from './names.js';
 import { namesIn, volumeRef } from './refs.js';
 import { toSecond } from './spans.js';
 import { isClone } from './standby.js';
@@ -19,13 +27,15 @@ import { isClone } from './standby.js';
 export interface DoubtView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   volumes: { byName(name: string): Iterable<Volume> };
+  services: ServiceLookup;
 }
 
-export function doubtView(volumes: readonly Volume[], nodes: Iterable<Node>): DoubtView {
+export function doubtView(volumes: readonly Volume[], nodes: Iterable<Node>, services: readonly Service[]): DoubtView {
   const named = groupBy(volumes, ({ name }) => name);
   return {
     nodes: new Map([...nodes].map((node) => [node.id, node])),
     volumes: { byName: (name) => named.get(name) ?? [] },
+    services: { byName: (name) => services.find(({ spec }) => spec.name === name), values: () => services },
   };
 }
 
@@ -55,13 +65,9 @@ export const doubtsOf = (volume: Volume, view: DoubtView, now?: Millis): Doubt[]
 
 export const doubtLine = ({ text, advice }: Doubt): string => `The ${text}. ${advice}`;
 
-/** Returns a line for each doubt about the volumes. */
-export const doubtLines = (volumes: readonly Volume[], view: DoubtView): string[] =>
-  volumes.flatMap((volume) => doubtsOf(volume, view)).map(doubtLine);
-
 /**
  * Returns how tasks can go on without the true copy. The ways that lose the least come first, and the last one gives up
- * all data. Without `now`, they name times and not ages, as a text must that is stored.
+ * all data. A member of a clustered store gets no way to older data for itself alone. Without `now`, they name times and not ages, as a text must that is stored.
  */
 export const waysWithout = (volume: Volume, view: DoubtView, now?: Millis): string[] =>
   new Phrases(volume, view, now).waysWithout();
@@ -185,12 +191,33 @@ class Phrases {
     const isUsable = awaited_nodes.length > 0 && has_data && missing === 'present' && stateOf(node_id) === 'ready';
     const standby = standbyFallback(volume);
     const away = standby && stateOf(standby.nodeId) === 'down' ? [standby] : [];
+    const membership = findMembership(volume, this.#view.services);
+    const fallbacks = fallbacksOf(volume, this.#view).filter(({ asOf }) => !membership || asOf === Infinity);
     return [
       ...(isUsable ? [`go on with the copy on ${this.node(node_id)} by ${this.use(node_id)}`] : []),
       ...away.map((each) => `bring back ${this.node(each.nodeId)}, whose standby has ${this.#dataOf(each)}`),
-      ...fallbacksOf(volume, this.#view).map((each) => this.#wayTo(each)),
-      `start without the data by "swarm volume use --empty ${this.#ref}"`,
+      ...fallbacks.map((each) => this.#wayTo(each)),
+      membership ? this.#describeMemberRecovery(membership) : `start without the data by ${this.#useEmpty}`,
     ];
+  }
+
+  get #useEmpty(): string {
+    return `"swarm volume use --empty ${this.#ref}"`;
+  }
+
+  /** Only a majority of the members is sure to have every confirmed write, and can admit a new member. */
+  #describeMemberRecovery(membership: StoreMembership): string {
+    const [volume, view] = [this.#volume, this.#view];
+    const hasData = (member: Mounter): boolean =>
+      volumeNamesOf(member)
+        .flatMap((name) => [...view.volumes.byName(name)])
+        .filter(({ services }) => services.includes(member.service_name))
+        .every((each) => each.id !== volume.id && !isTrueCopyLost(each, view));
+    const { members, service } = membership;
+    const hasMajority = members.filter(hasData).length > members.length / 2;
+    if (!hasMajority && fallbacksOf(volume, view).some(({ kind }) => kind === 'backup'))
+      return describeWholeRestore(volume, membership);
+    return `replace this member of ${getStoreName(service.spec)} by the procedure of its program, and let it recover from its peers with ${this.#useEmpty}`;
   }
 
   #wayTo(fallback: Fallback): string {

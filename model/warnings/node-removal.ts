@@ -1,19 +1,21 @@
 /** Names the data that the swarm forgets with a node. The words fit before and after its removal. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Node, Volume, VolumeCopy } from '../../proto/types.js';
+import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { onLossOf } from '../volume/binding.js';
 import { isFollowed } from '../volume/copies.js';
-import { waysWithout, type DoubtView } from '../volume/doubts.js';
+import { doubtView, waysWithout } from '../volume/doubts.js';
 import { boundTo } from './data-left.js';
 import { hasLocalData, type VolumeFacts } from './volume-facts.js';
 
-export function removalWarnings(node: Node, { cluster, volumes, nodes }: VolumeFacts): string[] {
+export function removalWarnings(
+  node: Node,
+  { cluster, volumes, nodes }: VolumeFacts,
+  services: readonly Service[],
+): string[] {
   const name = nodeName(node);
-  const view: DoubtView = {
-    nodes: new Map(nodes.filter(({ id }) => id !== node.id).map((each) => [each.id, each])),
-    volumes: { byName: (wanted) => volumes.filter((volume) => volume.name === wanted) },
-  };
+  const remaining = nodes.filter(({ id }) => id !== node.id);
+  const view = doubtView(volumes, remaining, services);
   const here = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
   const needed = here.filter((volume) => volume.in_use && isFollowed(volume) && onLossOf(volume, cluster) !== 'empty');
   const others = [

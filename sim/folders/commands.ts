@@ -105,6 +105,7 @@ export class Commands {
       node: '',
       backup: makeBackupChoice({ snapshot }),
       test: false,
+      alone: false,
       replace: true,
       before_revision: 0,
     };

@@ -68,7 +68,7 @@ function checkRunner(project: Project, key: string, backup: BackupConfig, { prob
   if (project.source.isTemplate) return;
   if (!runners.includes(service)) return problem('REFERENCE', `${path}.service`, whyNoRunner(project, key, service));
   const { disable, test } = project.services[service]?.healthcheck ?? {};
-  if (methodOf(backup).needsReady && !backup.ready && (disable || test?.[0] === 'NONE'))
+  if (methodOf(backup).needsReady && !backup.ready && !backup.load_offline && (disable || test?.[0] === 'NONE'))
     problem('MISSING', path, `the health check of ${service} is off, so "ready" must say when "load" can run`);
 }
 

@@ -64,6 +64,8 @@ function convertBackup(backup: BackupConfig, service: string): BackupPolicyInput
     service,
     dump: wordsOf(backup.dump),
     load: wordsOf(backup.load),
+    load_offline: backup.load_offline ?? false,
+    same_dump: backup.same_dump ?? false,
     ready: wordsOf(backup.ready),
     before: wordsOf(backup.before),
     after: wordsOf(backup.after),

@@ -8,6 +8,7 @@ import {
   accepting,
   entry,
   field,
+  flag,
   flagForm,
   invalid,
   isNo,
@@ -79,6 +80,14 @@ const backupKeys = record({
   load: field(
     shellCommand,
     'For the method `dump`: reads what `dump` has printed, in a container with an empty volume. Keep it after a change of the method, to restore earlier dumps.',
+  ),
+  load_offline: field(
+    flag,
+    'For the method `dump`: that container runs only `load`, and not the program of the service. It needs `sh`.',
+  ),
+  same_dump: field(
+    flag,
+    'For the method `dump`: the dump of one member has all data of a clustered store, so a backup set restores every member from the same dump.',
   ),
   ready: field(shellCommand, 'Ends with 0 when that container can take `load`. Default: the health check.'),
   before: field(shellCommand, 'Runs before each backup. If it fails, so does the backup.'),

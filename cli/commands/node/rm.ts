@@ -4,6 +4,7 @@ import { removalWarnings, rescueAdvice } from '../../../model/warnings/node-remo
 import { volumeFacts } from '../../../model/warnings/volume-facts.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
+import { listAllServices } from '../volume/records.js';
 import { contextOf } from '../../cluster-client.js';
 import { forEach, type AddCommand } from '../shared.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -42,7 +43,10 @@ async function dataOf(app: App, node: Node): Promise<{ warnings: string[]; rescu
   const context = contextOf(app);
   const facts = await volumeFacts(context);
   if (!facts) return { warnings: [], rescue: [] };
-  const warnings = [...removalWarnings(node, facts), ...(await foldersOfRemoved(context, node, facts))];
+  const warnings = [
+    ...removalWarnings(node, facts, await listAllServices(app)),
+    ...(await foldersOfRemoved(context, node, facts)),
+  ];
   return { warnings, rescue: rescueAdvice(node, facts) };
 }
 

@@ -11,12 +11,12 @@ import { asLines, exact } from '../../render/visible.js';
 import { volumeColumns, volumeRows, type Listing, type NodeVolumes } from '../../render/volume-list.js';
 import { isAnonymousName } from '../../../model/volume/anonymous.js';
 import type { AnonymousVolume } from '../../../proto/gen/swarm/v1/AnonymousVolume.js';
-import { doubtLines, doubtView } from '../../../model/volume/doubts.js';
+import { doubtLine } from '../../../model/volume/doubts.js';
 import { backupLines } from '../../render/volume-records.js';
 import { findNode } from '../node/self.js';
 import { listTasks, type AddCommand } from '../shared.js';
 import { warnOfUnchosen } from './notes.js';
-import { listVolumes } from './records.js';
+import { doubtsAbout, listVolumes } from './records.js';
 
 interface Options {
   node?: string[];
@@ -60,7 +60,7 @@ async function list(app: App, { node: refs = [], all, format = '' }: Options): P
   app.io.out(exact(renderList(rows, columns, { format, quiet: false }, ({ Labels }) => Labels ?? {})));
   if (!isTable || stored.records.length === 0) return code;
   const shown = [...new Set(rows.flatMap(({ copy }) => copy?.volume ?? []))];
-  const doubts = doubtLines(chosen.size > 0 ? shown : stored.records, doubtView(stored.records, stored.nodes.values()));
+  const doubts = (await doubtsAbout(app, chosen.size > 0 ? shown : stored.records, stored.records)).map(doubtLine);
   app.io.err(asLines([...doubts, ...backupLines(shown, app.io.clock.now())]));
   await warnOfUnchosen(app);
   return code;

@@ -1,7 +1,7 @@
 /** Reads the managers' records of volumes. */
 import { hasCode } from '../../../lib/errors.js';
 import { doubtKinds, doubtsOf, doubtView, type Doubt } from '../../../model/volume/doubts.js';
-import type { Volume } from '../../../proto/types.js';
+import type { Service, Volume } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 
 export const VOLUME_REF = 'its name, or NODE:VOLUME if several nodes have separate data under the name';
@@ -10,8 +10,12 @@ export const VOLUME_REF = 'its name, or NODE:VOLUME if several nodes have separa
 export async function doubtsAbout(app: App, volumes: readonly Volume[], all?: readonly Volume[]): Promise<Doubt[]> {
   if (volumes.every((volume) => doubtKinds(volume).length === 0)) return [];
   const { nodes } = await app.cluster.listNodes({});
-  const view = doubtView(all ?? (await listVolumes(app)), nodes);
+  const view = doubtView(all ?? (await listVolumes(app)), nodes, await listAllServices(app));
   return volumes.flatMap((volume) => doubtsOf(volume, view));
+}
+
+export async function listAllServices({ cluster }: App): Promise<Service[]> {
+  return (await cluster.listServices({})).services.flatMap(({ service }) => service ?? []);
 }
 
 /** An older manager has no records. */

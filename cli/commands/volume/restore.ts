@@ -27,6 +27,7 @@ interface Options extends FollowFlags {
   test?: boolean;
   replace?: boolean;
   allowPartial?: boolean;
+  alone?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
@@ -47,6 +48,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--test', 'Restore beside the volume, and discard the result. No task is stopped')
     .option('--replace', 'Do not ask before replacing the data of a volume whose node is up')
     .addOption(sameAs('-y, --yes', 'replace'))
+    .option('--alone', 'Restore one member of a clustered store without the others, which may break the store')
     .addOption(
       new Option('--allow-partial', 'If the WAL cannot be replayed up to the moment, accept what there is').conflicts(
         'snapshot',
@@ -73,13 +75,13 @@ Examples:
       app.action<Options>(async ([ref = ''], options) => {
         const { node = '', snapshot = '', target = '', cluster = '', from = '', test = false } = options;
         const { at, before_revision } = await momentFor(app, options);
-        const { allowPartial: allow_partial = false } = options;
+        const { allowPartial: allow_partial = false, alone = false } = options;
         if (allow_partial)
           checkLevel(await app.cluster.getCluster({}), { name: '--allow-partial', level: VERIFIED_LEVEL });
         const backup = { target, snapshot, cluster_id: cluster, volume_id: from, at, allow_partial };
         if (options.dryRun) {
           const preview = await app.cluster.previewVolumeRestore(
-            { ref, node, backup, test, before_revision },
+            { ref, node, backup, test, alone, before_revision },
             THROUGH_NODE,
           );
           return showPreview(app, renderRestorePreview(test ? `a test copy of ${ref}` : ref, preview), {
@@ -89,7 +91,7 @@ Examples:
         }
         const call = { ...THROUGH_NODE, shownBy: `swarm volume inspect ${shellQuote(ref)}` };
         const request = (replace: boolean): Promise<Volume> =>
-          app.cluster.restoreVolume({ ref, node, backup, test, replace, before_revision }, call);
+          app.cluster.restoreVolume({ ref, node, backup, test, replace, alone, before_revision }, call);
         const volume = await request(options.replace ?? false).catch(async (error: unknown) => {
           if (!hasCode(error, 'RESTORE_REPLACES')) throw error;
           if (await confirm(app, `Warning: ${messageOf(error)}. Continue?`)) return request(true);

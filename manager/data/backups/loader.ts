@@ -1,9 +1,10 @@
 /** Describes the container that turns a dump or a base backup into the files of a volume. Pure. */
 import { swarmError } from '../../../lib/errors.js';
-import type { Loader } from '../../../model/volume/calls/backup.js';
+import { IDLE_COMMAND, type Loader } from '../../../model/volume/calls/backup.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
 import { slotsOf } from '../../../model/volume/policy.js';
-import type { Service, Volume } from '../../../proto/types.js';
+import { makeTask } from '../../../proto/objects.js';
+import type { Service, Task, Volume } from '../../../proto/types.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { withoutData } from '../../rules/objects/redact.js';
 import type { Context } from '../../rules/tasks/plan.js';
@@ -32,8 +33,19 @@ export const loaderOfDump: LoaderOf = (context, volume, request) => {
   if (closed) throw refusal(`which a command in a container must load, but ${closed}`);
   const loader = likeTaskOf(context, service, model, request.node_id);
   if (!loader) throw refusal(`but its service ${policy.service} no longer mounts it`);
+  if (policy.load_offline)
+    return { ...loader, task: makeIdle(loader.task), ready: ['sh', '-c', ':'], load: policy.load };
   return { ...loader, ready: policy.ready, load: policy.load };
 };
+
+/** The task is changed, and not the request, so that nodes of older versions can load such a dump too. */
+function makeIdle(task: Task): Task {
+  const container_spec = { ...task.spec.container_spec, command: IDLE_COMMAND, args: [], stop_signal: 'SIGTERM' };
+  return makeTask({
+    ...task,
+    spec: { ...task.spec, container_spec: { ...container_spec, healthcheck: { test: ['NONE'] } } },
+  });
+}
 
 /** The volume's own service comes first, since that will use the data. A new copy has only that of its origin. */
 export const loaderOfBase: LoaderOf = (context, volume, request) => {

@@ -23,6 +23,7 @@ import type { BackupChoice, BackupTargetSpec, Node, Volume } from '../../../prot
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { formerRecordOf, resolveVolume, shownNode } from '../../rules/volumes/find.js';
+import { checkLoneRestore } from '../../rules/volumes/lone-restore.js';
 import { updated, withOperation } from '../../rules/volumes/operation.js';
 import { withIdleServices } from '../../rules/volumes/records.js';
 import type { Store, StoreView } from '../../store/types.js';
@@ -94,7 +95,7 @@ export class BackupApi {
 
   async restore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<Volume> {
     const { store, clock, random, callNode } = this.#options;
-    const { ref, test, replace } = request;
+    const { ref, test, replace, alone } = request;
     const known = recordOf(store.view, ref);
     // Refusals come before the question whether to replace data, and before the slow look at the target.
     const node = placeOf(store.view, known, request);
@@ -121,6 +122,7 @@ export class BackupApi {
         node_id,
         backup,
         replace,
+        alone,
       });
     });
   }
@@ -293,9 +295,10 @@ function requestedBackup(
   return { ...requested, at: rfc3339(at) };
 }
 
-/** Returns the node for the restore. Throws VOLUME_BUSY and RESTORE_IMPOSSIBLE. */
-function placeOf(view: StoreView, volume: Volume, { node: ref, test }: RestoreVolumeRequest): Node {
+/** Returns the node for the restore. Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE. */
+function placeOf(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
   checkAdmits(view, volume, test ? 'test' : 'restore');
+  if (!test && !alone) checkLoneRestore(view, volume, { isAutomatic: false });
   if (volume.has_driver && !test)
     throw impossible(volume, 'it was created with a driver or options, so its data is not in a folder of a node');
   const nodeRef = ref || (test && isUp(view, volume.node_id) ? volume.node_id : '');

@@ -8,11 +8,13 @@ import { inTime } from '../../../lib/within.js';
 import { stackPolicyOf } from '../../../model/stack/backup.js';
 import { archiveOf } from '../../../model/volume/archive.js';
 import type { Base } from '../../../model/volume/calls/backup.js';
+import { getStoreName } from '../../../model/volume/membership.js';
 import { methodOf } from '../../../model/volume/methods/table.js';
 import { covers, spanOf } from '../../../model/volume/spans.js';
 import { makeBackupChoice } from '../../../proto/blank.js';
-import type { StackBackupPolicy, Volume } from '../../../proto/types.js';
+import type { BackupPolicy, BackupStatus, StackBackupPolicy, Volume, VolumeOperation } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import type { StoreView } from '../../store/types.js';
 import type { Outcome, Procedure, Run, VolumeChange } from '../volumes/run.js';
 import { flushArchive } from './archive/flush.js';
 import { asPartOfSet, canBackUp, checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
@@ -43,6 +45,35 @@ export const about = <Result>({ name }: Volume, work: Promise<Result>): Promise<
     throw swarmError('STACK_OPERATION_FAILED', { why: `volume ${name}: ${error.message}` }, { cause: error });
   });
 
+/** What was stored of one volume. */
+interface StoredPart {
+  volumeId: string;
+  policy: BackupPolicy;
+  found: Partial<BackupStatus>;
+  result: Pick<VolumeOperation, 'backup' | 'suspect' | 'bytes' | 'moment'>;
+}
+
+/**
+ * Returns the part from which a restore of the set fills the volume. Members that begin with different dumps disagree
+ * without noticing it. A stopped member has stored its files, which suit no other member.
+ */
+function chooseSource(view: StoreView, part: StoredPart, parts: readonly StoredPart[]): StoredPart {
+  const findStore = ({ policy }: StoredPart): string | undefined => {
+    const service = policy.same_dump ? view.services.byName(policy.service) : undefined;
+    return service && getStoreName(service.spec);
+  };
+  const store = findStore(part);
+  if (store === undefined) return part;
+  return parts.find((other) => other.policy.method === 'dump' && findStore(other) === store) ?? part;
+}
+
+const recordPart =
+  ({ found, result }: StoredPart, { result: { backup, bytes } }: StoredPart): VolumeChange =>
+  (stored) => ({
+    ...withStatus(stored, found),
+    operation: stored.operation && { ...stored.operation, ...result, backup, bytes },
+  });
+
 class SetBackup {
   readonly #run: Run;
   readonly #callNode: CallNode;
@@ -65,10 +96,12 @@ class SetBackup {
     const moment = await this.#pause(early, policy);
     const backups = [...early, ...(await this.#firstPasses(live))];
     run.report({ step: 'confirming the backups' });
-    const changes = await mapConcurrently(backups, limits.set_copies_max, async (backup) => {
-      const { volume } = backup.run;
-      return [volume.id, await about(volume, this.#complete(backup, moment))] as const;
-    });
+    const parts = await mapConcurrently(backups, limits.set_copies_max, (backup) =>
+      about(backup.run.volume, this.#complete(backup, moment)),
+    );
+    const changes = parts.map(
+      (part) => [part.volumeId, recordPart(part, chooseSource(run.view, part, parts))] as const,
+    );
     return {
       message: `stored its part of the backup set ${run.operation.id}`,
       warnings: backups.flatMap(({ warnings }) => warnings),
@@ -116,7 +149,7 @@ class SetBackup {
     return moment;
   }
 
-  async #complete(backup: VolumeBackup, moment: string): Promise<VolumeChange> {
+  async #complete(backup: VolumeBackup, moment: string): Promise<StoredPart> {
     const { view, volume, operation } = backup.run;
     const { id, stack, accept } = operation;
     const kept = view.stackBackups.get(stack)?.operation;
@@ -133,10 +166,7 @@ class SetBackup {
       bytes: confirmed.bytes,
       moment,
     };
-    return (stored) => ({
-      ...withStatus(stored, found),
-      operation: stored.operation && { ...stored.operation, ...result },
-    });
+    return { volumeId: volume.id, policy: backup.plan.policy, found, result };
   }
 
   /** Resolves when the target alone can restore the database to `at`, as a new cluster must. */

@@ -17,7 +17,7 @@ test('standby: files that are copied into the primary get a new standby', async 
   assert.deepEqual([world.stateOf(clone), world.removed], ['stale', []]);
 });
 
-const RESTORE = { ref: 'data', node: '', test: false, replace: false, before_revision: 0, backup: null };
+const RESTORE = { ref: 'data', node: '', test: false, replace: false, alone: false, before_revision: 0, backup: null };
 const WAYS: Record<string, (world: StandbyWorld) => Promise<unknown>> = {
   'another copy': ({ volumes, spare }) => volumes.use({ ref: 'data', node: spare }, NEVER),
   'an empty volume': ({ volumes }) => volumes.use({ ref: 'data', node: '' }, NEVER),

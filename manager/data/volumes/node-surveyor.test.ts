@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rfc3339 } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
-import { doubtKinds, doubtLines } from '../../../model/volume/doubts.js';
+import { doubtKinds, doubtLine, doubtsOf } from '../../../model/volume/doubts.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeNode } from '../../../proto/objects.js';
 import { doubtVolumes, withUnsurveyedNodes } from '../../cluster/recovery/volumes.js';
@@ -37,7 +37,7 @@ async function setUp(volume: VolumeInput = {}, mark = volume.mark ?? 'a') {
     disks,
     pass: (ms = MINUTE) => world.clock.advance(ms),
     doubts: () => doubtKinds(world.volume()),
-    said: () => doubtLines([world.volume()], world.view).join('\n'),
+    said: () => doubtsOf(world.volume(), world.view).map(doubtLine).join('\n'),
     use: (node: string) => disks.api.use({ ref: 'data', node }, signal).then(() => world.clock.advance(1)),
     remove: (node: string) => disks.api.removeCopy({ copy: { node, name: 'data' }, force: false }, signal),
     returns: (node: string) => world.setNode(node, 'down').then(() => world.setNode(node, 'ready')),

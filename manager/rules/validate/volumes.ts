@@ -95,7 +95,8 @@ function settingsFault({
 }
 
 function keysFault(backup: BackupPolicy): string | undefined {
-  const has = (key: OwnKey): boolean => [backup[key]].flat().some((value) => value !== 0 && value !== '');
+  const has = (key: OwnKey): boolean =>
+    [backup[key]].flat().some((value) => value !== 0 && value !== '' && value !== false);
   const quoted = (keys: readonly string[]): string => keys.map((key) => `"${key}"`).join(' and ');
   const needed = commandsOf(methodOf(backup)).map(([key]) => key);
   if (!needed.every(has)) return `the method "${backup.method}" needs the commands ${quoted(needed)}`;
@@ -112,7 +113,7 @@ function commandsFault(spec: ServiceSpec, backup: BackupPolicy): string | undefi
     return isServiceName(service) ? undefined : `"${service}" is not the name of a service`;
   if (runsCommands(backup) && isJob(spec)) return 'the commands of its backups cannot run in a job: name a service';
   const isUnchecked = spec.task_template.container_spec.healthcheck?.test[0] === 'NONE';
-  if (method.needsReady && ready.length === 0 && isUnchecked)
+  if (method.needsReady && !backup.load_offline && ready.length === 0 && isUnchecked)
     return 'the health check is off, so a restore needs the command "ready" to know when "load" can run';
   return method.fault?.(spec, backup);
 }

@@ -10,6 +10,7 @@ import type { VolumeOperationInput } from '../../../proto/gen/swarm/v1/VolumeOpe
 import type { Volume, VolumeOperation } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { Moment } from '../tasks/plan.js';
+import { checkLoneRestore } from './lone-restore.js';
 
 export const updated = (object: Volume): StoreChange => ({ action: 'update', kind: 'volume', object });
 
@@ -30,13 +31,18 @@ export function clearedFor({ view, now }: Moment, volume: Volume, request: DataR
   return verdictOn(request, activityOf(volume, view)) === 'preempt' ? ended(volume, preemptedBy(request), now) : volume;
 }
 
-/** Returns the volume with a new operation, which the leader then begins. Throws as `checkAdmits`. */
+/**
+ * Returns the volume with a new operation, which the leader then begins. `alone`: a user wants to restore it even if it
+ * belongs to one member of a clustered store. Throws as `checkAdmits` and `checkLoneRestore`.
+ */
 export function withOperation(
   moment: Moment,
   volume: Volume,
   request: DataRequest,
-  input: VolumeOperationInput & { id: string },
+  { alone = false, ...input }: VolumeOperationInput & { id: string; alone?: boolean },
 ): Volume {
+  if (input.kind === 'restore' && !input.stack && !alone)
+    checkLoneRestore(moment.view, volume, { isAutomatic: input.automatic ?? false });
   const free = clearedFor(moment, volume, request);
   assert(!free.operation, 'a volume has one operation at a time');
   const progress = { step: 'waiting for its turn' };

@@ -9,6 +9,7 @@ import { operationOf } from '../../../model/volume/operation-words.js';
 import type { Node, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { refOf, shownNode } from './find.js';
+import { findProtectedMembership } from './lone-restore.js';
 
 export const stoppedForHold = (volume: Volume): TaskError => ({
   err: `stopped for ${operationOf(volume)} of volume ${volume.name}`,
@@ -39,13 +40,18 @@ export function awaitsVolume(view: StoreView, volume: Volume, refusals: readonly
   const node = view.nodes.get(volume.node_id);
   const ways = isRelocating(volume)
     ? `Waiting for ${operationOf(volume)} of the volume`
-    : `${restoreNote(volume, node)}To end the wait, ${waysOut(view, volume, node).join(', or ')}`;
+    : `${restoreNote(view, volume, node)}To end the wait, ${waysOut(view, volume, node).join(', or ')}`;
   return { err: `${whereIs(view, volume)}, which ${troubleOf(node, refusals)}. ${ways}`, reason_code: 'awaits_volume' };
 }
 
 /** Says what `x-on-loss: restore` does, or why it does nothing. */
-function restoreNote({ policy, backup_status: { restore_failure: failure } }: Volume, node: Node | undefined): string {
+function restoreNote(view: StoreView, volume: Volume, node: Node | undefined): string {
+  const {
+    policy,
+    backup_status: { restore_failure: failure },
+  } = volume;
   if (policy.on_loss !== 'restore' || (node && node.status.state !== 'down')) return '';
+  if (findProtectedMembership(view, volume)) return 'One member of a clustered store is not restored automatically. ';
   if (failure !== '') return `It was not restored automatically (${failure}). `;
   const what = node?.status.host_reachable ? 'an answer from its host' : 'the node';
   return `Its last backup is restored after ${limits.restore_after_loss_ms / 60_000} minutes without ${what}. `;

@@ -1,9 +1,11 @@
 /** Gives each volume of a set a record and a node in this cluster. Pure. */
 import { swarmError } from '../../../lib/errors.js';
+import { looksClustered } from '../../../model/disruption/members.js';
 import { BACKUP_SETS_LEVEL } from '../../../model/features/table.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isWanted } from '../../../model/task/state.js';
 import { isUsedBy } from '../../../model/volume/copies.js';
+import { getStoreName } from '../../../model/volume/membership.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
 import { slotsOf } from '../../../model/volume/policy.js';
 import { makeVolume } from '../../../proto/objects.js';
@@ -54,10 +56,16 @@ export function placeVolumes(
           placed.some(({ source, nodeId }) => source.name === name && nodeId === id) ||
           [...view.volumes.byName(name)].some((other) => other !== stored && other.node_id === id),
       );
+    const stores = users.filter(({ spec }) => looksClustered(spec)).map(({ spec }) => getStoreName(spec));
+    const peers = services.filter(({ spec }) => stores.includes(getStoreName(spec))).map(({ spec }) => spec.name);
+    const countPeers = ({ id }: Node): number =>
+      placed.filter(({ source, nodeId }) => nodeId === id && source.services.some((name) => peers.includes(name)))
+        .length;
     const node = first(
       nodes.filter((node) => users.every((service) => fitsPlacement(node, service)) && !hasNamesake(node)),
       (node) => [
         -members.filter(({ stored }) => stored?.node_id === node.id).length,
+        countPeers(node),
         Number(!wasOn(group, node)),
         placed.filter(({ nodeId }) => nodeId === node.id).length,
         [...view.tasks.byNode(node.id)].filter(isWanted).length,

@@ -239,3 +239,10 @@ test('a copy gets the stored variables under its own name, also those that no se
     made.map(({ id }) => id),
   );
 });
+
+test('the members of a clustered store get different nodes, even if other volumes make those look fuller', () => {
+  const members = service('kv', mounting('kv-{{.Task.Slot}}'), { mode: { replicated: { replicas: 2 } } });
+  const volumes = [volume('own', ['app'], 'h2'), volume('kv-1', ['kv'], 'h1'), volume('kv-2', ['kv'])];
+  const plan = clusterOf('h1', 'h2').plan({ services: [service('app', mounting('own')), members], volumes });
+  assert.deepEqual(places(plan), ['h1:kv-1', 'h2:kv-2', 'h2:own']);
+});

@@ -203,3 +203,6 @@ export interface BackupCalls {
     result: { bytes: number; replayed?: Replayed; checked?: string };
   };
 }
+
+/** Runs in a loader in place of the service's program, and ends at SIGTERM. */
+export const IDLE_COMMAND = ['sh', '-c', 'trap exit TERM; while :; do sleep 3600 & wait; done'];

@@ -1,22 +1,36 @@
 /** The method that stores the output of a user's command. */
+import { looksClustered } from '../../disruption/members.js';
 import type { BackupMethod } from './method.js';
 
 export const dump: BackupMethod = {
   summary: 'stores the output of a command such as pg_dump',
   commands: { dump: 'prints the data', load: 'reads the dump in a restore' },
-  lasting: ['load'],
+  options: ['same_dump', 'load_offline'],
+  lasting: ['load', 'load_offline'],
   runsInTask: true,
   needsReady: true,
 
-  warnings(spec, source, { dump: [, option, line = ''], ready }) {
+  fault({ stack_backup, volumes }, { same_dump }) {
+    if (!same_dump) return undefined;
+    if (!stack_backup)
+      return '"same_dump" needs backup sets: write "x-backup: {to: TARGET}" at the top of the stack file';
+    const others = volumes.filter(({ backup }) => backup?.same_dump).length - 1;
+    return others > 0 ? 'only one volume of a service can have "same_dump"' : undefined;
+  },
+
+  warnings(spec, source, { dump: [, option, line = ''], ready, same_dump, load_offline }) {
     const warnings: string[] = [];
-    if (ready.length === 0 && !spec.task_template.container_spec.healthcheck?.test.length)
+    if (!load_offline && ready.length === 0 && !spec.task_template.container_spec.healthcheck?.test.length)
       warnings.push(
         `${spec.name}: a restore of the volume ${source} must know when "load" can run. Unless the image has a health check, give the service one, or add "ready" to x-backup`,
       );
     if (option === '-c' && /[^|]\|[^|]/.test(line) && !line.includes('pipefail'))
       warnings.push(
         `${spec.name}: the "dump" of the volume ${source} has a pipe, which hides a failure of its first command. Leave it out: backups are compressed anyway`,
+      );
+    if (!same_dump && looksClustered(spec))
+      warnings.push(
+        `${spec.name}: each member is restored from its own dump of the volume ${source}, so they may disagree. If one dump has all data, add "same_dump: true" to x-backup. If the members are independent, set "x-quorum: false"`,
       );
     return warnings;
   },

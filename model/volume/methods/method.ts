@@ -4,7 +4,7 @@ import type { BackupPolicy, ServiceSpec } from '../../../proto/types.js';
 export type MethodName = Exclude<BackupPolicy['method'], 'unset'>;
 
 /** The keys of `x-backup` that only one method has. */
-export type OwnKey = 'dump' | 'load' | 'max_log_size' | 'test_query';
+export type OwnKey = 'dump' | 'load' | 'same_dump' | 'load_offline' | 'max_log_size' | 'test_query';
 
 export interface BackupMethod {
   /** Follows its name, in the sentence that explains all methods. */

@@ -65,6 +65,7 @@ export class DataOwner {
       backup: null,
       before_revision: 0,
       test: false,
+      alone: false,
       replace: replace && isUp,
     };
     const what = `restore ${volume.id}${request.replace ? ' --replace' : ''}`;

@@ -72,7 +72,15 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
         async run() {
           const backup = { target: '', snapshot, cluster_id: '', volume_id: '', at: '', allow_partial: false };
           // Without `replace`, the managers refuse if the data is back.
-          const request = { ref: exactRef(volume), node, backup, test: false, replace: false, before_revision: 0 };
+          const request = {
+            ref: exactRef(volume),
+            node,
+            backup,
+            test: false,
+            replace: false,
+            alone: false,
+            before_revision: 0,
+          };
           await cluster.restoreVolume(request, call);
           return { text: `volume ${volume.name} is being restored` };
         },

@@ -107,7 +107,15 @@ export class BackupWorld {
   async request(
     overrides: Partial<Omit<RestoreVolumeRequest, 'backup'>> & { backup?: BackupChoiceInput },
   ): Promise<void> {
-    const request = { ref: 'data', node: '', test: false, replace: false, before_revision: 0, ...overrides };
+    const request = {
+      ref: 'data',
+      node: '',
+      test: false,
+      replace: false,
+      alone: false,
+      before_revision: 0,
+      ...overrides,
+    };
     await this.answer(this.backups.restore({ ...request, backup: makeBackupChoice(overrides.backup) }, NEVER));
   }
   async restore(overrides: Parameters<BackupWorld['request']>[0] = {}): Promise<string> {

@@ -43,6 +43,8 @@ export interface BackupPolicyInput {
   'max_log_size'?: (number | string | Long);
   'test_schedule'?: (string);
   'test_query'?: (string);
+  'same_dump'?: (boolean);
+  'load_offline'?: (boolean);
 }
 
 export interface BackupPolicy {
@@ -61,4 +63,6 @@ export interface BackupPolicy {
   'max_log_size': (number);
   'test_schedule': (string);
   'test_query': (string);
+  'same_dump': (boolean);
+  'load_offline': (boolean);
 }

@@ -10,6 +10,7 @@ export interface RestoreVolumeRequestInput {
   'test'?: (boolean);
   'replace'?: (boolean);
   'before_revision'?: (number | string | Long);
+  'alone'?: (boolean);
 }
 
 export interface RestoreVolumeRequest {
@@ -19,4 +20,5 @@ export interface RestoreVolumeRequest {
   'test': (boolean);
   'replace': (boolean);
   'before_revision': (number);
+  'alone': (boolean);
 }

@@ -1,0 +1,47 @@
+/** Which volumes hold the data of one member of a clustered store. Such data is only valid beside that of its peers. Pure. */
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
+import { looksClustered } from '../disruption/members.js';
+import { STACK_LABEL } from '../labels.js';
+import { writesTo, type Mounter } from './names.js';
+import { slotsOf } from './policy.js';
+
+export interface ServiceLookup {
+  byName(name: string): Service | undefined;
+  values(): Iterable<Service>;
+}
+
+export interface StoreMembership {
+  /** The service whose task writes to the volume. */
+  service: Service;
+  /** All services of the store. */
+  services: Service[];
+  /** A task for each member. */
+  members: Mounter[];
+}
+
+/** The same for all services of a stack that form one store. */
+export const getStoreName = ({ quorum, name }: ServiceSpec): string => quorum?.group || name;
+
+/** Undefined: no member writes to the volume, or several share it. Like `looksClustered`, it ignores the defaults. */
+export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMembership | undefined {
+  const service = volume.services
+    .flatMap((name) => lookup.byName(name) ?? [])
+    .find(({ spec }) => looksClustered(spec) && slotsOf(spec).some((task) => writesTo(task, volume.name)));
+  if (!service) return undefined;
+  const { quorum, labels } = service.spec;
+  const isInGroup = ({ spec }: Service): boolean =>
+    spec.quorum?.group === quorum?.group && spec.labels[STACK_LABEL] === labels[STACK_LABEL];
+  const services = quorum?.group ? [...lookup.values()].filter(isInGroup) : [service];
+  const members = services.flatMap(({ spec }) => slotsOf(spec));
+  const writers = members.filter((task) => writesTo(task, volume.name));
+  return members.length > 1 && writers.length === 1 ? { service, services, members } : undefined;
+}
+
+/** Returns a clause with the commands that restore the whole store. */
+export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: StoreMembership): string {
+  const all = `all members of ${getStoreName(service.spec)}`;
+  if (stack !== undefined) return `restore ${all} together with "swarm stack restore ${shellQuote(stack)}"`;
+  const names = services.map(({ spec }) => spec.name).sort();
+  return `stop ${all} with "swarm service stop ${names.join(' ')}", and restore each from a backup of the same moment`;
+}
