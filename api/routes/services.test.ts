@@ -66,7 +66,7 @@ test('update service: the warnings are those of the swarm command, by the tasks 
   const post = await client(t, {
     getService: () => Promise.resolve(db),
     getCluster: () => Promise.resolve(makeCluster({})),
-    preview: () => Promise.resolve({ services: moves, ingress_addresses_missing: 0, data_problems: [] }),
+    preview: () => Promise.resolve({ services: moves, ingress_addresses_missing: 0, data_problems: [], downtimes: [] }),
     listTasks: () => Promise.resolve({ tasks: [task] }),
     listNodes: () => Promise.resolve({ nodes: [] }),
     updateService: ({ spec }) => {

@@ -1,4 +1,6 @@
 import { swarmError } from '../../lib/errors.js';
+import { forecastServiceChange } from '../../model/disruption/forecasts.js';
+import { describeDowntime } from '../../model/disruption/words.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec, sameMessage } from '../../proto/objects.js';
 import { warningsAbout } from '../../model/warnings/rules.js';
@@ -52,7 +54,7 @@ export const updateService: Route = async (exchange) => {
   const asked = withOwnFields(withNewerFields(read, stored, exchange.api), stored);
   const wanted = makeServiceSpec(withRegistryAuth(exchange, asked));
   const next = rollback === 'previous' ? (previous_spec ?? stored) : withAllRoutes(wanted);
-  const ofChange = await warningTexts(exchange, next, stored);
+  const ofChange = await warningTexts(exchange, next, stored, rollback === 'previous');
   const { spec, stopped } = await cluster().updateService(
     {
       ref: id,
@@ -87,9 +89,14 @@ async function warningTexts(
   { cluster, call }: Exchange,
   spec: ServiceSpec,
   before: ServiceSpec | null,
+  isRollback = false,
 ): Promise<string[]> {
-  const warnings = await warningsAbout({ services: [{ spec, before }] }, { cluster: cluster(), call });
-  return warnings.map(({ text }) => text);
+  const access = { cluster: cluster(), call };
+  const warnings = await warningsAbout({ services: [{ spec, before }] }, access);
+  // Docker's users expect a gap from any other update, and their scripts expect no warning of it.
+  const expectsNoGap = spec.routes.length > 0 || spec.update_config?.order === 'start_first';
+  const downtimes = expectsNoGap ? await forecastServiceChange(access, { spec, before, isRollback }) : [];
+  return [...downtimes.map(describeDowntime), ...warnings.map(({ text }) => text)];
 }
 
 /** Adds the credentials that the request contains. `e30=` is an empty object, and means that there are none. */

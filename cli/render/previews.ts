@@ -5,7 +5,7 @@ import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
 import type { RestorePreview } from '../../proto/gen/swarm/v1/RestorePreview.js';
 import { asLines } from './visible.js';
 
-export const renderBackupPreview = (what: string, { target, volumes }: BackupPreview): string =>
+export const renderBackupPreview = (what: string, { target, volumes }: Omit<BackupPreview, 'downtimes'>): string =>
   asLines([
     `Would back up ${what} to ${target}`,
     ...volumes.map(({ name, node, method }) => `+ volume ${name} (on ${node}, by the method ${method})`),

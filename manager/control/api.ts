@@ -1,4 +1,4 @@
-import type { Clock } from '../../lib/clock.js';
+import { nanosToMillis, type Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
 import { inSlices } from '../../lib/slices.js';
@@ -233,11 +233,12 @@ function handlers(options: Options): Handlers {
       const view = await withFreshPaths(options, store.view, specs, signal);
       return inSlices(previewOf(view, request, clock.now()), clock, signal);
     },
-    previewDrain: async ({ ref }, { signal }) => {
+    previewDrain: async ({ ref, drain_time }, { signal }) => {
       const tasks = [...store.view.tasks.byNode(resolveNode(store.view, ref).id)];
       const specs = tasks.flatMap(({ service_id }) => store.view.services.get(service_id)?.spec ?? []);
       const view = await withFreshPaths(options, store.view, [...new Set(specs)], signal);
-      return inSlices(previewDrain(view, resolveNode(view, ref), clock.now()), clock, signal);
+      const time = drain_time === undefined ? Infinity : nanosToMillis(drain_time);
+      return inSlices(previewDrain(view, resolveNode(view, ref), clock.now(), time), clock, signal);
     },
     previewMove: (request) => previewMove(store.view, request),
     rebalance: (request) => rebalance(options, request),

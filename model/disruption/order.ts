@@ -18,6 +18,8 @@ export interface DisruptionReason {
     | 'not_ready' // the old task is not ready, and its successor may never be either
     | 'no_room' // no node has room for the successor beside the old task
     | 'no_other_node' // no other node can run the task
+    | 'no_successor' // the tasks stop without one, and new ones start on other nodes
+    | 'deadline' // that of a drain stops the task before its move has ended
     | 'data_on_node' // `subject`, a volume or a folder, keeps the task on its node
     | 'volume_move' // `subject` is copied to another node
     | 'backup'; // `subject` is backed up by the method stop

@@ -2,6 +2,7 @@
 import { SwarmError } from '../../lib/errors.js';
 import { collect } from '../../lib/listing.js';
 import type { DataProblem } from '../../proto/gen/swarm/v1/DataProblem.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { PreviewRequest } from '../../proto/gen/swarm/v1/PreviewRequest.js';
 import type { ServicePreview } from '../../proto/gen/swarm/v1/ServicePreview.js';
 import type { Node, ServiceSpec, Task } from '../../proto/types.js';
@@ -16,6 +17,7 @@ export interface Forecast {
   /** How many more addresses the ingress network would need. */
   ingressShortage: number;
   dataProblems: readonly DataProblem[];
+  downtimes: readonly ServiceDowntime[];
 }
 export type ForecastAccess = ClusterAccess<'preview' | 'listTasks' | 'listNodes'>;
 
@@ -25,15 +27,21 @@ export const NO_EFFECT: Forecast = {
   nodes: new Map(),
   ingressShortage: 0,
   dataProblems: [],
+  downtimes: [],
 };
 
 /** Changes nothing. Throws the error with which the managers would refuse the changes. */
 export async function forecastOf(request: PreviewRequest, { cluster, call }: ForecastAccess): Promise<Forecast> {
   if (request.specs.length + request.remove_services.length + request.networks.length === 0) return NO_EFFECT;
   const answer = await cluster.preview(request, call);
-  const { services: previews, ingress_addresses_missing: ingressShortage, data_problems: dataProblems } = answer;
+  const {
+    services: previews,
+    ingress_addresses_missing: ingressShortage,
+    data_problems: dataProblems,
+    downtimes,
+  } = answer;
   const ids = new Set(previews.flatMap(({ restarted_task_ids }) => restarted_task_ids));
-  if (ids.size === 0) return { ...NO_EFFECT, previews, ingressShortage, dataProblems };
+  if (ids.size === 0) return { ...NO_EFFECT, previews, ingressShortage, dataProblems, downtimes };
   const names = previews.filter(({ restarted_task_ids }) => restarted_task_ids.length > 0).map(({ name }) => name);
   const [tasks, nodes] = await Promise.all([
     cluster.listTasks({ filters: { service: { values: names } } }, call).then(({ tasks }) => collect(tasks)),
@@ -45,6 +53,7 @@ export async function forecastOf(request: PreviewRequest, { cluster, call }: For
     nodes: new Map(nodes.map((node) => [node.id, node])),
     ingressShortage,
     dataProblems,
+    downtimes,
   };
 }
 

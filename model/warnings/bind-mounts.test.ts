@@ -55,7 +55,13 @@ test('a change that really moves the task names the node and the folder', async 
   const counts = { created_tasks: 1, stopped_tasks: 0, unplaced_tasks: 0, stopped_first_tasks: 0, unplaced_reason: '' };
   const moving = (moved_task_ids: string[]) => ({
     previews: [{ name: 'db', ...counts, restarted_task_ids: ['db'], moved_task_ids }],
-    ...{ ingressShortage: 0, dataProblems: [], restarted: [taskOf(before)], nodes: new Map([['h1', h1]]) },
+    ...{
+      ingressShortage: 0,
+      dataProblems: [],
+      downtimes: [],
+      restarted: [taskOf(before)],
+      nodes: new Map([['h1', h1]]),
+    },
   });
   assert.match(
     await warnings(db([folder], { on: 'node.hostname==h2' }), { before, forecast: moving(['db']) }),

@@ -12,7 +12,6 @@ import {
   routeLabelWarnings,
   sharedHostWarnings,
   takenRouteWarnings,
-  updateGapWarnings,
 } from './routes.js';
 
 const call = { caller: { kind: 'local' }, signal: new AbortController().signal } as const;
@@ -39,25 +38,6 @@ test('route warnings: the first route restarts tasks, opens a way out, and bypas
   assert.match((await warnings('', {})).join('\n'), /^web: .*restarts its tasks.*\n.*a way out\n.*in plain text.*$/);
   assert.equal((await warnings('', { driver_config })).length, 2);
   assert.deepEqual(await warnings('b:80', {}), []);
-});
-
-test('route warnings: the only task stops before the next one starts', async () => {
-  const site = (replicas: number, more = {}) =>
-    makeServiceSpec({ name: 'web', routes: parseRoutes('a:80'), mode: { replicated: { replicas } }, ...more });
-  const warnings = (spec: ReturnType<typeof site>, before: typeof spec | null = null, defaults = '') => {
-    const cluster = { getCluster: () => Promise.resolve(makeCluster({ spec: { defaults } })) };
-    return updateGapWarnings({ services: [{ spec, before }] }, { cluster, call });
-  };
-  assert.match((await warnings(site(1))).join('\n'), /^web: updates stop its only task first.*--defaults latest"$/);
-  assert.match((await warnings(site(1), null, '0.17')).join('\n'), /order start-first$/);
-  assert.deepEqual(await warnings(site(1), site(1)), []);
-  const mounts = [{ type: 'volume', source: 'data', target: '/data' }];
-  const others = [
-    { routes: [] },
-    { update_config: { order: 'stop_first' } },
-    { task_template: { container_spec: { mounts } } },
-  ];
-  for (const spec of [site(3), ...others.map((more) => site(1, more))]) assert.deepEqual(await warnings(spec), []);
 });
 
 test('route warnings: a misspelt label', () => {

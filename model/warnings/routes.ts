@@ -4,10 +4,8 @@ import { plural } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
-import { sameMessage } from '../../proto/objects.js';
 import type { Network, Route, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
-import { hasDefault } from '../defaults.js';
 import { ROUTE_LABEL, STACK_LABEL } from '../labels.js';
 import { encryptionOf } from '../network/encryption.js';
 import { isEncrypted, storedNetworks, usesMesh } from '../network/needs.js';
@@ -18,7 +16,6 @@ import { leadsToTasks, PROXY_PORTS } from '../route/ports.js';
 import { isSameTls, tlsInWords } from '../route/service-routes.js';
 import { PROXY_LABEL, runsProxy } from '../route/settings.js';
 import { forecastOrNone, type ForecastAccess } from '../service/forecast.js';
-import { suitsStartFirst } from '../service/update-order.js';
 import { listenersByUse } from './port-listeners.js';
 import type { Proposal } from './proposal.js';
 
@@ -59,32 +56,6 @@ export async function routedNetworkWarnings(
 
 const PLAIN_TEXT =
   'it has an encrypted network, but requests travel from the proxies to its tasks in plain text, since the ingress network is not encrypted';
-
-/** Whether each update leaves the routes without a task, although nothing requires that. */
-const hasGapInUpdates = (spec: ServiceSpec): boolean =>
-  suitsStartFirst(spec) &&
-  !spec.canary &&
-  !spec.autoscale &&
-  spec.mode.replicated?.replicas === 1 &&
-  spec.update_config === null;
-
-/** An upgraded swarm names the default that it lacks. Any setting for updates ends the warning. */
-export async function updateGapWarnings(
-  { services }: Proposal,
-  { cluster, call }: ClusterAccess<'getCluster'>,
-): Promise<string[]> {
-  const changed = services.filter(
-    ({ spec, before }) => hasGapInUpdates(spec) && !sameMessage(spec.task_template, before?.task_template),
-  );
-  if (changed.length === 0) return [];
-  // Docker's clients do not apply the swarm's defaults.
-  const advice = hasDefault(await cluster.getCluster({}, call), 'routed_start_first')
-    ? ''
-    : ', or run "swarm update --defaults latest"';
-  return changed.map(({ spec }) => `${spec.name}: ${UPDATE_GAP}${advice}`);
-}
-const UPDATE_GAP =
-  'updates stop its only task first, so visitors must wait, and a broken release can take the site down. Use the update order start-first';
 
 export async function ingressRoomWarnings({ services, forecast }: Proposal, access: ForecastAccess): Promise<string[]> {
   const specs = services.filter(becomesRouted).map(({ spec }) => spec);

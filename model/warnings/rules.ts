@@ -28,7 +28,6 @@ import {
   routeLabelWarnings,
   sharedHostWarnings,
   takenRouteWarnings,
-  updateGapWarnings,
 } from './routes.js';
 import { sharedVolumeWarnings } from './shared-volumes.js';
 import { unsharedVolumeWarnings } from './unshared-volumes.js';
@@ -55,7 +54,6 @@ const RULES = {
   rules: droppedRuleWarnings,
   versions: oldProxyWarnings,
   labels: eachService([routeLabelWarnings]),
-  gaps: updateGapWarnings,
   hosts: sharedHostWarnings,
   taken: takenRouteWarnings,
   maintenance: inheritedMaintenanceWarnings,

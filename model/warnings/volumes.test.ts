@@ -79,15 +79,6 @@ test('a choice has no effect on tasks that use the copy of their node, or a driv
   assert.equal(await warnings(db({ ...choosing('wait', source), ...replicas(2), mount: { source } })), '');
 });
 
-test('start-first does not apply to a task that writes to a volume for which it would wait', async () => {
-  const shared: SpecOverrides = { volumes: [{ source: 'data', shared_by_tasks: true }] };
-  const first: SpecOverrides = { update_config: { order: 'start_first' } };
-  assert.match(await warnings(db(first)), /^db: updates stop the old task first/);
-  for (const other of [choosing('empty'), { ...replicas(2), on: 'h1' }, { mount: { read_only: true } }])
-    assert.equal(await warnings(db({ ...first, ...other })), '');
-  assert.equal(await warnings(db({ ...first, ...shared }), { before: db(shared) }), '');
-});
-
 test('constraints that give a service other data under the same name are named once', async () => {
   const copy = db({ name: 'copy', on: 'h2' });
   assert.match(await warnings(copy, { record: {} }), /^copy: its volume data has other data than that of db on h1/);
@@ -120,7 +111,7 @@ test('new constraints move a task away from its data only under "empty". Otherwi
   const setting = {
     before,
     record: {},
-    forecast: { previews, ingressShortage: 0, dataProblems: [], restarted: [task], nodes: new Map() },
+    forecast: { previews, ingressShortage: 0, dataProblems: [], downtimes: [], restarted: [task], nodes: new Map() },
   };
   assert.match(
     await warnings(db({ on: 'h2' }), setting),

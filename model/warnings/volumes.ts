@@ -24,7 +24,6 @@ export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Pr
     ...renamedVolumeWarnings(spec, before, facts),
     ...strandedWarnings(spec, facts),
     ...separateDataWarnings(spec, before, specs.slice(0, specs.indexOf(spec)), facts),
-    ...startFirstWarnings(spec, facts),
     ...execOffWarnings(spec, facts),
   ]);
   const renamings = services.flatMap(({ spec, before }) => (before ? [] : newServiceRenamings(spec, specs, facts)));
@@ -56,21 +55,6 @@ export function unchosenWarnings(specs: readonly ServiceSpec[], facts: VolumeFac
   ];
 }
 const NAMES_SHOWN = 20;
-
-function startFirstWarnings(spec: ServiceSpec, facts: VolumeFacts): string[] {
-  if (spec.update_config?.order !== 'start_first') return [];
-  const { mounts } = spec.task_template.container_spec;
-  const written = needsOf(spec, facts).find(
-    ({ source, onLoss }) =>
-      onLoss !== 'empty' &&
-      !isSharedBy(spec, source) &&
-      mounts.some((mount) => mount.source === source && !mount.read_only),
-  );
-  if (!written) return [];
-  return [
-    `${spec.name}: updates stop the old task first, although the order is start-first: two tasks must not write to the volume ${written.source} at once`,
-  ];
-}
 
 function execOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: VolumeFacts): string[] {
   if (!cluster.spec.exec_off && !isExecOff(labels)) return [];

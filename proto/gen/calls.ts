@@ -35,7 +35,7 @@ export interface ControlCalls {
   GetTask: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/Task.js").Task; answerName: "Task"; isStream: false };
   ExplainTask: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/ExplainTaskResponse.js").ExplainTaskResponse; answerName: "ExplainTaskResponse"; isStream: false };
   Preview: { request: import("./swarm/v1/PreviewRequest.js").PreviewRequest; answer: import("./swarm/v1/PreviewResponse.js").PreviewResponse; answerName: "PreviewResponse"; isStream: false };
-  PreviewDrain: { request: import("./swarm/v1/GetRequest.js").GetRequest; answer: import("./swarm/v1/DrainPreview.js").DrainPreview; answerName: "DrainPreview"; isStream: false };
+  PreviewDrain: { request: import("./swarm/v1/PreviewDrainRequest.js").PreviewDrainRequest; answer: import("./swarm/v1/DrainPreview.js").DrainPreview; answerName: "DrainPreview"; isStream: false };
   PreviewMove: { request: import("./swarm/v1/MoveVolumeRequest.js").MoveVolumeRequest; answer: import("./swarm/v1/MovePreview.js").MovePreview; answerName: "MovePreview"; isStream: false };
   Rebalance: { request: import("./swarm/v1/RebalanceRequest.js").RebalanceRequest; answer: import("./swarm/v1/RebalanceResponse.js").RebalanceResponse; answerName: "RebalanceResponse"; isStream: false };
   ResolveImage: { request: import("./swarm/v1/ResolveImageRequest.js").ResolveImageRequest; answer: import("./swarm/v1/ResolveImageResponse.js").ResolveImageResponse; answerName: "ResolveImageResponse"; isStream: false };

@@ -280,6 +280,7 @@ import type { PortConfigInput as _swarm_v1_PortConfigInput, PortConfig as _swarm
 import type { PortListenerInput as _swarm_v1_PortListenerInput, PortListener as _swarm_v1_PortListener } from './swarm/v1/PortListener.js';
 import type { PrepareRunRequestInput as _swarm_v1_PrepareRunRequestInput, PrepareRunRequest as _swarm_v1_PrepareRunRequest } from './swarm/v1/PrepareRunRequest.js';
 import type { PrepareRunResponseInput as _swarm_v1_PrepareRunResponseInput, PrepareRunResponse as _swarm_v1_PrepareRunResponse } from './swarm/v1/PrepareRunResponse.js';
+import type { PreviewDrainRequestInput as _swarm_v1_PreviewDrainRequestInput, PreviewDrainRequest as _swarm_v1_PreviewDrainRequest } from './swarm/v1/PreviewDrainRequest.js';
 import type { PreviewFilesetRequestInput as _swarm_v1_PreviewFilesetRequestInput, PreviewFilesetRequest as _swarm_v1_PreviewFilesetRequest } from './swarm/v1/PreviewFilesetRequest.js';
 import type { PreviewFilesetResponseInput as _swarm_v1_PreviewFilesetResponseInput, PreviewFilesetResponse as _swarm_v1_PreviewFilesetResponse } from './swarm/v1/PreviewFilesetResponse.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from './swarm/v1/PreviewRequest.js';
@@ -371,6 +372,7 @@ import type { SecretSpecInput as _swarm_v1_SecretSpecInput, SecretSpec as _swarm
 import type { ServedCertificateInput as _swarm_v1_ServedCertificateInput, ServedCertificate as _swarm_v1_ServedCertificate } from './swarm/v1/ServedCertificate.js';
 import type { ServiceInput as _swarm_v1_ServiceInput, Service as _swarm_v1_Service } from './swarm/v1/Service.js';
 import type { ServiceDependencyInput as _swarm_v1_ServiceDependencyInput, ServiceDependency as _swarm_v1_ServiceDependency } from './swarm/v1/ServiceDependency.js';
+import type { ServiceDowntimeInput as _swarm_v1_ServiceDowntimeInput, ServiceDowntime as _swarm_v1_ServiceDowntime } from './swarm/v1/ServiceDowntime.js';
 import type { ServiceLogsRequestInput as _swarm_v1_ServiceLogsRequestInput, ServiceLogsRequest as _swarm_v1_ServiceLogsRequest } from './swarm/v1/ServiceLogsRequest.js';
 import type { ServiceLogsResponseInput as _swarm_v1_ServiceLogsResponseInput, ServiceLogsResponse as _swarm_v1_ServiceLogsResponse } from './swarm/v1/ServiceLogsResponse.js';
 import type { ServiceModeInput as _swarm_v1_ServiceModeInput, ServiceMode as _swarm_v1_ServiceMode } from './swarm/v1/ServiceMode.js';
@@ -766,6 +768,7 @@ export interface ProtoGrpcType {
       PortListener: MessageTypeDefinition<_swarm_v1_PortListenerInput, _swarm_v1_PortListener>
       PrepareRunRequest: MessageTypeDefinition<_swarm_v1_PrepareRunRequestInput, _swarm_v1_PrepareRunRequest>
       PrepareRunResponse: MessageTypeDefinition<_swarm_v1_PrepareRunResponseInput, _swarm_v1_PrepareRunResponse>
+      PreviewDrainRequest: MessageTypeDefinition<_swarm_v1_PreviewDrainRequestInput, _swarm_v1_PreviewDrainRequest>
       PreviewFilesetRequest: MessageTypeDefinition<_swarm_v1_PreviewFilesetRequestInput, _swarm_v1_PreviewFilesetRequest>
       PreviewFilesetResponse: MessageTypeDefinition<_swarm_v1_PreviewFilesetResponseInput, _swarm_v1_PreviewFilesetResponse>
       PreviewRequest: MessageTypeDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewRequest>
@@ -858,6 +861,7 @@ export interface ProtoGrpcType {
       ServedCertificate: MessageTypeDefinition<_swarm_v1_ServedCertificateInput, _swarm_v1_ServedCertificate>
       Service: MessageTypeDefinition<_swarm_v1_ServiceInput, _swarm_v1_Service>
       ServiceDependency: MessageTypeDefinition<_swarm_v1_ServiceDependencyInput, _swarm_v1_ServiceDependency>
+      ServiceDowntime: MessageTypeDefinition<_swarm_v1_ServiceDowntimeInput, _swarm_v1_ServiceDowntime>
       ServiceLogsRequest: MessageTypeDefinition<_swarm_v1_ServiceLogsRequestInput, _swarm_v1_ServiceLogsRequest>
       ServiceLogsResponse: MessageTypeDefinition<_swarm_v1_ServiceLogsResponseInput, _swarm_v1_ServiceLogsResponse>
       ServiceMode: MessageTypeDefinition<_swarm_v1_ServiceModeInput, _swarm_v1_ServiceMode>

@@ -3,6 +3,7 @@ import type { Cancel, Clock } from '../../lib/clock.js';
 import type { Random } from '../../lib/random.js';
 import type { ClusterAccess } from '../../model/cluster-access.js';
 import type { RuleMethod } from '../../model/warnings/proposal.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
 import type { ObjectKind, Step } from '../plan/operations.js';
 
@@ -49,7 +50,7 @@ export interface UnresolvedImage {
 export type Progress =
   | { type: 'images-unresolved'; images: UnresolvedImage[] }
   /** The managers have accepted the plan, and nothing is changed yet. */
-  | { type: 'checked'; warnings: readonly string[] }
+  | { type: 'checked'; warnings: readonly string[]; downtimes: readonly ServiceDowntime[] }
   /** As in `Plan`. */
   | { type: 'orphans'; services: readonly string[] }
   /** The deploy gets no revision, so it stops if the command does. */

@@ -1,6 +1,7 @@
 /** Carries out a plan, until all its services are stored. The caller then waits for their tasks. */
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import { checkRollbackWithinAvailable } from '../../model/revision/rollback-within.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { FolderConversion } from '../../proto/gen/swarm/v1/FolderConversion.js';
 import type { ServiceSpec, StackRevision } from '../../proto/types.js';
 import { stepOf, type ServiceOperation } from '../plan/operations.js';
@@ -40,7 +41,7 @@ export async function deploy(
   report: Report,
 ): Promise<Deployed> {
   const { plan, history } = planned;
-  report({ type: 'checked', warnings: await checkPlan(context, planned, options) });
+  report({ type: 'checked', ...(await checkPlan(context, planned, options)) });
   if (plan.orphans) report({ type: 'orphans', services: plan.orphans });
   await sendFilesets(context, plan, planned.filesets ?? [], report);
   const operations = await prepareObjects(context, planned, report);
@@ -52,19 +53,19 @@ export async function deploy(
   return deployed;
 }
 
-/** Returns warnings, and changes nothing. Throws the error with which a deploy would be refused. */
+/** Changes nothing. Throws the error with which a deploy would be refused. */
 export async function checkPlan(
   context: Context,
   planned: Planned,
   options: DeployOptions,
-): Promise<readonly string[]> {
+): Promise<{ warnings: readonly string[]; downtimes: readonly ServiceDowntime[] }> {
   const { unavailable } = planned.history;
   if (unavailable !== undefined) checkNeedsNoRevision(planned, options, unavailable);
   if (options.rollbackWithin) checkRollbackWithinAvailable(await context.cluster.getCluster({}, context.call));
-  const { warnings, olderData = [] } = await outlookOf(context, planned);
+  const { warnings, downtimes = [], olderData = [] } = await outlookOf(context, planned);
   if (olderData.length > 0 && !options.acceptOlderData)
     throw swarmError('OLDER_DATA', { changes: olderData.join('. ') });
-  return warnings;
+  return { warnings, downtimes };
 }
 
 function checkNeedsNoRevision(

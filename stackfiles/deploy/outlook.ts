@@ -26,8 +26,9 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const networks = plan.operations.flatMap((one) =>
     one.kind === 'network' && one.action === 'create' ? [one.spec] : [],
   );
-  const skips_jobs = plan.restores !== undefined;
-  const forecast = await forecastOf({ specs, remove_services: removed, networks, skips_jobs }, access);
+  const is_rollback = plan.restores !== undefined;
+  const request = { specs, remove_services: removed, networks, skips_jobs: is_rollback, is_rollback };
+  const forecast = await forecastOf(request, access);
   const routes = specs.flatMap((spec) => spec.routes);
   if (routes.length > 0) checkRoutesAvailable(await access.cluster.getCluster({}, access.call), routes);
   const services = ofServices.flatMap(({ spec, current }) => (spec ? [{ spec, before: current?.spec ?? null }] : []));
@@ -47,6 +48,7 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
       ...warnings.map(({ text }) => text),
       ...backups.warnings,
     ],
+    downtimes: forecast.downtimes,
     olderData,
     notes: backups.notes,
   };

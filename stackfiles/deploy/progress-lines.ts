@@ -1,4 +1,5 @@
 /** The progress of a deploy in words. */
+import { describeDowntime } from '../../model/disruption/words.js';
 import { describeOrphans, progressLine } from '../plan/format.js';
 import type { Progress } from './context.js';
 import { imageWarnings } from './image-warnings.js';
@@ -17,7 +18,7 @@ export function linesOf(progress: Progress): Line[] {
     case 'images-unresolved':
       return imageWarnings(progress.images, '"pull_policy: never"').map(warning);
     case 'checked':
-      return progress.warnings.map(warning);
+      return [...progress.downtimes.map(describeDowntime).flatMap(note), ...progress.warnings.map(warning)];
     case 'orphans':
       return note(`Note: ${describeOrphans(progress.services)}`);
     case 'no-revision':

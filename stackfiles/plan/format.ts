@@ -3,6 +3,8 @@
  * them.
  */
 import { maskedDifferences } from '../../model/access/passwords.js';
+import { describeDowntime, toDowntimeFields } from '../../model/disruption/words.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceDiff } from './compare.js';
 import { describeDifference, type Difference } from '../../model/words/differences.js';
 import { effectsOfOperation, type ServiceOutlook } from './effects.js';
@@ -12,6 +14,7 @@ import { stepOf, type Action, type Operation, type Plan, type Step } from './ope
 export interface Outlook {
   services: ReadonlyMap<string, ServiceOutlook>;
   warnings: readonly string[];
+  downtimes?: readonly ServiceDowntime[];
   /** The switches to older data to which a user must agree. They are among the warnings too. */
   olderData?: readonly string[];
   /** For those who read the plan. A deploy does not print them. */
@@ -33,7 +36,8 @@ export interface Detail {
 }
 
 /** Renders the whole plan for people: its operations in order, with every setting that changes. */
-export function renderPlan(plan: Plan, { services, warnings, notes = [] }: Outlook, detail: Detail = {}): string {
+export function renderPlan(plan: Plan, outlook: Outlook, detail: Detail = {}): string {
+  const { services, warnings, notes = [], downtimes = [] } = outlook;
   const { stack, operations, restores, orphans } = plan;
   const counts = Object.entries(DONE).flatMap(([action, words]) => {
     const count = operations.filter((operation) => operation.action === action).length;
@@ -47,6 +51,7 @@ export function renderPlan(plan: Plan, { services, warnings, notes = [] }: Outlo
     ...stackKeyLines(operations, detail),
     ...(orphans ? [`Note: ${describeOrphans(orphans)}`] : []),
     ...notes.map((note) => `Note: ${note}`),
+    ...downtimes.map(describeDowntime),
     ...warnings.map((warning) => `Warning: ${warning}`),
   ]);
 }
@@ -106,7 +111,8 @@ function summary(all: readonly Difference[]): string {
 }
 
 /** Returns the same as JSON, for programs. */
-export function planJson({ stack, restores, operations, orphans }: Plan, { services, warnings }: Outlook): object {
+export function planJson({ stack, restores, operations, orphans }: Plan, outlook: Outlook): object {
+  const { services, warnings, downtimes = [] } = outlook;
   return {
     stack,
     ...(restores !== undefined && { restores }),
@@ -115,6 +121,7 @@ export function planJson({ stack, restores, operations, orphans }: Plan, { servi
       return { action, kind, name, id, changes, ...extras(operation, services) };
     }),
     ...(orphans && { orphans }),
+    ...toDowntimeFields(downtimes),
     warnings,
   };
 }

@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import type { Nanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { forecastDrain } from '../../../model/disruption/forecasts.js';
 import { dataLeftBehind } from '../../../model/warnings/data-left.js';
 import type { Node, NodeRole, NodeSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -9,6 +10,7 @@ import { contextOf } from '../../cluster-client.js';
 import { sameSpec } from '../../outcome.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { waitForRole } from '../../progress/wait-role.js';
+import { announceDowntimes } from '../downtime.js';
 import { forEach, type AddCommand } from '../shared.js';
 import { findNode } from './self.js';
 
@@ -28,7 +30,7 @@ export function addForceOption(command: Command): Command {
   );
 }
 
-/** Warns of tasks that cannot take their data along, and then writes the node's specification. */
+/** Warns of downtime and of tasks that cannot take their data along, and then writes the node's specification. */
 export async function updateNode(
   app: App,
   node: Node,
@@ -36,6 +38,7 @@ export async function updateNode(
   { force = false, drainTime }: { force?: boolean; drainTime?: Nanos | undefined },
 ): Promise<void> {
   // before the update, because tasks leave as soon as it is stored
+  if (spec.availability === 'drain') announceDowntimes(app, await forecastDrain(contextOf(app), node, drainTime));
   for (const warning of await dataLeftBehind(contextOf(app), node, spec)) app.io.err(`Warning: ${warning}\n`);
   const request = { ref: node.id, version: node.version.index, spec, force };
   if (drainTime === undefined) await app.cluster.updateNode(request);

@@ -8,6 +8,7 @@ import { poll } from '../../progress/poll.js';
 import { seeMoves, type MovesSeen } from '../../../model/convergence/moves.js';
 import { renderList, type Column } from '../../render/list.js';
 import { exact } from '../../render/visible.js';
+import { announceDowntimes } from '../downtime.js';
 import { tasksOf } from '../tasks-of.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import { nodeNames, type AddCommand } from '../shared.js';
@@ -33,7 +34,11 @@ export const addCommand: AddCommand = (command, app) => {
     app.action<Options>(async (services, options) => {
       const plan_only = options.plan === true;
       const shownBy = `swarm service ps ${services.join(' ') || 'SERVICE'}`;
-      const { moves } = await app.cluster.rebalance({ services, plan_only }, { readsOnly: plan_only, shownBy });
+      const { moves, downtimes } = await app.cluster.rebalance(
+        { services, plan_only },
+        { readsOnly: plan_only, shownBy },
+      );
+      announceDowntimes(app, downtimes);
       const names = await nodeNames(app, true);
       if (moves.length === 0) app.io.err(`Nothing to move: ${await whyNothing(app, services)}.\n`);
       else app.io.out(exact(renderList(moves, columnsOf(names), { format: options.format ?? '', quiet: false })));

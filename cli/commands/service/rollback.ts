@@ -1,4 +1,5 @@
 import { swarmError } from '../../../lib/errors.js';
+import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { dataDirectoryWarnings } from '../../../model/warnings/data-directories.js';
 import { droppedRuleWarnings } from '../../../model/warnings/route-rules.js';
 import type { DataConsent } from '../../../stackfiles/deploy/consent.js';
@@ -14,6 +15,7 @@ import { rollbackLines } from '../../render/service-history.js';
 import { asLines } from '../../render/visible.js';
 import { addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import { reportingDisruptions } from '../disruptions.js';
+import { announceDowntimes } from '../downtime.js';
 import { createOlderDataOption, runWithConsent } from '../older-data.js';
 import { listNetworks, type AddCommand } from '../shared.js';
 
@@ -55,7 +57,9 @@ export async function rollBack(app: App, ref: string, options: Options): Promise
       app.io.err(`${spec.name} already has the version of revision ${number}. Nothing was changed.\n`);
     return exitCodes.done;
   }
-  app.warn(await dataDirectoryWarnings({ services: [{ spec: rollback.target, before: spec }] }, context));
+  const change = { spec: rollback.target, before: spec };
+  announceDowntimes(app, await forecastServiceChange(context, { ...change, isRollback: true }));
+  app.warn(await dataDirectoryWarnings({ services: [change] }, context));
   const stored = await runWithConsent(app, options, (consent) => rollBackService(context, rollback, consent));
   app.io.out(`${ref}\n`);
   if (!options.quiet) app.io.err(asLines(rollbackLines({ from: spec, to: stored.spec, history, networks })));

@@ -1,3 +1,4 @@
+import { forecastServiceChange } from '../../../model/disruption/forecasts.js';
 import { checkRoutesAvailable } from '../../../model/route/available.js';
 import { withAllRoutes } from '../../../model/route/service-routes.js';
 import { warningsAbout } from '../../../model/warnings/rules.js';
@@ -9,6 +10,7 @@ import { contextOf } from '../../cluster-client.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import type { Draft } from '../../flags/draft.js';
 import { converge, type WaitFlags } from '../await-services.js';
+import { announceDowntimes } from '../downtime.js';
 import { runWithConsent } from '../older-data.js';
 import { tellWhereServed } from '../route/served.js';
 import { prepareImage, resolveReferences, type ImageFlags } from './prepare.js';
@@ -38,7 +40,9 @@ export async function submit(
   await resolveReferences(app, spec);
   await resolveNetworks(app, draft);
   const unresolved = await prepareImage(app, spec, flags);
-  const warnings = await warningsAbout({ services: [{ spec, before: before?.spec ?? null }] }, context);
+  const change = { spec, before: before?.spec ?? null };
+  const warnings = await warningsAbout({ services: [change] }, context);
+  announceDowntimes(app, await forecastServiceChange(context, change));
   // A service that is refused takes no port from another program.
   const ofPorts = warnings.filter(({ topic }) => topic === 'ports').map(({ text }) => text);
   warn(warnings.filter(({ topic }) => topic !== 'ports').map(({ text }) => text));

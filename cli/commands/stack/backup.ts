@@ -1,6 +1,8 @@
 import { must } from '../../../lib/assert.js';
+import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import { renderBackupPreview } from '../../render/previews.js';
+import { announceDowntimes } from '../downtime.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, showPreview, type FollowFlags } from '../volume/follow.js';
 import { followOperation } from './follow-operation.js';
@@ -23,9 +25,11 @@ Example:
       app.action<FollowFlags & { accept?: boolean }>(async ([operand = ''], flags) => {
         const stack = checkStackName(operand);
         if (flags.dryRun) {
-          const preview = await app.cluster.previewStackBackup({ stack });
+          const { downtimes, ...preview } = await app.cluster.previewStackBackup({ stack });
+          announceDowntimes(app, downtimes);
           return showPreview(app, renderBackupPreview(`stack ${stack}`, preview), { stack, ...preview });
         }
+        announceDowntimes(app, await awaitDowntimes(app.cluster.previewStackBackup({ stack })));
         const { operation, history } = await app.cluster.backupStack(
           { stack, accept: flags.accept ?? false },
           { shownBy: 'swarm stack backups' },

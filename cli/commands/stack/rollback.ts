@@ -51,8 +51,10 @@ Examples:
       const planned = await ofExistingStack(app, stack, makeRollbackPlan(context, request));
       tellTarget(app, { stack }, options);
       if (options.dryRun) return printPlan(app, planned, options);
-      // The warnings come with the progress.
-      app.io.out(renderPlan(planned.plan, { ...(await outlookOf(context, planned)), warnings: [] }, options));
+      // The warnings and downtimes come with the progress.
+      app.io.out(
+        renderPlan(planned.plan, { ...(await outlookOf(context, planned)), warnings: [], downtimes: [] }, options),
+      );
       if (to === undefined && !options.yes && !(await isMeant(app, planned))) return exitCodes.failed;
       return carryOut(app, planned, options);
     }),

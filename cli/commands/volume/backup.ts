@@ -1,5 +1,7 @@
 import { swarmError } from '../../../lib/errors.js';
+import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { renderBackupPreview } from '../../render/previews.js';
+import { announceDowntimes } from '../downtime.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
 
@@ -20,9 +22,11 @@ A backup that is empty, or below a quarter of the last good one, is stored as su
       app.action<FollowFlags & { accept?: boolean }>(async ([ref = ''], flags) => {
         const { accept = false } = flags;
         if (flags.dryRun) {
-          const preview = await app.cluster.previewVolumeBackup({ ref, accept });
+          const { downtimes, ...preview } = await app.cluster.previewVolumeBackup({ ref, accept });
+          announceDowntimes(app, downtimes);
           return showPreview(app, renderBackupPreview(ref, preview), { volume: ref, ...preview });
         }
+        announceDowntimes(app, await awaitDowntimes(app.cluster.previewVolumeBackup({ ref, accept })));
         const volume = await app.cluster.backupVolume({ ref, accept }, { shownBy: 'swarm volume backups' });
         if (accept && !(volume.operation ?? volume.history.at(-1))?.accept)
           throw swarmError('BACKUP_NOT_ACCEPTED', { name: ref });

@@ -1,9 +1,11 @@
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
+import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
 import { warningsAboutMoves } from '../../../model/warnings/volume-move.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
 import { parseDuration } from '../../flags/units.js';
 import { renderMovePreview } from '../../render/previews.js';
+import { announceDowntimes } from '../downtime.js';
 import { findNode } from '../node/self.js';
 import type { AddCommand } from '../shared.js';
 import { addFollowOptions, follow, showPreview, type FollowFlags } from './follow.js';
@@ -40,9 +42,11 @@ Example:
         if (flags.dryRun) {
           const preview = await app.cluster.previewMove(request);
           const { to_node, volumes, tasks, warnings } = preview;
+          announceDowntimes(app, preview.downtimes);
           app.warn(warnings);
           return showPreview(app, renderMovePreview(preview), { node: to_node, volumes, tasks });
         }
+        announceDowntimes(app, await awaitDowntimes(app.cluster.previewMove(request)));
         app.warn(await warningsAboutMoves(contextOf(app), [request]));
         const volume = await app.cluster.moveVolume(request);
         return await follow(app, [{ volume, ref }], flags);

@@ -8,8 +8,10 @@ import { runsForPeers } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { BackupSource, ContainerCommand, Repository } from '../../../model/volume/calls/backup.js';
 import { methodOf, runsCommands } from '../../../model/volume/methods/table.js';
+import type { BackupPreview } from '../../../proto/gen/swarm/v1/BackupPreview.js';
 import type { PreviewedVolume } from '../../../proto/gen/swarm/v1/PreviewedVolume.js';
 import type { ArchiveStatus, BackupPolicy, Task, Volume } from '../../../proto/types.js';
+import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { refOf, shownNode, tasksOn } from '../../rules/volumes/find.js';
@@ -138,7 +140,17 @@ function runnerOf(view: StoreView, volume: Volume, { service }: BackupPolicy): T
 
 const impossible = ({ name }: Volume, why: string): Error => swarmError('BACKUP_IMPOSSIBLE', { name, why });
 
-export const previewedVolume = (view: StoreView, { name, node_id, policy }: Volume): PreviewedVolume => ({
+/** For volumes that are backed up as of one moment. */
+export function previewBackupTo(view: StoreView, target: string, volumes: readonly Volume[]): BackupPreview {
+  const stopping = volumes.filter(({ policy: { backup } }) => backup && methodOf(backup).stopsTasks);
+  return {
+    target,
+    volumes: volumes.map((volume) => previewedVolume(view, volume)),
+    downtimes: predictVolumeDowntimes(view, 'backup', stopping),
+  };
+}
+
+const previewedVolume = (view: StoreView, { name, node_id, policy }: Volume): PreviewedVolume => ({
   name,
   node: shownNode(view, node_id),
   method: policy.backup?.method ?? '',

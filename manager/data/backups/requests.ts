@@ -27,7 +27,7 @@ import { checkLoneRestore } from '../../rules/volumes/lone-restore.js';
 import { updated, withOperation } from '../../rules/volumes/operation.js';
 import { withIdleServices } from '../../rules/volumes/records.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { planBackup, previewedVolume } from './backup-plan.js';
+import { planBackup, previewBackupTo } from './backup-plan.js';
 import { beforeRevision } from './before-revision.js';
 import { findRepository, originOf, repositoryOf, targetFor, targetOfManagers } from './choice.js';
 import { isGone, isUp, nodeForRestore, nodeForTarget, whyUnfit, whyUnusable } from './nodes.js';
@@ -67,7 +67,7 @@ export class BackupApi {
     const { view } = this.#options.store;
     const volume = resolveVolume(view, ref);
     checkAdmits(view, volume, 'backup');
-    return { target: planBackup(view, volume).policy.target, volumes: [previewedVolume(view, volume)] };
+    return previewBackupTo(view, planBackup(view, volume).policy.target, [volume]);
   }
 
   async previewRestore(request: RestoreVolumeRequest, signal: AbortSignal): Promise<RestorePreview> {

@@ -11,6 +11,7 @@ import { moveWarnings } from '../../../model/warnings/volume-move.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../../proto/types.js';
+import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { whyNoTakeover } from '../../rules/placement/takeover.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
@@ -66,6 +67,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
       volumes: [volume.name],
       tasks: tasksOn(view, volume).map(taskName),
       warnings: slotWarnings(volume),
+      downtimes: predictVolumeDowntimes(view, 'volume_move', [volume]),
     };
   const { nodeId, volumes, slots } = planMove(view, volume, isUnderWay ? futureNodeOf(volume) : asked);
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
@@ -76,6 +78,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
     volumes: volumes.map(({ name }) => name),
     tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
     warnings: from ? moveWarnings({ ...move, from }) : [],
+    downtimes: predictVolumeDowntimes(view, 'volume_move', volumes),
   };
 }
 

@@ -16,7 +16,7 @@ import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreSta
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
 import type { BackupSet, StackBackup } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
-import { previewedVolume } from '../../data/backups/backup-plan.js';
+import { previewBackupTo } from '../../data/backups/backup-plan.js';
 import { isGone, nodeForTarget } from '../../data/backups/nodes.js';
 import { withPool } from '../../data/backups/pool.js';
 import { clusterIdOf, type Caller } from '../../data/backups/repository.js';
@@ -77,10 +77,7 @@ export class BackupSetApi {
     const { view } = this.#options.store;
     checkBackup(view, stack);
     checkStackAdmits(recordOf(view, stack), 'backup');
-    return {
-      target: policyOf(view, stack).target,
-      volumes: volumesOf(view, stack).map((one) => previewedVolume(view, one)),
-    };
+    return previewBackupTo(view, policyOf(view, stack).target, volumesOf(view, stack));
   }
 
   async restore(request: RestoreStackRequest, { author = '', signal }: Asker): Promise<RestoreStackResponse> {

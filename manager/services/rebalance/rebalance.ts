@@ -1,12 +1,15 @@
 import { rfc3339, type Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
+import { groupBy } from '../../../lib/group-by.js';
 import { inSlices } from '../../../lib/slices.js';
 import { isWanted } from '../../../model/task/state.js';
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { RebalanceRequest } from '../../../proto/gen/swarm/v1/RebalanceRequest.js';
 import type { RebalanceResponse } from '../../../proto/gen/swarm/v1/RebalanceResponse.js';
 import type { TaskMove } from '../../../proto/gen/swarm/v1/TaskMove.js';
 import type { Service } from '../../../proto/types.js';
 import { commitBatches } from '../../loops/commit-batches.js';
+import { completeDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
 import { resolveService } from '../../rules/objects/resolve.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { planMoves } from './plan.js';
@@ -24,7 +27,17 @@ interface Options {
 export async function rebalance(options: Options, request: RebalanceRequest): Promise<RebalanceResponse> {
   const { view } = options.store;
   const moves = await inSlices(planMoves(view, chosen(view, request.services)), options.clock);
-  return { moves: request.plan_only ? moves : await askToMove(options, moves) };
+  const downtimes = predictMoveDowntimes(view, moves);
+  return { moves: request.plan_only ? moves : await askToMove(options, moves), downtimes };
+}
+
+function predictMoveDowntimes(view: StoreView, moves: readonly TaskMove[]): ServiceDowntime[] {
+  const downtimes = [...groupBy(moves, ({ service_id }) => service_id)].flatMap(([id, own]) => {
+    const service = view.services.get(id);
+    const tasks = own.flatMap(({ task_id }) => view.tasks.get(task_id) ?? []);
+    return service ? predictDowntime(view, service, 'move', tasks) : [];
+  });
+  return completeDowntimes(view, downtimes);
 }
 
 /** Returns the moves that it has written. It leaves out tasks that have begun to stop or to move since the plan. */

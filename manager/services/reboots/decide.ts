@@ -14,11 +14,12 @@ import { operationOf } from '../../../model/volume/operation-words.js';
 import { awaitsSync, isInSync } from '../../../model/volume/standby.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
+import { servingTasks } from '../../rules/disruption/downtime.js';
 import { isAlive, isLost } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { tasksOn } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
-import { hasOtherPlace, onlyOn, servingTasks } from './services.js';
+import { hasOtherPlace, onlyOn } from './services.js';
 
 export type Progress = Pick<Reboot, 'state' | 'waits_for'>;
 

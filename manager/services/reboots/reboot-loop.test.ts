@@ -72,7 +72,7 @@ test('reboot: a task with a volume keeps running, and waits for its node even wi
   const { cluster, ask, nodesOf, rebootOf, wanted } = await setUp('empty');
   await cluster.deploy('db');
   const [home = ''] = nodesOf('db');
-  assert.deepEqual(await ask('preview', home), [`db is down while ${home} reboots: its data is there.`]);
+  assert.deepEqual(await ask('preview', home), [`Downtime: db is down while ${home} reboots: its data is there.`]);
   await ask('begin', home);
   assert.deepEqual([rebootOf(home)?.state, wanted()[0]?.status.state], ['prepared', 'running']);
   await cluster.setDown(home);
@@ -126,7 +126,9 @@ test('reboot: a task without another place stays, and a job is awaited', async (
   const { cluster, ask, nodesOf, rebootOf } = await setUp();
   await cluster.deploy('pinned', web(1, { constraints: ['node.id==h1'] }));
   await cluster.deploy('migrate', { ...JOB, mounts: [], constraints: ['node.id==h1'] });
-  assert.deepEqual(await ask('preview', 'h1'), ['pinned is down while h1 reboots: no other node can run it.']);
+  assert.deepEqual(await ask('preview', 'h1'), [
+    'Downtime: pinned is down while h1 reboots: no other node can run it. To avoid that, add a node that can run it.',
+  ]);
   await ask('begin', 'h1');
   assert.equal(rebootOf('h1')?.waits_for, 'jobs or commands of migrate run there');
   await cluster.remove('migrate');

@@ -4,15 +4,17 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { formatDuration } from '../../../lib/units.js';
+import { describeDowntime } from '../../../model/disruption/words.js';
 import { nodeName } from '../../../model/node/name.js';
 import { rebootingNode, rebootText } from '../../../model/node/reboot.js';
 import type { PlanRebootRequest } from '../../../proto/gen/swarm/v1/PlanRebootRequest.js';
 import type { PlanRebootResponse } from '../../../proto/gen/swarm/v1/PlanRebootResponse.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../../proto/types.js';
+import { servingTasks } from '../../rules/disruption/downtime.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import type { Store, StoreChange, StoreView } from '../../store/types.js';
-import { interruptions, servedBy, servingTasks, strandedVisitors } from './services.js';
+import { describeStandbyEffects, predictRebootDowntimes, servedBy, strandedVisitors } from './services.js';
 
 export interface RebootOptions {
   store: Store;
@@ -26,7 +28,9 @@ export async function servePlanReboot(
 ): Promise<PlanRebootResponse> {
   if (action === 'preview') {
     const node = resolveNode(store.view, ref);
-    return { warnings: [...interruptions(store.view, node), ...strandedVisitors(store.view, node)] };
+    const downtimes = predictRebootDowntimes(store.view, node);
+    const others = [...describeStandbyEffects(store.view, node), ...strandedVisitors(store.view, node)];
+    return { downtimes, warnings: [...downtimes.map((one) => `${describeDowntime(one)}.`), ...others] };
   }
   if (action === 'begin' && (time <= 0 || nanosToMillis(time) > limits.reboot_ms_max)) {
     const expected = `at most ${limits.reboot_ms_max / 3_600_000}h`;
@@ -37,7 +41,7 @@ export async function servePlanReboot(
     if (action === 'begin') return beginning(view, node, clock.now() + nanosToMillis(time));
     return node.reboot ? [withReboot(node, null)] : [];
   });
-  return { warnings: [] };
+  return { warnings: [], downtimes: [] };
 }
 
 export const withReboot = (node: Node, reboot: Reboot | null): StoreChange => ({

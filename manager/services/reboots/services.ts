@@ -5,26 +5,19 @@ import { isKept } from '../../../model/dns/names.js';
 import { STANDBY_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import { servedRoutes } from '../../../model/route/hosts.js';
-import { isUp } from '../../../model/service/canary.js';
 import { localVolumes } from '../../../model/service/local-volumes.js';
 import { isJob } from '../../../model/service/mode.js';
-import { isWanted } from '../../../model/task/state.js';
 import { isReceiver } from '../../../model/volume/archive.js';
 import { volumesUsedBy } from '../../../model/volume/binding.js';
 import { slotWarnings } from '../../../model/volume/standby-words.js';
 import { awaitsSync, isInSync, isStandby } from '../../../model/volume/standby.js';
-import type { Node, Service, Task } from '../../../proto/types.js';
-import { movesStartFirst } from '../../rules/disruption/facts.js';
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { Node, Service, Task, Volume } from '../../../proto/types.js';
+import { completeDowntimes, isServing, predictDowntime, servingTasks } from '../../rules/disruption/downtime.js';
 import { fitsOn } from '../../rules/placement/place.js';
-import { isLost, movesInTurn } from '../../rules/tasks/task.js';
+import { movesInTurn } from '../../rules/tasks/task.js';
 import type { StoreView } from '../../store/types.js';
 import { byName } from '../rebalance/rebalance.js';
-
-const isServing = (task: Task, view: StoreView): boolean =>
-  isWanted(task) && isUp(task) && !task.run && !isLost(task, view);
-
-export const servingTasks = (view: StoreView, service: Service): Task[] =>
-  [...view.tasks.byService(service.id)].filter((task) => isServing(task, view));
 
 /** Returns the services with a task that serves on the node, without jobs. */
 export function servedBy(view: StoreView, node: Node): Service[] {
@@ -53,28 +46,40 @@ export function hasOtherPlace(view: StoreView, task: Task): boolean {
   return false;
 }
 
-/** Returns a sentence for each service that will not answer for a time. */
-export function interruptions(view: StoreView, node: Node): string[] {
+/** Returns the task's volume, if the database in it switches over to its standby before a reboot. */
+const findPairedVolume = (view: StoreView, task: Task): Volume | undefined =>
+  volumesUsedBy(task, view).find((volume) => isInSync(volume) || awaitsSync(volume));
+
+export function predictRebootDowntimes(view: StoreView, node: Node): ServiceDowntime[] {
+  const tasks = [...view.tasks.byNode(node.id)].filter(
+    (task) => isServing(task, view) && !findPairedVolume(view, task),
+  );
+  const moving = tasks.filter((task) => hasOtherPlace(view, task));
+  const staying = tasks.filter((task) => !moving.includes(task));
+  const downtimes = servedBy(view, node).flatMap((service) => {
+    const [subject] = localVolumes(service.spec.task_template);
+    const exclusion = subject === undefined ? undefined : ({ code: 'data_on_node', subject } as const);
+    return [
+      ...predictDowntime(view, service, 'reboot', staying, { node: nodeName(node), exclusion }),
+      ...predictDowntime(view, service, 'move', moving),
+    ].slice(0, 1);
+  });
+  return completeDowntimes(view, downtimes);
+}
+
+/** Returns sentences about the databases whose primary or standby is on the node. */
+export function describeStandbyEffects(view: StoreView, node: Node): string[] {
   return onlyOn(view, node).flatMap(({ service, tasks }) => {
     const { name, labels } = service.spec;
     if (isReceiver(labels)) return []; // the leader gives it another node
     if (isStandby(labels))
       return `The database in volume ${labels[STANDBY_LABEL]} has no standby while ${nodeName(node)} reboots.`;
-    const paired = tasks
-      .flatMap((task) => volumesUsedBy(task, view))
-      .find((volume) => isInSync(volume) || awaitsSync(volume));
-    if (paired)
-      return [
-        `${name} switches over to its standby, which closes its connections. The next reboot waits for a new standby.`,
-        ...slotWarnings(paired).map((text) => `${capital(text)}.`),
-      ];
-    const moving = tasks.find((task) => hasOtherPlace(view, task));
-    if (!moving) {
-      const hasData = localVolumes(service.spec.task_template).length > 0;
-      return `${name} is down while ${nodeName(node)} reboots: ${hasData ? 'its data is there' : 'no other node can run it'}.`;
-    }
-    if (tasks.length > 1 || movesStartFirst(moving, service, view)) return [];
-    return `${name} is down while its only task moves: the old one stops first. The update order start-first avoids that.`;
+    const [paired] = tasks.flatMap((task) => findPairedVolume(view, task) ?? []);
+    if (!paired) return [];
+    return [
+      `${name} switches over to its standby, which closes its connections. The next reboot waits for a new standby.`,
+      ...slotWarnings(paired).map((text) => `${capital(text)}.`),
+    ];
   });
 }
 

@@ -84,9 +84,14 @@ export function* previewOf(view: StoreView, request: PreviewRequest, now: Millis
   yield* checkRouteClaims(view, made, removed, named);
   checkSites(view, { specs, removed: request.remove_services }, now);
   for (const spec of specs) checkDependencyCycle(spec, (name) => wanted.get(name) ?? view.services.byName(name)?.spec);
-  const { services } = yield* preview(view, { ...request, specs }, now);
+  const { services, downtimes } = yield* preview(view, { ...request, specs }, now);
   const data_problems = yield* findDataProblems({ view, now }, { ...request, specs });
-  return { services, data_problems, ingress_addresses_missing: yield* ingressShortage(view, specs, services) };
+  return {
+    services,
+    downtimes,
+    data_problems,
+    ingress_addresses_missing: yield* ingressShortage(view, specs, services),
+  };
 }
 
 /** A route may move from a service that is updated or removed to another one in the same request. */

@@ -15,12 +15,21 @@ import { movesWithVolume } from '../../rules/volumes/slot-volumes.js';
 import { draftOf } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { ClusterState } from './cluster-state.js';
+import { predictDrainDowntimes } from './drain-downtime.js';
 import { decisionsIn, draftVolumes } from './preview.js';
 import type { Decision } from './schedule.js';
 import { arriving, isLive } from './succession.js';
 
-/** It places all successors at once. A real drain moves them in turns, so equally good nodes may get other tasks. */
-export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<DrainPreview> {
+/**
+ * It places all successors at once. A real drain moves them in turns, so equally good nodes may get other tasks.
+ * `drainTime`: until the deadline.
+ */
+export function* previewDrain(
+  view: StoreView,
+  node: Node,
+  now: Millis,
+  drainTime: Millis = Infinity,
+): Steps<DrainPreview> {
   const draft = draftOf(view);
   draft.nodes.put({ ...node, spec: { ...node.spec, availability: 'drain' } });
   const state = yield* ClusterState.of(draft, { now: () => now });
@@ -50,6 +59,12 @@ export function* previewDrain(view: StoreView, node: Node, now: Millis): Steps<D
     tasks: live
       .filter(({ service_id }) => view.services.get(service_id))
       .map((task) => ({ name: taskName(task), fate: 'moves', to_node: '', reason: '', ...fateOf(task) })),
+    downtimes: predictDrainDowntimes(
+      view,
+      node,
+      drainTime,
+      groupBy(live, (task) => fateOf(task).fate ?? 'moves'),
+    ),
   };
 }
 

@@ -11,11 +11,14 @@ import { isWanted } from '../../../model/task/state.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
 import { volumeNamesOf } from '../../../model/volume/names.js';
 import { placeOfData } from '../../../model/volume/sharing.js';
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewResponse.js';
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
+import { completeDowntimes, predictDowntime, servingTasks } from '../../rules/disruption/downtime.js';
 import { findExclusion, startsBesideOld } from '../../rules/disruption/facts.js';
+import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
 import { Demands } from '../../rules/placement/demands.js';
 import { runsKnownServer } from '../../rules/placement/directory-terms.js';
 import { assumingImages } from '../../rules/placement/filters/images.js';
@@ -36,6 +39,7 @@ export interface PreviewInput {
   remove_services: readonly string[];
   /** Jobs get their specifications, but do not run. */
   skips_jobs?: boolean | undefined;
+  is_rollback?: boolean | undefined;
 }
 
 /**
@@ -45,9 +49,9 @@ export interface PreviewInput {
  */
 export function* preview(
   view: StoreView,
-  { specs, remove_services, skips_jobs }: PreviewInput,
+  { specs, remove_services, skips_jobs, is_rollback }: PreviewInput,
   now: Millis,
-): Steps<Pick<PreviewResponse, 'services'>> {
+): Steps<Pick<PreviewResponse, 'services' | 'downtimes'>> {
   const clock: Pick<Clock, 'now'> = { now: () => now };
   const draft = draftOf(view);
   const state = yield* ClusterState.of(draft, clock);
@@ -55,6 +59,8 @@ export function* preview(
   for (const info of state.nodes.values()) info.node = assumingImages(info.node, images);
   const proposed: Change[] = [];
   const inTheWay = new Map<Service, number>();
+  const action = is_rollback ? 'rollback' : 'update';
+  const downtimes: ServiceDowntime[] = [];
   let room: number = limits.preview_replicas_max;
   for (const [at, spec] of specs.entries()) {
     const service = proposedService(view, spec, at);
@@ -65,7 +71,9 @@ export function* preview(
       : yield* successionOf(service, view, now, Math.max(1, room));
     room -= Math.max(0, succession.coming.length - succession.restarted.length);
     proposed.push({ service, succession });
-    inTheWay.set(service, tasksInTheWay(state, { service, succession }));
+    const change = { service, succession };
+    inTheWay.set(service, tasksInTheWay(state, change, action));
+    downtimes.push(...predictUpdateDowntime(state, change, action));
     yield;
   }
   const removals = remove_services.flatMap((name) => {
@@ -76,6 +84,9 @@ export function* preview(
   for (const { succession } of all) yield* eachInSteps(succession.leaving, ({ id }) => state.restore(id, undefined));
   for (const { service } of proposed) draft.services.put(service);
   for (const { service } of removals) draft.services.remove(service.id);
+  yield* eachInSteps(proposed, ({ service }) =>
+    downtimes.push(...predictScheduledDowntime(draft, service, view.services.get(service.id)?.spec)),
+  );
   yield* draftVolumes(draft, all);
   for (const task of all.flatMap(({ succession }) => succession.leaving))
     if (runsKnownServer(task, view)) draft.tasks.put(markStopped(task));
@@ -88,6 +99,7 @@ export function* preview(
       ...report(service.spec.name, succession, decisions),
       stopped_first_tasks: inTheWay.get(service) ?? 0,
     })),
+    downtimes: completeDowntimes(view, downtimes),
   };
 }
 
@@ -150,11 +162,36 @@ const hasVolumes = (task: Task): boolean => volumeNamesOf(task).length > 0;
  * Returns how many old tasks must stop first, although the order is start-first, because their successors find no place
  * beside them, or write to the same volume.
  */
-function tasksInTheWay(state: ClusterState, { service, succession: { restarted, coming } }: Change): number {
-  const [first] = coming;
-  if (!first || service.spec.update_config?.order !== 'start_first') return 0;
-  const writers = restarted.filter((task) => findExclusion(task, service, state.view));
-  if (writers.length > 0) return writers.length;
+function tasksInTheWay(state: ClusterState, { service, succession }: Change, action: 'update' | 'rollback'): number {
+  if (succession.coming.length === 0 || service.spec[`${action}_config`]?.order !== 'start_first') return 0;
+  const writers = succession.restarted.filter((task) => findExclusion(task, service, state.view));
+  return writers.length > 0 ? writers.length : countWithoutRoom(state, succession);
+}
+
+/** Tasks that stop without a successor do so at once, so only the others can serve meanwhile. */
+function predictUpdateDowntime(
+  state: ClusterState,
+  { service, succession }: Change,
+  action: 'update' | 'rollback',
+): ServiceDowntime[] {
+  const { restarted, stopped, leaving, coming } = succession;
+  // Canaries start beside the old tasks, and serve while the others are replaced.
+  if (coming.length === 0 || (action === 'update' && service.spec.canary)) return [];
+  const stopping = new Set(stopped);
+  const serving = servingTasks(state.view, service).filter((task) => !stopping.has(task));
+  if (serving.length === 0) {
+    // No task that serves gets a successor, as when a global service goes to other nodes.
+    const known = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
+    return predictDowntime(state.view, service, action, stopped, known);
+  }
+  const replaced = leaving.filter((task) => !stopping.has(task));
+  const lacksRoom = countWithoutRoom(state, succession) === restarted.length;
+  return predictDowntime(state.view, service, action, replaced, { servingTasks: serving.length, lacksRoom });
+}
+
+/** Returns how many restarted tasks have no place for a successor beside them. */
+function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: Succession): number {
+  if (!first || restarted.length === 0) return 0;
   const demands = Demands.of(first, state.view);
   const hasPlace = (nodeId: string): boolean => {
     const node = state.nodes.get(nodeId);

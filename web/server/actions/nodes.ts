@@ -1,6 +1,8 @@
 /** `swarm node update --availability`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
+import { forecastDrain } from '../../../model/disruption/forecasts.js';
+import { describeDowntime } from '../../../model/disruption/words.js';
 import { nodeName } from '../../../model/node/name.js';
 import { withMoves } from '../../../model/volume/drain-moves.js';
 import { dataLeftBehind } from '../../../model/warnings/data-left.js';
@@ -43,6 +45,11 @@ export const nodeKinds: Kinds<'set-availability'> = {
       const spec = { ...node.spec, availability, drain_deadline: '' };
       const differences = isSame ? [] : [{ key: 'availability', old: node.spec.availability, new: availability }];
       const effects = availability === 'drain' ? await drainEffects(context, node, moves) : [];
+      const ofDrain = availability === 'drain' ? await forecastDrain(context, node) : [];
+      // The drain knows nothing of moves that are yet to be stored.
+      const downtimes = new Map(
+        [...ofDrain, ...moves.flatMap((move) => move.downtimes)].map((one) => [one.service, one]),
+      );
       const moved = moves.map(({ volumes }) => volumes);
       const update = () => cluster.updateNode({ ref: node.id, version: node.version.index, spec, force: false }, call);
       return {
@@ -50,6 +57,7 @@ export const nodeKinds: Kinds<'set-availability'> = {
           changes: [change('update', 'node', shown, { differences, effects })],
           notes: [note],
           warnings: [
+            ...[...downtimes.values()].map(describeDowntime),
             ...moves.flatMap(({ warnings }) => warnings),
             ...(await dataLeftBehind(context, node, spec, moved.flat())),
           ],

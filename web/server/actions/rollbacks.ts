@@ -51,7 +51,7 @@ export const rollbackKinds: Kinds<'roll-back' | 'roll-back-stack'> = {
       ];
       const text = `service ${spec.name} is being rolled back${number === undefined ? '' : ` to revision ${number}`}`;
       return {
-        plan: await servicePlanOf(context, { command, service, spec, why, notes, warnings }),
+        plan: await servicePlanOf(context, { command, service, spec, why, notes, warnings, isRollback: true }),
         run: () => rollBackService(context, rollback).then(() => ({ text })),
       };
     },

@@ -1,6 +1,7 @@
 /** The plan of a change of one service. */
 import { collect } from '../../../lib/listing.js';
 import { maskedDifferences } from '../../../model/access/passwords.js';
+import { describeDowntime } from '../../../model/disruption/words.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { withNetworkNames } from '../../../model/network/targets.js';
 import { forecastOf, NO_EFFECT, type Forecast } from '../../../model/service/forecast.js';
@@ -17,8 +18,8 @@ import { TASKS_NAMED_MAX } from './stack-plan.js';
 /** The scheduler places each task of a forecast, and a digit too many in a field must not keep a manager busy. */
 const FORECAST_TASKS_MAX = 10_000;
 
-export const forecastFor = (context: Context, specs: ServiceSpec[]): Promise<Forecast> =>
-  forecastOf({ specs, remove_services: [], networks: [] }, context);
+export const forecastFor = (context: Context, specs: ServiceSpec[], is_rollback = false): Promise<Forecast> =>
+  forecastOf({ specs, remove_services: [], networks: [], is_rollback }, context);
 
 export function effectsOn({ name }: ServiceSpec, forecast: Forecast): Effect[] {
   const outlook = serviceOutlooks(forecast).get(name);
@@ -40,6 +41,7 @@ export interface Update {
   command: string;
   service: Service;
   spec: ServiceSpec;
+  isRollback?: boolean;
   why?: string;
   notes?: readonly string[];
   warnings?: readonly string[];
@@ -49,7 +51,7 @@ export async function servicePlanOf(context: Context, update: Update): Promise<P
   const { command, service, spec, why = '', notes = [], warnings = [] } = update;
   const isTooLarge = (spec.mode.replicated?.replicas ?? 0) > FORECAST_TASKS_MAX;
   const [forecast, differences] = await Promise.all([
-    isTooLarge ? NO_EFFECT : forecastFor(context, [spec]),
+    isTooLarge ? NO_EFFECT : forecastFor(context, [spec], update.isRollback),
     differencesOf(context, service.spec, spec),
   ]);
   const found = await warningsAbout({ services: [{ spec, before: service.spec }], forecast }, context);
@@ -64,6 +66,7 @@ export async function servicePlanOf(context: Context, update: Update): Promise<P
         : []),
     ],
     warnings: [
+      ...forecast.downtimes.map(describeDowntime),
       ...found.map(({ text }) => text),
       ...warnings,
       ...(isTooLarge ? ['these are too many tasks to tell whether they fit'] : []),

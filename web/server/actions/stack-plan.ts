@@ -1,5 +1,6 @@
 /** The plan of a deploy or a rollback, as the page shows it. */
 import { maskedDifferences } from '../../../model/access/passwords.js';
+import { describeDowntime } from '../../../model/disruption/words.js';
 import { lastRequested } from '../../../model/revision/stack-history.js';
 import type { RuleAccess } from '../../../model/warnings/proposal.js';
 import { deploy } from '../../../stackfiles/deploy/deploy.js';
@@ -16,7 +17,7 @@ export const TASKS_NAMED_MAX = 6;
 /** Asks the scheduler for its forecast. Throws the error with which the managers would refuse the plan. */
 export async function stackPlanOf(access: RuleAccess, planned: Planned, command: string): Promise<Plan> {
   const { plan, history } = planned;
-  const { services, warnings, notes = [] } = await outlookOf(access, planned);
+  const { services, warnings, notes = [], downtimes = [] } = await outlookOf(access, planned);
   const changes = plan.operations.flatMap((operation): Change[] => {
     const { action: verb, kind, name, differences } = operation;
     if (verb === 'unchanged') return [];
@@ -31,7 +32,7 @@ export async function stackPlanOf(access: RuleAccess, planned: Planned, command:
     command,
     changes,
     notes: changes.length === 0 ? [] : [...(same > 0 ? [others] : []), ...notes],
-    warnings: [...warnings],
+    warnings: [...downtimes.map(describeDowntime), ...warnings],
     isNothing: changes.length === 0,
     basis: basisOf([plan.stack, plan.restores, lastRequested(history.revisions)?.request_id, steps]),
   };

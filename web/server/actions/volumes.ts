@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { someOf } from '../../../lib/some-of.js';
+import { describeDowntime } from '../../../model/disruption/words.js';
 import { exactRef } from '../../../model/volume/names.js';
 import { restorableOf } from '../../../model/volume/restorable.js';
 import { isInSync } from '../../../model/volume/standby.js';
@@ -41,7 +42,7 @@ export const volumeKinds: Kinds<'move-volume' | 'restore-volume'> = {
             change('update', 'volume', volume.name, { differences, effects: isSwitchover ? switching : copying }),
           ],
           notes: ['After a failure, the tasks run where they were. The old copy stays until "swarm volume rm"'],
-          warnings,
+          warnings: [...preview.downtimes.map(describeDowntime), ...warnings],
         }),
         async run() {
           await cluster.moveVolume(request, call);

@@ -1,13 +1,16 @@
 // Original file: proto/backup.proto
 
 import type { PreviewedVolumeInput as _swarm_v1_PreviewedVolumeInput, PreviewedVolume as _swarm_v1_PreviewedVolume } from '../../swarm/v1/PreviewedVolume.js';
+import type { ServiceDowntimeInput as _swarm_v1_ServiceDowntimeInput, ServiceDowntime as _swarm_v1_ServiceDowntime } from '../../swarm/v1/ServiceDowntime.js';
 
 export interface BackupPreviewInput {
   'target'?: (string);
   'volumes'?: (_swarm_v1_PreviewedVolumeInput)[];
+  'downtimes'?: (_swarm_v1_ServiceDowntimeInput)[];
 }
 
 export interface BackupPreview {
   'target': (string);
   'volumes': (_swarm_v1_PreviewedVolume)[];
+  'downtimes': (_swarm_v1_ServiceDowntime)[];
 }

@@ -107,6 +107,7 @@ import type { PlanRebootRequestInput as _swarm_v1_PlanRebootRequestInput, PlanRe
 import type { PlanRebootResponseInput as _swarm_v1_PlanRebootResponseInput, PlanRebootResponse as _swarm_v1_PlanRebootResponse } from '../../swarm/v1/PlanRebootResponse.js';
 import type { PrepareRunRequestInput as _swarm_v1_PrepareRunRequestInput, PrepareRunRequest as _swarm_v1_PrepareRunRequest } from '../../swarm/v1/PrepareRunRequest.js';
 import type { PrepareRunResponseInput as _swarm_v1_PrepareRunResponseInput, PrepareRunResponse as _swarm_v1_PrepareRunResponse } from '../../swarm/v1/PrepareRunResponse.js';
+import type { PreviewDrainRequestInput as _swarm_v1_PreviewDrainRequestInput, PreviewDrainRequest as _swarm_v1_PreviewDrainRequest } from '../../swarm/v1/PreviewDrainRequest.js';
 import type { PreviewFilesetRequestInput as _swarm_v1_PreviewFilesetRequestInput, PreviewFilesetRequest as _swarm_v1_PreviewFilesetRequest } from '../../swarm/v1/PreviewFilesetRequest.js';
 import type { PreviewFilesetResponseInput as _swarm_v1_PreviewFilesetResponseInput, PreviewFilesetResponse as _swarm_v1_PreviewFilesetResponse } from '../../swarm/v1/PreviewFilesetResponse.js';
 import type { PreviewRequestInput as _swarm_v1_PreviewRequestInput, PreviewRequest as _swarm_v1_PreviewRequest } from '../../swarm/v1/PreviewRequest.js';
@@ -824,14 +825,14 @@ export interface ControlClient extends grpc.Client {
   preview(argument: _swarm_v1_PreviewRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
   preview(argument: _swarm_v1_PreviewRequestInput, callback: grpc.requestCallback<_swarm_v1_PreviewResponse>): grpc.ClientUnaryCall;
   
-  PreviewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
-  PreviewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
-  PreviewDrain(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
-  PreviewDrain(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
-  previewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
-  previewDrain(argument: _swarm_v1_GetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
-  previewDrain(argument: _swarm_v1_GetRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
-  previewDrain(argument: _swarm_v1_GetRequestInput, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  PreviewDrain(argument: _swarm_v1_PreviewDrainRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  PreviewDrain(argument: _swarm_v1_PreviewDrainRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  PreviewDrain(argument: _swarm_v1_PreviewDrainRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  PreviewDrain(argument: _swarm_v1_PreviewDrainRequestInput, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_PreviewDrainRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_PreviewDrainRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_PreviewDrainRequestInput, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
+  previewDrain(argument: _swarm_v1_PreviewDrainRequestInput, callback: grpc.requestCallback<_swarm_v1_DrainPreview>): grpc.ClientUnaryCall;
   
   PreviewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
   PreviewFileset(argument: _swarm_v1_PreviewFilesetRequestInput, metadata: grpc.Metadata, callback: grpc.requestCallback<_swarm_v1_PreviewFilesetResponse>): grpc.ClientUnaryCall;
@@ -1397,7 +1398,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   Preview: grpc.handleUnaryCall<_swarm_v1_PreviewRequest, _swarm_v1_PreviewResponseInput>;
   
-  PreviewDrain: grpc.handleUnaryCall<_swarm_v1_GetRequest, _swarm_v1_DrainPreviewInput>;
+  PreviewDrain: grpc.handleUnaryCall<_swarm_v1_PreviewDrainRequest, _swarm_v1_DrainPreviewInput>;
   
   PreviewFileset: grpc.handleUnaryCall<_swarm_v1_PreviewFilesetRequest, _swarm_v1_PreviewFilesetResponseInput>;
   
@@ -1575,7 +1576,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   PlanReboot: MethodDefinition<_swarm_v1_PlanRebootRequestInput, _swarm_v1_PlanRebootResponseInput, _swarm_v1_PlanRebootRequest, _swarm_v1_PlanRebootResponse>
   PrepareRun: MethodDefinition<_swarm_v1_PrepareRunRequestInput, _swarm_v1_PrepareRunResponseInput, _swarm_v1_PrepareRunRequest, _swarm_v1_PrepareRunResponse>
   Preview: MethodDefinition<_swarm_v1_PreviewRequestInput, _swarm_v1_PreviewResponseInput, _swarm_v1_PreviewRequest, _swarm_v1_PreviewResponse>
-  PreviewDrain: MethodDefinition<_swarm_v1_GetRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_GetRequest, _swarm_v1_DrainPreview>
+  PreviewDrain: MethodDefinition<_swarm_v1_PreviewDrainRequestInput, _swarm_v1_DrainPreviewInput, _swarm_v1_PreviewDrainRequest, _swarm_v1_DrainPreview>
   PreviewFileset: MethodDefinition<_swarm_v1_PreviewFilesetRequestInput, _swarm_v1_PreviewFilesetResponseInput, _swarm_v1_PreviewFilesetRequest, _swarm_v1_PreviewFilesetResponse>
   PreviewMove: MethodDefinition<_swarm_v1_MoveVolumeRequestInput, _swarm_v1_MovePreviewInput, _swarm_v1_MoveVolumeRequest, _swarm_v1_MovePreview>
   PreviewStackBackup: MethodDefinition<_swarm_v1_BackupStackRequestInput, _swarm_v1_BackupPreviewInput, _swarm_v1_BackupStackRequest, _swarm_v1_BackupPreview>

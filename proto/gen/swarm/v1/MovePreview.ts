@@ -1,11 +1,13 @@
 // Original file: proto/volume.proto
 
+import type { ServiceDowntimeInput as _swarm_v1_ServiceDowntimeInput, ServiceDowntime as _swarm_v1_ServiceDowntime } from '../../swarm/v1/ServiceDowntime.js';
 
 export interface MovePreviewInput {
   'to_node'?: (string);
   'volumes'?: (string)[];
   'tasks'?: (string)[];
   'warnings'?: (string)[];
+  'downtimes'?: (_swarm_v1_ServiceDowntimeInput)[];
 }
 
 export interface MovePreview {
@@ -13,4 +15,5 @@ export interface MovePreview {
   'volumes': (string)[];
   'tasks': (string)[];
   'warnings': (string)[];
+  'downtimes': (_swarm_v1_ServiceDowntime)[];
 }

@@ -8,7 +8,9 @@ export interface PreviewRequestInput {
   'remove_services'?: (string)[];
   'networks'?: (_swarm_v1_NetworkSpecInput)[];
   'skips_jobs'?: (boolean);
+  'is_rollback'?: (boolean);
   '_skips_jobs'?: "skips_jobs";
+  '_is_rollback'?: "is_rollback";
 }
 
 export interface PreviewRequest {
@@ -16,4 +18,5 @@ export interface PreviewRequest {
   'remove_services': (string)[];
   'networks': (_swarm_v1_NetworkSpec)[];
   'skips_jobs'?: (boolean);
+  'is_rollback'?: (boolean);
 }

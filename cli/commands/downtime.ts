@@ -1,0 +1,13 @@
+import { describeDowntime, toDowntimeFields } from '../../model/disruption/words.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { App } from '../app.js';
+import { asLines } from '../render/visible.js';
+
+/** Says on stderr what a command is about to take down, and adds that to its result. */
+export function announceDowntimes(
+  { io, result }: Pick<App, 'io' | 'result'>,
+  downtimes: readonly ServiceDowntime[],
+): void {
+  result.add(toDowntimeFields(downtimes));
+  if (downtimes.length > 0) io.err(asLines(downtimes.map(describeDowntime)));
+}

@@ -1,0 +1,115 @@
+/** Gathers from the store what model/disruption needs to forecast the downtime of services. Pure. */
+import { groupBy } from '../../../lib/group-by.js';
+import { forecastDowntime, type DowntimeAction, type DowntimeFacts } from '../../../model/disruption/downtime.js';
+import { findQuorumGroup } from '../../../model/disruption/members.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { isUp } from '../../../model/service/canary.js';
+import { isJob } from '../../../model/service/mode.js';
+import { isWanted } from '../../../model/task/state.js';
+import { isReceiver } from '../../../model/volume/archive.js';
+import { volumesUsedBy } from '../../../model/volume/binding.js';
+import { isStandby } from '../../../model/volume/standby.js';
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { Service, Task, Volume } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { membersOf } from '../tasks/pods.js';
+import { isLost } from '../tasks/task.js';
+import { gatherOrderFacts } from './facts.js';
+
+export const isServing = (task: Task, view: StoreView): boolean =>
+  isWanted(task) && isUp(task) && !task.run && !isLost(task, view);
+
+export const servingTasks = (view: StoreView, service: Service): Task[] =>
+  [...view.tasks.byService(service.id)].filter((task) => isServing(task, view));
+
+/** Jobs serve nobody, and the clients of a database do not use its standby or the receiver of its WAL. */
+export const hasClients = ({ spec }: Service): boolean =>
+  !isJob(spec) && !isStandby(spec.labels) && !isReceiver(spec.labels);
+
+/** Returns the services of the clustered store to which this one belongs. None: it is no member. */
+export function findStoreServices(view: StoreView, service: Service): Service[] {
+  const findKey = ({ spec }: Service): string | undefined => findQuorumGroup(spec, view.cluster())?.key;
+  const key = findKey(service);
+  if (key === undefined) return [];
+  const stack = service.spec.labels[STACK_LABEL];
+  const others = stack === undefined ? view.services.values() : view.services.byStack(stack);
+  return [service, ...[...others].filter((other) => other.id !== service.id && findKey(other) === key)];
+}
+
+/**
+ * Returns the downtime of the service, if any. `service` has the specification of the successors. `stopping`: the tasks
+ * that the action stops, also those of other services. `known`: what the caller knows better.
+ */
+export function predictDowntime(
+  view: StoreView,
+  service: Service,
+  action: DowntimeAction,
+  stopping: readonly Task[],
+  known: Partial<DowntimeFacts> = {},
+): ServiceDowntime[] {
+  const ids = new Set(stopping.map(({ id }) => id));
+  const serving = servingTasks(view, service);
+  const affected = serving.filter(({ id }) => ids.has(id));
+  const [first] = affected;
+  if (!first || !hasClients(service)) return [];
+  const isReplaced = action === 'update' || action === 'rollback' || action === 'move';
+  const facts: DowntimeFacts = {
+    ...gatherOrderFacts(first, service, view, isReplaced ? action : 'move'),
+    ...(!isReplaced && { exclusion: undefined }),
+    servingTasks: serving.length,
+    affectedTasks: affected.length,
+    ...countMembers(view, service, action, ids),
+    ...known,
+  };
+  return [forecastDowntime(service.spec, action, facts) ?? []].flat();
+}
+
+/** Members that are down already count only for actions that do not wait for them. */
+function countMembers(
+  view: StoreView,
+  service: Service,
+  action: DowntimeAction,
+  stopping: ReadonlySet<string>,
+): Pick<DowntimeFacts, 'members' | 'affectedMembers'> {
+  const services = findStoreServices(view, service);
+  if (services.length === 0) return {};
+  const serving = services.flatMap((each) => servingTasks(view, each));
+  const members = Math.max(serving.length, countReplicas(services));
+  const down = action === 'drain' || action === 'backup' ? members - serving.length : 0;
+  return { members, affectedMembers: down + serving.filter(({ id }) => stopping.has(id)).length };
+}
+
+export const countReplicas = (services: readonly Service[]): number =>
+  services.reduce((sum, { spec }) => sum + (spec.mode.replicated?.replicas ?? 0), 0);
+
+/** Returns the downtimes from stopping all tasks that use these volumes, at the same time. */
+export function predictVolumeDowntimes(
+  view: StoreView,
+  action: 'volume_move' | 'backup',
+  volumes: readonly Volume[],
+): ServiceDowntime[] {
+  const findVolume = (task: Task): Volume | undefined =>
+    volumesUsedBy(task, view).find((used) => volumes.some(({ id }) => id === used.id));
+  const tasks = [...new Set(volumes.flatMap(({ name }) => [...view.tasks.byVolume(name)]))].filter(findVolume);
+  const downtimes = [...groupBy(tasks, ({ service_id }) => service_id)].flatMap(([id, [task]]) => {
+    const service = view.services.get(id);
+    const exclusion = { code: action, subject: (task && findVolume(task)?.name) ?? '' };
+    return service ? predictDowntime(view, service, action, tasks, { exclusion }) : [];
+  });
+  return completeDowntimes(view, downtimes);
+}
+
+/** Adds the services that stop with the owner of their network, and sorts by name. */
+export function completeDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
+  const ofMembers = downtimes.flatMap(({ service: owner, action, node, schedule }) =>
+    membersOf(owner, view)
+      .filter(({ spec }) => !downtimes.some((other) => other.service === spec.name && other.action === action))
+      .flatMap((member) => {
+        const exclusion = { code: 'pod', subject: owner } as const;
+        // The member's own parallelism does not count, so its tasks are assessed as one.
+        const known = { exclusion, servingTasks: 1, affectedTasks: 1, node, schedule };
+        return predictDowntime(view, member, action as DowntimeAction, servingTasks(view, member), known);
+      }),
+  );
+  return [...downtimes, ...ofMembers].sort((a, b) => Number(a.service > b.service) - Number(a.service < b.service));
+}

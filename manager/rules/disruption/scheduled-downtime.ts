@@ -1,0 +1,41 @@
+/** Forecasts the downtime that the backups of a service will cause again and again. Pure. */
+import { findStoppingBackup, type StoppingBackup } from '../../../model/disruption/backups.js';
+import { forecastDowntime } from '../../../model/disruption/downtime.js';
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
+import { sameMessage } from '../../../proto/objects.js';
+import type { Service, ServiceSpec } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { countReplicas, findStoreServices, hasClients, servingTasks } from './downtime.js';
+
+/**
+ * Returns a downtime only if the change brings it or alters it, so that a deploy does not repeat it every time. `view`
+ * has the services as they will be. `before`: the stored specification.
+ */
+export function predictScheduledDowntime(view: StoreView, service: Service, before?: ServiceSpec): ServiceDowntime[] {
+  if (!hasClients(service)) return [];
+  const downtime = predictForSpec(view, service);
+  const earlier = before && predictForSpec(view, { ...service, spec: before });
+  const summarize = (one?: ServiceDowntime) => one && { kind: one.kind, subject: one.subject, schedule: one.schedule };
+  return downtime && !sameMessage(summarize(downtime), summarize(earlier)) ? [downtime] : [];
+}
+
+function predictForSpec(view: StoreView, service: Service): ServiceDowntime | undefined {
+  const findBackup = ({ spec }: Service): StoppingBackup | undefined =>
+    findStoppingBackup(spec, (source) => [...view.volumes.byName(source)].length > 0);
+  const backup = findBackup(service);
+  if (!backup) return undefined;
+  const tasks = service.spec.mode.replicated?.replicas ?? Math.max(1, servingTasks(view, service).length);
+  const affectedTasks = backup.stopsAll ? tasks : Math.min(1, tasks);
+  const store = findStoreServices(view, service);
+  const together = backup.isOfSet ? store.filter((each) => findBackup(each)?.isOfSet) : [];
+  return forecastDowntime(service.spec, 'backup', {
+    cluster: view.cluster(),
+    isUnwritten: () => false,
+    exclusion: { code: 'backup', subject: backup.volume },
+    servingTasks: tasks,
+    affectedTasks,
+    affectedMembers: Math.max(affectedTasks, countReplicas(together)),
+    members: countReplicas(store),
+    schedule: backup.schedule,
+  });
+}

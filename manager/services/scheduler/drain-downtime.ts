@@ -1,0 +1,54 @@
+/** Predicts which services a drain takes down. Pure. */
+import type { Millis } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { nodeName } from '../../../model/node/name.js';
+import { volumesUsedBy } from '../../../model/volume/binding.js';
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
+import { completeDowntimes, predictDowntime } from '../../rules/disruption/downtime.js';
+import type { StoreView } from '../../store/types.js';
+
+type TasksByFate = ReadonlyMap<DrainedTask['fate'], readonly Task[]>;
+
+/** `drainTime`: until the deadline. Infinity: tasks that cannot move keep running. */
+export function predictDrainDowntimes(
+  view: StoreView,
+  node: Node,
+  drainTime: Millis,
+  tasks: TasksByFate,
+): ServiceDowntime[] {
+  const ids = new Set([...tasks.values()].flat().map(({ service_id }) => service_id));
+  const services = [...ids].flatMap((id) => view.services.get(id) ?? []);
+  return completeDowntimes(
+    view,
+    services.flatMap((service) => predictForService(view, service, nodeName(node), drainTime, tasks).slice(0, 1)),
+  );
+}
+
+/** The longest downtime comes first. */
+function predictForService(
+  view: StoreView,
+  service: Service,
+  node: string,
+  drainTime: Millis,
+  tasks: TasksByFate,
+): ServiceDowntime[] {
+  const select = (...fates: DrainedTask['fate'][]): Task[] => fates.flatMap((fate) => tasks.get(fate) ?? []);
+  const findOwn = (fate: DrainedTask['fate']): Task | undefined =>
+    select(fate).find(({ service_id }) => service_id === service.id);
+  // A deadline this near comes before any move has ended.
+  const cutShort = drainTime < limits.move_trial_ms ? select('moves') : [];
+  const overdue = drainTime === Infinity ? [] : [...select('no_place', 'awaits_volume'), ...cutShort];
+  const code = findOwn('awaits_volume') ? 'data_on_node' : findOwn('no_place') ? 'no_other_node' : 'deadline';
+  const follower = findOwn('follows_volume');
+  const subject = (follower && volumesUsedBy(follower, view)[0]?.name) ?? '';
+  return [
+    ...predictDowntime(view, service, 'drain', select('stops'), { node }),
+    ...predictDowntime(view, service, 'drain', overdue, { node, exclusion: { code }, isAtDeadline: true }),
+    ...predictDowntime(view, service, 'volume_move', select('follows_volume'), {
+      exclusion: { code: 'volume_move', subject },
+    }),
+    ...predictDowntime(view, service, 'move', select('moves')),
+  ];
+}

@@ -1,0 +1,128 @@
+/** Turns the assessment of a disruption into the forecast that users get, with a way to avoid it. Pure. */
+import { millisToNanos } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { hasDefault } from '../defaults.js';
+import { leadsToTasks } from '../route/ports.js';
+import { healthRounds } from '../service/monitor.js';
+import { suitsStartFirst } from '../service/update-order.js';
+import { assessDisruption, isDowntime, type DisruptionFacts, type DisruptiveAction } from './disruption.js';
+import { looksClustered } from './members.js';
+import { findState, type DisruptionReason } from './order.js';
+
+/** What users do, each with its effect on tasks. `drain` and `reboot` are for the tasks that get no successor. */
+const ACTIONS = {
+  update: 'update',
+  rollback: 'rollback',
+  move: 'move',
+  volume_move: 'volume_move',
+  drain: 'node_stop',
+  reboot: 'node_stop',
+  backup: 'backup',
+} as const satisfies Record<string, DisruptiveAction>;
+export type DowntimeAction = keyof typeof ACTIONS;
+
+export type DowntimeRemedy =
+  | 'parallelism'
+  | 'start_first'
+  | 'start_first_if_shared'
+  | 'check_and_start_first'
+  | 'latest_defaults'
+  | 'room'
+  | 'room_and_start_first'
+  | 'ingress_port'
+  | 'other_node'
+  | 'no_deadline'
+  | 'dump'
+  | 'same_dump';
+
+export interface DowntimeFacts extends DisruptionFacts {
+  /** No node has room for a successor beside the old task. */
+  lacksRoom?: boolean | undefined;
+  /** For a clustered store: how many members it should have, in all its services. */
+  members?: number | undefined;
+  /** The tasks stay on a drained node until its deadline stops them. */
+  isAtDeadline?: boolean | undefined;
+  node?: string | undefined;
+  schedule?: string | undefined;
+}
+
+/** Undefined: the service, or the store to which it belongs, keeps serving. */
+export function forecastDowntime(
+  spec: ServiceSpec,
+  action: DowntimeAction,
+  known: DowntimeFacts,
+): ServiceDowntime | undefined {
+  const isInTheWay = known.lacksRoom && assessDisruption(spec, ACTIONS[action], known).kind === 'start_first';
+  const facts = isInTheWay ? withoutRoom(spec, action, known) : known;
+  const disruption = assessDisruption(spec, ACTIONS[action], facts);
+  const { affectedTasks, affectedMembers = affectedTasks, members = 0 } = facts;
+  if (!isDowntime(disruption) || affectedMembers < members / 2) return undefined;
+  const { kind, reason } = disruption;
+  return {
+    service: spec.name,
+    action,
+    kind,
+    reason: reason.code,
+    subject: reason.subject ?? '',
+    remedy: chooseRemedy(spec, action, reason, facts) ?? '',
+    stopped_tasks: affectedMembers,
+    node: facts.node ?? '',
+    schedule: facts.schedule ?? '',
+    hold: kind === 'held' ? findLongestHold(spec) : 0,
+    has_published_ports: (spec.endpoint_spec?.ports.length ?? 0) > 0,
+    members,
+  };
+}
+
+/** A start-first update that would replace all tasks at once lets only one at a time stop first. */
+function withoutRoom(spec: ServiceSpec, action: DowntimeAction, facts: DowntimeFacts): DowntimeFacts {
+  const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
+  const state = findState(spec, facts);
+  return {
+    ...facts,
+    exclusion: state?.code === 'host_port' ? state : { code: 'no_room' },
+    affectedTasks: config?.parallelism === 0 ? Math.min(1, facts.affectedTasks) : facts.affectedTasks,
+  };
+}
+
+function findLongestHold({ routes }: ServiceSpec): number {
+  const most = millisToNanos(limits.route_hold_ms);
+  const holding = routes.filter((route) => leadsToTasks(route) && !route.hold_off);
+  return Math.min(most, Math.max(...holding.map(({ idle_timeout }) => idle_timeout || most), 0) || most);
+}
+
+function chooseRemedy(
+  spec: ServiceSpec,
+  action: DowntimeAction,
+  { code }: DisruptionReason,
+  facts: DowntimeFacts,
+): DowntimeRemedy | undefined {
+  if (facts.isAtDeadline) return 'no_deadline';
+  if (action === 'backup') return code === 'pod' ? undefined : looksClustered(spec) ? 'same_dump' : 'dump';
+  if (action === 'volume_move' || code === 'pod') return undefined;
+  if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
+  if (facts.servingTasks > 1) return 'parallelism';
+  if (code === 'no_room') return 'room';
+  const state = findState(spec, facts);
+  // On another node, the port is free. But the clients of the old node would not find it there.
+  if (state?.code === 'host_port') return 'ingress_port';
+  if (facts.exclusion) return undefined;
+  if (facts.lacksRoom) return state ? undefined : 'room_and_start_first';
+  if (state) return 'start_first_if_shared';
+  return chooseOrderRemedy(spec, code, facts);
+}
+
+function chooseOrderRemedy(
+  spec: ServiceSpec,
+  code: DisruptionReason['code'],
+  { cluster }: DowntimeFacts,
+): DowntimeRemedy {
+  if (code === 'default' && suitsStartFirst(spec) && cluster && !hasDefault(cluster, 'routed_start_first'))
+    return 'latest_defaults';
+  // Without a check, the old task would stop as soon as the new process exists.
+  const isChecked =
+    spec.routes.some(leadsToTasks) || Boolean(spec.task_template.ready ?? healthRounds(spec.task_template));
+  return isChecked ? 'start_first' : 'check_and_start_first';
+}

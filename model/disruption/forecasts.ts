@@ -1,0 +1,56 @@
+/** Asks the managers what an action will take down. Those of an older version name nothing. */
+import type { Nanos } from '../../lib/clock.js';
+import { SwarmError } from '../../lib/errors.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
+import { sameMessage } from '../../proto/objects.js';
+import type { Node, ServiceSpec } from '../../proto/types.js';
+import type { ClusterAccess } from '../cluster-access.js';
+import { isJob } from '../service/mode.js';
+import { findStoppingBackup } from './backups.js';
+
+/** Whether the action itself is refused is decided when it is stored. */
+export async function awaitDowntimes(preview: Promise<{ downtimes: ServiceDowntime[] }>): Promise<ServiceDowntime[]> {
+  try {
+    return (await preview).downtimes;
+  } catch (error) {
+    if (error instanceof SwarmError && !error.retryable) return [];
+    throw error;
+  }
+}
+
+/** `drainTime`: until the deadline, if there is one. */
+export const forecastDrain = (
+  { cluster, call }: ClusterAccess<'previewDrain'>,
+  { id }: Pick<Node, 'id'>,
+  drainTime?: Nanos,
+): Promise<ServiceDowntime[]> =>
+  awaitDowntimes(cluster.previewDrain({ ref: id, ...(drainTime !== undefined && { drain_time: drainTime }) }, call));
+
+export interface ServiceChange {
+  spec: ServiceSpec;
+  /** Null for a new service. */
+  before: ServiceSpec | null;
+  isRollback?: boolean;
+}
+
+export async function forecastServiceChange(
+  { cluster, call }: ClusterAccess<'preview'>,
+  change: ServiceChange,
+): Promise<ServiceDowntime[]> {
+  if (!mayCauseDowntime(change)) return [];
+  const request = { specs: [change.spec], remove_services: [], networks: [], is_rollback: change.isRollback ?? false };
+  return awaitDowntimes(cluster.preview(request, call));
+}
+
+/** With more replicas than this, some always serve beside a smaller batch. */
+const MANY_REPLICAS = 100;
+
+/** A preview places every task of the service, which a large one should not wait for without a reason. */
+function mayCauseDowntime({ spec, before, isRollback }: ServiceChange): boolean {
+  if (isJob(spec)) return false;
+  if (findStoppingBackup(spec)) return true;
+  if (!before || sameMessage({ ...before, mode: spec.mode }, spec)) return false;
+  const batch = (isRollback ? spec.rollback_config : spec.update_config)?.parallelism ?? 1;
+  const replicas = Math.min(...[spec, before].map(({ mode }) => mode.replicated?.replicas ?? 0));
+  return replicas <= MANY_REPLICAS || batch === 0 || batch >= MANY_REPLICAS;
+}

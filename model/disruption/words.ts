@@ -1,0 +1,91 @@
+/** The line that announces a downtime. The managers may be newer, and send codes that are not listed here. */
+import { nanosToMillis } from '../../lib/clock.js';
+import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { DowntimeAction, DowntimeRemedy } from './downtime.js';
+import type { DisruptionReason } from './order.js';
+
+type Phrases<Code extends string> = Record<Code, (downtime: ServiceDowntime) => string>;
+
+const PERIODS: Phrases<DowntimeAction> = {
+  update: () => 'during the update',
+  rollback: () => 'during the rollback',
+  move: () => 'while it moves to another node',
+  volume_move: () => 'while its data moves',
+  drain: ({ node, remedy }) => (remedy === 'no_deadline' ? `from the deadline of ${node}` : `while ${node} is drained`),
+  reboot: ({ node }) => `while ${node} reboots`,
+  backup: ({ schedule }) => (schedule === '' ? 'during a backup' : `during each backup (${schedule})`),
+};
+
+const describeStop = ({ stopped_tasks: count }: ServiceDowntime): string =>
+  count > 1 ? `all ${count} tasks stop first` : 'its only task stops first';
+const nameRollout = ({ action }: ServiceDowntime): string => (action === 'rollback' ? 'rollback' : 'update');
+const explainStop =
+  (why: (subject: string) => string) =>
+  (downtime: ServiceDowntime): string =>
+    `${describeStop(downtime)}, since ${why(downtime.subject)}`;
+
+const REASONS: Phrases<DisruptionReason['code']> = {
+  configured: (downtime) => `${describeStop(downtime)}, by its ${nameRollout(downtime)} order`,
+  default: describeStop,
+  pod: ({ subject }) => `it shares its network with ${subject || 'another service'}`,
+  volume: explainStop((volume) => `it writes to the volume ${volume}`),
+  folder: explainStop((folder) => `it writes to ${folder}`),
+  host_port: explainStop((port) => `it has port ${port} of its host`),
+  member: explainStop((store) => `it is a member of ${store}`),
+  not_ready: explainStop(() => 'it is not ready'),
+  no_room: explainStop(() => 'no node has room for a successor beside it'),
+  no_successor: () => 'its tasks stop at once, and the new ones start elsewhere',
+  deadline: () => 'the deadline leaves no time to start a successor first',
+  no_other_node: () => 'no other node can run it',
+  data_on_node: () => 'its data is there',
+  volume_move: ({ subject }) => `it stops until the volume ${subject} is complete on the new node`,
+  backup: ({ subject, stopped_tasks: count, members }) =>
+    `${count > 1 && members === 0 ? `all ${count} tasks stop together` : 'it stops'}, since the volume ${subject} has the method stop`,
+};
+
+const nameOrder = (downtime: ServiceDowntime): string => `the ${nameRollout(downtime)} order start-first`;
+
+const REMEDIES: Phrases<DowntimeRemedy> = {
+  parallelism: (downtime) => `To avoid that, set its ${nameRollout(downtime)} parallelism to 1`,
+  start_first: (downtime) => `If two of its tasks may run at once, use ${nameOrder(downtime)}`,
+  start_first_if_shared: (downtime) => `If two of its tasks may write at once, use ${nameOrder(downtime)}`,
+  check_and_start_first: (downtime) =>
+    `If two of its tasks may run at once, use a health check and ${nameOrder(downtime)}`,
+  latest_defaults: (downtime) => `To avoid that, use ${nameOrder(downtime)}, or run "swarm update --defaults latest"`,
+  room: () => 'To avoid that, make room for a second task',
+  room_and_start_first: (downtime) => `To avoid that, make room for a second task, and use ${nameOrder(downtime)}`,
+  ingress_port: (downtime) => `To avoid that, publish in ingress mode, and use ${nameOrder(downtime)}`,
+  other_node: () => 'To avoid that, add a node that can run it',
+  no_deadline: () => 'Without --deadline, it keeps running',
+  dump: () => 'The method dump needs no stop',
+  same_dump: () => 'The method dump with "same_dump: true" needs no stop',
+};
+
+const phrase = (phrases: Partial<Phrases<string>>, code: string, downtime: ServiceDowntime): string | undefined =>
+  Object.hasOwn(phrases, code) ? phrases[code]?.(downtime) : undefined;
+
+function describeHold({ hold, has_published_ports }: ServiceDowntime): string {
+  const wait = `Its routes' requests wait for up to ${Math.round(nanosToMillis(hold) / 1000)} s`;
+  return has_published_ports ? `${wait}, but connections to its published ports fail` : wait;
+}
+
+/** Such as "Downtime: shop_db is down during the update: its only task stops first, since …". */
+export function describeDowntime(downtime: ServiceDowntime): string {
+  const { service, action, kind, reason, remedy, members, stopped_tasks: down } = downtime;
+  const why = phrase(REASONS, reason, downtime);
+  return [
+    `Downtime: ${service} is down ${phrase(PERIODS, action, downtime) ?? 'for a time'}${why ? `: ${why}` : ''}`,
+    ...(members > 0 ? [`${down} of the store's ${members} members are then down`] : []),
+    ...(kind === 'held' ? [describeHold(downtime)] : []),
+    ...[phrase(REMEDIES, remedy, downtime) ?? []].flat(),
+  ].join('. ');
+}
+
+/** Returns the field for the JSON of a plan or a result. Without downtime, there is none. */
+export function toDowntimeFields(downtimes: readonly ServiceDowntime[]): { downtimes?: object[] } {
+  const entries = downtimes.map((downtime) => {
+    const { service, action, kind, reason, subject } = downtime;
+    return { service, action, kind, reason, subject, message: describeDowntime(downtime) };
+  });
+  return entries.length > 0 ? { downtimes: entries } : {};
+}
