@@ -15,6 +15,8 @@ export interface ServerKind {
   /** The flags and the environment variable that choose another place. */
   flags?: readonly string[];
   variable?: string;
+  /** A flag that gives it another role, and where it then keeps the data by default. */
+  role?: { flag: string; dataPath: string };
   /** Matches the variables with which its images, and those built from them, create a database. */
   setup?: RegExp;
   /** It often runs without persistence, so several of them on one directory may have worked. */
@@ -46,6 +48,7 @@ const SERVERS: readonly ServerKind[] = [
     programs: ['mongod'],
     dataPaths: ['/data/db', '/bitnami/mongodb'],
     flags: ['--dbpath'],
+    role: { flag: '--configsvr', dataPath: '/data/configdb' },
     setup: /^MONGO_INITDB_/,
   },
   {
@@ -116,7 +119,8 @@ export function recognizeServer({ image, words, env }: ContainerCommand): Databa
   const own = commands.filter((_, at) => runsDefault || kind.programs.includes(programs[at] ?? '')).flat();
   if (own.includes('--sentinel')) return undefined;
   const chosen = findFlag(own, kind.flags ?? []) ?? findVariable(env, kind.variable);
-  return { kind, dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : kind.dataPaths, isGuess: !known };
+  const usual = kind.role && own.includes(kind.role.flag) ? [...kind.dataPaths, kind.role.dataPath] : kind.dataPaths;
+  return { kind, dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : usual, isGuess: !known };
 }
 
 /** Other folders below a server's home have archives, dumps or keys, which several servers may share. */

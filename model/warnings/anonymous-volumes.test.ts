@@ -68,3 +68,33 @@ test('a volume above the VOLUME of PostgreSQL gets a warning, also before any no
   assert.equal(await warnings(postgres(15, [named('db', `${data}/`)])), '');
   assert.equal(await warnings(postgres(18, above)), '');
 });
+
+/** Every image declares the volumes of MongoDB's, and `volumes` are those that the nodes list. */
+async function planMongo(spec: ServiceSpec, before: ServiceSpec | null = null, volumes: AnonymousVolume[] = []) {
+  const cluster = {
+    listAnonymousVolumes: () => Promise.resolve({ volumes }),
+    findImageVolumes: ({ images }: { images: string[] }) =>
+      Promise.resolve({ images: images.map((image) => ({ image, targets: ['/data/configdb', '/data/db'] })) }),
+  };
+  const forecast = { ...NO_EFFECT, restarted: before ? [taskOf(before)] : [] };
+  return (await anonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
+}
+
+const member = (image: string, args: string[] = [], mounts = [named('db', '/data/db')]): ServiceSpec =>
+  makeServiceSpec({ name: 'db', task_template: { container_spec: { image, args, mounts } } });
+
+test("a VOLUME beside a database's data directory counts only if the server uses it", async () => {
+  assert.equal(await planMongo(member('mongo:8', ['mongod', '--replSet', 'rs'])), '');
+  assert.match(await planMongo(member('mongo:8', [], [])), /volume at \/data\/db \(a VOLUME of its image\), so/);
+  assert.match(await planMongo(member('mongo:8', ['--configsvr'])), /volume at \/data\/configdb/);
+  assert.match(await planMongo(member('unknown:8')), /volume at \/data\/configdb/);
+  const written = {
+    ...{ name: 'abc', node_id: 'h1', service: 'db', slot: 'db.1', target: '/data/configdb', kept_until: '' },
+    ...{ is_written: true, written_bytes: 9 },
+  };
+  assert.match(await planMongo(member('mongo:8'), member('mongo:7'), [written]), /without the data .*configdb/);
+});
+
+test('a VOLUME that the last image had too is not new, even if no node lists it', async () => {
+  assert.equal(await planMongo(member('unknown:8'), member('unknown:7')), '');
+});

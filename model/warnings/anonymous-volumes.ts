@@ -5,6 +5,7 @@ import { someOf } from '../../lib/some-of.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
 import type { Mount, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { recognizeServer } from '../directories/servers.js';
 import { postgresMajorOf, postgresVolumeOf } from '../image/postgres.js';
 import { nodeName } from '../node/name.js';
 import type { Forecast } from '../service/forecast.js';
@@ -28,26 +29,40 @@ export async function anonymousVolumeWarnings(
   const replaced = [...new Set(forecast.restarted.map(({ service_name }) => service_name))];
   // A job that borrows the image of a database for its client has nothing to keep.
   const changed = services.filter(({ spec, before }) => !isJob(spec) && (!before || mayGainVolumes(spec, before)));
-  const asked = [...new Set(changed.map(({ spec }) => imageOf(spec)))];
+  const asked = [...new Set(changed.flatMap(({ spec, before }) => [spec, before ?? spec].map(imageOf)))];
   const [listed, found] = await Promise.all([
     replaced.length > 0
       ? orNothing(cluster.listAnonymousVolumes({ services: replaced, node_ids: [] }, call))
       : undefined,
     asked.length > 0 ? orNothing(cluster.findImageVolumes({ images: asked }, call)) : undefined,
   ]);
-  const declaredFor = (change: Change): string[] => {
-    if (!changed.includes(change)) return [];
-    const image = imageOf(change.spec);
-    return found?.images.find((each) => each.image === image)?.targets ?? knownVolumesOf(image);
+  const listDeclared = (spec: ServiceSpec): string[] => {
+    const image = imageOf(spec);
+    const targets = found?.images.find((each) => each.image === image)?.targets ?? knownVolumesOf(image);
+    return targets.filter((target) => mayHoldData(spec, plainTarget(target)));
   };
   return services.flatMap((change) => {
-    const present = (listed?.volumes ?? []).filter(({ service }) => service === change.spec.name);
+    const { spec, before } = change;
+    const present = (listed?.volumes ?? []).filter(({ service }) => service === spec.name);
+    const declared = changed.includes(change) ? listDeclared(spec) : [];
+    // A node that answers late lists none of its volumes, which must not make them look new.
+    const had = before ? anonymousTargets(before, listDeclared(before)) : [];
     return [
-      ...shadowWarnings(change.spec, declaredFor(change), present),
-      ...newVolumeWarnings(change, declaredFor(change), present),
-      ...leftWarnings(change.spec, present, forecast),
+      ...shadowWarnings(spec, declared, present),
+      ...newVolumeWarnings(spec, declared, [...had, ...present.map(({ target }) => plainTarget(target))]),
+      ...leftWarnings(spec, present, forecast),
     ];
   });
+}
+
+/**
+ * The image of a database may declare volumes for roles or settings that this service does not use. They count only
+ * once a task has written to them.
+ */
+function mayHoldData({ task_template: { container_spec: container } }: ServiceSpec, target: string): boolean {
+  const server = recognizeServer({ ...container, words: [...container.command, ...container.args] });
+  if (!server || server.isGuess) return true;
+  return server.dataPaths.some((path) => `${path}/`.startsWith(`${target}/`) || target.startsWith(`${path}/`));
 }
 
 const imageOf = ({ task_template }: ServiceSpec): string => task_template.container_spec.image;
@@ -88,13 +103,8 @@ function shadowWarnings(spec: ServiceSpec, declared: readonly string[], present:
   });
 }
 
-/** `declared`: by a new image. `present`: the volumes of the tasks that run. */
-function newVolumeWarnings(
-  { spec, before }: Change,
-  declared: readonly string[],
-  present: readonly AnonymousVolume[],
-): string[] {
-  const had = [...(before ? anonymousTargets(before) : []), ...present.map(({ target }) => plainTarget(target))];
+/** `declared`: by a new image. `had`: the paths at which the service has anonymous volumes already. */
+function newVolumeWarnings(spec: ServiceSpec, declared: readonly string[], had: readonly string[]): string[] {
   const targets = anonymousTargets(spec, declared).filter(
     (target) => !had.includes(target) && !isCache(spec, target) && !shadowedMount(mountsOf(spec), target),
   );
