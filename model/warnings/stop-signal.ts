@@ -1,6 +1,6 @@
 /** Names the programs that had to be killed. Pure. */
 import { formatDuration } from '../../lib/units.js';
-import type { Task } from '../../proto/types.js';
+import type { ContainerSpec, Task } from '../../proto/types.js';
 import { DEFAULT_STOP_GRACE_NANOS } from '../service/defaults.js';
 
 /** 128 and the number of SIGKILL. */
@@ -16,10 +16,25 @@ export function stopSignalWarnings(tasks: readonly Task[]): string[] {
       status.container_status?.exit_code === KILLED,
   );
   const texts = killed.flatMap(({ service_name: name, spec, stop_grace_period: longer }) => {
-    const { stop_signal: signal, stop_grace_period: grace = DEFAULT_STOP_GRACE_NANOS, init } = spec.container_spec;
+    const { stop_signal: signal, stop_grace_period: grace = DEFAULT_STOP_GRACE_NANOS } = spec.container_spec;
     if (grace === 0 || /^((SIG)?KILL|9)$/i.test(signal)) return [];
-    const advice = init ? 'Let it exit on that signal' : 'Let it exit on that signal, or set "init: true"';
-    return `${name}: its program did not exit on ${signal || 'SIGTERM'}, and was killed after ${formatDuration(longer ?? grace)}. ${advice}. If it needs more time, raise stop_grace_period`;
+    return `${name}: its program did not exit on ${signal || 'SIGTERM'}, and was killed after ${formatDuration(longer ?? grace)}. ${adviseOnKill(spec.container_spec)}`;
   });
   return [...new Set(texts)];
+}
+
+/** Most servers handle the signal and only need longer, so that advice comes first. */
+function adviseOnKill(container: ContainerSpec): string {
+  if (ignoresSignals(container)) return 'Its command ignores signals as the first process: set "init: true"';
+  const remedy = container.init ? 'check stop_signal' : 'set "init: true"';
+  return `If it needs more time, raise stop_grace_period. If it ignores the signal, ${remedy}`;
+}
+
+/** The last command is `sleep`, `tail` or a loop of the shell. */
+const WITHOUT_HANDLER = /(^|[;&|\n]|sh -\w*c )\s*((exec )?(\S*\/)?(sleep|tail) [^;&|\n]*|done)\s*$/;
+
+/** The kernel drops a signal to the first process of a container if that has no handler for it. */
+function ignoresSignals({ command, args, init }: ContainerSpec): boolean {
+  const line = [...command, ...args].join(' ');
+  return !init && WITHOUT_HANDLER.test(line) && !/\btrap\b/.test(line);
 }
