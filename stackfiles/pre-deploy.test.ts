@@ -3,6 +3,8 @@ import test from 'node:test';
 import { makeService } from '../proto/objects.js';
 import type { Service } from '../proto/types.js';
 import { convert } from './convert/convert.js';
+import { progressLine } from './plan/format.js';
+import { stepOf } from './plan/operations.js';
 import { plan, type PlanInput } from './plan/plan.js';
 import { loadFiles, refusal, serviceSpec, web } from './testing/files.js';
 
@@ -72,6 +74,7 @@ function deployed(keys: string, services: readonly Service[] = [], more: Partial
   const { operations } = plan({ stack: 'st', wanted, services, prune: false, ...none, ...more });
   return {
     steps: operations.map(({ action, name }) => `${action} ${name}`),
+    lines: operations.map((one) => progressLine({ ...stepOf(one), id: null })),
     services: operations.flatMap((one) =>
       one.kind === 'service' && one.spec ? makeService({ id: one.name, spec: one.spec }) : [],
     ),
@@ -96,6 +99,18 @@ test('the job runs first for a new version and after it has failed, and not for 
   ]);
   for (const { spec } of services) if (spec.name === 'st_web') spec.task_template.force_update++;
   assert.deepEqual(deployed('x-pre-deploy: a', services).steps, ['unchanged st_web-pre-deploy', 'unchanged st_web']);
+});
+
+test('a failed job is said to be retried, and to be updated only by what the file changes', () => {
+  const { services } = deployed('x-pre-deploy: a');
+  const failedJobs = new Set(['st_web-pre-deploy']);
+  assert.deepEqual(
+    ['a', 'b'].map((command) => deployed(`x-pre-deploy: ${command}`, services, { failedJobs }).lines[0]),
+    [
+      'Retrying service st_web-pre-deploy: x-pre-deploy of st_web, whose last run has failed',
+      'Updating service st_web-pre-deploy: command',
+    ],
+  );
 });
 
 test('a new job gets the digest that its service keeps', () => {

@@ -36,6 +36,8 @@ import {
   type Row,
 } from './rows.js';
 
+export const FORCED_RESTARTS_KEY = 'forced restarts';
+
 const amounts = message<Resources>({ nano_cpus: at('cpus', cpus), memory_bytes: at('memory', size) });
 
 const resources: Row<ResourceRequirements> = (all) =>
@@ -90,7 +92,7 @@ export const task = message<TaskSpec>({
     }),
   ),
   placement,
-  force_update: at('forced restarts'),
+  force_update: at(FORCED_RESTARTS_KEY),
 });
 
 const modeNamed = (name: string) => under(['mode'], said(name));

@@ -163,12 +163,13 @@ export const diffJson = ({ services, ...rest }: StackDiff): object => ({
 });
 
 /** Returns a line of progress in Docker's wording, or undefined if there is nothing to report. */
-export function progressLine({ action, kind, name, id, differences, why = '' }: Step): string | undefined {
+export function progressLine({ action, kind, name, id, differences, why = '', isRetry }: Step): string | undefined {
   const withId = kind === 'service' && id !== null ? `${name} (id: ${id})` : name;
   switch (action) {
     case 'create':
       return `Creating ${kind} ${name}`;
     case 'update':
+      if (isRetry) return `Retrying ${kind} ${withId}: ${why}`;
       return `Updating ${kind} ${withId}: ${differences.map(({ key }) => key).join(', ') || why}`;
     case 'unchanged':
       return kind === 'service' ? `Unchanged ${kind} ${withId}` : undefined;

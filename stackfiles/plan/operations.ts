@@ -49,6 +49,8 @@ export type ServiceOperation = Described & {
   name: string;
   /** What people should know about it. */
   why?: string;
+  /** Only its failed run is repeated. */
+  isRetry?: true;
   /** What its mounts of the project become, and which of their files change. */
   files?: string[];
 } & (
@@ -93,6 +95,7 @@ export interface Step extends Described, Pick<Operation, 'action' | 'kind' | 'na
   id: string | null;
   /** The reason, for people. */
   why?: string;
+  isRetry?: true;
   files?: string[];
 }
 
@@ -104,6 +107,7 @@ export const stepOf = ({ action, kind, name, current, changes, differences, ...r
   changes,
   differences,
   ...('why' in rest && rest.why && { why: rest.why }),
+  ...('isRetry' in rest && rest.isRetry && { isRetry: true }),
   ...('files' in rest && rest.files && { files: rest.files }),
 });
 

@@ -14,6 +14,7 @@ import { dependentsFirst } from '../../model/stack/dependency-order.js';
 import { changesBetween, type Change } from '../../model/words/field-changes.js';
 import { noChanges, type ServiceOperation } from './operations.js';
 import { serviceDifferences } from '../../model/words/differences.js';
+import { FORCED_RESTARTS_KEY } from '../../model/words/service.js';
 import { withNetworkNames } from '../../model/network/targets.js';
 import { type NetworkPlanner } from './networks.js';
 import { jobFor, preDeployOf } from './pre-deploy.js';
@@ -64,10 +65,10 @@ export function planServices(input: Input): ServiceOperation[] {
   });
   // The job of `x-pre-deploy` goes with its key, like any other setting of a service.
   const surplus = own.filter(({ spec }) => !planned.has(spec.name) && (prune || serviceOf(spec)));
-  const changes = inDeployOrder(pairs).map(({ current, spec }) => ({
-    why: whyOf(spec, failedJobs),
-    ...changeTo(current, spec, networks.stored),
-  }));
+  const changes = inDeployOrder(pairs).map(({ current, spec }) => {
+    const change = { why: whyOf(spec, failedJobs), ...changeTo(current, spec, networks.stored) };
+    return failedJobs.has(spec.name) ? describeAsRetry(change) : change;
+  });
   return [...removal(surplus), ...changes.map(takingUpAgain)];
 }
 
@@ -83,6 +84,12 @@ const forced = ({ task_template: task, ...spec }: ServiceSpec): ServiceSpec => (
   ...spec,
   task_template: { ...task, force_update: task.force_update + 1 },
 });
+
+/** The count of forced restarts is only the means of a retry. No user has changed it. */
+function describeAsRetry(operation: ServiceOperation): ServiceOperation {
+  const differences = operation.differences.filter(({ key }) => key !== FORCED_RESTARTS_KEY);
+  return { ...operation, differences, ...(differences.length === 0 && { isRetry: true }) };
+}
 
 function whyOf(spec: ServiceSpec, failedJobs: ReadonlySet<string>): string {
   const service = preDeployOf(spec);
