@@ -96,6 +96,22 @@ test('health: a job has failed until a run succeeds, and a service that has done
   assert.deepEqual(await wrongIn(world), []);
 });
 
+test('health: a task that stays on a node that is down is not said to be gone while the host answers', async () => {
+  const world = await AlertWorld.start();
+  await world.addService('db', shop('db', 'db:1'));
+  await world.settle();
+  const { node_id } = world.tasks('db')[0]!;
+  world.fitsNode = () => false;
+  for (const [host_reachable, text] of [
+    [true, `db may still serve with 1 of 1 task on ${node_id}, but its health is unknown`],
+    [false, `db runs 0 of 1 task: node ${node_id} is down`],
+  ] as const) {
+    await world.setNode(node_id, { status: { state: 'down', down_since: rfc3339(world.clock.now()), host_reachable } });
+    await world.settle();
+    assert.equal((await wrongIn(world)).at(-1), `no_task: ${text}`);
+  }
+});
+
 test('health: tasks without a place or their data, full nodes, managers and backups', async () => {
   const world = await AlertWorld.start();
   await world.addService('big', shop('big', 'app:1'));

@@ -2,9 +2,10 @@
 import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { counted } from '../../lib/format.js';
+import { someOf } from '../../lib/some-of.js';
 import type { Service, Task } from '../../proto/types.js';
 import { pullRemedy } from '../image/pull-failure.js';
-import { awaitsPort } from '../task/readiness.js';
+import { awaitsPort, runsReady } from '../task/readiness.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
 import { nodeName } from '../node/name.js';
 import { taskReason } from '../reasons.js';
@@ -12,6 +13,7 @@ import { isJob } from '../service/mode.js';
 import { taskName } from '../task/name.js';
 import { wasNeverHealthy } from '../task/never-healthy.js';
 import { isTerminal, isWanted } from '../task/state.js';
+import { isPromoting, isRelocating } from '../volume/activity.js';
 import { volumesUsedBy } from '../volume/binding.js';
 import { isInSync } from '../volume/standby.js';
 import { alertSettingsOf } from './labels.js';
@@ -126,13 +128,15 @@ export function jobFailed({ service, slots }: ServiceState): Finding | undefined
   };
 }
 
-export function awaitsData(state: ServiceState): Finding | undefined {
+export function awaitsData(state: ServiceState, facts: Facts): Finding | undefined {
   const slot = state.slots.find((one) => one.state === 'awaits_data');
   if (!slot) return undefined;
   const { name } = state.service.spec;
   return {
     title: `${name} waits for its data`,
-    text: `${isJob(state.service.spec) ? `job ${name} cannot run` : runs(state)}: a task waits for its data`,
+    text:
+      describeUnreported(state, facts) ??
+      `${isJob(state.service.spec) ? `job ${name} cannot run` : runs(state)}: a task waits for its data`,
     detail: slot.task.status.err,
     since: parseTime(slot.task.updated_at),
     advice: `Use "swarm task why ${taskName(slot.task)}" to see where the data is, and how to go on without it`,
@@ -158,7 +162,7 @@ function shortOf(state: ServiceState, hurt: readonly Slot[], words: string, fact
   const advice = slot.state === 'no_place' ? seeWhyNowhere(slot.task) : (pullRemedy(slot.task) ?? seeWhy(service));
   return {
     title: `${service.spec.name} ${words}`,
-    text: `${runs(state)}: ${whyHurt(slot, facts)}`,
+    text: describeUnreported(state, facts) ?? `${runs(state)}: ${whyHurt(slot, facts)}`,
     detail: slot.task.status.err,
     since,
     advice,
@@ -185,6 +189,20 @@ export function taskPending({ service, slots, up }: ServiceState, { now }: Facts
     since: earliest(pending.map(({ created_at }) => parseTime(created_at))),
     advice: seeWhyNowhere(first),
   };
+}
+
+/** While the host of a node that is down answers, a service without another task still gets its traffic there. */
+function describeUnreported({ service, slots, up, wanted }: ServiceState, { view }: Facts): string | undefined {
+  if (up > 0 || isJob(service.spec)) return undefined;
+  const nodes = slots.flatMap(({ task }) => {
+    const node = view.nodes.get(task.node_id);
+    if (node?.status.state !== 'down' || !node.status.host_reachable) return [];
+    const isReplaced = volumesUsedBy(task, view).some((volume) => isRelocating(volume) || isPromoting(volume));
+    return runsReady(task) && !task.status.withdrawn && !isReplaced ? nodeName(node) : [];
+  });
+  if (nodes.length === 0) return undefined;
+  const where = someOf([...new Set(nodes)]);
+  return `${service.spec.name} may still serve with ${nodes.length} of ${counted(wanted, 'task')} on ${where}, but its health is unknown`;
 }
 
 function whyHurt({ state, task }: Slot, { view }: Facts): string {
