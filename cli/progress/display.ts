@@ -1,16 +1,30 @@
+import { SECOND, type Clock, type Millis } from '../../lib/clock.js';
 import type { Io } from '../app.js';
 import { asLines, exact, onOneLine } from '../render/visible.js';
 import type { Size } from '../terminal.js';
 
+/** A line that changes as the work goes on, such as a count. A file or a pipe gets only a few of its versions. */
+export interface ChangingLine {
+  /** The same for all its versions. */
+  key: string;
+  text: string;
+  /** This version is a result, and must not be left out. */
+  isFinal?: boolean;
+}
+
+export type ProgressLine = string | ChangingLine;
+
 /** Shows progress to the user. */
 export interface Display {
-  show(lines: readonly string[]): void;
+  show(lines: readonly ProgressLine[]): void;
 }
+
+const getText = (line: ProgressLine): string => (typeof line === 'string' ? line : line.text);
 
 export const displayOf = (io: Io): Display =>
   io.terminalSize
     ? new TerminalDisplay((text) => io.err(exact(text)), io.terminalSize)
-    : new PlainDisplay((text) => io.err(text));
+    : new PlainDisplay((text) => io.err(text), io.clock);
 
 /**
  * For a terminal: overwrites the previous lines. Shows only as many as fit, because the cursor cannot return to lines
@@ -25,10 +39,10 @@ export class TerminalDisplay implements Display {
     this.#write = write;
     this.#size = size;
   }
-  show(lines: readonly string[]): void {
+  show(lines: readonly ProgressLine[]): void {
     const { rows, columns } = this.#size();
     // a wrapped line would break the count of lines
-    const cut = fitting(lines, rows).map((line) => [...onOneLine(line)].slice(0, columns - 1).join(''));
+    const cut = fitting(lines.map(getText), rows).map((line) => [...onOneLine(line)].slice(0, columns - 1).join(''));
     if (cut.length === this.#drawn.length && cut.every((line, i) => line === this.#drawn[i])) return;
     const up = this.#drawn.length > 0 ? `\x1b[${this.#drawn.length}A` : '';
     // CSI A: cursor up; CSI J: erase below (ECMA-48)
@@ -45,16 +59,33 @@ function fitting(lines: readonly string[], rows: number): readonly string[] {
   return [...first, `… and ${lines.length - first.length} more lines`];
 }
 
-/** For a file or a pipe: writes only the lines that the previous call did not have. */
+/** Most work is done before a reader of a log wonders whether it hangs. */
+const FIRST_CHANGE_AFTER: Millis = 10 * SECOND;
+const NEXT_CHANGE_AFTER: Millis = 30 * SECOND;
+
+/** For a file or a pipe: writes only the lines that the previous call did not have, and changing ones now and then. */
 export class PlainDisplay implements Display {
   readonly #write: (text: string) => void;
-  #last: ReadonlySet<string> = new Set();
+  readonly #clock: Clock;
+  #last: ReadonlySet<ProgressLine> = new Set();
+  /** By the keys of changing lines: the version that was written last, and when the next one may be. */
+  readonly #changing = new Map<string, { text: string; dueAt: Millis }>();
 
-  constructor(write: (text: string) => void) {
+  constructor(write: (text: string) => void, clock: Clock) {
     this.#write = write;
+    this.#clock = clock;
   }
-  show(lines: readonly string[]): void {
-    for (const line of lines) if (!this.#last.has(line)) this.#write(asLines([line]));
+  show(lines: readonly ProgressLine[]): void {
+    for (const line of lines)
+      if (typeof line === 'string' ? !this.#last.has(line) : this.#admit(line)) this.#write(asLines([getText(line)]));
     this.#last = new Set(lines);
+  }
+
+  #admit({ key, text, isFinal = false }: ChangingLine): boolean {
+    const now = this.#clock.monotonic();
+    const last = this.#changing.get(key) ?? { text: '', dueAt: now + FIRST_CHANGE_AFTER };
+    const isDue = text !== last.text && (isFinal || now >= last.dueAt);
+    this.#changing.set(key, isDue ? { text, dueAt: now + NEXT_CHANGE_AFTER } : last);
+    return isDue;
   }
 }

@@ -1,7 +1,7 @@
 /** Waits by polling. This suits a state that depends on many objects, and a manager that may change during the wait. */
 import { sleep, type Millis } from '../../lib/clock.js';
 import type { App } from '../app.js';
-import type { Display } from './display.js';
+import type { Display, ProgressLine } from './display.js';
 import { waitingFor } from './waiting.js';
 
 export type PollEnd = 'done' | 'late' | 'interrupted';
@@ -9,7 +9,7 @@ export type PollEnd = 'done' | 'late' | 'interrupted';
 export interface Look {
   done: boolean;
   /** Lines that show the progress. */
-  lines: readonly string[];
+  lines: readonly ProgressLine[];
 }
 
 /**

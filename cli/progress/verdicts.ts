@@ -6,7 +6,7 @@ import type { Verdict } from '../../model/convergence/observed.js';
 import { WAITING_FOR, type Obstacle } from '../../stackfiles/deploy/obstacle.js';
 import type { Io } from '../app.js';
 import { exitCodes, type ExitCode } from '../exit-codes.js';
-import type { Display } from './display.js';
+import type { Display, ProgressLine } from './display.js';
 import { ending, focusedLines, plainLines, serviceLines, summaries, withoutRepetition } from './view.js';
 
 /** Verdicts, and the names of their services in the same order. */
@@ -36,7 +36,7 @@ export class VerdictView {
   readonly #focus: Options['focus'];
   /** By the names of services: how many tasks are counted, and since when. */
   readonly #counts = new Map<string, { running: number; since: Millis }>();
-  #shown: string[] = [];
+  #shown: ProgressLine[] = [];
 
   constructor(io: Screen, display: Display, options: Options) {
     this.#io = io;
@@ -89,6 +89,7 @@ export class VerdictView {
     const io = this.#io;
     // The final message contains the full errors. In a pipe, the progress lines already do.
     if (io.terminalSize) this.show({ names, verdicts: verdicts.map(withoutRepetition) });
+    else this.#display.show(this.#shown.map((line) => (typeof line === 'string' ? line : { ...line, isFinal: true })));
     for (const line of warnings) io.err(`Warning: ${line}\n`);
     const isWritten = !io.terminalSize && !this.#isQuiet;
     let code: ExitCode = exitCodes.done;

@@ -2,6 +2,7 @@ import { dashed, ellipsis } from '../../lib/human.js';
 import { hasSucceeded } from '../../model/convergence/judge.js';
 import type { Verdict } from '../../model/convergence/observed.js';
 import { hindrances, overall } from '../../model/convergence/words.js';
+import type { ProgressLine } from './display.js';
 
 const BARS_MAX = 20; // as in Docker: more slots are summed up
 const ERROR_WIDTH = 75; // fits a narrow terminal
@@ -63,9 +64,11 @@ export function focusedLines(
 /**
  * For output that is not a terminal. There is no line for each slot, which would be many, but every error is complete.
  */
-export function plainLines(name: string, verdict: Verdict): string[] {
-  const lines = [overall(verdict), ...errors(verdict, Infinity), ...pauseLines(verdict)];
-  return lines.map((line) => `${name}: ${line}`);
+export function plainLines(name: string, verdict: Verdict): ProgressLine[] {
+  const { awaited, pause, phase } = verdict;
+  const text = `${name}: ${overall(verdict)}${awaited === undefined ? '' : `, ${awaited}`}`;
+  const notes = [...errors(verdict, Infinity), ...(pause === undefined ? [] : [pause])];
+  return [{ key: name, text, isFinal: phase !== 'waiting' }, ...notes.map((note) => `${name}: ${note}`)];
 }
 
 const pauseLines = ({ pause, awaited }: Verdict): string[] => [pause, awaited].flatMap((line) => line ?? []);

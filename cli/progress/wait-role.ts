@@ -18,7 +18,7 @@ export function waitForRole(app: App, ref: string, id: string, role: NodeRole): 
     const what = await whatIsLeft(app, id, role);
     return { done: what === undefined, lines: what === undefined ? [] : [what] };
   };
-  const display = new PlainDisplay((line) => app.io.err(`${ref}: ${line}`));
+  const display = new PlainDisplay((line) => app.io.err(`${ref}: ${line}`), app.io.clock);
   return poll(app, display, look, { deadline: app.io.clock.monotonic() + ROLE_WAIT_MS, pause: 200 });
 }
 

@@ -2,6 +2,7 @@
 import type { Service, Task } from '../../proto/types.js';
 import { nodeName } from '../node/name.js';
 import { isJob } from '../service/mode.js';
+import { hasCheck } from '../service/monitor.js';
 import { isPutOff, isUpdating } from '../service/update-state.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import { isUpToDate } from '../task/up-to-date.js';
@@ -29,10 +30,11 @@ export function awaitedBy(seen: Observed, service: Service): string {
   return `waiting for the leader to ${service.stopped ? 'stop' : 'create or replace'} tasks`;
 }
 
-function nextStepOf({ status: { state, awaits_port }, desired_state, start_after }: Task): string {
+function nextStepOf({ status: { state, awaits_port }, desired_state, start_after, spec }: Task): string {
   if (state === 'new') return 'to get its addresses';
   if (state === 'pending') return 'to get a node';
-  if (state === 'starting') return awaits_port ? 'to open its routed port' : 'to start and pass its checks';
+  if (state === 'starting' && awaits_port) return 'to open its routed port';
+  if (state === 'starting') return hasCheck(spec) ? 'to start and pass its checks' : 'to start';
   if (state !== 'ready') return 'to get its image and its container';
   return desired_state === 'ready' && start_after !== '' ? 'to start after its restart delay' : 'to start';
 }

@@ -41,6 +41,9 @@ export function monitorOf(config: UpdateConfig | null, task: TaskSpec): Monitor 
 export const hasOwnMonitor = (config: UpdateConfig | null): boolean =>
   config !== null && config.monitor !== 0 && config.monitor !== DEFAULT_MONITOR_NANOS;
 
+/** A health check that only the image has is unknown here. */
+export const hasCheck = (task: TaskSpec): boolean => Boolean(task.ready ?? healthRounds(task));
+
 interface Rounds {
   interval: Nanos;
   timeout: Nanos;

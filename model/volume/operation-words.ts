@@ -8,13 +8,6 @@ export type OperationName = VolumeOperation['kind'] | Exclude<VolumeOperation['p
 export const operationName = ({ kind, promotion }: VolumeOperation): OperationName =>
   promotion === 'none' ? kind : promotion;
 
-/** A file or a pipe gets each new line, so there the amount changes only at each tenth. */
-export const operationLine = (
-  ref: string,
-  operation: VolumeOperation,
-  { isTerminal }: { isTerminal: boolean },
-): string => `${ref}: ${operationDoing(operation, isTerminal ? amountOf : tenthsOf)}`;
-
 /** Returns what an operation under way is doing. */
 export function operationDoing({ progress, attempts }: VolumeOperation, amount = amountOf): string {
   if (!progress) return 'waiting for its turn';
@@ -40,10 +33,6 @@ export function operationEnding(ref: string, operation: VolumeOperation): string
 export function amountOf({ bytes, total_bytes: total }: VolumeProgress): string {
   if (total > 0) return `${bytesSize(Math.min(bytes, total))} of ${bytesSize(total)}`;
   return bytes > 0 ? bytesSize(bytes) : '';
-}
-
-export function tenthsOf({ bytes, total_bytes: total }: VolumeProgress): string {
-  return total > 0 ? `${10 * Math.floor((10 * Math.min(bytes, total)) / total)}% of ${bytesSize(total)}` : '';
 }
 
 export function duration(nanos: Nanos): string {

@@ -53,7 +53,7 @@ test('service rebalance waits until all have moved, unless --detach is given', a
   fake.tasks.delete('t4');
   const { code, err } = await waiting;
   assert.equal(code, 0);
-  assert.equal(err, '0 out of 2 tasks moved\n1 out of 2 tasks moved\n2 out of 2 tasks moved\n');
+  assert.equal(err, '2 out of 2 tasks moved\n');
 });
 
 test('service rebalance: while an update places the tasks again, it does not call them well spread', async () => {

@@ -75,8 +75,9 @@ async function awaitMoves(app: App, moves: readonly TaskMove[], flags: WaitFlags
   let seen: MovesSeen = { moved: [], stayed: [], waiting: [] };
   const end = await poll(app, chooseDisplay(app, flags), async () => {
     seen = seeMoves(moves, await tasksOf(app, services));
-    const lines = [`${seen.moved.length} out of ${moves.length} tasks moved`];
-    return { done: seen.waiting.length === 0, lines };
+    const done = seen.waiting.length === 0;
+    const text = `${seen.moved.length} out of ${moves.length} tasks moved`;
+    return { done, lines: [{ key: 'moved', text, isFinal: done }] };
   });
   if (end !== 'done') {
     app.io.err('Operation continuing in background.\nUse `swarm service ps` to check progress.\n');

@@ -2,10 +2,10 @@
 import { swarmError } from '../../../lib/errors.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { stackOperationDoing, stackOperationEnding, suspectSetAdvice } from '../../../model/stack/backup-words.js';
-import { amountOf, tenthsOf } from '../../../model/volume/operation-words.js';
 import type { StackOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
+import { renderOperation } from '../../progress/operation.js';
 import { poll, type Look } from '../../progress/poll.js';
 import { chooseDisplay } from '../await-services.js';
 import { operationError, operationFields, type FollowFlags } from '../volume/follow.js';
@@ -19,10 +19,8 @@ export async function followOperation(app: App, stack: string, id: string, flags
     seen.result = record?.history.find((each) => each.id === id);
     if (seen.result) return { done: true, lines: [] };
     if (record?.operation?.id !== id) throw swarmError('STACK_IDLE', { stack });
-    return {
-      done: false,
-      lines: [`${stack}: ${stackOperationDoing(record.operation, io.terminalSize ? amountOf : tenthsOf)}`],
-    };
+    const { operation } = record;
+    return { done: false, lines: renderOperation(io, stack, (amount) => stackOperationDoing(operation, amount)) };
   };
   if (!flags.detach) await poll(app, chooseDisplay(app, flags), look, { pause: 250 });
   const { result } = seen;

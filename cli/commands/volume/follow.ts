@@ -10,8 +10,9 @@ import type { BackupStatus, StackOperation, Volume, VolumeOperation } from '../.
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
+import { renderOperation } from '../../progress/operation.js';
 import { poll, type Look } from '../../progress/poll.js';
-import { operationEnding, operationLine } from '../../../model/volume/operation-words.js';
+import { operationDoing, operationEnding } from '../../../model/volume/operation-words.js';
 import { chooseDisplay } from '../await-services.js';
 
 export interface FollowFlags {
@@ -56,8 +57,9 @@ export async function follow(app: App, started: readonly Started[], flags: Follo
   const look = async (): Promise<Look> => {
     for (const one of followed) await one.refresh(app);
     const running = followed.filter(({ isRunning }) => isRunning);
-    const isTerminal = io.terminalSize !== undefined;
-    const lines = running.map(({ ref, operation }) => operationLine(ref, operation, { isTerminal }));
+    const lines = running.flatMap(({ ref, operation }) =>
+      renderOperation(io, ref, (amount) => operationDoing(operation, amount)),
+    );
     return { done: running.length === 0, lines };
   };
   const end = flags.detach ? 'done' : await poll(app, chooseDisplay(app, flags), look, { pause: 250 });

@@ -33,7 +33,7 @@ const changes = (): string[] =>
     .filter(({ method }) => /^(Move|Cancel|Update)/.test(method))
     .map(({ method, request }) => `${method} ${(request as { ref: string }).ref}`);
 
-test('volume move: a pipe gets each step, each tenth, the expected pause and the result', async () => {
+test('volume move: a pipe gets each step, the expected pause and the result, and no amounts of a short step', async () => {
   const copying = (bytes: number) => ({ progress: { step: 'copying', bytes, total_bytes: 2048 } });
   moves.course = [
     ...[0, 100, 1024].map(copying),
@@ -43,7 +43,7 @@ test('volume move: a pipe gets each step, each tenth, the expected pause and the
   assert.deepEqual(await fake.swarm(['volume', 'move', '--max-pause', '30s', 'db', 'n1']), {
     code: 0,
     out: 'db: moved to host-1. Its tasks were stopped for 1.8 s\n',
-    err: 'db: copying (0% of 2KiB)\ndb: copying (50% of 2KiB)\ndb: stopping its tasks (expected pause: 2.5 s)\n',
+    err: 'db: copying\ndb: stopping its tasks (expected pause: 2.5 s)\n',
   });
   assert.deepEqual(fake.sent('MoveVolume'), [{ ref: 'db', node: 'n1', max_pause: 30e9 }]);
 });
