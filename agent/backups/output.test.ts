@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Complaints, isRecentEnough, parseLine, progressIn, withoutTimes } from './output.js';
+import { Complaints, createProgressReader, isRecentEnough, parseLine, withoutTimes } from './output.js';
 
 const ADDRESS = 's3:https://h1/b/c1/db';
 const PATIENCE = 120_000;
@@ -16,10 +16,17 @@ function after(lines: readonly string[], command = 'backup'): Complaints {
 }
 
 test('progress is read from status lines, in which zeros are missing', () => {
-  const of = (line: string) => progressIn(parseLine(line));
+  const of = (line: string) => createProgressReader('restore')(parseLine(line));
   assert.deepEqual(of('{"message_type":"status","total_bytes":9,"bytes_done":4}'), { bytes: 4, totalBytes: 9 });
   assert.deepEqual(of('{"message_type":"status","bytes_restored":3}'), { bytes: 3, totalBytes: 0 });
   for (const line of ['{"message_type":"new"}', '{broken', 'text', '']) assert.equal(of(line), undefined);
+});
+
+test('the total of a backup is unknown until restic has counted all files', () => {
+  const read = createProgressReader('backup');
+  const lines = [{ total_bytes: 5 }, { total_bytes: 90, seconds_remaining: 7 }, { total_bytes: 90 }];
+  const totals = lines.map((line) => read({ message_type: 'status', bytes_done: 4, ...line })?.totalBytes);
+  assert.deepEqual(totals, [0, 90, 90]);
 });
 
 test('the passing of time is no progress', () => {

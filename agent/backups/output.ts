@@ -14,6 +14,7 @@ export interface ResticLine {
   error?: { message?: string };
   item?: string;
   total_bytes?: number;
+  seconds_remaining?: number;
   bytes_done?: number;
   bytes_restored?: number;
   snapshot_id?: string;
@@ -34,9 +35,20 @@ export function parseLine(line: string): ResticLine | undefined {
   }
 }
 
-export function progressIn(line: ResticLine | undefined): CallProgress | undefined {
-  if (line?.message_type !== 'status') return undefined;
-  return { bytes: line.bytes_done ?? line.bytes_restored ?? 0, totalBytes: line.total_bytes ?? 0 };
+/**
+ * Returns a reader for the lines of one command. A backup counts its files while it stores them, so its total grows,
+ * and is unknown until restic first estimates the remaining time.
+ */
+export function createProgressReader(command: string): (line: ResticLine | undefined) => CallProgress | undefined {
+  let isTotalKnown = command !== 'backup';
+  return (line) => {
+    if (line?.message_type !== 'status') return undefined;
+    isTotalKnown ||= Boolean(line.seconds_remaining);
+    return {
+      bytes: line.bytes_done ?? line.bytes_restored ?? 0,
+      totalBytes: isTotalKnown ? (line.total_bytes ?? 0) : 0,
+    };
+  };
 }
 
 /** Returns a line about progress without its times, which change even if nothing else does. */

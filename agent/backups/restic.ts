@@ -5,7 +5,7 @@ import { limits } from '../../lib/limits.js';
 import type { CallProgress } from '../../model/volume/calls/calls.js';
 import type { ResticContainer } from './container.js';
 import { execute, type Exec, type Source } from '../exec/exec.js';
-import { Complaints, parseLine, progressIn, withoutTimes, type ResticLine } from './output.js';
+import { Complaints, createProgressReader, parseLine, withoutTimes, type ResticLine } from './output.js';
 import type { Snapshot } from './snapshots.js';
 import { Watchdog } from './watchdog.js';
 
@@ -50,11 +50,12 @@ export class Restic {
     const lines: string[] = [];
     let summary: ResticLine = {};
     let last = '';
+    const readProgress = createProgressReader(args[0] ?? '');
     for await (const line of linesOf(command.output())) {
       if (withoutTimes(line) !== last) command.watchdog.hear();
       last = withoutTimes(line);
       const json = parseLine(line);
-      const progress = progressIn(json);
+      const progress = readProgress(json);
       if (progress) options.onProgress?.(progress);
       else if (json?.message_type === 'summary') summary = json;
       else lines.push(line);

@@ -17,6 +17,10 @@ export const moves = {
     'the last pass would stop the tasks for about {expected}, and --max-pause allows {limit}. Allow more, or try again when less is written',
     'FAILED_PRECONDITION',
   ),
+  MOVE_PAUSE_OVER: row(
+    'the tasks of the volume {name} may be stopped for {limit}, and that was too short. To allow more, repeat the move with a longer --max-pause',
+    'DEADLINE_EXCEEDED',
+  ),
   MOVE_FILES_FAILED: row('cannot work on the files of the volume: {detail}', 'FAILED_PRECONDITION'),
   MOVE_FORGOTTEN: row('swarmd was restarted during the move. Run the command again', 'ABORTED'),
   MOVE_DIFFERS: row(

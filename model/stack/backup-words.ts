@@ -15,7 +15,7 @@ const PHASES: Record<StackOperation['phase'], string> = {
 /** Returns what an operation under way is doing. */
 export function stackOperationDoing({ kind, phase, progress }: StackOperation, amount = amountOf): string {
   if (kind === 'backup' && phase === 'preparing') return 'waiting until its services and volumes are ready';
-  if (phase !== 'copying' || !progress) return PHASES[phase];
+  if ((phase !== 'copying' && phase !== 'storing') || !progress) return PHASES[phase];
   return amount(progress) === '' ? progress.step : `${progress.step} (${amount(progress)})`;
 }
 

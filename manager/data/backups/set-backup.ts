@@ -92,9 +92,10 @@ class SetBackup {
     const run = this.#run;
     const isLive = (volume: Volume): boolean => asPartOfSet(run.view, volume).policy.backup?.method === 'live';
     const live = run.volumes.filter(isLive);
-    const early = await this.#firstPasses(run.volumes.filter((volume) => !live.includes(volume)));
+    const others = run.volumes.filter((volume) => !live.includes(volume));
+    const early = await this.#firstPasses('storing the volumes while their tasks run', others);
     const moment = await this.#pause(early, policy);
-    const backups = [...early, ...(await this.#firstPasses(live))];
+    const backups = [...early, ...(await this.#firstPasses('storing the live files', live))];
     run.report({ step: 'confirming the backups' });
     const parts = await mapConcurrently(backups, limits.set_copies_max, (backup) =>
       about(backup.run.volume, this.#complete(backup, moment)),
@@ -109,15 +110,16 @@ class SetBackup {
     };
   }
 
-  #firstPasses(volumes: readonly Volume[]): Promise<VolumeBackup[]> {
+  #firstPasses(step: string, volumes: readonly Volume[]): Promise<VolumeBackup[]> {
     const run = this.#run;
-    run.report({ step: 'storing the volumes while their tasks run' });
+    if (volumes.length > 0) run.beginParts(step, volumes);
     return mapConcurrently(volumes, limits.set_copies_max, async (each) => {
       // After a pause or a change of the leader, its task or its node may need a moment.
       await run.until(() => canBackUp(run.view, asPartOfSet(run.view, this.#stored(each))), limits.archive_patience_ms);
       const volume = asPartOfSet(run.view, this.#stored(each));
       const backup = new VolumeBackup(run.partFor(volume), planBackup(run.view, volume), this.#callNode);
       await about(volume, backup.firstPass(this.#signal));
+      run.finishPart(volume);
       return backup;
     });
   }
@@ -132,7 +134,7 @@ class SetBackup {
       stopping.map((backup) => cued(run.clock, (cues) => about(backup.run.volume, backup.secondPass(signal, cues)))),
     );
     for (const volume of held) checkStoppable(run.view, volume);
-    if (held.length > 0) run.report({ step: 'storing what has changed, while the writers are stopped' });
+    if (held.length > 0) run.beginParts('storing what has changed, while the writers are stopped', held);
     const limit = Math.max(...[policy, ...stopping.map(({ plan }) => plan.policy)].map(({ max_pause }) => max_pause));
     await run.hold(maxPauseOf({ max_pause: limit }), held);
     const moment = rfc3339(run.clock.now());

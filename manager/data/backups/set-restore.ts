@@ -30,14 +30,16 @@ export const setRestoreProcedure = (options: StageOptions): Procedure => ({
 
 async function restore(run: Run, options: StageOptions): Promise<Outcome> {
   const { view, operation, clock, signal } = run;
-  run.report({ step: 'restoring the volumes' });
+  run.beginParts('restoring the volumes', run.volumes);
   const all = await withPool({ ...options, clock }, operation.id, (pooled) =>
     mapConcurrently(partsOf(run), limits.set_copies_max, async (part) => {
       if (operation.attempts > 1) await discard(part, options, signal);
       const staging: Promise<StagedData> = part.operation.backup?.target
         ? stageInPool(part, pooled)
         : stageNothing(part, options);
-      return { part, staged: await about(part.volume, staging) };
+      const staged = await about(part.volume, staging);
+      run.finishPart(part.volume);
+      return { part, staged };
     }),
   );
   await Promise.all(all.map(({ part }) => keepLastCommits(part, options)));

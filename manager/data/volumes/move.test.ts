@@ -212,7 +212,7 @@ test('move: a copy that differs, or a last pass that is too slow, is not adopted
   assert.match(await different.move(), /^failed: the copy of the volume data differs/);
   const slow = await World.open();
   slow.changes = [1000, 1, 1000];
-  assert.match(await slow.move('h2', { max_pause: 5e9 }), /^failed: .* may be stopped for 5 s/);
+  assert.match(await slow.move('h2', { max_pause: 5e9 }), /^failed: .* may be stopped for 5 s.* a longer --max-pause/);
   for (const { calls, store } of [different, slow])
     assert.deepEqual([calls.includes('h2 staging-adopt'), store.records()], [false, ['data on h1 for db']]);
 });

@@ -14,6 +14,7 @@ import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { CallProgress } from '../../../model/volume/calls/calls.js';
+import { operationName } from '../../../model/volume/operation-words.js';
 import type { Task, Volume, VolumeOperation, VolumeProgress } from '../../../proto/types.js';
 import { untilStored } from '../../loops/until.js';
 import { isLost } from '../../rules/tasks/task.js';
@@ -22,6 +23,7 @@ import { tasksOn } from '../../rules/volumes/find.js';
 import { staysDuringHold } from '../../rules/volumes/needs.js';
 import { ended, markOf, released, sharingOperation, updated } from '../../rules/volumes/operation.js';
 import type { Store, StoreView } from '../../store/types.js';
+import { ProgressSum } from './progress-sum.js';
 
 export type VolumeChange = (volume: Volume, view: StoreView) => Volume;
 
@@ -67,7 +69,7 @@ export class Run {
   readonly #store: Store;
   readonly #abort = new AbortController();
   #progress: VolumeProgress;
-  readonly #parts = new Map<string, Partial<VolumeProgress>>();
+  #parts = new ProgressSum([]);
   #cancelReport: Cancel | undefined;
   #cancelDeadline: Cancel | undefined;
 
@@ -97,7 +99,7 @@ export class Run {
   /** Shows progress to the user. Can be called at any rate. A new step begins at 0 bytes. */
   report(progress: Partial<VolumeProgress>): void {
     const isNewStep = progress.step !== undefined && progress.step !== this.#progress.step;
-    if (isNewStep) this.#parts.clear();
+    if (isNewStep) this.#parts = new ProgressSum([]);
     this.#progress = {
       ...this.#progress,
       ...(isNewStep && { bytes: 0, total_bytes: 0, phase: 'working' }),
@@ -161,18 +163,26 @@ export class Run {
     return untilStored({ store: this.#store, clock: this.clock, signal: this.signal }, isMet, ms);
   }
 
+  /** Begins a step in which the parts for these volumes report their bytes. */
+  beginParts(step: string, volumes: readonly Volume[]): void {
+    this.report({ step });
+    this.#parts = new ProgressSum(volumes.map(({ id }) => id));
+  }
+  finishPart({ id }: Volume): void {
+    this.#parts.finish(id);
+    this.report(this.#parts.amount);
+  }
+
   /** For work on one of several volumes. It changes only that record, and its bytes add to those of the present step. */
   partFor(volume: Volume): VolumeRun {
     const { view, clock, signal, mark } = this;
-    const sum = (of: 'bytes' | 'total_bytes'): number =>
-      [...this.#parts.values()].reduce((all, one) => all + (one[of] ?? 0), 0);
     return {
       ...{ volume, view, clock, signal, mark },
       operation: volume.operation ?? this.operation,
       update: (change) => this.update((stored, view) => (stored.id === volume.id ? change(stored, view) : stored)),
       report: (progress) => {
-        this.#parts.set(volume.id, progress);
-        this.report({ bytes: sum('bytes'), total_bytes: sum('total_bytes') });
+        this.#parts.note(volume.id, progress);
+        this.report(this.#parts.amount);
       },
     };
   }
@@ -208,8 +218,9 @@ export class Run {
 
   #limitHold(name: string, since: Millis, max: Millis): void {
     const now = this.clock.now();
+    const code = operationName(this.operation) === 'move' ? 'MOVE_PAUSE_OVER' : 'VOLUME_PAUSE_OVER';
     this.#cancelDeadline = this.clock.after(Math.max(0, waitsUntil(since, max, now) - now), () =>
-      this.abort(swarmError('VOLUME_PAUSE_OVER', { name, limit: formatWait(max) })),
+      this.abort(swarmError(code, { name, limit: formatWait(max) })),
     );
   }
 }

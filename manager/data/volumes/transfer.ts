@@ -112,7 +112,14 @@ export class VolumeTransfer {
 }
 
 /** Codes whose messages name the node, or do not concern it. */
-const CLEAR = new Set(['NODE_AWAY', 'NODE_TOO_OLD', 'NODE_CALL_BROKEN', 'CANCELLED', 'VOLUME_PAUSE_OVER']);
+const CLEAR = new Set([
+  'NODE_AWAY',
+  'NODE_TOO_OLD',
+  'NODE_CALL_BROKEN',
+  'CANCELLED',
+  'VOLUME_PAUSE_OVER',
+  'MOVE_PAUSE_OVER',
+]);
 
 /** Adds the node's name to the error of a call, since a move has two nodes. */
 export function onNode<Result>(node: string, call: Promise<Result>): Promise<Result> {

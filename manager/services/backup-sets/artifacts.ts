@@ -3,6 +3,7 @@ import type { TarEntry } from '../../../engine/archives/tar-entries.js';
 import type { AddFile } from '../../../engine/archives/write-tar.js';
 import { buildFor, hostOf } from '../../../engine/images/answers.js';
 import { layersIn } from '../../../engine/images/content-digest.js';
+import { countBytes } from '../../../lib/count-bytes.js';
 import { messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { mapConcurrently } from '../../../lib/map-concurrently.js';
@@ -14,6 +15,7 @@ import type { Service, SetManifest } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isTrusted, unpulledImage } from '../images/decide.js';
 import { stackOf } from '../images/supply.js';
+import type { ImageProgress } from './image-progress.js';
 import type { StackRun } from './stack-run.js';
 
 type Images = SetManifest['images'];
@@ -44,6 +46,7 @@ export const unpulledImagesOf = (services: readonly Service[]): string[] => [
 export async function findImages(
   { options: { cache, nodeId }, signal }: StackRun,
   services: readonly Service[],
+  progress: ImageProgress,
 ): Promise<{ images: Images; warnings: string[] }> {
   const images: Images = [];
   const warnings: string[] = [];
@@ -51,7 +54,9 @@ export async function findImages(
     let why = "the leader's engine does not have it for a single platform";
     if (cache.complete(name).length === 0)
       await cache.supply
-        .on(nodeId, signal, (own) => cache.fromManager(own, name, signal))
+        .on(nodeId, signal, (own) =>
+          cache.fromManager(own, name, signal, progress.beginStep(`reading the image ${name}`)),
+        )
         .catch((error: unknown) => (why = messageOf(error)));
     images.push(...cache.complete(name).map(({ config }) => ({ name, config })));
     if (cache.complete(name).length === 0) warnings.push(`the set lacks the image ${name}: ${why}`);
@@ -64,16 +69,21 @@ export async function packArtifacts(
   { options: { cache, filesets } }: StackRun,
   manifest: SetManifest,
   add: AddFile,
+  progress: ImageProgress,
 ): Promise<void> {
   const { layers } = cache.supply.options;
   for (const [name, fileset] of filesetsIn(manifest.services)) {
     await filesets.fetch(fileset);
     await add({ name, ...(await filesets.disk.packed(fileset)) });
   }
-  for (const [name, { stack, id }] of layersOf(manifest.images)) {
+  const wanted = [...layersOf(manifest.images)];
+  if (wanted.length === 0) return;
+  const total = wanted.reduce((sum, [, { stack, id }]) => sum + (layers.find(stack, id)?.size ?? 0), 0);
+  const onBytes = progress.beginStep('storing the images', total);
+  for (const [name, { stack, id }] of wanted) {
     const layer = layers.find(stack, id);
     if (!layer) throw swarmError('LAYER_MISSING', { layer: id });
-    await add({ name, size: layer.size, content: layers.read(layer) });
+    await add({ name, size: layer.size, content: countBytes(layers.read(layer), onBytes) });
   }
 }
 

@@ -33,6 +33,7 @@ import { findImages, packArtifacts } from './artifacts.js';
 import { repositoryOf, setsIn, tagsOf } from './catalog.js';
 import { checkVolumes, collectObjects, memberOf, policyOf, volumesOf, whyCodeDiffers } from './contents.js';
 import { recordFirstWrites } from './folders.js';
+import { ImageProgress } from './image-progress.js';
 import { sealManifest } from './seal.js';
 import { chooseServices } from './serving.js';
 import { MANIFEST_FILE } from './set-archive.js';
@@ -49,7 +50,8 @@ export async function backUp(run: StackRun): Promise<string> {
     else if (attempt < limits.set_attempts_max) await run.advance(() => ({ operation: { phase: 'preparing' } }));
     else throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack: run.stack, why });
   }
-  await store(run);
+  const progress = new ImageProgress(run);
+  await store(run, progress).finally(() => progress.end());
   await check(run);
   const { set, volumes } = run.operation;
   const doubt = set.suspect ? ', but it is suspect' : '';
@@ -144,7 +146,7 @@ async function collectResults(
   await run.advance(() => ({ operation: { phase: 'storing', set, volumes, suspect, warnings } }));
 }
 
-async function store(run: StackRun): Promise<void> {
+async function store(run: StackRun, progress: ImageProgress): Promise<void> {
   const { view, stack } = run;
   const { callNode, clock, nodeId } = run.options;
   const { volumes } = run.operation;
@@ -154,7 +156,7 @@ async function store(run: StackRun): Promise<void> {
   const serving = chooseServices(view, stack, volumes);
   const set = { ...run.operation.set, revision: serving.revision?.number ?? 0, release: serving.revision?.name ?? '' };
   const objects = collectObjects(view, stack, serving.services);
-  const { images, warnings } = await findImages(run, objects.services);
+  const { images, warnings } = await findImages(run, objects.services, progress);
   const manifest = { ...objects, set, volumes, images, feature_level: clusterLevel(view) };
   const [key] = resolveBackupTarget(view, set.target).recovery_keys;
   const sealed = await sealManifest(manifest, must(key, 'the recovery key of a target with sets'));
@@ -163,7 +165,7 @@ async function store(run: StackRun): Promise<void> {
     yield* writeTar(async (add) => {
       await add({ name: MANIFEST_FILE, size: sealed.length, content: [sealed] });
       await add(textFile('volumes.tsv', listOfVolumes(manifest)));
-      await packArtifacts(run, manifest, add);
+      await packArtifacts(run, manifest, add, progress);
     }) as AsyncIterable<Buffer>;
   }
   const confirmed = await inTime(clock, timeLimit('backup', timeoutOf(policy), run.signal), async (signal) => {
@@ -184,11 +186,13 @@ async function store(run: StackRun): Promise<void> {
       { signal },
     );
   });
+  progress.end();
   const withResult = set.suspect ? withSuspectBackup : withGoodBackup;
   await run.advance(() => ({
     record: { status: withResult(run.record.status, { snapshot: set.id, bytes: set.bytes }, parseTime(set.time)) },
     operation: {
       set,
+      progress: null,
       warnings: [...new Set([...run.operation.warnings, ...serving.warnings, ...warnings, ...confirmed.warnings])],
     },
   }));

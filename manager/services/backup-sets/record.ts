@@ -64,6 +64,7 @@ export const withoutWork = (operation: StackOperation): StackOperation => ({
   services: [],
   kept_sets: [],
   variables: null,
+  progress: null,
 });
 
 /** Ends the record's operation, and frees its volumes. */

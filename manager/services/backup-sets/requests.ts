@@ -167,7 +167,7 @@ export class BackupSetApi {
   #shown(stack: string): StackBackup {
     const { view } = this.#options.store;
     const { operation, ...record } = recordOf(view, stack);
-    const progress = operation && (volumesAtWork(view, operation)[0]?.operation?.progress ?? null);
+    const progress = operation && (volumesAtWork(view, operation)[0]?.operation?.progress ?? operation.progress);
     return { ...record, operation: operation && { ...withoutWork(operation), progress } };
   }
 

@@ -35,7 +35,12 @@ export class ImageCache {
   }
 
   /** Returns undefined for an image with several platforms, which a copy should keep. */
-  async fromManager(source: NodeImages, name: string, signal: AbortSignal): Promise<StoredImage | undefined> {
+  async fromManager(
+    source: NodeImages,
+    name: string,
+    signal: AbortSignal,
+    onBytes?: (count: number) => void,
+  ): Promise<StoredImage | undefined> {
     const { supply } = this;
     const inspected = await source.inspect(name);
     if (!inspected?.Id || buildsOf(inspected).length > 1) return undefined;
@@ -45,7 +50,7 @@ export class ImageCache {
       // This manager's own engine spares the network an image without compression.
       await this.#once(`${stack} ${id}`, () =>
         supply.on(supply.options.nodeId, signal, async (own) =>
-          supply.fetch((await own.inspect(id)) ? own : source, id, stack, lacking),
+          supply.fetch((await own.inspect(id)) ? own : source, id, stack, lacking, onBytes),
         ),
       );
     }

@@ -8,6 +8,7 @@ import { readImageArchive } from '../../../engine/images/archive.js';
 import { contentReader, layersIn, provenDigests } from '../../../engine/images/content-digest.js';
 import { kindOf, ZLIB_PIECE_BYTES } from '../../../engine/images/layer-digests.js';
 import { idsOf, layeredArchive, type LayeredImage } from '../../../engine/images/layered-archive.js';
+import { countBytes } from '../../../lib/count-bytes.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
@@ -29,6 +30,12 @@ export interface SupplyOptions extends Reach {
 
 export type StoredImage = LayeredImage<StoredLayer>;
 type PresentLayers = ResultOf<'image-layers'>;
+
+interface ReadOptions {
+  query?: Query;
+  /** Gets the length of each piece of the engine's archive. */
+  onBytes?: ((count: number) => void) | undefined;
+}
 
 /** The part of the store for an image of this name. */
 export const stackOf = (image: string): string => builtStackOf(image) ?? '';
@@ -60,8 +67,14 @@ export class LayerSupply {
   }
 
   /** Reads an image from a manager's engine, and stores those of its layers that are `wanted`. Throws LAYERS_NO_ROOM. */
-  async fetch(source: NodeImages, imageId: string, stack: string, wanted: readonly string[]): Promise<void> {
-    const config = await this.read(source, imageId, stack, wanted);
+  async fetch(
+    source: NodeImages,
+    imageId: string,
+    stack: string,
+    wanted: readonly string[],
+    onBytes?: ReadOptions['onBytes'],
+  ): Promise<void> {
+    const config = await this.read(source, imageId, stack, wanted, { onBytes });
     if (config !== undefined) this.#remember(imageId, config);
   }
 
@@ -71,10 +84,11 @@ export class LayerSupply {
     image: string,
     stack: string,
     wanted: readonly string[],
-    query: Query = {},
+    { query = {}, onBytes }: ReadOptions = {},
   ): Promise<string | undefined> {
     const readOther = contentReader();
-    const [saved] = await readImageArchive(await source.save(image, query), async (file) => {
+    const archive = await source.save(image, query);
+    const [saved] = await readImageArchive(onBytes ? countBytes(archive, onBytes) : archive, async (file) => {
       const [kind, content] = await kindOf(file);
       if (kind === 'other') return readOther({ ...file, content });
       const [, hex] = /^blobs\/sha256\/(.*)/.exec(file.name) ?? [];

@@ -49,7 +49,7 @@ export function pullEngines(supply: LayerSupply, onCopied: TaskContainers['noteL
     const name = copyName(image);
     const stack = stackOf(name);
     const lacking = supply.lacking(stack, from.layers);
-    const config = (await supply.read(source, from.imageId, stack, lacking, exportQuery(build))) ?? '';
+    const config = (await supply.read(source, from.imageId, stack, lacking, { query: exportQuery(build) })) ?? '';
     if (accepted !== 'any' && !accepted.includes(sha256(config))) throw swarmError('IMAGE_NOT_AS_NAMED', { image });
     return { names: [name], config, layers: supply.layersOf(stack, config) };
   }

@@ -47,12 +47,14 @@ export class SetWorld {
   readonly cluster: VolumeCluster;
   readonly nodes: FakeNodes;
   readonly api: BackupSetApi;
+  /** A test with images adds what it needs. */
+  readonly cache = { ...NO_ARTIFACTS.cache } as SetOptions['cache'];
   readonly #loops: LeaderLoop[];
 
   private constructor(cluster: VolumeCluster) {
     this.cluster = cluster;
     this.nodes = new FakeNodes(cluster.clock);
-    const options = { ...cluster.options, ...NO_ARTIFACTS, callNode: this.nodes.call, nodeId: 'h1' };
+    const options = { ...cluster.options, ...NO_ARTIFACTS, cache: this.cache, callNode: this.nodes.call, nodeId: 'h1' };
     const procedures = {
       'set backup': setBackupProcedure(options.callNode),
       'set restore': setRestoreProcedure(options),

@@ -1,0 +1,10 @@
+/** Passes the pieces on, and tells `onBytes` the length of each. */
+export async function* countBytes(
+  pieces: AsyncIterable<Buffer>,
+  onBytes: (count: number) => void,
+): AsyncGenerator<Buffer> {
+  for await (const piece of pieces) {
+    onBytes(piece.length);
+    yield piece;
+  }
+}

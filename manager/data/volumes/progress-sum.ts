@@ -1,0 +1,34 @@
+/** Adds up the progress of several volumes in one step. */
+import type { VolumeProgress } from '../../../proto/types.js';
+
+type Amount = Pick<VolumeProgress, 'bytes' | 'total_bytes'>;
+
+/** The sum has a total only when each volume has one or is done. Otherwise it would grow, and the share would fall. */
+export class ProgressSum {
+  readonly #parts: Map<string, Amount & { isDone: boolean }>;
+
+  constructor(volumeIds: readonly string[]) {
+    this.#parts = new Map(volumeIds.map((id) => [id, { bytes: 0, total_bytes: 0, isDone: false }]));
+  }
+
+  get amount(): Amount {
+    const parts = [...this.#parts.values()];
+    const add = (key: keyof Amount): number => parts.reduce((sum, part) => sum + part[key], 0);
+    const isKnown = parts.every(({ total_bytes, isDone }) => isDone || total_bytes > 0);
+    return { bytes: add('bytes'), total_bytes: isKnown ? add('total_bytes') : 0 };
+  }
+
+  note(volumeId: string, { bytes = 0, total_bytes = 0 }: Partial<Amount>): void {
+    const part = this.#parts.get(volumeId);
+    if (!part) return;
+    part.bytes = Math.max(part.bytes, bytes);
+    part.total_bytes ||= total_bytes;
+  }
+
+  finish(volumeId: string): void {
+    const part = this.#parts.get(volumeId);
+    if (!part) return;
+    const bytes = Math.max(part.bytes, part.total_bytes);
+    this.#parts.set(volumeId, { bytes, total_bytes: bytes, isDone: true });
+  }
+}

@@ -1,0 +1,45 @@
+/** Shows how far the images of a backup set are. They may take much longer than its volumes. */
+import type { Cancel } from '../../../lib/clock.js';
+import { messageOf } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import type { VolumeProgress } from '../../../proto/types.js';
+import type { StackRun } from './stack-run.js';
+
+export class ImageProgress {
+  readonly #run: StackRun;
+  /** Nobody watches a scheduled backup. */
+  #isShown: boolean;
+  #progress: VolumeProgress | null = null;
+  #cancel: Cancel | undefined;
+
+  constructor(run: StackRun) {
+    this.#run = run;
+    this.#isShown = !run.operation.automatic;
+  }
+
+  /** Returns the listener for the bytes of the step, which can be called at any rate. `total_bytes`: 0 if unknown. */
+  beginStep(step: string, total_bytes = 0): (count: number) => void {
+    let bytes = 0;
+    const addBytes = (count: number): void => {
+      this.#progress = { step, bytes: (bytes += count), total_bytes, expected_pause: 0, phase: 'working' };
+      if (this.#isShown) this.#cancel ??= this.#run.options.clock.after(limits.volume_progress_ms, () => this.#store());
+    };
+    addBytes(0);
+    return addBytes;
+  }
+
+  end(): void {
+    this.#isShown = false;
+    this.#progress = null;
+    this.#cancel?.();
+  }
+
+  /** The next write waits for this one, so that they do not pile up behind a slow disk. */
+  #store(): void {
+    const { stack, options } = this.#run;
+    void this.#run
+      .advance(() => ({ operation: { progress: this.#progress } }))
+      .catch((error: unknown) => options.log.debug({ stack, reason: messageOf(error) }, 'progress was not stored'))
+      .finally(() => (this.#cancel = undefined));
+  }
+}
