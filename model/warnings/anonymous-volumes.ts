@@ -15,8 +15,6 @@ import { anonymousTargets, howToMarkCache, isCache, KEPT_DAYS, plainTarget } fro
 import { shadowedMount } from '../volume/shadows.js';
 import type { Proposal } from './proposal.js';
 
-type Change = Proposal['services'][number];
-
 /**
  * Says it when a service gets such a volume, and again only when tasks that have written to one are about to be
  * replaced. So a deploy that replaces no task asks no node.
