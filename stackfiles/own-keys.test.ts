@@ -7,6 +7,7 @@ const VALUES = {
   'x-autoscale': '{max: 3, cpu: 70%}',
   'x-canary': '{tasks: 1}',
   'x-pre-deploy': 'migrate',
+  'x-quorum': 'mongo',
   'x-ready': '{path: /up, port: 80}',
   'x-rebalance': 'on-join',
   'x-route': 'a.example.com:80',

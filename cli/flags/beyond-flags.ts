@@ -101,6 +101,14 @@ const flags: readonly Flag<Draft>[] = [
     },
   ),
   text(
+    '--quorum <group|false>',
+    'Stop the tasks of all services in this group one at a time, as members of a clustered store. "false": they are none',
+    (draft, value) => {
+      const disabled = value === 'false';
+      draft.spec.quorum = value === '' ? null : { group: disabled ? '' : value, disabled };
+    },
+  ),
+  text(
     '--rebalance <string>',
     'Move tasks when nodes join ("off", "on-join") (default "off")',
     (draft, value, flag) => {

@@ -1,4 +1,5 @@
 import { parseTime, rfc3339, type Millis } from '../../lib/clock.js';
+import { formatQuorum } from '../../model/disruption/members.js';
 import { nextTime } from '../../model/service/schedule.js';
 import type {
   Driver,
@@ -46,6 +47,7 @@ export function renderServicePretty(service: Service, now: Millis, networks: Rea
     ...placementLines(spec.task_template),
     ...dependencyLines(spec),
     ...(spec.rebalance === 'rebalance_on_join' ? ['Rebalance:	on-join'] : []),
+    ...(formatQuorum(spec.quorum) === '' ? [] : [`Quorum:		${formatQuorum(spec.quorum)}`]),
     ...(spec.update_config ? updateLines('Update', spec.update_config) : []),
     ...(spec.rollback_config ? updateLines('Rollback', spec.rollback_config) : []),
     ...containerLines(spec.task_template.container_spec),

@@ -2,7 +2,7 @@
 
 /** Our options that Docker's command of the same name lacks. */
 const ofServices =
-  'accept-older-data annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
+  'accept-older-data annotation auto-update autoscale canary cgroup-parent cgroupns device device-cgroup-rule domainname gpus ipc keep-logs on-loss pid privileged pull quorum rebalance runtime schedule security-opt shared-volume shm-size sticky storage-opt userns';
 const ofHosts = 'allow api api-name engine host metrics no-service state-dir ui ui-cert ui-key ui-name ui-proxy yes';
 const shared: Readonly<Record<string, string>> = {
   ca: '',

@@ -19,6 +19,12 @@ export const orchestration = {
   restart_backoff_ms_max: 60_000,
   /** Milliseconds that a task must run on another node before its move counts. A bad start shows within that time. */
   move_trial_ms: 5_000,
+  /** Milliseconds that a member of a clustered store must run before another may stop, after it has passed its check. */
+  member_checked_ms: 5_000,
+  /** The same without a check. In that time, the member must also open its data and reach its peers. */
+  member_unchecked_ms: 10_000,
+  /** Milliseconds that the move of a volume waits for an unavailable member of a clustered store. */
+  member_wait_ms: 10 * 60_000,
   /** Milliseconds between two reports of a task's OOM kills. Each is a raft write, and a pool may lose workers all day. */
   oom_report_ms: 60_000,
   /**

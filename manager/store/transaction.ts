@@ -253,6 +253,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     volume_marks: task.volume_marks,
     excused: task.excused,
     move_failure: task.move_failure,
+    awaited_member: task.awaited_member,
     expects_image: task.expects_image,
     data_epoch: task.data_epoch,
     oom_killed_at: task.oom_killed_at,

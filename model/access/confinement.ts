@@ -151,7 +151,7 @@ const SERVICE: Rules<ServiceSpec> = {
   auto_update: harmless,
   autoscale: harmless,
   sticky: harmless,
-  quorum: harmless,
+  quorum: harmless, // a group ends at its stack
   canary: harmless,
   keep_logs_off: harmless,
 

@@ -30,7 +30,7 @@ const HARMLESS = new Set([
   'VariableReference.name', 'VariableReference.secret_name', 'VariableReference.secret_id',
   'ProjectMount.path', 'ProjectMount.target',
   'Route.host', 'Route.path', 'Route.redirect', 'Route.secret_name', 'Route.secret_id',
-  'Route.allow', 'UsersSecret.secret_name', 'UsersSecret.secret_id',
+  'Route.allow', 'UsersSecret.secret_name', 'UsersSecret.secret_id', 'Quorum.group',
 ]);
 
 /** Appends "<Message.field>" to each text in a message. */

@@ -28,7 +28,7 @@ const OPEN_KEYS = [
   'volumes.*.x-backup.(same_dump|load_offline)',
   'x-backup.(to|schedule|test_schedule|max_pause|timeout|excluded)', 'x-backup.keep.*',
   // How it is deployed
-  'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-keep-logs)',
+  'deploy.(mode|replicas|max_concurrent|endpoint_mode|x-rebalance|x-schedule|x-auto-update|x-sticky|x-quorum|x-keep-logs)',
   'deploy.(placement|restart_policy|update_config|rollback_config|x-autoscale|x-canary|x-route).*',
   'deploy.resources.(limits|reservations).(cpus|memory|pids|generic_resources)',
   // Of a network

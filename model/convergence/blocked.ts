@@ -5,6 +5,7 @@
 import { shellQuote } from '../../lib/shell-quote.js';
 import { isWanted } from '../task/state.js';
 import type { Service } from '../../proto/types.js';
+import { findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
 import { STACK_LABEL } from '../labels.js';
 import { awaitedServices } from '../reasons.js';
 import { hasRun, type Observed, type Verdict } from './observed.js';
@@ -108,6 +109,8 @@ function waitedFor(seen: Observed, { id, spec, update_status }: Service): string
   const statuses = [...tasks.map(({ status }) => status).filter(({ state }) => state === 'new'), update_status];
   const awaited = new Set(statuses.flatMap((status) => (status ? awaitedServices(status) : [])));
   const direct = spec.depends_on.map(({ service }) => service).filter((name) => awaited.has(name));
+  const member = findMemberWait(tasks);
+  const peers = member && isMemberBroken(member) && member.service !== spec.name ? [member.service] : [];
   // After a stop, tasks also wait for what their jobs depend on.
-  return [...new Set([...direct, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
+  return [...new Set([...direct, ...peers, ...statuses.flatMap((status) => status?.awaited_services ?? [])])];
 }

@@ -1,5 +1,6 @@
 /** Tells a move that cannot succeed without a user from one that only takes time. Pure. */
 import type { Node, Task } from '../../proto/types.js';
+import { describeMemberWait, findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
 import { hasFailed, hasNoPlace } from '../health/slots.js';
 import { failureOf, LOOP_MIN } from '../health/tasks.js';
 import { taskReason } from '../reasons.js';
@@ -28,6 +29,8 @@ export function newestInSlot(task: Task, tasks: readonly Task[]): Task | undefin
 export function obstacleTo(task: Task, tasks: readonly Task[], nodes: readonly Node[]): Obstacle | undefined {
   if (isWanted(task) && task.move_failure !== '')
     return { task, text: `its replacement could not run: ${task.move_failure}` };
+  const member = findMemberWait([task]);
+  if (member && isMemberBroken(member)) return { task, text: `it waits for ${describeMemberWait(member)}` };
   const next = newestInSlot(task, tasks);
   if (!next || next.node_id === task.node_id) return undefined;
   if (isWanted(next) && (hasNoPlace(next) || taskReason(next.status) === 'awaits_volume'))

@@ -1,6 +1,7 @@
 /** The progress of a drain, from the node's tasks and their replacements. Pure. */
 import { counted } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
+import { explainMemberWait, FORCE_DRAIN } from '../disruption/member-wait.js';
 import { taskName } from '../task/name.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import type { Node, Task } from '../../proto/types.js';
@@ -47,6 +48,7 @@ function reasonOf(
 ): string | undefined {
   if (!isWanted(task)) return 'is being stopped';
   if (task.move_failure !== '') return `it stays, since its replacement could not run: ${task.move_failure}`;
+  if (task.awaited_member) return `it waits for ${explainMemberWait(task.awaited_member, FORCE_DRAIN)}`;
   const successors = tasks.filter(({ replaces }) => replaces === task.id);
   const newest = successors.reduce<Task | undefined>((a, b) => (a && a.created_at > b.created_at ? a : b), undefined);
   if (!newest) return undefined;

@@ -2,6 +2,7 @@
 import type { Clock, Millis, Nanos } from '../../lib/clock.js';
 import { formatDuration } from '../../lib/units.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
+import { adviseForcedUpdate, explainMemberWait, findMemberWait } from '../disruption/member-wait.js';
 import { hasVersion } from '../revision/stack-history.js';
 import { awaitedBy } from './awaited.js';
 import { failLooping } from './blocked.js';
@@ -105,6 +106,9 @@ export class Judge {
 
 function withAwaited(verdict: Verdict, seen: Observed, id: string): Verdict {
   const service = seen.services.get(id);
+  const member = service && verdict.phase === 'waiting' && findMemberWait(seen.tasks.get(id)?.values() ?? []);
+  if (member)
+    return { ...verdict, awaited: `waiting for ${explainMemberWait(member, adviseForcedUpdate(service, member))}` };
   const isSilent = verdict.phase === 'waiting' && verdict.pause === undefined && hindrances(verdict).length === 0;
   return service && isSilent ? { ...verdict, awaited: awaitedBy(seen, service) } : verdict;
 }

@@ -39,3 +39,13 @@ export function looksClustered(spec: ServiceSpec): boolean {
   };
   return localVolumes(template).some((source) => isWritten(source) && isNamedBySlot(source, task));
 }
+
+export const GROUP_NAME_FORM = 'a name of up to 63 letters, digits, "_" and "-", other than true and false';
+
+/** In a file or a flag, true and false could not be told from a name. */
+export const isGroupName = (name: string): boolean =>
+  /^[a-z0-9][\w-]{0,62}$/i.test(name) && !/^(true|false)$/i.test(name);
+
+/** Returns the value of `x-quorum`, or "" if there is none. */
+export const formatQuorum = (quorum: ServiceSpec['quorum']): string =>
+  quorum?.disabled ? 'false' : (quorum?.group ?? '');

@@ -182,7 +182,13 @@ export const FEATURES: readonly Feature[] = [
       ].map((message) => `${message}.accept_older_data`),
     ],
   },
-  { name: 'x-quorum', level: 20, indicators: ['ServiceSpec.quorum'] },
+  { name: 'x-quorum', level: 20, indicators: ['ServiceSpec.quorum', 'Task.awaited_member'] },
+  { name: 'swarm node reboot --force', level: 20, indicators: ['Reboot.force', 'PlanRebootRequest.force'] },
+  {
+    name: 'swarm volume move --force',
+    level: 20,
+    indicators: ['VolumeOperation.ignores_quorum', 'MoveVolumeRequest.force'],
+  },
   { name: 'update settings without an order', level: 20, indicators: ['UpdateConfig.order_unset'], mayBeDropped: true },
   {
     name: 'same_dump and load_offline',
@@ -277,3 +283,5 @@ export const WRITE_RECORDS_LEVEL = 18;
 export const HOST_REACHABLE_LEVEL = 19;
 /** From this level on, a specification says whether its user has written an update order. */
 export const UNSET_ORDER_LEVEL = 20;
+/** From this level on, a task says for which member of a clustered store its stop waits. */
+export const QUORUM_LEVEL = 20;

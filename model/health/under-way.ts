@@ -5,6 +5,12 @@ import { someOf } from '../../lib/some-of.js';
 import type { Node, Volume } from '../../proto/types.js';
 import { leftOn } from '../convergence/drain.js';
 import { waitsFor } from '../convergence/observed.js';
+import {
+  adviseForcedUpdate,
+  describeMemberWait,
+  explainMemberWait,
+  findMemberWait,
+} from '../disruption/member-wait.js';
 import { nodeName } from '../node/name.js';
 import { rebootText } from '../node/reboot.js';
 import { nodeReason } from '../reasons.js';
@@ -30,7 +36,7 @@ export function underWay({ services, stacks }: Survey, facts: Facts): string[] {
     ...[...stacks.values()].map((stack) => ofStack(stack, facts)),
     ...[...nodes.values()].map((node) => ofNode(node, facts)),
     ...[...volumes.values()].map(ofVolume),
-    ...[...services.values()].map(ofService),
+    ...[...services.values()].map((service) => ofService(service, facts)),
     stopped.length > 0 ? `stopped by a user: ${someOf(stopped.sort())}` : undefined,
     inMaintenance.length > 0 ? `in maintenance: ${someOf(inMaintenance)}` : undefined,
   ].filter((line) => line !== undefined);
@@ -64,7 +70,7 @@ function ofVolume({ id, operation, hold }: Volume): string | undefined {
     : undefined;
 }
 
-function ofService({ service, slots, up, wanted }: ServiceState): string | undefined {
+function ofService({ service, slots, up, wanted }: ServiceState, { view }: Facts): string | undefined {
   const { spec, update_status: status } = service;
   if (isJob(spec)) {
     const runs = slots.some(({ task }) => isWanted(task) && !isTerminal(task.status.state));
@@ -72,8 +78,12 @@ function ofService({ service, slots, up, wanted }: ServiceState): string | undef
   }
   if (isOnTrial(service) || isPutOff(service) || isOnlyWatched(service)) return `${spec.name}: ${status?.message}`;
   const ready = `${up} of ${counted(wanted, 'task')} ready`;
-  if (isUpdating(service))
-    return `${spec.name} is being ${isRollingBack(service) ? 'rolled back' : 'updated'}: ${ready}`;
+  const member = findMemberWait(view.tasks.byService(service.id));
+  if (isUpdating(service)) {
+    const wait = member ? `; it waits for ${explainMemberWait(member, adviseForcedUpdate(service, member))}` : '';
+    return `${spec.name} is being ${isRollingBack(service) ? 'rolled back' : 'updated'}: ${ready}${wait}`;
+  }
+  if (member) return `a move of ${spec.name} waits for ${describeMemberWait(member)}`;
   const starting = slots.find(({ state }) => state === 'starting');
   return starting && up < wanted ? `${spec.name} starts: ${waitsFor(starting.task) || ready}` : undefined;
 }

@@ -75,6 +75,7 @@ const OWN_OF_SERVICE = [
   'auto_update',
   'autoscale',
   'sticky',
+  'quorum',
   'keep_logs_off',
   'stack_backup',
   'environment_recipe',

@@ -1,5 +1,6 @@
 /** The settings of a service in the words of a stack file: the opposite of stackfiles/convert/. */
 import { formatSize } from '../../lib/units.js';
+import { formatQuorum } from '../disruption/members.js';
 import { PRE_DEPLOY_LABEL, STACK_IMAGE_LABEL, STACK_LABEL } from '../labels.js';
 import type { BackupPolicy } from '../../proto/gen/swarm/v1/BackupPolicy.js';
 import type { NetworkAttachmentConfig } from '../../proto/gen/swarm/v1/NetworkAttachmentConfig.js';
@@ -190,6 +191,7 @@ export const service = message<ServiceSpec>({
   auto_update: at('deploy.x-auto-update'),
   autoscale: at('deploy.x-autoscale', message({ min: at('min', always), cpu_percent: at('cpu', percent) })),
   canary: at('deploy.x-canary', canary),
+  quorum: at('deploy.x-quorum', (quorum) => (formatQuorum(quorum) === '' ? [] : said(formatQuorum(quorum)))),
   sticky: at('deploy.x-sticky'),
   keep_logs_off: at('deploy.x-keep-logs', (isOff) => (isOff ? said('false') : [])),
   stack_backup: at('x-backup', stackBackup),

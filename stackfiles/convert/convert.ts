@@ -8,6 +8,7 @@ import type { ResourcesInput } from '../../proto/gen/swarm/v1/Resources.js';
 import type { RestartPolicyInput } from '../../proto/gen/swarm/v1/RestartPolicy.js';
 import type { ServiceDependencyInput } from '../../proto/gen/swarm/v1/ServiceDependency.js';
 import type { ServiceModeInput } from '../../proto/gen/swarm/v1/ServiceMode.js';
+import type { QuorumInput } from '../../proto/gen/swarm/v1/Quorum.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { TaskSpecInput } from '../../proto/gen/swarm/v1/TaskSpec.js';
 import type { UpdateConfigInput } from '../../proto/gen/swarm/v1/UpdateConfig.js';
@@ -96,6 +97,7 @@ function convertService(
     canary: convertCanary(deploy['x-canary']),
     schedule: deploy['x-schedule'] ?? '',
     auto_update: deploy['x-auto-update'] ?? '',
+    quorum: convertQuorum(deploy['x-quorum']),
     sticky: deploy['x-sticky'] ?? false,
     keep_logs_off: deploy['x-keep-logs'] === false,
     routes: convertRoutes(service, project, stack),
@@ -112,6 +114,11 @@ function convertCanary(wanted: Deploy['x-canary']): CanaryInput | null {
     ...(traffic !== undefined && { traffic }),
     promote_after: promote === 'manual' ? 0 : promote,
   };
+}
+
+function convertQuorum(wanted: Deploy['x-quorum']): QuorumInput | null {
+  if (wanted === undefined) return null;
+  return wanted === false ? { disabled: true } : { group: wanted };
 }
 
 function convertAutoscale(wanted: Deploy['x-autoscale']): AutoscaleInput | null {

@@ -114,6 +114,14 @@ test('deploy: x-sticky keeps clients with their tasks', () => {
   assert.deepEqual([spec('deploy: {x-sticky: true}').sticky, spec('deploy: {}').sticky], [true, false]);
 });
 
+test('deploy: x-quorum names a group, or opts out', () => {
+  assert.deepEqual(spec('x-quorum: mongo').quorum, { group: 'mongo', disabled: false });
+  assert.deepEqual(spec('x-quorum: false').quorum, { group: '', disabled: true });
+  assert.equal(spec('deploy: {}').quorum, null);
+  assert.throws(() => spec('x-quorum: true'), /x-quorum: give the group a name/);
+  assert.throws(() => spec('x-quorum: a/b'), /"a\/b" is neither false nor a name/);
+});
+
 test('deploy: x-rebalance enables rebalancing when a node joins', () => {
   assert.equal(spec('deploy: {x-rebalance: on-join}').rebalance, 'rebalance_on_join');
   assert.equal(spec('deploy: {x-rebalance: off}').rebalance, 'rebalance_off');

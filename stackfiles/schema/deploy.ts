@@ -1,4 +1,5 @@
 /** The `deploy` section of a service. The keys are in the order in which `stack config` prints them. */
+import { GROUP_NAME_FORM, isGroupName } from '../../model/disruption/members.js';
 import { either, numeric, scalar, words } from './form.js';
 import {
   accepting,
@@ -7,7 +8,9 @@ import {
   field,
   flag,
   invalid,
+  isNo,
   isTried,
+  isYes,
   list,
   mapOrPairs,
   missing,
@@ -197,6 +200,16 @@ const autoscale: Reader<{ min: number; max: number; cpu: number }> = accepting(a
   return missing(node, context, ['max', 'cpu'], '"max" and "cpu" must be given, as in {max: 10, cpu: 70%}');
 });
 
+const quorumForm = either(scalar('name'), scalar(['false'], { booleans: true }));
+const quorum = accepting<string | false>(quorumForm, (node, context) => {
+  const isFlag = node.kind === 'scalar' && typeof node.value === 'boolean';
+  const value = isFlag ? String(node.value) : text(node, context);
+  if (value === undefined) return undefined;
+  if (isNo(value)) return false;
+  if (isYes(value)) return invalid(node, context, 'give the group a name, the same in all its services');
+  return isGroupName(value) ? value : invalid(node, context, `"${value}" is neither false nor ${GROUP_NAME_FORM}`);
+});
+
 /** Returns a reader for a value above 0, or for a word that stands in its place. */
 function aboveZeroOr<const Word extends string>(word: Word, reader: Reader<number>, expected: string) {
   return accepting<number | Word>(either(reader.form, words(word)), (node, context) => {
@@ -283,6 +296,10 @@ const deployKeys = record({
   'x-canary': field(
     withZero(canary),
     'Tries each new version beside the old one, and holds the update until it is promoted.',
+  ),
+  'x-quorum': field(
+    withZero(quorum),
+    'Services of the stack with the same name are one clustered store, whose members stop one at a time. `false`: replicas with a volume each are no such members.',
   ),
   'x-rebalance': field(
     oneOf('off', 'on-join'),

@@ -16,6 +16,7 @@ const HOMES: Readonly<Record<string, Level>> = {
   'x-canary': 'deploy',
   'x-keep-logs': 'deploy',
   'x-pre-deploy': 'service',
+  'x-quorum': 'deploy',
   'x-ready': 'service',
   'x-rebalance': 'deploy',
   'x-route': 'deploy',

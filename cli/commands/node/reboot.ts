@@ -22,6 +22,7 @@ interface Options {
   skip?: string[];
   yes?: boolean;
   dryRun?: boolean;
+  force?: boolean;
   timeout: string;
 }
 
@@ -42,6 +43,7 @@ export const addCommand: AddCommand = (command, app) => {
     .option('--all', 'Reboot all nodes')
     .option('--skip <node>', 'Leave this node as it is', collect)
     .option('-y, --yes', 'Do not ask before the reboots')
+    .option('--force', 'Stop a member of a clustered store even while another one is down or not ready')
     .option('--dry-run', 'Check the hosts and show the plan, and do not reboot')
     .option(
       '--timeout <duration>',
@@ -79,7 +81,8 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
     }
     return interruptibly(app, plan.steps, {
       hosts: new Map([...hosts].map(([id, host]) => [id, rebootable(host)])),
-      begin: (ref, time) => ask({ ref, action: 'begin', time: millisToNanos(time) }),
+      begin: (ref, time) =>
+        ask({ ref, action: 'begin', time: millisToNanos(time), ...(options.force && { force: true }) }),
       cancel: (ref) => ask({ ref, action: 'cancel' }),
       say: (line) => io.err(`${line}\n`),
       clock: io.clock,

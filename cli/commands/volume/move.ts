@@ -18,6 +18,7 @@ export const addVolumeMove: AddCommand = (command, app) => {
       '--max-pause <duration>',
       'Give up rather than stop the tasks for longer (default: their grace period plus 4 times the estimate, or plus 1m if that is more)',
     )
+    .option('--force', 'Stop a member of a clustered store even while another one is down or not ready')
     .addHelpText(
       'after',
       `
@@ -31,12 +32,13 @@ Example:
   swarm volume move shop_db host-2`,
     );
   addFollowOptions(command, app).action(
-    app.action<FollowFlags & { maxPause?: string }>(async ([ref = '', node], flags) => {
+    app.action<FollowFlags & { maxPause?: string; force?: boolean }>(async ([ref = '', node], flags) => {
       const max_pause = flags.maxPause === undefined ? 0 : parseDuration('--max-pause', flags.maxPause);
       if (flags.maxPause !== undefined && max_pause <= 0)
         throw swarmError('USAGE', { why: '--max-pause must be longer than 0, since the last pass stops the tasks' });
       if (node === '') throw swarmError('USAGE', { why: 'the name of the node is empty' });
-      const request = { ref, node: node === undefined ? '' : (await findNode(app, node)).id, max_pause };
+      const nodeId = node === undefined ? '' : (await findNode(app, node)).id;
+      const request = { ref, node: nodeId, max_pause, ...(flags.force && { force: true }) };
       app.result.add({ volume: ref, ...(flags.dryRun && { status: 'planned' }) });
       try {
         if (flags.dryRun) {

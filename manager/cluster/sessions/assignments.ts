@@ -39,5 +39,6 @@ function lasting(task: Task): object {
     oom_killed_at: '',
     move_failure: '',
     relocation: null,
+    awaited_member: null,
   };
 }

@@ -15,14 +15,14 @@ import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { whyNoTakeover } from '../../rules/placement/takeover.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { updated, withOperation } from '../../rules/volumes/operation.js';
-import type { Store, StoreView } from '../../store/types.js';
+import { sharingOperation, updated, withOperation } from '../../rules/volumes/operation.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { planMove } from './move-plan.js';
 
-/** Stores a move, which the leader then carries out. If such a move is under way, it changes nothing. */
+/** Stores a move, which the leader then carries out. If such a move is under way, only `force` changes it. */
 export async function moveVolume(
   { store, clock, random }: { store: Store; clock: Clock; random: Random },
-  { ref, node, max_pause }: MoveVolumeRequest,
+  { ref, node, max_pause, force }: MoveVolumeRequest,
 ): Promise<Volume> {
   if (max_pause < 0)
     throw swarmError('INVALID_FIELD', { field: 'max_pause', value: max_pause, expected: 'it must not be negative' });
@@ -30,7 +30,7 @@ export async function moveVolume(
   await store.update((view) => {
     answer = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
-    if (isMovingTo(answer, nodeId)) return [];
+    if (isMovingTo(answer, nodeId)) return force ? sharingOperation(view, answer).map(forceMove) : [];
     checkAdmits(view, answer, 'move');
     const moment = { view, now: clock.now() };
     const standby = standbyFor(view, answer, nodeId);
@@ -45,6 +45,7 @@ export async function moveVolume(
       kind: 'move' as const,
       node_id,
       max_pause,
+      ...(force && { ignores_quorum: true }),
       volumes: volumes.map(({ id }) => id),
     };
     const moving = volumes.map((volume) => withOperation(moment, volume, 'move', input));
@@ -53,6 +54,9 @@ export async function moveVolume(
   });
   return answer;
 }
+
+const forceMove = ({ operation, ...volume }: Volume): StoreChange =>
+  updated({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
 
 /** Returns what `moveVolume` would move, to where, and what would stay behind. */
 export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): MovePreview {

@@ -61,8 +61,8 @@ class World {
     const object = makeNode({ id, version, status: { state: 'ready' }, description: facts, ...more });
     return this.store.write({ action: 'update', kind: 'node', object });
   }
-  request(node = 'h2', { ref = 'data', max_pause = 0 } = {}) {
-    return moveVolume(this.store.options, { ref, node, max_pause });
+  request(node = 'h2', { ref = 'data', max_pause = 0, force = false } = {}) {
+    return moveVolume(this.store.options, { ref, node, max_pause, force });
   }
   cancel(ref = 'data') {
     return new VolumeApi({ ...this.store.options, callNode: this.#call }).cancel(ref);
@@ -301,4 +301,45 @@ test('move: without a node it takes one with room, and counts the tasks that oth
   await assert.rejects(world.request('', { ref: 'third' }), /no node can take it: h2 \(.*memory.*\), h3 \(/);
   assert.equal((await world.request('h2')).operation?.id, operation?.id, 'the same request joins the move');
   await assert.rejects(world.request('h3'), { code: 'VOLUME_BUSY' });
+});
+
+/** The services db on h1 and peer on h3 are one quorum group. */
+async function openGroup(): Promise<World> {
+  const world = await World.open();
+  await world.run('peer', ['other'], {}, 'h3');
+  for (const service of [...world.store.view.services.values()]) {
+    const spec = { ...service.spec, mode: { replicated: { replicas: 1 } }, quorum: { group: 'g' } };
+    await world.store.write({ action: 'update', kind: 'service', object: makeService({ ...service, spec }) });
+  }
+  await world.store.clock.advance(limits.member_unchecked_ms);
+  return world;
+}
+
+test('move: waits for a quorum member that goes down meanwhile, until it is forced', async () => {
+  const world = await openGroup();
+  await world.request();
+  await world.store.setNode('h3', 'down');
+  await world.store.clock.advance(60_000);
+  const { hold, operation } = world.store.volume();
+  assert.equal(hold, null);
+  assert.match(operation?.progress?.step ?? '', /^waiting for quorum member peer\.1, which is down\. .* --force$/);
+  await world.request('h2', { force: true });
+  assert.match(await world.result(), /^succeeded/);
+});
+
+test('move: gives up if a quorum member stays down', async () => {
+  const world = await openGroup();
+  await world.request();
+  await world.store.setNode('h3', 'down');
+  await world.store.clock.advance(limits.member_wait_ms);
+  assert.match(await world.result(), /^failed: .* for quorum member peer\.1, which is down/);
+  assert.ok(world.isRunning);
+});
+
+test('move: of two quorum members whose volumes move at once, only one is held', async () => {
+  const world = await openGroup();
+  world.changes = [1];
+  await Promise.all([world.request(), world.request('h2', { ref: 'other' })]);
+  await world.store.clock.advance(30_000);
+  assert.equal([...world.store.view.volumes.values()].filter(({ hold }) => hold).length, 1);
 });

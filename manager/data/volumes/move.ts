@@ -13,6 +13,7 @@ import type { PullOrCopy } from '../../rules/tasks/pulled-image.js';
 import { isLost } from '../../rules/tasks/task.js';
 import { withSameChain } from '../../rules/volumes/archive-status.js';
 import { shownNode, tasksOn } from '../../rules/volumes/find.js';
+import { MemberGate } from './member-gate.js';
 import { Pace } from './move-pace.js';
 import { planMove, type MovePlan } from './move-plan.js';
 import type { Outcome, Procedure, Run } from './run.js';
@@ -33,6 +34,7 @@ class Move {
   readonly #callNode: CallNode;
   readonly #pullOrCopy: PullOrCopy | undefined;
   readonly #transfers: VolumeTransfer[];
+  readonly #members: MemberGate;
   readonly #nodeId: string;
   readonly #node: string;
   /** The images that the new node has. */
@@ -43,6 +45,7 @@ class Move {
     this.#run = run;
     this.#callNode = callNode;
     this.#transfers = run.volumes.map((volume) => new VolumeTransfer(volume, run, callNode));
+    this.#members = new MemberGate(run);
     this.#nodeId = run.operation.node_id;
     this.#node = shownNode(run.view, this.#nodeId);
   }
@@ -54,7 +57,7 @@ class Move {
     await this.#prepareImages(); // a deploy may have brought others
     const limit = this.#limitFor(expected);
     run.report({ step: `stopping its tasks, for at most ${formatWait(limit)}` });
-    await run.hold(limit);
+    await run.hold(limit, run.volumes, this.#members);
     await this.#copy(await this.#scan(true), true, `copying the rest to ${this.#node}`);
     this.#plan();
     // If the move ends between the adoption and its commit, the new node has a copy that no task may use.
@@ -91,7 +94,11 @@ class Move {
       if (pace.passes > 0) {
         const expected = pace.pauseFor(changes, scanned - began);
         this.#run.report({ expected_pause: millisToNanos(Math.round(expected)) });
-        if (!pace.isWorthAPass(changes)) return expected;
+        if (!pace.isWorthAPass(changes)) {
+          // The tasks write on during a wait, so the estimate is out of date after one.
+          if (await this.#members.wait()) continue;
+          return expected;
+        }
       } else if (changes.bytes > free) {
         const facts = { needed: formatBytes(changes.bytes), node: this.#node, free: formatBytes(free) };
         throw swarmError('MOVE_NO_SPACE', facts);

@@ -22,7 +22,7 @@ import { waitsUntil } from '../../rules/tasks/wait.js';
 import { tasksOn } from '../../rules/volumes/find.js';
 import { staysDuringHold } from '../../rules/volumes/needs.js';
 import { ended, markOf, released, sharingOperation, updated } from '../../rules/volumes/operation.js';
-import type { Store, StoreView } from '../../store/types.js';
+import type { Store, StoreChange, StoreView } from '../../store/types.js';
 import { ProgressSum } from './progress-sum.js';
 
 export type VolumeChange = (volume: Volume, view: StoreView) => Volume;
@@ -44,6 +44,14 @@ export interface Procedure {
   cleanUp?(run: Run, signal: AbortSignal): Promise<void>;
   /** Whether the next attempt keeps the hold of the one before, since that one may have replaced the data. */
   keepsHold?: boolean;
+}
+
+/** A further condition for the start of a hold. */
+export interface HoldGate {
+  /** Resolves when `admit` is likely to agree. */
+  wait(): Promise<unknown>;
+  /** Returns what to commit together with the hold. Undefined: it must not begin now. */
+  admit(): StoreChange[] | undefined;
 }
 
 export interface RunOptions {
@@ -124,30 +132,36 @@ export class Run {
 
   /** Changes the record, unless the operation is over. Throws VOLUME_CHANGED if the true copy is another one by now. */
   update(change: VolumeChange): Promise<void> {
-    return this.#store.update((view) => {
-      this.signal.throwIfAborted();
-      const volumes = this.#stored(view);
-      if (volumes.length < Math.max(1, this.operation.volumes.length))
-        throw swarmError('CANCELLED', { why: 'the operation has ended' });
-      const changed = volumes.find(({ generation }, at) => generation !== this.volumes[at]?.generation);
-      if (changed) throw swarmError('VOLUME_CHANGED', { name: changed.name });
-      return volumes.map((volume) => updated(change(volume, view)));
-    });
+    return this.#store.update((view) => this.#listChanges(view, change));
+  }
+  #listChanges(view: StoreView, change: VolumeChange): StoreChange[] {
+    this.signal.throwIfAborted();
+    const volumes = this.#stored(view);
+    if (volumes.length < Math.max(1, this.operation.volumes.length))
+      throw swarmError('CANCELLED', { why: 'the operation has ended' });
+    const changed = volumes.find(({ generation }, at) => generation !== this.volumes[at]?.generation);
+    if (changed) throw swarmError('VOLUME_CHANGED', { name: changed.name });
+    return volumes.map((volume) => updated(change(volume, view)));
   }
 
   /**
    * Stops the tasks that use the true copy, and resolves when they have ended. They start again after `release`, with
    * the end of the operation, or after `max`, which aborts the run. A job that uses the volume may finish first.
    */
-  async hold(max: Millis, volumes = this.volumes): Promise<void> {
+  async hold(max: Millis, volumes = this.volumes, gate?: HoldGate): Promise<void> {
     const job = (): Task | undefined => this.#users(volumes).find(({ job_iteration }) => job_iteration !== null);
     const isMeant = ({ id }: Volume): boolean => volumes.some((volume) => volume.id === id);
     const name = volumes[0]?.name ?? '';
     while (volumes.some(({ id }) => !this.view.volumes.get(id)?.hold)) {
       if (!(await this.until(() => !job(), max)))
         throw swarmError('VOLUME_JOB_RUNS', { name, job: job()?.service_name ?? '', limit: formatWait(max) });
+      await gate?.wait();
       const hold = { since: rfc3339(this.clock.now()), max: millisToNanos(max) };
-      await this.update((volume) => (isMeant(volume) && !job() ? { ...volume, hold } : volume));
+      await this.#store.update((view) => {
+        const more = job() ? undefined : gate ? gate.admit() : [];
+        const changes = this.#listChanges(view, (volume) => (isMeant(volume) && more ? { ...volume, hold } : volume));
+        return [...changes, ...(more ?? [])];
+      });
     }
     if (!this.#cancelDeadline) this.#limitHold(name, this.clock.now(), max);
     await this.until(() => this.#users(volumes).length === 0);

@@ -129,6 +129,7 @@ const ASIDE = [
   'auto_update',
   'autoscale',
   'sticky',
+  'quorum',
   'keep_logs_off',
   'canary',
   'volumes',

@@ -1,8 +1,9 @@
 import { rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { NO_ERROR, taskReason, type TaskError } from '../../../model/reasons.js';
-import { isAtLeast } from '../../../model/task/state.js';
+import { isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Sides } from '../../../model/usage/requests.js';
+import { sameMessage } from '../../../proto/objects.js';
 import type { Service, Task, TaskSpec, TaskState, TaskStatus } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
@@ -97,6 +98,10 @@ export class Plan implements Context {
    * start-first.
    */
   gaps = 0;
+  /** Ids of the tasks that end through this plan. */
+  readonly stopping = new Set<string>();
+  /** Ids of the tasks whose stop waits for another member of their clustered store. */
+  readonly waiting = new Set<string>();
   /** Task template of the service. Undefined: the service was removed. */
   readonly #template: TaskSpec | undefined;
   readonly #changed = new Set<string>();
@@ -170,7 +175,17 @@ export class Plan implements Context {
     // If an update lengthens the stop grace period, the tasks that it stops get the longer one too.
     const grace = this.#template ? stopGraceOf(this.#template) : 0;
     const more = state !== 'running' && grace > stopGraceOf(task.spec) ? { stop_grace_period: grace } : {};
-    this.#update(task, { status: { ...task.status, ...error }, desired_state: state, ...more });
+    this.#update(task, { status: { ...task.status, ...error }, desired_state: state, awaited_member: null, ...more });
+    if (!isWanted({ desired_state: state })) this.stopping.add(task.id);
+  }
+  /** Records for which member the task's stop waits. null: for none. */
+  awaitMember(task: Task, awaited_member: Task['awaited_member']): void {
+    if (awaited_member) this.waiting.add(task.id);
+    if (!sameMessage(awaited_member, task.awaited_member)) this.#update(task, { awaited_member });
+  }
+  /** Writes a task unchanged, so that the plan is refused if another writer has come first. */
+  lock(task: Task): void {
+    this.#update(task, {});
   }
   /** Lets a task that found no place start in the place of `old`, after `old` has ended. */
   follow(task: Task, old: Task): void {

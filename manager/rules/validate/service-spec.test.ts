@@ -250,3 +250,12 @@ test("service spec: references to secrets and configs use each file name once, a
   ];
   for (const [spec, words] of bad) refuses(container(spec), words);
 });
+
+test('service spec: a quorum group needs a plain name and a replicated service', () => {
+  const mode = { replicated: { replicas: 1 } };
+  validate({ mode, quorum: { group: 'mongo' } });
+  validate({ mode: { global: {} }, quorum: { disabled: true } });
+  refuses({ mode, quorum: { group: 'other/mongo' } }, 'quorum group');
+  refuses({ mode, quorum: { group: 'mongo', disabled: true } }, 'both name a quorum group and opt out');
+  refuses({ mode: { global: {} }, quorum: { group: 'mongo' } }, 'only a replicated service');
+});

@@ -16,6 +16,7 @@ import { checkLabels } from './labels.js';
 import { checkMode } from './mode.js';
 import { checkNetworkOwner } from './pods.js';
 import { checkCount, isServiceName, knownWord, problem } from './problem.js';
+import { checkQuorum } from './quorum.js';
 import { checkReady } from './ready.js';
 import { checkReferences } from './references.js';
 import { checkRequirements } from './resources.js';
@@ -46,6 +47,7 @@ export function validateSelf(spec: ServiceSpec): void {
   checkMode(spec);
   checkAutoUpdate(spec);
   checkCanary(spec);
+  checkQuorum(spec);
   checkUpdateConfig('update', spec.update_config);
   checkUpdateConfig('rollback', spec.rollback_config);
   checkEndpoint(spec);

@@ -30,6 +30,7 @@ import { relocateService } from './relocate.js';
 import { dismiss, fillSlot, slotState, tendSlot } from './slot.js';
 import { awaitsReadiness, overdueOf } from './unready.js';
 import { failureOf, pauseOrRollBack, setStatus, turnsTaken, type Failure } from './update.js';
+import { stopVoluntarily } from './voluntary-stop.js';
 
 /** An update with canaries that is not over. */
 interface Trial {
@@ -240,7 +241,7 @@ function retireStable(plan: Plan, { service, stable, canaries }: Trial): void {
     if (plan.full) return;
     for (const task of next) plan.adopt(task);
     const old = wantedOf([slot]).filter((task) => isDirty(task, service, plan.view));
-    if (next.some(isUp)) for (const task of old) dismiss(plan, task);
+    if (next.some(isUp)) for (const task of old) stopVoluntarily(plan, task);
   }
   plan.updateService(inPhase(service, 'promoted', plan.now));
 }

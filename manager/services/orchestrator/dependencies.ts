@@ -30,6 +30,7 @@ import { outageOf } from './outage.js';
 import { admission } from './pods.js';
 import { sideOf } from './reap.js';
 import { givenUpAt, slotState } from './slot.js';
+import { awaitsDependent } from './voluntary-stop.js';
 
 /** Limits how often a message with a count is written. In a large service, the count changes with every task. */
 const MESSAGE_PERIOD_MS: Millis = 1_000;
@@ -156,7 +157,7 @@ function unmetOf(dependency: ServiceDependency, dependent: Service, moment: Mome
   const what = `${name} to be ${condition}`;
   if (needsWhatWasUndone(dependent, condition, service, view))
     return { what: `${name} to be deployed again, since it was rolled back`, count: '' };
-  if (service.run_skipped) return undefined;
+  if (service.run_skipped || awaitsDependent(moment, service, dependent)) return undefined;
   const { met, of } = tally(condition, service, view);
   if (met < of) {
     if (service.stopped) return required ? { what: `${what} (it is stopped)`, count: '' } : undefined;

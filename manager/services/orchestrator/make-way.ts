@@ -7,6 +7,7 @@ import { fitsOn } from '../../rules/placement/place.js';
 import { STOPPED_FIRST, type Plan } from '../../rules/tasks/plan.js';
 import { rulesOf } from '../../rules/tasks/update-rules.js';
 import type { StoreView } from '../../store/types.js';
+import { stopVoluntarily } from './voluntary-stop.js';
 
 const CHECK_MS: Millis = 10_000; // no event reports that tasks of other services have freed room
 
@@ -22,7 +23,7 @@ export function makeWay(plan: Plan, service: Service, old: Task, successor: Task
   if (!isInTheWay(view, old, successor) || gapsOf(service, view) + plan.gaps >= gapsMax)
     return plan.wake(plan.now + CHECK_MS);
   plan.gaps++;
-  if (successor.status.state === 'new') plan.desire(old, 'shutdown', STOPPED_FIRST);
+  if (successor.status.state === 'new') stopVoluntarily(plan, old, STOPPED_FIRST);
   else plan.follow(successor, old);
 }
 

@@ -9,7 +9,7 @@
  *   nodes whose availability, state, address, labels
  *   or description change; records of volumes.
  * - Writes: new tasks (`pending`, or `new` while they wait for addresses or for other services), `desired_state`,
- *   `update_status`; in the status of tasks that stay on a node that is down, the mark `unheard` and its reason;
+ *   `update_status`; in the status of tasks that stay on a node that is down, the mark `unheard` and its reason; `awaited_member`;
  *   the end of tasks whose node has left the cluster.
  * - Never: places a replicated task (the scheduler does), reports a task's progress (agents do), deletes a task (the
  *   task reaper does), waits inside a decision.
@@ -46,7 +46,7 @@ export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
   protected override readonly debounce = DEBOUNCE_MS;
-  /** A decision writes only its own service and the tasks of that. */
+  /** A decision changes only its own service and the tasks of that. For clustered stores, see `StopDecision.locks`. */
   protected override readonly concurrency = CONCURRENT_KEYS;
   /** Services that wait for a state change of one of their tasks, according to their last decision. */
   readonly #attentive = new Set<string>();
@@ -113,6 +113,7 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     node: (event) => {
       const isNews = event.action !== 'update' || event.old.reboot?.until !== event.object.reboot?.until;
       if (isNews || movesTasks(event.old, event.object)) this.#enqueueNode(event.object);
+      else if (changesMembers(event.old, event.object)) this.#enqueueTasksAndWaiters(event.object);
       // Another node may turn out to have the files that a task waits for.
       else if (event.old.host_paths !== event.object.host_paths) for (const id of this.#stranded) this.enqueue(id);
     },
@@ -159,8 +160,17 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
     this.enqueue(service.id);
   }
   #enqueueUsers(volume: string): void {
-    for (const task of this.options.store.view.tasks.byVolume(volume))
-      if (isWanted(task)) this.enqueue(task.service_id);
+    for (const task of this.options.store.view.tasks.byVolume(volume)) {
+      if (!isWanted(task)) continue;
+      this.enqueue(task.service_id);
+      this.#enqueueWaiting(task.service_name);
+    }
+  }
+  #enqueueTasksAndWaiters(node: Node): void {
+    for (const task of this.options.store.view.tasks.byNode(node.id)) {
+      if (task.awaited_member) this.enqueue(task.service_id);
+      this.#enqueueWaiting(task.service_name);
+    }
   }
   #enqueueNode(node: Node): void {
     this.#enqueueWaiting(); // a service that they wait for may have tasks on this node, or need one there
@@ -176,6 +186,12 @@ function isNext({ desired_state, status: { state } }: Task, isTold: boolean): bo
 }
 
 const changesOnLoss = (old: Cluster, cluster: Cluster): boolean => old.spec.on_loss !== cluster.spec.on_loss;
+
+/** Whether members of clustered stores on the node may have become available, or may stop by force. */
+const changesMembers = (old: Node, node: Node): boolean =>
+  old.status.reason_code !== node.status.reason_code ||
+  old.reboot?.state !== node.reboot?.state ||
+  old.reboot?.force !== node.reboot?.force;
 
 function movesTasks(old: Node, node: Node): boolean {
   const same =

@@ -8,6 +8,7 @@
  * - pods.ts: services that share a network namespace
  * - canary.ts: a new version beside the stable one
  * - update.ts: rolling updates
+ * - voluntary-stop.ts: when a member of a clustered store may stop
  * - stopped.ts: services that a user has stopped
  */
 import { rfc3339 } from '../../../lib/clock.js';
@@ -33,6 +34,7 @@ import { carryOver, endRun, followSchedule, isBetweenRuns } from './schedule.js'
 import { dismiss } from './slot.js';
 import { reconcileStopped } from './stopped.js';
 import { dateUpdate, forgetPreviousSpec, turnsTaken, updateService } from './update.js';
+import { clearEndedWaits } from './voluntary-stop.js';
 import { noteZoneWarning, type ZoneWarning } from './zone-check.js';
 
 /** Returns changes that bring the service nearer to its spec. Repeat it after each commit, until it returns none. */
@@ -64,6 +66,7 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   if (isJob(service)) reconcileJob(plan, service);
   else reconcileService(plan, service);
   admit(plan, service);
+  if (plan.changes.length === 0) clearEndedWaits(plan, service);
   return plan;
 }
 

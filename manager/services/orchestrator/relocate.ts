@@ -12,6 +12,7 @@
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { failureOf } from '../../../model/health/tasks.js';
 import { drainDeadline } from '../../../model/node/drain.js';
 import { isUpdatePaused } from '../../../model/service/update-state.js';
@@ -34,6 +35,7 @@ import { extraStartTime } from './extra-start-time.js';
 import { originOf } from './move-back.js';
 import { quickChecksOf } from './quick-checks.js';
 import { awaitedUntil } from './unready.js';
+import { stopVoluntarily } from './voluntary-stop.js';
 
 /**
  * Begins moves. Call it only when the slots themselves need no changes. `busy` returns how many of the service's turns
@@ -45,9 +47,11 @@ export function relocateService(plan: Plan, service: Service, slots: readonly Sl
   const candidates = slots.flatMap((slot) => candidateOf(slot, service, view) ?? []);
   if (candidates.length === 0) return;
   plan.isAttentive = true;
+  // A member's stop waits for the others anyway, and says so.
+  const taken = findQuorumGroup(service.spec, view.cluster()) ? 0 : busy();
   let free =
     readRules(service.spec, 'update_config').parallelism -
-    busy() -
+    taken -
     slots.filter((slot) => isMoving(slot) || awaitsTakeover(plan, service, slot)).length;
   // The other tasks of that node would fail in the same way.
   const givenUp = new Set(candidates.flatMap(({ task }) => (task.move_failure === '' ? [] : task.node_id)));
@@ -104,7 +108,7 @@ export function continueMove(plan: Plan, service: Service, wanted: readonly Task
   const cause = causeOf(old, service, plan.view);
   const takeover = takeoverAt(plan, service, next);
   if (cause?.kind === 'drained' && cause.deadline > plan.now && cause.deadline !== Infinity) plan.wake(cause.deadline);
-  if (takeover <= plan.now) plan.desire(old, 'shutdown');
+  if (takeover <= plan.now) stopVoluntarily(plan, old);
   else if (!cause || isDirty(next, service, plan.view)) plan.desire(next, 'shutdown');
   else if (cause.kind === 'drained' && cause.deadline <= plan.now) plan.desire(old, 'shutdown');
   else if (takeover !== Infinity) plan.wake(takeover);
@@ -116,7 +120,7 @@ export function continueMove(plan: Plan, service: Service, wanted: readonly Task
   else if (cause.kind === 'asked') {
     plan.stay(old);
     plan.desire(next, 'remove');
-  } else if (lacksOnlyAddresses(next, old, plan.view)) plan.desire(old, 'shutdown', STOPPED_FIRST);
+  } else if (lacksOnlyAddresses(next, old, plan.view)) stopVoluntarily(plan, old, STOPPED_FIRST);
   return true;
 }
 
@@ -209,7 +213,7 @@ function awaitSuccessor(plan: Plan, service: Service, old: Task, next: Task): vo
   if (runsUnready(next)) plan.desire(next, 'shutdown'); // the move begins again
   else if (movesStartFirst(old, service, plan.view)) {
     if (next.desired_state === 'ready') plan.desire(next, 'running');
-  } else if (isAtLeast(next.status.state, 'ready')) plan.desire(old, 'shutdown');
+  } else if (isAtLeast(next.status.state, 'ready')) stopVoluntarily(plan, old);
 }
 
 /** Whether the service may run on the node. If not, the new task would be stopped at once, and created again. */

@@ -42,6 +42,7 @@ import { whyOffPod } from './pods.js';
 import { quickChecksOf } from './quick-checks.js';
 import { continueMove } from './relocate.js';
 import { findTasksToReschedule, isStuckStarting, NODE_UNHEALTHY } from './unhealthy-nodes.js';
+import { stopVoluntarily } from './voluntary-stop.js';
 
 /** In swarmkit's wording. */
 const NODE_UNFIT: TaskError = { err: 'assigned node no longer meets constraints', reason_code: 'node_unfit' };
@@ -238,9 +239,9 @@ function keepOne(plan: Plan, service: Service, wanted: readonly Task[]): boolean
 function replaceStopFirst(plan: Plan, old: Task, successor: Task, why?: TaskError): void {
   const at = startsAt(successor, plan.now);
   if (at > plan.now) plan.wake(at);
-  else if (isAtLeast(successor.status.state, 'ready')) return plan.desire(old, 'shutdown', why);
+  else if (isAtLeast(successor.status.state, 'ready')) return void stopVoluntarily(plan, old, why);
   // The old task may have the addresses that the successor waits for.
-  if (isRefused(successor) && successor.status.state === 'new' && old.networks.length > 0) plan.desire(old, 'shutdown');
+  if (isRefused(successor) && successor.status.state === 'new' && old.networks.length > 0) stopVoluntarily(plan, old);
 }
 
 /**
@@ -249,7 +250,7 @@ function replaceStopFirst(plan: Plan, old: Task, successor: Task, why?: TaskErro
  */
 function replaceStartFirst(plan: Plan, service: Service, old: Task, successor: Task): boolean {
   if (hasStoodTrial(plan, service, successor)) {
-    plan.desire(old, 'shutdown');
+    stopVoluntarily(plan, old);
     return true;
   }
   plan.isAttentive = true; // if the service's ports change meanwhile, no update is under way any more

@@ -5,6 +5,8 @@
  * no new version, such as one of the number of replicas, leaves the update as it is.
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { servesAsMember } from '../../../model/disruption/availability.js';
+import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { updateReason, type UpdateMessage } from '../../../model/reasons.js';
 import { hasOwnMonitor } from '../../../model/service/monitor.js';
 import { isFoundByTasks } from '../../../model/service/traefik.js';
@@ -30,6 +32,7 @@ import type { StoreView } from '../../store/types.js';
 import { isLeaving, isMoving } from './relocate.js';
 import { fillSlot } from './slot.js';
 import { awaitsReadiness, overdueOf } from './unready.js';
+import { noteMemberWait, stopVoluntarily } from './voluntary-stop.js';
 
 const IN_PROGRESS: UpdateMessage = { message: 'update in progress', reason_code: 'in_progress' };
 const WATCHING: UpdateMessage = {
@@ -156,7 +159,8 @@ function culpritOf({ rules }: Update, all: readonly Progress[]): Task | undefine
 
 function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progress[]): void {
   const { view, now } = plan;
-  let free = rules.parallelism;
+  const isClustered = findQuorumGroup(service.spec, view.cluster()) !== undefined;
+  let free = isClustered ? 1 : rules.parallelism;
   const trial = trialOf(plan, service);
   // Behind Traefik, old tasks keep serving beside the new ones. Without a limit, a large service would need twice the
   // room.
@@ -177,14 +181,26 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     if (slot.tasks.some(isStopping)) room--;
     if (isPending && awaited === undefined) pending.push(slot);
   }
+  let next: Task | undefined;
   for (const slot of pending.sort((a, b) => rank(a, service, view) - rank(b, service, view))) {
-    if (free-- <= 0 || room-- <= 0 || plan.full) return;
-    // A wanted task of the present spec has failed, which is why the slot gets another one.
-    const stays = (task: Task): boolean =>
-      isDirty(task, service, view) && (serves(task, view) || updatesStartFirst(task, service, view));
-    for (const task of slot.tasks) if (isWanted(task) && !stays(task)) plan.desire(task, 'shutdown');
-    fillSlot(plan, service, slot);
+    const member = isClustered ? slot.tasks.find((task) => servesAsMember(task, view)) : undefined;
+    // A broken member needs no turn: it may become ready only when the others have the fix too.
+    const hasTurn = (free-- > 0 && room-- > 0) || (isClustered && !member);
+    if (plan.full) return;
+    if (hasTurn) startSlot(plan, service, slot);
+    else if (!member) return;
+    else next ??= member;
   }
+  if (next) noteMemberWait(plan, next);
+}
+
+function startSlot(plan: Plan, service: Service, slot: Slot): void {
+  const { view } = plan;
+  // A wanted task of the present spec has failed, which is why the slot gets another one.
+  const stays = (task: Task): boolean =>
+    isDirty(task, service, view) && (serves(task, view) || updatesStartFirst(task, service, view));
+  const leaving = slot.tasks.filter((task) => isWanted(task) && !stays(task));
+  if (leaving.every((task) => stopVoluntarily(plan, task))) fillSlot(plan, service, slot);
 }
 
 /**

@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../../lib/clock.js';
 import { counted } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { someOf } from '../../../lib/some-of.js';
+import { explainMemberWait, FORCE_REBOOT } from '../../../model/disruption/member-wait.js';
 import { dnsWait } from '../../../model/dns/withdrawal.js';
 import { servedRoutes } from '../../../model/route/hosts.js';
 import { wantedReplicas, wantsNoTasks } from '../../../model/service/stopped.js';
@@ -14,6 +15,7 @@ import { operationOf } from '../../../model/volume/operation-words.js';
 import { awaitsSync, isInSync } from '../../../model/volume/standby.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node, Task, Volume } from '../../../proto/types.js';
+import { decideStop, type StopDecision } from '../../rules/disruption/budget.js';
 import { servingTasks } from '../../rules/disruption/downtime.js';
 import { isAlive, isLost } from '../../rules/tasks/task.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
@@ -28,12 +30,25 @@ export function progressOf(view: StoreView, node: Node, reboot: Reboot, now: Mil
   if (node.description?.boot_id !== reboot.boot_id)
     return { state: 'booted', waits_for: waitAfter(view, node, reboot) ?? '' };
   if (node.status.state !== 'ready') return reboot;
-  const wait = waitBefore(view, node) ?? waitForReplacements(view, node, reboot, now) ?? dnsWait(view, node, now);
+  const wait =
+    waitForMembers(view, node, now) ??
+    waitBefore(view, node) ??
+    waitForReplacements(view, node, reboot, now) ??
+    dnsWait(view, node, now);
   return { state: wait === undefined ? 'prepared' : 'preparing', waits_for: wait ?? '' };
 }
 
 const namesOf = (tasks: readonly Task[]): string =>
   someOf([...new Set(tasks.map(({ service_name }) => service_name))].sort());
+
+/** Decides whether the members of clustered stores on the node may stop with it. */
+export const decideNodeStop = (view: StoreView, node: Node, now: Millis): StopDecision =>
+  decideStop({ view, now }, [...view.tasks.byNode(node.id)]);
+
+function waitForMembers(view: StoreView, node: Node, now: Millis): string | undefined {
+  const { awaited } = decideNodeStop(view, node, now);
+  return awaited && `it needs ${explainMemberWait(awaited, FORCE_REBOOT)}`;
+}
 
 /** Returns why the host must stay up. */
 function waitBefore(view: StoreView, node: Node): string | undefined {

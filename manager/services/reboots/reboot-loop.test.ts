@@ -27,8 +27,13 @@ async function setUp(onLoss: OnLoss = 'wait') {
   };
   for (const id of ['h1', 'h2', 'h3']) await describe(id, { boot_id: 'first' });
   new RebootLoop(cluster.options).start();
-  const ask = async (action: PlanRebootRequest['action'], ref: string): Promise<string[]> => {
-    const { warnings } = await servePlanReboot(cluster.options, { ref, action, time: millisToNanos(15 * MINUTE) });
+  const ask = async (action: PlanRebootRequest['action'], ref: string, force = false): Promise<string[]> => {
+    const { warnings } = await servePlanReboot(cluster.options, {
+      ref,
+      action,
+      time: millisToNanos(15 * MINUTE),
+      force,
+    });
     await cluster.settle(1_000);
     return warnings;
   };
@@ -177,4 +182,38 @@ test('reboot: a service that stops first and crashes on other nodes returns, and
       });
     await cluster.settle(1_000);
   }
+});
+
+async function setUpGroup() {
+  const world = await setUp();
+  const member = (at: number, image = 'app:1'): SpecOverrides => ({
+    image,
+    mounts: [`data${at}`],
+    constraints: [`node.hostname==h${at}`],
+    quorum: { group: 'db' },
+  });
+  await world.cluster.deployAll({ db1: member(1), db2: member(2), db3: member(3) });
+  await world.cluster.settle(MINUTE);
+  return { ...world, member };
+}
+
+test('reboot: waits for a quorum member on another node, unless it is forced', async () => {
+  const { cluster, ask, rebootOf } = await setUpGroup();
+  await cluster.setDown('h3');
+  await ask('begin', 'h1');
+  assert.equal(rebootOf('h1')?.state, 'preparing');
+  assert.match(rebootOf('h1')?.waits_for ?? '', /quorum member db3\.1, which is down\. .* --force/);
+  await ask('begin', 'h1', true);
+  assert.equal(rebootOf('h1')?.state, 'prepared');
+});
+
+test('reboot: no update stops a quorum member while the host of another may go', async () => {
+  const { cluster, ask, rebootOf, member } = await setUpGroup();
+  await ask('begin', 'h1');
+  assert.equal(rebootOf('h1')?.state, 'prepared');
+  const old = cluster.task('db2');
+  await cluster.deploy('db2', member(2, 'app:2'));
+  assert.equal(cluster.view.tasks.get(old.id)?.awaited_member?.name, 'db1.1');
+  await ask('cancel', 'h1');
+  assert.equal(cluster.view.tasks.get(old.id)?.status.state, 'shutdown');
 });

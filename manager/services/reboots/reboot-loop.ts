@@ -11,10 +11,11 @@ import { inSlices } from '../../../lib/slices.js';
 import type { Reboot } from '../../../proto/gen/swarm/v1/Reboot.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
+import { writeLocks } from '../../rules/disruption/budget.js';
 import type { Watches } from '../../store/watches.js';
 import { planMoves } from '../rebalance/plan.js';
 import { askToMove, byName, isReplicated } from '../rebalance/rebalance.js';
-import { progressOf, type Progress } from './decide.js';
+import { decideNodeStop, progressOf, type Progress } from './decide.js';
 import { withReboot } from './requests.js';
 import { hasOtherPlace } from './services.js';
 
@@ -62,9 +63,14 @@ export class RebootLoop extends KeyedLoop {
 
   /** A node that has changed meanwhile is left to the next look. */
   #replace(node: Node, reboot: Reboot | null): Promise<void> {
-    return this.options.store.update((view) =>
-      view.nodes.get(node.id)?.version.index === node.version.index ? [withReboot(node, reboot)] : [],
-    );
+    const { store, clock } = this.options;
+    return store.update((view) => {
+      if (view.nodes.get(node.id)?.version.index !== node.version.index) return [];
+      if (reboot?.state !== 'prepared') return [withReboot(node, reboot)];
+      // Another loop may just have stopped a member elsewhere.
+      const decision = decideNodeStop(view, node, clock.now());
+      return decision.awaited ? [] : [withReboot(node, reboot), ...writeLocks(decision)];
+    });
   }
 
   async #moveTasks(nodeId: string): Promise<void> {

@@ -24,7 +24,7 @@ export interface RebootOptions {
 /** Throws NOT_FOUND, AMBIGUOUS, INVALID_FIELD, NODE_TOO_OLD and REBOOT_UNDER_WAY. */
 export async function servePlanReboot(
   { store, clock }: RebootOptions,
-  { ref, action, time }: PlanRebootRequest,
+  { ref, action, time, force = false }: PlanRebootRequest,
 ): Promise<PlanRebootResponse> {
   if (action === 'preview') {
     const node = resolveNode(store.view, ref);
@@ -38,7 +38,7 @@ export async function servePlanReboot(
   }
   await store.update((view) => {
     const node = resolveNode(view, ref);
-    if (action === 'begin') return beginning(view, node, clock.now() + nanosToMillis(time));
+    if (action === 'begin') return beginning(view, node, clock.now() + nanosToMillis(time), force);
     return node.reboot ? [withReboot(node, null)] : [];
   });
   return { warnings: [], downtimes: [] };
@@ -50,9 +50,12 @@ export const withReboot = (node: Node, reboot: Reboot | null): StoreChange => ({
   object: { ...node, reboot },
 });
 
-function beginning(view: StoreView, node: Node, end: Millis): StoreChange[] {
+function beginning(view: StoreView, node: Node, end: Millis, force: boolean): StoreChange[] {
   const until = rfc3339(end);
-  if (node.reboot) return [withReboot(node, { ...node.reboot, until })];
+  if (node.reboot) {
+    const { force: _, ...begun } = node.reboot;
+    return [withReboot(node, { ...begun, until, ...(force && { force }) })];
+  }
   const other = rebootingNode(view);
   if (other?.reboot) {
     const how = rebootText(other.reboot, other.status.state === 'ready');
@@ -69,6 +72,7 @@ function beginning(view: StoreView, node: Node, end: Millis): StoreChange[] {
       servedBy(view, node).map((service) => [service.id, servingTasks(view, service).length]),
     ),
     had_proxy: proxy?.state === 'serving',
+    ...(force && { force }),
   };
   // Of two requests for different nodes, the second then fails its version check, and decides again.
   const cluster = view.cluster();

@@ -19,6 +19,7 @@ const BY_KEY: readonly [RegExp, readonly unknown[]][] = [
   [/\.[ug]id$/, ['0', '1000']],
   [/\.capabilities$/, ['gpu']],
   [/\.x-autoscale\.max$/, [2, 3]],
+  [/\.x-quorum$/, ['a', 'b']],
   [/\.x-backup\.to$/, [VAULT]],
   [/\.x-backup\.max_log_size$/, ['1G', '2G']],
   [/\.x-backup\.service$/, ['db']],

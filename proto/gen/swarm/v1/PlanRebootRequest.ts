@@ -24,10 +24,13 @@ export interface PlanRebootRequestInput {
   'ref'?: (string);
   'action'?: (_swarm_v1_PlanRebootRequest_ActionInput);
   'time'?: (number | string | Long);
+  'force'?: (boolean);
+  '_force'?: "force";
 }
 
 export interface PlanRebootRequest {
   'ref': (string);
   'action': (_swarm_v1_PlanRebootRequest_Action);
   'time': (number);
+  'force'?: (boolean);
 }

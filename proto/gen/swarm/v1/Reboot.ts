@@ -26,6 +26,8 @@ export interface RebootInput {
   'boot_id'?: (string);
   'services'?: ({[key: string]: number});
   'had_proxy'?: (boolean);
+  'force'?: (boolean);
+  '_force'?: "force";
 }
 
 export interface Reboot {
@@ -35,4 +37,5 @@ export interface Reboot {
   'boot_id': (string);
   'services': ({[key: string]: number});
   'had_proxy': (boolean);
+  'force'?: (boolean);
 }

@@ -10,6 +10,7 @@ import type { NetworkAttachmentInput as _swarm_v1_NetworkAttachmentInput, Networ
 import type { ConfinementInput as _swarm_v1_ConfinementInput, Confinement as _swarm_v1_Confinement } from '../../swarm/v1/Confinement.js';
 import type { RunInput as _swarm_v1_RunInput, Run as _swarm_v1_Run } from '../../swarm/v1/Run.js';
 import type { OwnerTaskInput as _swarm_v1_OwnerTaskInput, OwnerTask as _swarm_v1_OwnerTask } from '../../swarm/v1/OwnerTask.js';
+import type { MemberWaitInput as _swarm_v1_MemberWaitInput, MemberWait as _swarm_v1_MemberWait } from '../../swarm/v1/MemberWait.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/objects.proto
@@ -123,6 +124,7 @@ export interface TaskInput {
   'oom_killed_at'?: (string);
   'checks_ports'?: (boolean);
   'quick_checks'?: (_swarm_v1_Task_QuickChecksInput);
+  'awaited_member'?: (_swarm_v1_MemberWaitInput | null);
   'data_epoch'?: (number | string | Long);
   '_stop_grace_period'?: "stop_grace_period";
 }
@@ -169,5 +171,6 @@ export interface Task {
   'oom_killed_at': (string);
   'checks_ports': (boolean);
   'quick_checks': (_swarm_v1_Task_QuickChecks);
+  'awaited_member': (_swarm_v1_MemberWait | null);
   'data_epoch': (number);
 }

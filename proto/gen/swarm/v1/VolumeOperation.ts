@@ -88,6 +88,8 @@ export interface VolumeOperationInput {
   'promotion'?: (_swarm_v1_VolumeOperation_PromotionInput);
   'warnings'?: (string)[];
   'forced'?: (boolean);
+  'ignores_quorum'?: (boolean);
+  '_ignores_quorum'?: "ignores_quorum";
 }
 
 export interface VolumeOperation {
@@ -114,4 +116,5 @@ export interface VolumeOperation {
   'promotion': (_swarm_v1_VolumeOperation_Promotion);
   'warnings': (string)[];
   'forced': (boolean);
+  'ignores_quorum'?: (boolean);
 }

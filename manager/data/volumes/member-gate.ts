@@ -1,0 +1,50 @@
+/** Keeps a move from stopping a member of a clustered store while another one is unavailable. */
+import type { Millis } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
+import { formatWait } from '../../../lib/format.js';
+import { limits } from '../../../lib/limits.js';
+import { describeMemberWait, explainMemberWait, FORCE_MOVE } from '../../../model/disruption/member-wait.js';
+import { decideStop, writeLocks, type StopDecision } from '../../rules/disruption/budget.js';
+import { tasksOn } from '../../rules/volumes/find.js';
+import type { StoreChange } from '../../store/types.js';
+import type { HoldGate, Run } from './run.js';
+
+/** No commit reports that a member has run for long enough. */
+const LOOK_AGAIN: Millis = 1_000;
+
+export class MemberGate implements HoldGate {
+  readonly #run: Run;
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** Returns whether it had to wait. Throws MOVE_REFUSED in the end, since a move keeps backups of its volumes waiting. */
+  async wait(): Promise<boolean> {
+    const run = this.#run;
+    const end = run.clock.monotonic() + limits.member_wait_ms;
+    let told = '';
+    for (let { awaited } = this.#decide(); awaited; { awaited } = this.#decide()) {
+      if (run.clock.monotonic() >= end) {
+        const why = `it has waited ${formatWait(limits.member_wait_ms)} for ${describeMemberWait(awaited)}. ${FORCE_MOVE}`;
+        throw swarmError('MOVE_REFUSED', { name: run.volume.name, why });
+      }
+      const step = `waiting for ${explainMemberWait(awaited, FORCE_MOVE)}`;
+      if (step !== told) run.report({ step });
+      told = step;
+      await run.until(() => false, LOOK_AGAIN);
+    }
+    return told !== '';
+  }
+
+  admit(): StoreChange[] | undefined {
+    const decision = this.#decide();
+    return decision.awaited ? undefined : writeLocks(decision);
+  }
+
+  #decide(): StopDecision {
+    const { view, clock, volume, volumes } = this.#run;
+    const isForced = view.volumes.get(volume.id)?.operation?.ignores_quorum === true;
+    return decideStop({ view, now: clock.now() }, isForced ? [] : volumes.flatMap((each) => tasksOn(view, each)));
+  }
+}

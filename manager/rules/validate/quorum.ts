@@ -1,0 +1,11 @@
+import { GROUP_NAME_FORM, isGroupName } from '../../../model/disruption/members.js';
+import type { ServiceSpec } from '../../../proto/types.js';
+import { invalid, problem } from './problem.js';
+
+export function checkQuorum({ quorum, mode }: ServiceSpec): void {
+  if (!quorum?.group) return;
+  if (!isGroupName(quorum.group)) throw invalid('quorum group', quorum.group, GROUP_NAME_FORM);
+  if (quorum.disabled) throw problem('a service cannot both name a quorum group and opt out of one');
+  // A global service has no task on a drained node, so nothing would show that a member is missing.
+  if (!mode.replicated) throw problem('only a replicated service can be a member of a quorum group (x-quorum)');
+}

@@ -1,0 +1,68 @@
+/**
+ * The one way in which an update, a rollback, a drain or a rebalance stops a task that serves. A member of a clustered
+ * store waits here while another one is unavailable, and `Task.awaited_member` tells users so. Pure.
+ */
+import { rfc3339 } from '../../../lib/clock.js';
+import {
+  listGroupServices,
+  listMembers,
+  type QuorumMember,
+  type UnavailableMember,
+} from '../../../model/disruption/availability.js';
+import { findMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
+import { QUORUM_LEVEL } from '../../../model/features/table.js';
+import type { TaskError } from '../../../model/reasons.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { decideStop } from '../../rules/disruption/budget.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
+import type { Moment, Plan } from '../../rules/tasks/plan.js';
+import { peerTasksOf } from '../../rules/tasks/pods.js';
+
+/** Returns false if the task must keep running for now. `why` is the reason in `service ps`. */
+export function stopVoluntarily(plan: Plan, task: Task, why?: TaskError): boolean {
+  const { awaited, locks } = decideStop(plan, [task], plan.stopping);
+  if (awaited) {
+    noteWait(plan, task, awaited);
+    return false;
+  }
+  // The locks come first, since a transaction that is too long loses its end.
+  for (const lock of locks) if (lock.id !== task.id) plan.lock(lock);
+  plan.desire(task, 'shutdown', why);
+  if (!task.owner_task) for (const { id } of peerTasksOf(task, plan.view)) plan.stopping.add(id);
+  return true;
+}
+
+/** For a task whose turn has not come: tells users if another member is the reason. */
+export function noteMemberWait(plan: Plan, task: Task): void {
+  const { awaited } = decideStop(plan, [task], plan.stopping);
+  if (awaited) noteWait(plan, task, awaited);
+}
+
+function noteWait(plan: Plan, task: Task, { name, service, state, availableAt }: UnavailableMember): void {
+  plan.heeded.push(service.spec.name);
+  if (availableAt !== undefined) plan.wake(availableAt);
+  if (clusterLevel(plan.view) < QUORUM_LEVEL) return;
+  const since = task.awaited_member?.name === name ? task.awaited_member.since : rfc3339(plan.now);
+  plan.awaitMember(task, { name, service: service.spec.name, state, since });
+}
+
+/** Call it after a decision without changes, since only that has looked at all tasks. */
+export function clearEndedWaits(plan: Plan, service: Service): void {
+  for (const task of plan.view.tasks.byService(service.id))
+    if (task.awaited_member && isWanted(task) && !plan.waiting.has(task.id) && !plan.full) plan.awaitMember(task, null);
+}
+
+/**
+ * Whether the update of a dependency waits for the group, while the dependent itself is an unavailable member of that.
+ * Each would wait for the other for ever, so the dependent goes first.
+ */
+export function awaitsDependent({ view, now }: Moment, dependency: Service, dependent: Service): boolean {
+  if (!dependent.spec.quorum?.group || !findMemberWait(view.tasks.byService(dependency.id))) return false;
+  if (!listGroupServices(view, dependent).some(({ id }) => id === dependency.id)) return false;
+  const needsNewVersion = ({ name, state, task }: QuorumMember): boolean =>
+    state !== 'available' && (isMemberBroken({ name, state }) || task?.status.state === 'new');
+  return listMembers(view, dependent, now).some(
+    (member) => member.service.id === dependent.id && needsNewVersion(member),
+  );
+}

@@ -1,0 +1,138 @@
+/** Which members of a clustered store are available, and so whether another one may stop. Pure. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { groupBy } from '../../lib/group-by.js';
+import { naturalOrder } from '../../lib/human.js';
+import { limits } from '../../lib/limits.js';
+import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
+import type { Node, Service, Task } from '../../proto/types.js';
+import { nodeReason, taskReason } from '../reasons.js';
+import { isPortOverdue, runsReady } from '../task/readiness.js';
+import { isTerminal, isWanted } from '../task/state.js';
+import { volumesUsedBy, type VolumeLookup } from '../volume/binding.js';
+import { findQuorumGroup } from './members.js';
+
+/** The parts of the store that these rules read. */
+export interface MemberLookup extends VolumeLookup {
+  readonly nodes: { get(id: string): Node | undefined };
+  readonly services: { get(id: string): Service | undefined; values(): Iterable<Service> };
+  readonly tasks: { byService(serviceId: string): Iterable<Task> };
+}
+
+/** One slot of a service in a quorum group. */
+export interface QuorumMember {
+  /** Such as "etcd.2". */
+  name: string;
+  service: Service;
+  slot: number;
+  /** The task that serves, or else the newest wanted one. */
+  task: Task | undefined;
+  state: 'available' | MemberWait['state'];
+  /** Set if it lacks nothing but time to be available. */
+  availableAt?: Millis;
+}
+
+export type UnavailableMember = QuorumMember & { state: MemberWait['state'] };
+
+type MemberStatus = Pick<QuorumMember, 'state' | 'availableAt'>;
+
+/** Users must act on the first three, so they are reported first. */
+const SEVERITY: readonly MemberWait['state'][] = ['down', 'stopped', 'not_ready', 'stopping', 'starting'];
+
+/** Returns all members of the service's group, by name. None: the service is in no group. */
+export function listMembers(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
+  return listGroupServices(view, service).flatMap((each) => listSlots(view, each, now));
+}
+
+/** Returns the services of the service's group, by name. */
+export function listGroupServices(view: MemberLookup, service: Service): Service[] {
+  const group = findQuorumGroup(service.spec, view.cluster());
+  if (!group) return [];
+  if (!service.spec.quorum?.group) return [service];
+  return [...view.services.values()]
+    .filter(({ spec }) => spec.quorum?.group && findQuorumGroup(spec, view.cluster())?.key === group.key)
+    .sort((a, b) => naturalOrder(a.spec.name, b.spec.name));
+}
+
+/**
+ * Returns a member that forbids stopping these tasks together. Undefined: they may stop. A task that does not serve may
+ * always stop, or no fix could reach a broken store. `stopping`: ids of tasks whose stop is decided, but not stored yet.
+ */
+export function findUnavailableMember(
+  view: MemberLookup,
+  tasks: readonly Task[],
+  now: Millis,
+  stopping: ReadonlySet<string> = new Set(),
+): UnavailableMember | undefined {
+  const serving = tasks.filter((task) => servesAsMember(task, view));
+  const isOther = ({ service, slot }: QuorumMember): boolean =>
+    !serving.some((task) => task.service_id === service.id && task.slot === slot);
+  return [...new Set(serving.flatMap(({ service_id }) => view.services.get(service_id) ?? []))]
+    .flatMap((service) => listMembers(view, service, now))
+    .filter(isOther)
+    .map((member): QuorumMember => (stopping.has(member.task?.id ?? '') ? { ...member, state: 'stopping' } : member))
+    .filter((member): member is UnavailableMember => member.state !== 'available')
+    .sort((a, b) => SEVERITY.indexOf(a.state) - SEVERITY.indexOf(b.state))[0];
+}
+
+/** Whether the store may count on the task, so that its stop would cost a member. */
+export function servesAsMember(task: Task, view: Pick<MemberLookup, 'nodes'>): boolean {
+  if (!isWanted(task) || task.canary || !runsReady(task) || task.status.withdrawn) return false;
+  return !isOnLostNode(task, view);
+}
+
+const isOnLostNode = ({ node_id }: Task, { nodes }: Pick<MemberLookup, 'nodes'>): boolean =>
+  node_id !== '' && (nodes.get(node_id)?.status.state ?? 'down') === 'down';
+
+function listSlots(view: MemberLookup, service: Service, now: Millis): QuorumMember[] {
+  const all = [...view.tasks.byService(service.id)].filter(({ canary }) => !canary);
+  const bySlot = groupBy(all, ({ slot }) => slot);
+  // After a scale-down, the slots that are left may have gaps.
+  const slots = new Set(all.filter(isWanted).map(({ slot }) => slot));
+  for (let slot = 1; slots.size < (service.spec.mode.replicated?.replicas ?? 0); slot++) slots.add(slot);
+  return [...slots]
+    .sort((a, b) => a - b)
+    .map((slot) => {
+      const tasks = bySlot.get(slot) ?? [];
+      const task = tasks.find((each) => servesAsMember(each, view)) ?? tasks.findLast(isWanted);
+      const status: MemberStatus = service.stopped ? { state: 'stopped' } : assessSlot(view, task, tasks, now);
+      return { name: `${service.spec.name}.${slot}`, service, slot, task, ...status };
+    });
+}
+
+function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly Task[], now: Millis): MemberStatus {
+  if (!task) return { state: 'down' };
+  const node = view.nodes.get(task.node_id);
+  // Right after a boot, the status of a task may still be that from before it.
+  if (node?.reboot && node.reboot.state !== 'preparing') return { state: 'stopping' };
+  if (isOnLostNode(task, view)) return { state: 'down' };
+  const isStopping = (other: Task): boolean =>
+    !isWanted(other) && other.status.state === 'running' && !isOnLostNode(other, view);
+  if (tasks.some(isStopping)) return { state: 'stopping' };
+  if (!node || !servesAsMember(task, view)) return { state: assessIdleTask(task) };
+  if (volumesUsedBy(task, view).some(({ hold }) => hold) || isOwnerStopping(task, view)) return { state: 'stopping' };
+  if (node.status.state !== 'ready' || nodeReason(node.status) === 'unreachable') return { state: 'not_ready' };
+  if (task.status.unheard) return { state: 'starting' };
+  const warmUp = hasCheck(task) ? limits.member_checked_ms : limits.member_unchecked_ms;
+  const age = now - parseTime(task.running_since);
+  // A start that lies far in the future means that the clock was set back.
+  if (!(Math.abs(age) < warmUp)) return { state: 'available' };
+  return { state: task.crashes > 0 ? 'not_ready' : 'starting', availableAt: now + warmUp - age };
+}
+
+function assessIdleTask(task: Task): MemberWait['state'] {
+  const { state, err } = task.status;
+  if (state === 'pending' && err !== '') return taskReason(task.status) === 'volume_held' ? 'stopping' : 'down';
+  return state === 'running' || isTerminal(state) || task.crashes > 0 || isPortOverdue(task) ? 'not_ready' : 'starting';
+}
+
+/** A task ends with the one whose network it shares. */
+function isOwnerStopping({ owner_task: owner, spec }: Task, view: MemberLookup): boolean {
+  if (!owner) return false;
+  const service = [...view.services.values()].find((each) => each.spec.name === spec.network_owner);
+  return ![...view.tasks.byService(service?.id ?? '')].some((task) => task.id === owner.id && isWanted(task));
+}
+
+/** Managers do not know the health check of an image. */
+function hasCheck({ spec: { ready, container_spec: container } }: Task): boolean {
+  return ready !== null || (container.healthcheck?.test[0] ?? 'NONE') !== 'NONE';
+}
