@@ -99,6 +99,7 @@ const OMITTED_AT_ZERO = new Set([
   'log_requests',
   'strip_path',
   'hold_off',
+  'order_unset',
   'retry',
   'oom_kills',
 ]);
@@ -135,7 +136,6 @@ const NEVER_SHOWN = new Set([
   'write_records',
   'oom_killed_at',
   'host_reachable',
-  'order_unset',
   'presence',
   'lost_images',
   'unsurveyed_nodes',

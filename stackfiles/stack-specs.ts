@@ -1,7 +1,7 @@
 /**
  * What the files of a stack request from the cluster. `convert`, `plan` and the stack commands share this interface.
  */
-import type { Rollout } from '../model/service/update-order.js';
+import type { Rollout } from '../model/disruption/default-order.js';
 import type { DriverInput } from '../proto/gen/swarm/v1/Driver.js';
 import type { NetworkSpecInput } from '../proto/gen/swarm/v1/NetworkSpec.js';
 import type { ServiceSpecInput } from '../proto/gen/swarm/v1/ServiceSpec.js';

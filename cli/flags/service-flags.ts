@@ -112,9 +112,10 @@ function rolloutFlags(which: keyof typeof ROLLOUTS): Flag<Draft>[] {
     ),
     text(
       `--${which}-order <string>`,
-      `${says.order} ("start-first", "stop-first") (default "stop-first") (in new swarms "start-first" with a route and no writable mount)`,
+      `${says.order} ("start-first", "stop-first") (default "stop-first") (in new swarms "start-first" if it is stateless, with a route, or a port and a check)`,
       (draft, value, flag) => {
-        rollout(draft, which).order = parseWord(flag, value, ['stop_first', 'start_first']);
+        const order = parseWord(flag, value, ['stop_first', 'start_first']);
+        Object.assign(rollout(draft, which), { order, order_unset: false });
       },
     ),
     text(`--${which}-parallelism <uint>`, `${says.parallelism} (default 1)`, (draft, value, flag) => {

@@ -15,6 +15,8 @@ export const projectFiles = {
   fileset_parts_max: 2,
   /** Mounted files and folders of one service. */
   project_mounts_max: 100,
+  /** A deploy searches mounted files and folders up to this size for the addresses of other services. */
+  project_settings_bytes_max: 256 * 1024,
   /** Managers keep a fileset that nothing refers to for this long, since a deploy uploads before it stores a revision. */
   fileset_keep_ms: 3600_000,
   /** A manager that lacks a fileset asks the others this often. */

@@ -13,10 +13,10 @@ import { isOnTrial } from '../service/canary.js';
 import { isJob } from '../service/mode.js';
 import { apparentState, runsReady } from '../task/readiness.js';
 import { assessCanaries } from './canaries.js';
-import { nextSteps, stepsAfterPull } from './paused.js';
 import { assessJob } from './job.js';
 import { awaitedVolumes, isLost, loopOf, slotOf, waitsFor, type Observed, type Verdict } from './observed.js';
 import { pauseOf } from './pause.js';
+import { adviseOnPausedUpdate } from './paused.js';
 import { assessStop } from './stop.js';
 
 /**
@@ -190,7 +190,7 @@ interface UpdateJudgement {
 }
 
 function judgeUpdate(service: Service, tasks: readonly Task[]): UpdateJudgement {
-  const steps = (): string => stepsAfterPull(service, tasks) ?? nextSteps(service) ?? '';
+  const steps = (): string => adviseOnPausedUpdate(service, tasks) ?? '';
   const { update_status: status } = service;
   const idle = { busy: false, failed: false, rollingBack: false, rolledBack: false, message: status?.message ?? '' };
   switch (status?.state) {

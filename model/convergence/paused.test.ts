@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { UpdateStatusInput } from '../../proto/gen/swarm/v1/UpdateStatus.js';
 import { makeService, makeTask } from '../../proto/objects.js';
-import { nextSteps, stepsAfterPull, wayBack } from './paused.js';
+import { adviseOnPausedUpdate, nextSteps, wayBack } from './paused.js';
 
 const steps = (update_status: UpdateStatusInput, previous_spec: object | null = {}) =>
   nextSteps(makeService({ spec: { name: 'web' }, previous_spec, update_status }));
@@ -44,7 +44,9 @@ test('after a deploy, the way back is that of the stack, and never the rollback 
 test('only a pull that has failed during the update replaces the advice to correct the service', () => {
   const service = makeService({ update_status: { state: 'paused', started_at: '2026-01-02' } });
   const after = (created_at: string) =>
-    stepsAfterPull(service, [makeTask({ created_at, status: { state: 'rejected', reason_code: 'login_refused' } })]);
+    adviseOnPausedUpdate(service, [
+      makeTask({ created_at, status: { state: 'rejected', reason_code: 'login_refused' } }),
+    ]);
   assert.match(after('2026-01-03') ?? '', /"docker login"/);
-  assert.equal(after('2026-01-01'), undefined);
+  assert.match(after('2026-01-01') ?? '', /^Use "swarm service ps/);
 });

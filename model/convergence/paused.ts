@@ -1,6 +1,7 @@
 /** Tells users what they can do about a paused update. */
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { Service, Task } from '../../proto/types.js';
+import { adviseOnOverlap } from '../disruption/overlap.js';
 import { pullRemedy } from '../image/pull-failure.js';
 import { STACK_LABEL } from '../labels.js';
 import { updateReason } from '../reasons.js';
@@ -48,8 +49,15 @@ export function nextSteps(service: Service, to?: number): string | undefined {
   return `${why}, and ${back ?? `"swarm service update ${name}" to try again`}`;
 }
 
+/** The same as `nextSteps`, with what the tasks tell about the cause. */
+export function adviseOnPausedUpdate(service: Service, tasks: readonly Task[], to?: number): string | undefined {
+  const steps = stepsAfterPull(service, tasks) ?? nextSteps(service, to);
+  const overlap = adviseOnOverlap(service, tasks);
+  return steps && overlap ? `${steps}. ${overlap}` : steps;
+}
+
 /** Returns the remedy if a failed pull has paused the update. The specification then needs no correction. */
-export function stepsAfterPull(service: Service, tasks: Iterable<Task>): string | undefined {
+function stepsAfterPull(service: Service, tasks: Iterable<Task>): string | undefined {
   const since = service.update_status?.started_at ?? '';
   const [remedy] = [...tasks].flatMap((task) => (task.created_at >= since && pullRemedy(task)) || []);
   if (remedy === undefined) return undefined;

@@ -3,10 +3,10 @@ import { millisToNanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceSpec } from '../../proto/types.js';
-import { hasDefault } from '../defaults.js';
+import { LATEST_DEFAULTS } from '../defaults.js';
 import { leadsToTasks } from '../route/ports.js';
 import { healthRounds } from '../service/monitor.js';
-import { suitsStartFirst } from '../service/update-order.js';
+import { suitsStartFirst } from './default-order.js';
 import { assessDisruption, isDowntime, type DisruptionFacts, type DisruptiveAction } from './disruption.js';
 import { looksClustered } from './members.js';
 import { findState, type DisruptionReason } from './order.js';
@@ -119,8 +119,10 @@ function chooseOrderRemedy(
   code: DisruptionReason['code'],
   { cluster }: DowntimeFacts,
 ): DowntimeRemedy {
-  if (code === 'default' && suitsStartFirst(spec) && cluster && !hasDefault(cluster, 'routed_start_first'))
-    return 'latest_defaults';
+  if (code === 'default' && cluster && !suitsStartFirst(spec, { cluster })) {
+    const latest = { spec: { ...cluster.spec, defaults: LATEST_DEFAULTS } };
+    if (suitsStartFirst(spec, { cluster: latest })) return 'latest_defaults';
+  }
   // Without a check, the old task would stop as soon as the new process exists.
   const isChecked =
     spec.routes.some(leadsToTasks) || Boolean(spec.task_template.ready ?? healthRounds(spec.task_template));

@@ -43,8 +43,8 @@ export interface TaskOrder {
 export function decideOrder(spec: ServiceSpec, action: ReplacingAction, facts: OrderFacts): TaskOrder {
   if (facts.exclusion) return { isStartFirst: false, reason: facts.exclusion };
   const config = action === 'rollback' ? spec.rollback_config : spec.update_config;
-  if (config && !config.order_unset)
-    return { isStartFirst: config.order === 'start_first', reason: { code: 'configured' } };
+  const isStartFirst = config?.order === 'start_first';
+  if (isStartFirst || config?.order_unset === false) return { isStartFirst, reason: { code: 'configured' } };
   const state = findState(spec, facts);
   // Two tasks of one version may overlap. For two versions, the swarm's defaults have decided when they were stored.
   return { isStartFirst: !state && action === 'move', reason: state ?? { code: 'default' } };

@@ -3,7 +3,7 @@ import { parseTime } from '../../lib/clock.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Service, ServiceRevision, StackRevision, Task } from '../../proto/types.js';
-import { nextSteps, stepsAfterPull } from '../convergence/paused.js';
+import { adviseOnPausedUpdate } from '../convergence/paused.js';
 import { taskReason } from '../reasons.js';
 import { isAutomaticRollback } from '../revision/automatic.js';
 import { hasTasks, isUnderWay, rollbackTarget, titleOf } from '../revision/stack-history.js';
@@ -29,8 +29,7 @@ export function updatePaused({ service }: ServiceState, facts: Facts): Finding |
     detail: status.message,
     since: parseTime(service.updated_at),
     advice:
-      stepsAfterPull(service, facts.view.tasks.byService(service.id)) ??
-      nextSteps(service, fartherBack(service, facts)) ??
+      adviseOnPausedUpdate(service, [...facts.view.tasks.byService(service.id)], fartherBack(service, facts)) ??
       seeWhy(service),
   };
 }

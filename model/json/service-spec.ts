@@ -1,6 +1,6 @@
 /** Reads service specifications from clients of the Docker API. */
 import { fromApiJson, unfit } from '../../proto/api-json-read.js';
-import { makeDnsConfig } from '../../proto/blank.js';
+import { makeDnsConfig, makeUpdateConfig } from '../../proto/blank.js';
 import type { ContainerSpecInput } from '../../proto/gen/swarm/v1/ContainerSpec.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
@@ -108,6 +108,7 @@ export function withOwnFields(asked: ServiceSpecInput, stored: ServiceSpec): Ser
   const container = asked.task_template?.container_spec ?? {};
   return {
     ...kept(asked, stored, OWN_OF_SERVICE),
+    ...(keepsUnsetOrder(asked, stored) && { update_config: stored.update_config }),
     // A policy ends with its mount.
     volumes: asked.volumes ?? mountedOnly(stored.volumes, makeServiceSpec(asked).task_template),
     ...(asked.endpoint_spec && {
@@ -122,6 +123,10 @@ export function withOwnFields(asked: ServiceSpecInput, stored: ServiceSpec): Ser
     },
   };
 }
+
+/** Docker's clients read an unset order as stop-first, and send that back. */
+const keepsUnsetOrder = ({ update_config: asked }: ServiceSpecInput, stored: ServiceSpec): boolean =>
+  Boolean(asked) && sameMessage(makeUpdateConfig({ ...asked, order_unset: true }), stored.update_config);
 
 function kept<Input extends object, Key extends keyof Input>(
   asked: Input,

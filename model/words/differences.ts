@@ -29,7 +29,15 @@ export const describeDifference = ({ key, old, new: next }: Difference): string 
 export function serviceDifferences(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
   const ofTasks = taskDifferences(old && old.task_template, next.task_template);
   const rest = (spec: ServiceSpec | null): object => ({ ...spec, name: '', task_template: null });
-  return orRaw([...ofTasks, ...differences(service, old, next)], rest(old), rest(next));
+  const worded = [...ofTasks, ...differences(service, old, next)];
+  return orRaw(worded.length > 0 ? worded : compareOrderChoice(old, next), rest(old), rest(next));
+}
+
+/** Updates stop first by default, so to write that order changes only how tasks move. */
+function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
+  const [was, is] = [old, next].map((spec) => (spec?.update_config?.order_unset === false ? 'stop-first' : null));
+  const hasChanged = Boolean(old?.update_config?.order_unset) !== Boolean(next.update_config?.order_unset);
+  return hasChanged && was !== is ? [{ key: 'deploy.update_config.order', old: was ?? null, new: is ?? null }] : [];
 }
 
 function taskDifferences(old: TaskSpec | null, next: TaskSpec): Difference[] {

@@ -1,5 +1,5 @@
 /** Converts a project to specifications for the cluster, as docker/cli's cli/compose/convert does. */
-import { ROLLOUTS, type Rollout } from '../../model/service/update-order.js';
+import { ROLLOUTS, type Rollout } from '../../model/disruption/default-order.js';
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';

@@ -49,3 +49,57 @@ test('defaults: an upgraded swarm has none until it takes them', async () => {
   assert.equal(await ordersOf(ROUTE, '1.4'), BOTH, 'a swarm that is newer than the command');
   assert.throws(() => parseDefaults('--defaults', ''), /latest, 0\.16, 0\.17/);
 });
+
+const CHECK = 'healthcheck: {test: "wget -qO- http://localhost/"}';
+
+/** Returns the update settings of `api`, beside a service `front`. */
+async function completeApi(api: string, front: string, { defaults = '0.21', level = 20, rest = '' } = {}) {
+  const cluster = { getCluster: () => Promise.resolve(makeCluster({ spec: { defaults }, feature_level: level })) };
+  const context = { cluster, call: localCall(), clock: new SimClock(), random: new SeededRandom(1) };
+  const image = api.includes('image:') ? '' : 'image: api, ';
+  const text = `services:\n  api: {${image}${api}}\n  front: {image: nginx, ${front}}\n${rest}`;
+  const { services } = await withSwarmDefaults(context, convert(loadFiles({ 'a.yml': text }).project, 'shop'));
+  return services[0]?.update_config;
+}
+const startsFirst = async (...args: Parameters<typeof completeApi>) =>
+  (await completeApi(...args))?.order === 'start_first';
+
+test('defaults: a stateless service with a check starts first if others call it', async () => {
+  for (const front of [
+    'depends_on: [api]',
+    'environment: {BACKEND: "http://user:pw@api/v1"}',
+    'environment: {API_HOST: api}',
+    'command: [proxy, --to, "shop_api:8080"]',
+  ])
+    assert.ok(await startsFirst(CHECK, front), front);
+  assert.ok(await startsFirst(`${CHECK}, ports: ["8080:80"]`, ''));
+  assert.ok(await startsFirst('x-ready: {path: /up, port: 80}', 'depends_on: [api]'));
+  const rest = 'configs: {site: {content: "location / { proxy_pass http://api; }"}}';
+  assert.ok(await startsFirst(CHECK, 'configs: [site]', { rest }));
+  assert.ok(!(await startsFirst(CHECK, 'depends_on: [api]', { defaults: '0.19' })));
+});
+
+test('defaults: workers, singletons and services without a check stop first', async () => {
+  const called = 'environment: {BACKEND: "http://api"}';
+  for (const [api, front] of [
+    [CHECK, ''],
+    [CHECK, 'environment: {BACKEND: "https://api.example.com", ROLE: api, PREFIX: /api}'],
+    ['healthcheck: {test: "pgrep worker"}', 'depends_on: [api]'],
+    ['healthcheck: {disable: true}', called],
+    ['ports: ["8080:80"]', called],
+    [`${CHECK}, image: "redis:7"`, called],
+    [`${CHECK}, image: "rabbitmq:4-management"`, called],
+    [`${CHECK}, hostname: one`, called],
+    [`${CHECK}, volumes: ["/var/run/docker.sock:/var/run/docker.sock:ro"]`, called],
+    [`${CHECK}, deploy: {update_config: {order: stop-first}}`, called],
+  ] as const)
+    assert.ok(!(await startsFirst(api, front)), `${api}; ${front}`);
+});
+
+test('defaults: update settings record that they have no order, once all managers know the field', async () => {
+  const isUnset = async (settings: string, level = 20) =>
+    (await completeApi(`deploy: {update_config: {${settings}}}`, '', { level }))?.order_unset ?? false;
+  assert.equal(await isUnset('failure_action: rollback'), true);
+  assert.equal(await isUnset('order: stop-first'), false);
+  assert.equal(await isUnset('failure_action: rollback', 19), false);
+});

@@ -1,26 +1,22 @@
 /** Completes the services of a stack by the swarm's defaults, so that plans, histories and Docker's clients show them. */
 import { hasDefault } from '../../model/defaults.js';
-import { startingFirst } from '../../model/service/update-order.js';
+import { completeOrders, suitsStartFirst } from '../../model/disruption/default-order.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
+import type { Cluster } from '../../proto/types.js';
+import type { LocalFileset } from '../project-files/reader.js';
 import type { StackSpecs } from '../stack-specs.js';
+import { isCalledInStack } from './callers.js';
 import type { Context } from './context.js';
 
 export async function withSwarmDefaults(
-  { cluster, call }: Context<'getCluster'>,
+  { cluster: api, call }: Context<'getCluster'>,
   wanted: StackSpecs,
+  filesets: readonly LocalFileset[] = [],
 ): Promise<StackSpecs> {
-  const defaults = [
-    ['routed_start_first', withStartFirst],
-    ['migration_tries_once', withOneTry],
-  ] as const;
-  const relevant = defaults.filter(([, apply]) => apply(wanted).some((spec, at) => spec !== wanted.services[at]));
-  if (relevant.length === 0) return wanted;
-  const swarm = await cluster.getCluster({}, call);
-  return relevant.reduce(
-    (next, [name, apply]) => (hasDefault(swarm, name) ? { ...next, services: apply(next) } : next),
-    wanted,
-  );
+  const cluster = await api.getCluster({}, call);
+  const ordered = { ...wanted, services: await withDefaultOrders(wanted, cluster, filesets) };
+  return hasDefault(cluster, 'migration_tries_once') ? { ...ordered, services: withOneTry(ordered) } : ordered;
 }
 
 /** As in Compose. A second try may meet a schema that the first has half changed. */
@@ -31,14 +27,21 @@ const withOneTry = ({ services, retriedMigrations = [] }: StackSpecs): ServiceSp
       : spec,
   );
 
-function withStartFirst(wanted: StackSpecs): ServiceSpecInput[] {
-  const owners = new Set(wanted.services.map(({ task_template }) => task_template?.network_owner));
-  return wanted.services.map((spec) => {
-    const { name = '' } = spec;
-    const rollouts = owners.has(name) ? [] : startingFirst(makeServiceSpec(spec), wanted.chosenOrders?.[name] ?? []);
-    return rollouts.reduce(
-      (next, which) => ({ ...next, [which]: { parallelism: 1, ...spec[which], order: 'start_first' } }),
-      spec,
-    );
-  });
+async function withDefaultOrders(
+  wanted: StackSpecs,
+  cluster: Cluster,
+  filesets: readonly LocalFileset[],
+): Promise<ServiceSpecInput[]> {
+  const services = wanted.services.map((spec) => makeServiceSpec(spec));
+  const owners = new Set(services.map(({ task_template }) => task_template.network_owner));
+  const stack = { services, configs: wanted.configs, filesets };
+  const completed: ServiceSpecInput[] = [];
+  for (const [at, spec] of services.entries()) {
+    // Files are only read if the answer matters.
+    const dependsOnCallers = suitsStartFirst(spec, { cluster, isCalled: true }) && !suitsStartFirst(spec, { cluster });
+    const facts = { cluster, isCalled: dependsOnCallers && (await isCalledInStack(spec, stack)) };
+    const orders = owners.has(spec.name) ? {} : completeOrders(spec, wanted.chosenOrders?.[spec.name] ?? [], facts);
+    completed.push({ ...wanted.services[at], ...orders });
+  }
+  return completed;
 }

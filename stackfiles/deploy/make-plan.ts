@@ -63,7 +63,8 @@ export interface Planned {
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
   const { stack, prune, credentials } = request;
-  const completed = await withSwarmDefaults(context, await withFeasibleBackups(context, request.wanted));
+  const feasible = await withFeasibleBackups(context, request.wanted);
+  const completed = await withSwarmDefaults(context, feasible, request.files?.filesets);
   const history = await readHistory(context, stack);
   const { wanted, warnings: ofValues } = await withPresentValues(context, stack, completed);
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);

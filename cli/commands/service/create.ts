@@ -68,13 +68,13 @@ Examples:
       const draft = startDraft(emptySpec(image, args, options, app.io), app.io);
       applyFlags(command, createFlags, draft);
       settleCapabilities(draft);
-      await settleOrder(app, draft, command);
       settleFailureAction(draft, command);
       const { spec } = draft;
       if (options.replicas !== undefined) checkAutoscaled(spec);
       if (isJob(spec) && (spec.update_config ?? spec.rollback_config)) {
         throw swarmError('USAGE', { why: 'update and rollback configuration is not supported for jobs' });
       }
+      await settleOrder(app, draft, command);
       const context = contextOf(app);
       const isNamed = options.name !== undefined;
       if (!isNamed) spec.name = await defaultName(context, image); // warnings need it before the service is created

@@ -105,8 +105,8 @@ async function update(app: App, command: Command, ref: string, options: Options)
   if (isGiven(command, replicas)) checkAutoscaled(draft.spec);
   settleCapabilities(draft);
   settleVolumePolicies(draft.spec);
-  await settleOrder(app, draft, command, service.spec);
   settleFailureAction(draft, command, service.spec);
+  await settleOrder(app, draft, command, service.spec);
   const send = (spec: ServiceSpec, consent: DataConsent): Promise<Service> =>
     changeService(contextOf(app), service, spec, consent);
   const resolveImage = options.resolveImage && isGiven(command, image);

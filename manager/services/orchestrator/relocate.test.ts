@@ -415,3 +415,17 @@ test('a task that ends while its successor has no room is replaced on any node',
   assert.equal(serving(w).length, 1);
   assert.notEqual(serving(w)[0]?.node_id, 'n3');
 });
+
+test('drain: a read-only mount, and update settings without an order, leave no gap', async () => {
+  const mounts = [{ type: 'bind', source: '/etc/localtime', target: '/etc/localtime', read_only: true }] as const;
+  const least = async (spec: ServiceSpecInput): Promise<number> => {
+    const w = await world(1, spec);
+    await drain(w);
+    const [fewest] = await extremes(w, () => serving(w).length);
+    assert.deepEqual(on(w, 'n1'), []);
+    return fewest;
+  };
+  assert.equal(await least({ task_template: { container_spec: { image: 'web:1', mounts: [...mounts] } } }), 1);
+  assert.equal(await least({ update_config: { parallelism: 1, failure_action: 'rollback', order_unset: true } }), 1);
+  assert.equal(await least({ update_config: { parallelism: 1, order: 'stop_first' } }), 0);
+});

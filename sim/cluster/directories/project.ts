@@ -53,13 +53,13 @@ export interface Edits {
 export function drawSetup(dice: Dice): Setup {
   const managers = dice.chance(150) ? 3 : 1;
   const server = dice.chance(700) ? POSTGRES : UNKNOWN;
-  // Only the latest defaults protect a program that the product does not know.
+  // Only the defaults since 0.19 protect a program that the product does not know.
   const isUpgraded = server.isKnown && dice.chance(250);
   return {
     managers,
     server,
     hosts: Math.max(managers, dice.pick([1, 2, 2])),
-    defaults: isUpgraded ? dice.pick(DEFAULTS_VERSIONS.slice(0, -1)) : LATEST_DEFAULTS,
+    defaults: isUpgraded ? dice.pick(DEFAULTS_VERSIONS.filter((version) => version < '0.19')) : LATEST_DEFAULTS,
     storage: dice.pick(['volume', 'volume', 'fixed name', 'folder', 'folder']),
     isPinned: dice.chance(500),
     order: server.isKnown && dice.chance(200) ? 'start-first' : 'stop-first',

@@ -1,0 +1,32 @@
+/** Tells from the specifications of a stack whether one of its services calls another. Pure. */
+import type { ServiceSpec } from '../../proto/types.js';
+
+/** A check in the image does not count, since a specification does not show it. */
+export function hasCheck({ task_template: { ready, container_spec: container } }: ServiceSpec): boolean {
+  const [kind = 'NONE'] = container.healthcheck?.test ?? [];
+  return ready !== null || kind !== 'NONE';
+}
+
+const NETWORK_PROBE = /https?:\/\/|localhost|127\.0\.0\.1|\/dev\/tcp\/|\b(curl|wget|nc|grpc[-_]health[-_]probe)\b/;
+
+/** Whether its check connects to a port. That of a worker usually looks for a process or a file. */
+function probesPort({ task_template: { ready, container_spec: container } }: ServiceSpec): boolean {
+  const words = [...(ready?.command ?? []), ...(container.healthcheck?.test ?? [])];
+  return Boolean(ready?.path) || NETWORK_PROBE.test(words.join(' '));
+}
+
+/** Whether `caller` names the service as a host in its settings, or waits for it while the service has a port. */
+export function callsService(caller: ServiceSpec, service: ServiceSpec): boolean {
+  if (caller.name === service.name) return false;
+  const { env, command, args } = caller.task_template.container_spec;
+  const waits = caller.depends_on.some((each) => each.service === service.name);
+  return (waits && probesPort(service)) || namesHost([...env, ...command, ...args].join('\n'), service);
+}
+
+/** Whether the text has a name of the service in a URL, before a port, or as the value of a setting for a host. */
+export function namesHost(text: string, { name, task_template: { networks } }: ServiceSpec): boolean {
+  const names = [name, ...networks.flatMap(({ aliases }) => aliases)];
+  const host = `(?:tasks\\.)?(?:${names.map((each) => each.replace(/\W/g, '\\$&')).join('|')})`;
+  const before = `(?:://(?:[^\\s/@]*@)?|(?:host|hostname|addr|address|server|upstream|reverse_proxy)["']?[=: \\t]+["']?)`;
+  return new RegExp(`${before}${host}(?![\\w.-])|(?<![\\w./-])${host}:\\d{2,5}\\b`, 'i').test(text);
+}
