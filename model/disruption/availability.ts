@@ -6,6 +6,7 @@ import { limits } from '../../lib/limits.js';
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
 import type { Node, Service, Task } from '../../proto/types.js';
 import { nodeReason, taskReason } from '../reasons.js';
+import { hasCheck } from '../service/monitor.js';
 import { isPortOverdue, runsReady } from '../task/readiness.js';
 import { isTerminal, isWanted } from '../task/state.js';
 import { volumesUsedBy, type VolumeLookup } from '../volume/binding.js';
@@ -112,7 +113,7 @@ function assessSlot(view: MemberLookup, task: Task | undefined, tasks: readonly 
   if (volumesUsedBy(task, view).some(({ hold }) => hold) || isOwnerStopping(task, view)) return { state: 'stopping' };
   if (node.status.state !== 'ready' || nodeReason(node.status) === 'unreachable') return { state: 'not_ready' };
   if (task.status.unheard) return { state: 'starting' };
-  const warmUp = hasCheck(task) ? limits.member_checked_ms : limits.member_unchecked_ms;
+  const warmUp = hasCheck(task.spec) ? limits.member_checked_ms : limits.member_unchecked_ms;
   const age = now - parseTime(task.running_since);
   // A start that lies far in the future means that the clock was set back.
   if (!(Math.abs(age) < warmUp)) return { state: 'available' };
@@ -130,9 +131,4 @@ function isOwnerStopping({ owner_task: owner, spec }: Task, view: MemberLookup):
   if (!owner) return false;
   const service = [...view.services.values()].find((each) => each.spec.name === spec.network_owner);
   return ![...view.tasks.byService(service?.id ?? '')].some((task) => task.id === owner.id && isWanted(task));
-}
-
-/** Managers do not know the health check of an image. */
-function hasCheck({ spec: { ready, container_spec: container } }: Task): boolean {
-  return ready !== null || (container.healthcheck?.test[0] ?? 'NONE') !== 'NONE';
 }

@@ -1,12 +1,6 @@
 /** Tells from the specifications of a stack whether one of its services calls another. Pure. */
 import type { ServiceSpec } from '../../proto/types.js';
 
-/** A check in the image does not count, since a specification does not show it. */
-export function hasCheck({ task_template: { ready, container_spec: container } }: ServiceSpec): boolean {
-  const [kind = 'NONE'] = container.healthcheck?.test ?? [];
-  return ready !== null || kind !== 'NONE';
-}
-
 const NETWORK_PROBE = /https?:\/\/|localhost|127\.0\.0\.1|\/dev\/tcp\/|\b(curl|wget|nc|grpc[-_]health[-_]probe)\b/;
 
 /** Whether its check connects to a port. That of a worker usually looks for a process or a file. */

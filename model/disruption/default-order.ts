@@ -8,7 +8,7 @@ import { withoutDigest } from '../image/reference.js';
 import { mayBeReproducible } from '../project/mounts.js';
 import { leadsToTasks } from '../route/ports.js';
 import { withAllRoutes } from '../route/service-routes.js';
-import { hasCheck } from './callers.js';
+import { hasCheck } from '../service/monitor.js';
 import { findState } from './order.js';
 
 export const ROLLOUTS = ['update_config', 'rollback_config'] as const;
@@ -26,7 +26,12 @@ export function suitsStartFirst(spec: ServiceSpec, { cluster, isCalled = false }
   if (withAllRoutes(spec).routes.some(leadsToTasks)) return hasDefault(cluster, 'routed_start_first');
   const isPublished = (spec.endpoint_spec?.ports.length ?? 0) > 0;
   // Without a check, the new task would get connections before it listens.
-  return hasDefault(cluster, 'called_start_first') && (isPublished || isCalled) && hasCheck(spec) && !isSingleton(spec);
+  return (
+    hasDefault(cluster, 'called_start_first') &&
+    (isPublished || isCalled) &&
+    hasCheck(spec.task_template) &&
+    !isSingleton(spec)
+  );
 }
 
 /** Whether two tasks of the service on one host would share nothing that only one can have. */

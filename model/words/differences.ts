@@ -35,9 +35,11 @@ export function serviceDifferences(old: ServiceSpec | null, next: ServiceSpec): 
 
 /** Updates stop first by default, so to write that order changes only how tasks move. */
 function compareOrderChoice(old: ServiceSpec | null, next: ServiceSpec): Difference[] {
-  const [was, is] = [old, next].map((spec) => (spec?.update_config?.order_unset === false ? 'stop-first' : null));
-  const hasChanged = Boolean(old?.update_config?.order_unset) !== Boolean(next.update_config?.order_unset);
-  return hasChanged && was !== is ? [{ key: 'deploy.update_config.order', old: was ?? null, new: is ?? null }] : [];
+  return (['update_config', 'rollback_config'] as const).flatMap((which) => {
+    const [was, is] = [old?.[which]?.order_unset, next[which]?.order_unset];
+    if (was === undefined || is === undefined || was === is) return [];
+    return { key: `deploy.${which}.order`, old: was ? null : 'stop-first', new: is ? null : 'stop-first' };
+  });
 }
 
 function taskDifferences(old: TaskSpec | null, next: TaskSpec): Difference[] {
