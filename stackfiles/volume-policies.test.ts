@@ -23,11 +23,12 @@ const OTHER = ' other: {image: b, volumes: ["data:/d"]}\n';
 
 test('every key reaches the specification, and `stack config` prints the same stack', () => {
   const more = 'schedule: "@daily", keep: {daily: 7}, ready: [a], before: b, after: [c], max_pause: 30s, timeout: 2h';
-  const text = stack(`x-on-loss: restore, x-backup: {${DUMP}, ${more}}`);
+  const text = stack(`x-on-loss: restore, x-backup: {${DUMP}, ${more}, same_dump: true, load_offline: true}`);
   const backup = {
     ...{ target: 'vault', schedule: '@daily', keep: { daily: 7 }, method: 'dump' as const },
     ...{ dump: ['sh', '-c', 'pg_dump -U $USER'], load: ['psql', '-p', '5432'], ready: ['a'] },
     ...{ before: ['sh', '-c', 'b'], after: ['c'], max_pause: 30e9, timeout: 7200e9 },
+    ...{ same_dump: true, load_offline: true },
   };
   const expected = [makeVolumePolicy({ source: 'st_data', on_loss: 'restore', backup })];
   assert.deepEqual(policies([text]), expected);

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import test from 'node:test';
+import { parse } from 'yaml';
 import { must } from '../../../lib/assert.js';
 import { SftpStore } from '../../backups/sftp.js';
 import { archiveOf } from '../../images/image.js';
@@ -24,6 +25,7 @@ import { hostOf, inTask } from '../probe.js';
 const SERVERS = ['h2', 'h3', 'h4'];
 const SLOTS = [1, 2, 3];
 const STACK = printedIn('stacks.md', '## Clustered stateful services', 'yaml');
+const BACKUP_KEYS = printedIn('stacks.md', '### Back up and restore all members', 'yaml');
 const IMAGE = must(/image: (\S+)/.exec(STACK)?.[1], 'an image');
 /** Notes each confirmed write with its second. No key is written twice. */
 const WRITER = `trap exit TERM; i=0; while sleep 0.3; do
@@ -137,7 +139,9 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
 
   await whileWriting('a backup stops no member', async () => {
     const before = SLOTS.map((slot) => findMember(slot)?.id);
-    write('compose.override.yaml', printedIn('stacks.md', '### Back up and restore all members', 'yaml'));
+    const [file, keys] = [STACK, BACKUP_KEYS].map((text) => parse(text) as { volumes: { data: object } });
+    const data = { ...file?.volumes.data, ...keys?.volumes.data };
+    write('compose.yaml', JSON.stringify({ ...file, ...keys, volumes: { data } }));
     assert.doesNotMatch(await type(`${ADD_TARGET} ${vault.address}\n${redeploy}`), /Downtime|Warning/);
     backedUp = (await readConfirmed()).map(({ key }) => key);
     await type('swarm stack backup kv');

@@ -55,6 +55,8 @@ test('a policy that could not be carried out is refused, by a preview too', asyn
     [db(backedUp({ ...dump, load: [] })), /needs the commands "dump" and "load"/],
     [db(backedUp({ dump: ['pg_dump'] })), /the method "stop" has no use for "dump"/],
     [db(backedUp(dump), { healthcheck: { test: ['NONE'] } }), /needs the command "ready"/],
+    [db(backedUp({ ...dump, same_dump: true })), /"same_dump" needs backup sets/],
+    [db(backedUp({ same_dump: true })), /the method "stop" has no use for "same_dump"/],
     [db({ ...backedUp(dump), ...job }), /cannot run in a job/],
     [db(backedUp({ target: 'attic' })), /no backup target attic\. Create it with "swarm volume target create attic/],
     [db(backedUp({ target: 'Vault' })), /did you mean "vault"\?/],

@@ -5,12 +5,13 @@ import { MINUTE } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { IDLE_COMMAND } from '../../../model/volume/calls/backup.js';
 import { waysWithout } from '../../../model/volume/doubts.js';
+import { policyWarnings } from '../../../model/warnings/volume-settings.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
 import { withAnswerToLoss } from '../../data/backups/loss.js';
 import { BackupApi } from '../../data/backups/requests.js';
 import { NEVER } from '../../data/backups/testing/backup-world.js';
 import { awaitsVolume } from '../../rules/volumes/waits.js';
-import type { SpecOverrides } from '../../testing/volume-cluster.js';
+import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { setStopped } from '../requests/stop-start.js';
 import { prepareVirtualTime, SetWorld } from './testing/set-world.js';
 
@@ -119,4 +120,11 @@ test('shards, and replicas in a swarm with older defaults, are restored one by o
     assert.equal(answerLoss(world).operation?.kind, 'restore');
     assert.equal((await restoreMember(world)).operation?.kind, 'restore');
   }
+});
+
+test('dumps of members get a warning, unless they are the same one or the members are independent', () => {
+  const warn = (...args: Parameters<typeof makeReplicas>): string[] =>
+    policyWarnings(specOf('kv', makeReplicas(...args)['kv']));
+  assert.match(warn(DUMP).join(), /^kv: each member is restored from its own dump/);
+  assert.deepEqual([...warn({ ...DUMP, same_dump: true }), ...warn(DUMP, { quorum: { disabled: true } })], []);
 });
