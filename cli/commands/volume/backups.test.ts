@@ -33,6 +33,7 @@ async function commandsFor(t: TestContext, world: BackupWorld, { knowsAccept = t
     BackupVolume: slow(({ ref, accept }: BackupVolumeRequest) => backups.backUp(ref, accept && knowsAccept)),
     GetCluster: unary(() => cluster.view.cluster()!),
     ListNodes: unary(() => ({ nodes: [...cluster.view.nodes.values()] })),
+    ListServices: unary(() => ({ services: [...cluster.view.services.values()].map((service) => ({ service })) })),
     RestoreVolume: slow(backups.restore.bind(backups)),
     PreviewVolumeBackup: unary(({ ref }: GetRequest) => backups.previewBackup(ref)),
     PreviewVolumeRestore: slow(backups.previewRestore.bind(backups)),
