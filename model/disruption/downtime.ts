@@ -103,6 +103,8 @@ function chooseRemedy(
   if (action === 'backup') return code === 'pod' ? undefined : looksClustered(spec) ? 'same_dump' : 'dump';
   if (action === 'volume_move' || code === 'pod') return undefined;
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
+  // A rollback takes its settings from the earlier version, which nobody can change.
+  if (action === 'rollback') return code === 'no_room' ? 'room' : undefined;
   if (facts.servingTasks > 1) return 'parallelism';
   if (code === 'no_room') return 'room';
   const state = findState(spec, facts);

@@ -28,7 +28,9 @@ const REASONS: Phrases<DisruptionReason['code']> = {
   configured: (downtime) => `${describeStop(downtime)}, by its ${nameRollout(downtime)} order`,
   default: describeStop,
   pod: ({ subject }) => `it shares its network with ${subject || 'another service'}`,
-  volume: explainStop((volume) => `it writes to the volume ${volume}`),
+  volume: explainStop(
+    (volume) => `it writes to ${volume.startsWith('/') ? 'a volume without a name' : `the volume ${volume}`}`,
+  ),
   folder: explainStop((folder) => `it writes to ${folder}`),
   host_port: explainStop((port) => `it has port ${port} of its host`),
   member: explainStop((store) => `it is a member of ${store}`),
@@ -43,18 +45,17 @@ const REASONS: Phrases<DisruptionReason['code']> = {
     `${count > 1 && members === 0 ? `all ${count} tasks stop together` : 'it stops'}, since the volume ${subject} has the method stop`,
 };
 
-const nameOrder = (downtime: ServiceDowntime): string => `the ${nameRollout(downtime)} order start-first`;
+const START_FIRST = 'the update order start-first';
 
 const REMEDIES: Phrases<DowntimeRemedy> = {
-  parallelism: (downtime) => `To avoid that, set its ${nameRollout(downtime)} parallelism to 1`,
-  start_first: (downtime) => `If two of its tasks may run at once, use ${nameOrder(downtime)}`,
-  start_first_if_shared: (downtime) => `If two of its tasks may write at once, use ${nameOrder(downtime)}`,
-  check_and_start_first: (downtime) =>
-    `If two of its tasks may run at once, use a health check and ${nameOrder(downtime)}`,
-  latest_defaults: (downtime) => `To avoid that, use ${nameOrder(downtime)}, or run "swarm update --defaults latest"`,
+  parallelism: () => 'To avoid that, set its update parallelism to 1',
+  start_first: () => `If two of its tasks may run at once, use ${START_FIRST}`,
+  start_first_if_shared: () => `If two of its tasks may write at once, use ${START_FIRST}`,
+  check_and_start_first: () => `If two of its tasks may run at once, use a health check and ${START_FIRST}`,
+  latest_defaults: () => `To avoid that, use ${START_FIRST}, or run "swarm update --defaults latest"`,
   room: () => 'To avoid that, make room for a second task',
-  room_and_start_first: (downtime) => `To avoid that, make room for a second task, and use ${nameOrder(downtime)}`,
-  ingress_port: (downtime) => `To avoid that, publish in ingress mode, and use ${nameOrder(downtime)}`,
+  room_and_start_first: () => `To avoid that, make room for a second task, and use ${START_FIRST}`,
+  ingress_port: () => `To avoid that, publish in ingress mode, and use ${START_FIRST}`,
   other_node: () => 'To avoid that, add a node that can run it',
   no_deadline: () => 'Without --deadline, it keeps running',
   dump: () => 'The method dump needs no stop',

@@ -28,7 +28,7 @@ export type PageMethod =
   | 'revokeGrants'
   | `${'move' | 'restore'}Volume`
   | 'cancelVolumeOperation'
-  | `preview${'Drain' | 'Move'}`
+  | `preview${'Drain' | 'Move' | 'StackBackup'}`
   | 'promote'
   | 'searchLogs'
   | 'serviceLogs'

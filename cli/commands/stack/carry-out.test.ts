@@ -79,7 +79,7 @@ test('a deploy that is rolled back exits with 1, and keeps the secret that the r
   ]);
   assert.match(
     failed.err,
-    /^Error: revision 2 of stack shop has failed: service shop_web: update paused .*\nRolling back stack shop: returning to revision 1\nStack shop is back at revision 1 \(stored as revision 3\)\n$/,
+    /^Downtime: shop_web is down during the update.*\nError: revision 2 of stack shop has failed: service shop_web: update paused .*\nRolling back stack shop: returning to revision 1\nStack shop is back at revision 1 \(stored as revision 3\)\n$/,
   );
   assert.deepEqual([failed.code, world.serving], [1, ['db:1', 'old:1', 'web:1']]);
 });
@@ -93,6 +93,23 @@ test('stack rollback returns to the revision before, and runs no migration', asy
   assert.match(err, /shop_migrate does not run again: this version has run before\n/);
   assert.deepEqual([code, world.images], [0, ['db:1', 'migrate:1', 'web:1']]);
   assert.equal(world.tasks(world.named('shop_migrate').id).length, 2);
+});
+
+test('plans, deploys, updates and rollbacks name only the services that will be down', async (t) => {
+  const { swarm, deploy } = await start(t);
+  const named = (text: string): string[] => text.match(/^Downtime: \S+ is down during the \w+/gm) ?? [];
+  const [update, rollback] = ['update', 'rollback'].map((what) => [`Downtime: shop_web is down during the ${what}`]);
+  assert.deepEqual(named((await deploy(file('1'))).err), []);
+  assert.deepEqual(named((await deploy(file('2'), '--dry-run')).out), update);
+  const startFirst = ', deploy: {update_config: {order: start-first}}';
+  assert.doesNotMatch((await deploy(file('2', startFirst), '--dry-run', '--format', 'json')).out, /downtimes/);
+  for (const flags of [['--dry-run'], []]) {
+    const { out } = await deploy(file('2'), ...flags, '--format', 'json');
+    assert.match(out, /"downtimes":\[{"service":"shop_web","action":"update","kind":"outage","reason":"default"/);
+  }
+  const back = await swarm(['stack', 'rollback', 'shop']);
+  assert.deepEqual([named(back.out), named(back.err)], [[], rollback]);
+  assert.deepEqual(named((await swarm(['service', 'update', '--force', '-d', 'shop_web'])).err), update);
 });
 
 test('a failed service, a timeout and waiting canaries end the command, each in its own way', async (t) => {

@@ -81,6 +81,7 @@ const UPDATES: Case[] = [
     /start elsewhere$/,
     { constraints: ['node.hostname==h2'] },
   ],
+  ['a version that fits no node', STATELESS, undefined, { cpus: 9 }],
   ['members of a store', SLOTS, undefined],
 ];
 for (const [title, before, expected, change] of UPDATES)
@@ -92,10 +93,20 @@ for (const [title, before, expected, change] of UPDATES)
     assert.equal(await hasGap(cluster, () => cluster.deploy('app', next)), expected !== undefined);
   });
 
+test('downtime of a deploy: two services need the only spare room', async () => {
+  const half = { ...ON_H1, ...START_FIRST, cpus: 0.6 };
+  const cluster = await deploy(half);
+  await cluster.deploy('first', half);
+  const next = { ...half, image: 'app:2' };
+  assert.equal(forecastChange(cluster, { app: next }), '');
+  assert.match(forecastChange(cluster, { first: next, app: next }), /^Downtime: app .*no node has room[^\n]*$/);
+  assert.ok(await hasGap(cluster, () => cluster.deployAll({ first: next, app: next })));
+});
+
 test('downtime of a rollback: its own order counts', async () => {
   const cluster = await deploy({ ...STATELESS, ...START_FIRST });
   const app = { ...STATELESS, ...START_FIRST, image: 'app:0' };
-  assert.match(forecastChange(cluster, { app }, true), /during the rollback: .*the rollback order start-first$/);
+  assert.match(forecastChange(cluster, { app }, true), /during the rollback: its only task stops first$/);
   assert.equal(forecastChange(cluster, { app: { ...app, rollback_config: { order: 'start_first' } } }, true), '');
 });
 

@@ -33,14 +33,14 @@ test('a plan changes nothing; a rebalance carries out the same moves without mis
   assert.equal(planned.moves.length, 2);
   assertEvery(w.wanted('web'), (task) => task.relocation === null);
   assert.deepEqual(await rebalance(w, request), planned);
-  assert.deepEqual(await rebalance(w, request), { moves: [] }, 'while it is under way');
+  assert.deepEqual(await rebalance(w, request), { moves: [], downtimes: [] }, 'while it is under way');
   let least = 4;
   const runs = (task: Task): boolean => task.status.state === 'running';
   w.afterDecision = () => (least = Math.min(least, w.wanted('web').filter(runs).length));
   await w.settle();
   assert.equal(least, 4);
   assert.deepEqual(counts(w), { n1: 2, n2: 2 });
-  assert.deepEqual(await rebalance(w, request), { moves: [] });
+  assert.deepEqual(await rebalance(w, request), { moves: [], downtimes: [] });
 });
 
 test('only the given services move, and services that cannot be rebalanced are refused', async () => {
@@ -49,7 +49,7 @@ test('only the given services move, and services that cannot be rebalanced are r
   await w.addService('other', { mode: { replicated: { replicas: 2 } } });
   await assert.rejects(rebalance(w, { ...request, services: ['agent'] }), (e) => hasCode(e, 'NOT_REPLICATED'));
   await assert.rejects(rebalance(w, { ...request, services: ['nobody'] }), (e) => hasCode(e, 'NOT_FOUND'));
-  assert.deepEqual(await rebalance(w, { ...request, services: ['other'] }), { moves: [] });
+  assert.deepEqual(await rebalance(w, { ...request, services: ['other'] }), { moves: [], downtimes: [] });
   const { moves } = await rebalance(w, { ...request, services: ['web', 'web'] });
   assert.deepEqual(
     moves.map((move) => [move.service_name, move.from_node_id, move.to_node_id]),

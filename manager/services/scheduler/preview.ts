@@ -16,10 +16,9 @@ import type { PreviewResponse } from '../../../proto/gen/swarm/v1/PreviewRespons
 import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.js';
 import { makeService, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
-import { completeDowntimes, predictDowntime, servingTasks } from '../../rules/disruption/downtime.js';
-import { findExclusion, startsBesideOld } from '../../rules/disruption/facts.js';
+import { completeDowntimes } from '../../rules/disruption/downtime.js';
+import { startsBesideOld } from '../../rules/disruption/facts.js';
 import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
-import { Demands } from '../../rules/placement/demands.js';
 import { runsKnownServer } from '../../rules/placement/directory-terms.js';
 import { assumingImages } from '../../rules/placement/filters/images.js';
 import { joined, ownerTaskFor } from '../../rules/tasks/pods.js';
@@ -31,6 +30,13 @@ import { mustFollowMembers } from '../orchestrator/pods.js';
 import { ClusterState } from './cluster-state.js';
 import { schedule, type Decision } from './schedule.js';
 import { successionOf, type Succession } from './succession.js';
+import {
+  countTasksInTheWay,
+  fitsNowhere,
+  predictUpdateDowntime,
+  reserveRoom,
+  type ProposedChange,
+} from './update-downtime.js';
 
 export interface PreviewInput {
   /** Complete and valid, in the form in which they would be created or, if the name exists, updated. */
@@ -57,10 +63,11 @@ export function* preview(
   const state = yield* ClusterState.of(draft, clock);
   const images = specs.flatMap(({ task_template: { container_spec: it } }) => (it.never_pull ? [it.image] : []));
   for (const info of state.nodes.values()) info.node = assumingImages(info.node, images);
-  const proposed: Change[] = [];
+  const proposed: ProposedChange[] = [];
   const inTheWay = new Map<Service, number>();
   const action = is_rollback ? 'rollback' : 'update';
   const downtimes: ServiceDowntime[] = [];
+  const reserved: Task[] = [];
   let room: number = limits.preview_replicas_max;
   for (const [at, spec] of specs.entries()) {
     const service = proposedService(view, spec, at);
@@ -70,12 +77,14 @@ export function* preview(
       ? removalOf(service, view)
       : yield* successionOf(service, view, now, Math.max(1, room));
     room -= Math.max(0, succession.coming.length - succession.restarted.length);
-    proposed.push({ service, succession });
     const change = { service, succession };
-    inTheWay.set(service, tasksInTheWay(state, change, action));
+    proposed.push(change);
+    inTheWay.set(service, countTasksInTheWay(state, change, action));
     downtimes.push(...predictUpdateDowntime(state, change, action));
+    reserved.push(...reserveRoom(state, change, action));
     yield;
   }
+  for (const { id } of reserved) state.restore(id, undefined);
   const removals = remove_services.flatMap((name) => {
     const service = view.services.byName(name);
     return service ? [{ service, succession: removalOf(service, view) }] : [];
@@ -94,12 +103,16 @@ export function* preview(
   for (const { service, succession } of all)
     yield* eachInSteps(succession.coming, (task) => state.restore(task.id, besideOwner(task, service, draft, leaving)));
   const decisions = yield* decisionsIn(state, now);
+  const stuck = proposed
+    .filter((change) => fitsNowhere(change, decisions, view))
+    .map(({ service }) => service.spec.name);
+  const expected = downtimes.filter((one) => one.action !== action || !stuck.includes(one.service));
   return {
     services: yield* mapInSteps(all, ({ service, succession }) => ({
       ...report(service.spec.name, succession, decisions),
       stopped_first_tasks: inTheWay.get(service) ?? 0,
     })),
-    downtimes: completeDowntimes(view, downtimes),
+    downtimes: completeDowntimes(view, expected),
   };
 }
 
@@ -117,16 +130,11 @@ export function* decisionsIn(state: ClusterState, now: Millis): Steps<Map<string
   return byTask;
 }
 
-interface Change {
-  service: Service;
-  succession: Succession;
-}
-
 /**
  * Gives the draft the records that the tracker would make. Holds and surveys count as over. No node is asked, so a
  * volume that no record knows counts as new.
  */
-export function* draftVolumes(draft: Draft, changes: readonly Change[]): Steps {
+export function* draftVolumes(draft: Draft, changes: readonly ProposedChange[]): Steps {
   if (!tracksVolumes(draft.cluster())) return;
   const names = new Set<string>();
   for (const { service, succession } of changes) {
@@ -157,49 +165,6 @@ const markStopped = (task: Task): Task => ({
 });
 
 const hasVolumes = (task: Task): boolean => volumeNamesOf(task).length > 0;
-
-/**
- * Returns how many old tasks must stop first, although the order is start-first, because their successors find no place
- * beside them, or write to the same volume.
- */
-function tasksInTheWay(state: ClusterState, { service, succession }: Change, action: 'update' | 'rollback'): number {
-  if (succession.coming.length === 0 || service.spec[`${action}_config`]?.order !== 'start_first') return 0;
-  const writers = succession.restarted.filter((task) => findExclusion(task, service, state.view));
-  return writers.length > 0 ? writers.length : countWithoutRoom(state, succession);
-}
-
-/** Tasks that stop without a successor do so at once, so only the others can serve meanwhile. */
-function predictUpdateDowntime(
-  state: ClusterState,
-  { service, succession }: Change,
-  action: 'update' | 'rollback',
-): ServiceDowntime[] {
-  const { restarted, stopped, leaving, coming } = succession;
-  // Canaries start beside the old tasks, and serve while the others are replaced.
-  if (coming.length === 0 || (action === 'update' && service.spec.canary)) return [];
-  const stopping = new Set(stopped);
-  const serving = servingTasks(state.view, service).filter((task) => !stopping.has(task));
-  if (serving.length === 0) {
-    // No task that serves gets a successor, as when a global service goes to other nodes.
-    const known = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
-    return predictDowntime(state.view, service, action, stopped, known);
-  }
-  const replaced = leaving.filter((task) => !stopping.has(task));
-  const lacksRoom = countWithoutRoom(state, succession) === restarted.length;
-  return predictDowntime(state.view, service, action, replaced, { servingTasks: serving.length, lacksRoom });
-}
-
-/** Returns how many restarted tasks have no place for a successor beside them. */
-function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: Succession): number {
-  if (!first || restarted.length === 0) return 0;
-  const demands = Demands.of(first, state.view);
-  const hasPlace = (nodeId: string): boolean => {
-    const node = state.nodes.get(nodeId);
-    return node !== undefined && demands.fits(node);
-  };
-  if (first.node_id !== '') return restarted.filter((task) => !hasPlace(task.node_id)).length;
-  return [...state.nodes.keys()].some(hasPlace) ? 0 : restarted.length;
-}
 
 /**
  * Returns the service as it would be stored with the spec. If the spec is unchanged, this is the stored service itself.

@@ -157,7 +157,7 @@ test('actions: a drain takes volumes along, unless no node can take them', async
   await both((each) => each.setSpec('h2', { availability: 'active' }));
   const drained = await act(action);
   assert.ok(linesOf(drained).includes('moves 1 task together with the data, after a short stop: db.1'));
-  assert.deepEqual(drained.warnings, []);
+  assert.match(drained.warnings.join('\n'), /^Downtime: db is down while its data moves[^\n]*$/);
   assert.equal(world.volume('journal').operation?.node_id, 'h2');
 });
 
@@ -189,7 +189,10 @@ test('actions: the plans of a move and of a drain name the folders that stay beh
     { ...DRAIN, moveVolumes: true },
   ]) {
     const { warnings } = await tab.ask('action.plan', action);
-    assert.match(warnings.join('\n'), /^db\.1 moves away from h1, but the data in \/srv\/db stays on that host[^\n]*$/);
+    assert.match(
+      warnings.join('\n'),
+      /^Downtime: db .*\ndb\.1 moves away from h1, but the data in \/srv\/db stays on that host[^\n]*$/,
+    );
   }
 });
 

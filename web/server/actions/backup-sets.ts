@@ -2,6 +2,8 @@
 import * as v from 'valibot';
 import { must } from '../../../lib/assert.js';
 import { swarmError } from '../../../lib/errors.js';
+import { awaitDowntimes } from '../../../model/disruption/forecasts.js';
+import { describeDowntime } from '../../../model/disruption/words.js';
 import { stackOperationDoing } from '../../../model/stack/backup-words.js';
 import { stackPolicyOf } from '../../../model/stack/backup.js';
 import type { StackOperation } from '../../../proto/types.js';
@@ -18,6 +20,7 @@ export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-s
       const policy = stackPolicyOf(servicesOf(stack, mirror.state));
       if (!policy)
         throw swarmError('STACK_BACKUP_IMPOSSIBLE', { stack, why: 'it is not deployed with a top-level x-backup' });
+      const downtimes = await awaitDowntimes(cluster.previewStackBackup({ stack, accept }, call));
       const set = change('create', 'backup set of', stack, {
         effects: [
           {
@@ -33,9 +36,10 @@ export const backupSetKinds: Kinds<'back-up-stack' | 'restore-stack' | 'cancel-s
       return {
         plan: planOf(swarm('stack', 'backup', ...(accept ? ['--accept'] : []), stack), policy.target, {
           changes: [set],
-          warnings: accept
-            ? ['this set counts as good however much the data has shrunk, so older sets may expire']
-            : [],
+          warnings: [
+            ...downtimes.map(describeDowntime),
+            ...(accept ? ['this set counts as good however much the data has shrunk, so older sets may expire'] : []),
+          ],
         }),
         async run() {
           await cluster.backupStack({ stack, accept }, call);

@@ -1,0 +1,95 @@
+/** Predicts what happens during an update, while the old tasks still have their room. */
+import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
+import type { Service, Task } from '../../../proto/types.js';
+import { predictDowntime, servingTasks } from '../../rules/disruption/downtime.js';
+import { findExclusion } from '../../rules/disruption/facts.js';
+import { Demands } from '../../rules/placement/demands.js';
+import { fitsOn } from '../../rules/placement/place.js';
+import type { StoreView } from '../../store/types.js';
+import type { ClusterState } from './cluster-state.js';
+import type { Decision } from './schedule.js';
+import type { Succession } from './succession.js';
+
+export interface ProposedChange {
+  service: Service;
+  succession: Succession;
+}
+
+type UpdateAction = 'update' | 'rollback';
+
+/**
+ * Returns how many old tasks must stop first, although the order is start-first, because their successors find no place
+ * beside them, or write to the same volume.
+ */
+export function countTasksInTheWay(
+  state: ClusterState,
+  { service, succession }: ProposedChange,
+  action: UpdateAction,
+): number {
+  if (succession.coming.length === 0 || service.spec[`${action}_config`]?.order !== 'start_first') return 0;
+  const writers = succession.restarted.filter((task) => findExclusion(task, service, state.view));
+  return writers.length > 0 ? writers.length : countWithoutRoom(state, succession);
+}
+
+/** Tasks that stop without a successor do so at once, so only the others can serve meanwhile. */
+export function predictUpdateDowntime(
+  state: ClusterState,
+  { service, succession }: ProposedChange,
+  action: UpdateAction,
+): ServiceDowntime[] {
+  const { restarted, stopped, leaving, coming } = succession;
+  // Canaries start beside the old tasks, and serve while the others are replaced.
+  if (coming.length === 0 || (action === 'update' && service.spec.canary)) return [];
+  const stopping = new Set(stopped);
+  const serving = servingTasks(state.view, service).filter((task) => !stopping.has(task));
+  if (serving.length === 0) {
+    // No task that serves gets a successor, as when a global service goes to other nodes.
+    const known = { exclusion: { code: 'no_successor' }, servingTasks: 1, affectedTasks: 1 } as const;
+    return predictDowntime(state.view, service, action, stopped, known);
+  }
+  const replaced = leaving.filter((task) => !stopping.has(task));
+  const lacksRoom = countWithoutRoom(state, succession) === restarted.length;
+  return predictDowntime(state.view, service, action, replaced, { servingTasks: serving.length, lacksRoom });
+}
+
+/** Whether the new version fits no node, not even in the place of an old task. Such an update stops no task. */
+export function fitsNowhere(
+  { succession }: ProposedChange,
+  decisions: ReadonlyMap<string, Decision>,
+  view: StoreView,
+): boolean {
+  const { restarted, stopped, coming } = succession;
+  if (stopped.length > 0 || coming.some(({ id }) => decisions.get(id)?.node)) return false;
+  return !restarted.some((old, at) => coming[at] && fitsOn(view, coming[at], old.node_id, old));
+}
+
+/** Returns how many restarted tasks have no place for a successor beside them. */
+function countWithoutRoom(state: ClusterState, { restarted, coming: [first] }: Succession): number {
+  if (!first || restarted.length === 0) return 0;
+  const demands = Demands.of(first, state.view);
+  const hasPlace = (nodeId: string): boolean => {
+    const node = state.nodes.get(nodeId);
+    return node !== undefined && demands.fits(node);
+  };
+  if (first.node_id !== '') return restarted.filter((task) => !hasPlace(task.node_id)).length;
+  return [...state.nodes.keys()].some(hasPlace) ? 0 : restarted.length;
+}
+
+/**
+ * Gives a node to the first task that starts beside the old ones, since the next service of a deploy cannot use that
+ * room. Returns the task, which the caller must remove from `state` again.
+ */
+export function reserveRoom(
+  state: ClusterState,
+  { service, succession }: ProposedChange,
+  action: UpdateAction,
+): Task[] {
+  const { restarted, coming } = succession;
+  const first = service.spec[`${action}_config`]?.order === 'start_first' ? coming[0] : coming[restarted.length];
+  if (!first?.spec.resources?.reservations) return [];
+  const demands = Demands.of(first, state.view);
+  const node = [...state.nodes.values()].find((each) => ['', each.id].includes(first.node_id) && demands.fits(each));
+  if (!node) return [];
+  state.restore(first.id, { ...first, node_id: node.id, status: { ...first.status, state: 'assigned' } });
+  return [first];
+}
