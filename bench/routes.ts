@@ -4,7 +4,7 @@ import { loadImage } from '../e2e/images/load.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { messageOf } from '../lib/errors.js';
 import { addManyRoutes, measureChanges } from './routes/changes.js';
-import { measureHolds } from './routes/holds.js';
+import { measureBacklog, measureHolds } from './routes/holds.js';
 import { measureLosses } from './routes/losses.js';
 import { addRuleRoutes, createBackend } from './routes/site.js';
 import { Throughput } from './routes/throughput.js';
@@ -15,6 +15,7 @@ import { Throughput } from './routes/throughput.js';
  * Uses three lab hosts, and certificates of the cluster's own authority. routes/throughput.ts and routes/changes.ts
  * say how they measure. Both run with a few routes, and again with many. Aims are only printed. The machine must be
  * idle. With `--rules`, it measures instead what rules cost, and how long visitors wait for a lost task or proxy.
+ * With `--holds`, it measures only held requests.
  */
 
 const { values } = parseArgs({
@@ -22,6 +23,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '5' },
     routes: { type: 'string', default: '1000' },
     rules: { type: 'boolean' },
+    holds: { type: 'boolean' },
   },
 });
 const rounds = Number(values.rounds);
@@ -30,14 +32,18 @@ try {
   const cluster = await Cluster.up({ after: (end) => void ends.push(end as () => unknown) }, 3);
   await loadImage(cluster.lab, await haproxyImage());
   await createBackend(cluster);
-  const throughput = await Throughput.beside(cluster);
-  if (values.rules) {
+  if (values.holds) {
+    await measureHolds(cluster, rounds);
+    await measureBacklog(cluster, rounds);
+  } else if (values.rules) {
+    const throughput = await Throughput.beside(cluster);
     await addRuleRoutes(cluster);
     console.log('Requests a second');
     await throughput.measureRules(rounds);
     console.log('Losses');
     await measureLosses(cluster);
   } else {
+    const throughput = await Throughput.beside(cluster);
     console.log('With one site');
     await throughput.measure(rounds);
     await throughput.measurePosts(rounds);

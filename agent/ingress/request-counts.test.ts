@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { must } from '../../lib/assert.js';
 import type { Row } from './answers.js';
+import { readOutcomes, subtractOutcomes } from './outcomes.js';
 import { RequestCounts } from './request-counts.js';
 import { changesOf, recordsOf, service, target } from './testing/records.js';
 import { WAITING_ROOM } from './waiting-room.js';
@@ -20,14 +22,15 @@ test('request counts: sums up workers, and gives a canary its failures, also aft
   });
   const counts = new RequestCounts(records, 0);
   counts.noteCanaries();
-  counts.add([row('t1', { answers: 10, latency: 10 }), row(undefined, { answers: 11, errors: 1 })]);
+  counts.add([{ rows: [row('t1', { answers: 10, latency: 10 }), row(undefined, { answers: 11, errors: 1 })] }]);
   records.apply(changesOf({ remove_targets: ['t2'] }), 'increment');
   counts.noteCanaries();
-  counts.add([
+  const rows = [
     row('t1', { answers: 30, latency: 50 }),
     row('t2', { answers: 4, errors: 1, failures: 2, latency: 500 }),
     row(undefined, { answers: 36, errors: 3 }),
-  ]);
+  ];
+  counts.add([{ rows }]);
   const web = { service_id: 'web', seconds: 10 };
   assert.deepEqual(counts.take(10_000), [
     { ...web, canary: false, requests: 41, errors: 1, latency: 0.04 },
@@ -40,7 +43,29 @@ test("request counts: a held request counts once, and only the proxy's own error
   const counts = new RequestCounts(recordsOf({ update_routes: [service('web', 'a.test:80')] }), 0);
   // Five were held, two of them in vain. The task has answered a sixth with an error of its own.
   const room = { ...row(undefined, { answers: 5, errors: 2, latency: 9_000 }), server: WAITING_ROOM };
-  counts.add([room, row('t1', { answers: 4, errors: 1, latency: 10 }), row(undefined, { answers: 11, errors: 5 })]);
-  assert.deepEqual(counts.latest('web'), { requests: 6, errors: 3, disrupted: { held: 3, lost: 2 } });
+  const rows = [room, row('t1', { answers: 4, errors: 1, latency: 10 }), row(undefined, { answers: 11, errors: 5 })];
+  counts.add([{ rows }]);
+  assert.deepEqual(counts.latest('web'), { requests: 6, errors: 3, disrupted: { held: 3, lost: 2, waiting: 0 } });
   assert.equal(counts.take(10_000)[0]?.latency, 0.01);
+});
+
+test("request counts: a worker's tables replace its statistics, and only the last reading says what waits", () => {
+  const read = (totals: string, inRoom: number, answered: number) =>
+    must(
+      readOutcomes(`# table: outcomes, type: string, size:102400, used:1
+0x7f4b9b510d10: key=web:80:http:turns use=0 exp=0 shard=0 ${totals}
+
+# table: unanswered, type: string, size:10240, used:2
+0x7f4b9b510888: key=web:80:http:turns use=0 exp=558 shard=0 conn_cur=${inRoom}
+0x7f4b9b59a188: key=web:80:http:turns/answered use=0 exp=536 shard=0 conn_cur=${answered}
+`),
+      'the outcomes',
+    );
+  const counts = new RequestCounts(recordsOf({ update_routes: [service('web', 'a.test:80')] }), 0);
+  const [first, second] = [read('gpc0=4 gpc1=3 gpc2=1', 9, 2), read('gpc0=10 gpc1=4 gpc2=1', 2, 2)];
+  counts.add([{ rows: [row(undefined, { answers: 20, errors: 6 })], outcomes: first }]);
+  assert.deepEqual(counts.latest('web').disrupted, { held: 4, lost: 2, waiting: 7 });
+  counts.add([{ rows: [], outcomes: subtractOutcomes(second, first) }]);
+  assert.deepEqual(counts.latest('web').disrupted, { held: 10, lost: 3, waiting: 0 });
+  assert.equal(readOutcomes('No such table\n\nNo such table\n'), undefined);
 });

@@ -3,9 +3,17 @@ import type { Millis } from '../../lib/clock.js';
 import type { RequestTotals, Disrupted } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Row } from './answers.js';
+import type { BackendOutcomes } from './outcomes.js';
 import type { ProxyRecords } from './records.js';
 import { backendOf, serverOf } from './setup.js';
 import { WAITING_ROOM } from './waiting-room.js';
+
+/** What one worker has counted since it was last asked. */
+export interface WorkerCounts {
+  rows: readonly Row[];
+  /** Undefined: its HAProxy or its settings are too old. */
+  outcomes?: BackendOutcomes;
+}
 
 interface Sums {
   requests: number;
@@ -16,7 +24,7 @@ interface Sums {
 }
 const nothing = (): Sums => ({ requests: 0, errors: 0, answers: 0, waited: 0 });
 
-const UNDISTURBED: Disrupted = { held: 0, lost: 0 };
+const UNDISTURBED: Required<Disrupted> = { held: 0, lost: 0, waiting: 0 };
 
 export class RequestCounts {
   readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
@@ -28,7 +36,7 @@ export class RequestCounts {
   #canaries = new Map<string, string>();
   #since: Millis;
   /** By service. No period ends these. */
-  readonly #disrupted = new Map<string, Disrupted>();
+  readonly #disrupted = new Map<string, Required<Disrupted>>();
 
   constructor(records: Pick<ProxyRecords, 'services' | 'targets'>, now: Millis) {
     this.#records = records;
@@ -43,8 +51,16 @@ export class RequestCounts {
     }
   }
 
-  add(rows: readonly Row[]): void {
-    for (const row of rows) this.#noteDisrupted(row);
+  /** Takes one reading of all workers. */
+  add(workers: readonly WorkerCounts[]): void {
+    for (const [serviceId, counted] of this.#disrupted) this.#disrupted.set(serviceId, { ...counted, waiting: 0 });
+    for (const { rows, outcomes } of workers) {
+      for (const [backend, more] of outcomes ?? rows.map(estimateOutcome)) this.#addDisrupted(backend, more);
+      this.#addRows(rows);
+    }
+  }
+
+  #addRows(rows: readonly Row[]): void {
     for (const { backend, server, answers, errors, failures, latency } of rows) {
       const { serviceId } = backendOf(backend);
       const sums = this.#sums.get(serviceId) ?? { all: nothing(), canaries: nothing() };
@@ -59,13 +75,13 @@ export class RequestCounts {
     }
   }
 
-  /** The errors of a backend that none of its servers has sent are the proxy's own. */
-  #noteDisrupted({ backend, server, answers, errors }: Row): void {
+  #addDisrupted(backend: string, more: Required<Disrupted>): void {
     const { serviceId } = backendOf(backend);
-    const { held, lost } = this.#disrupted.get(serviceId) ?? UNDISTURBED;
+    const { held, lost, waiting } = this.#disrupted.get(serviceId) ?? UNDISTURBED;
     this.#disrupted.set(serviceId, {
-      held: held + (server === WAITING_ROOM ? answers - errors : 0),
-      lost: lost + (server === undefined ? errors : -errors),
+      held: held + more.held,
+      lost: lost + more.lost,
+      waiting: waiting + more.waiting,
     });
   }
 
@@ -99,6 +115,12 @@ export class RequestCounts {
     this.noteCanaries();
     return samples;
   }
+}
+
+/** The errors of a backend that none of its servers has sent are the proxy's own. A held request may fail twice. */
+function estimateOutcome({ backend, server, answers, errors }: Row): [string, Required<Disrupted>] {
+  const held = server === WAITING_ROOM ? answers - errors : 0;
+  return [backend, { held, lost: server === undefined ? errors : -errors, waiting: 0 }];
 }
 
 /** A server counts an answer when it begins, and a backend when it ends, which may be in the next period. */

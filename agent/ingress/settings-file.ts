@@ -15,7 +15,7 @@ import {
   type Settings,
 } from './setup.js';
 import { section, sectionsSince, sinceVersion, text } from './syntax.js';
-import { AROUND_WAITING, WAITING_SECTIONS } from './waiting-room.js';
+import { AROUND_WAITING, relayWhileHeld, WAITING_SECTIONS } from './waiting-room.js';
 
 export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
@@ -63,7 +63,7 @@ const GLOBAL = [
   // All headers must fit into one buffer, with the URL, our own headers and HAProxy's notes about each.
   `tune.bufsize ${limits.route_header_bytes + 8192}`,
   `tune.http.maxhdr ${limits.route_headers + 56}`,
-  ...sinceVersion('3.0', ['tune.stick-counters 4']),
+  ...sinceVersion('3.0', ['tune.stick-counters 6']),
 ];
 
 const DEFAULTS = [
@@ -153,6 +153,7 @@ function frontend(scheme: Scheme, settings: Settings): string[] {
     ...routing(scheme, settings),
     // The newest worker logs what is passed to it.
     ...(logsRequests ? logging(` !{ var(${HANDED_OVER}) -m found }`) : []),
+    ...relayWhileHeld(scheme, BACKEND),
     `use_backend to_newest_${scheme} if { var(${HANDED_OVER}) -m found }`,
     ...TO_DESTINATION,
   ];

@@ -18,7 +18,7 @@ import type { ProxyFolder } from './folder.js';
 import { WORKER_SOCKET } from './paths.js';
 import type { ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
-import { RequestCounts } from './request-counts.js';
+import { RequestCounts, type WorkerCounts } from './request-counts.js';
 import { RequestLog } from './request-log.js';
 import { Rounds } from './rounds.js';
 import { whileConnected } from './socket.js';
@@ -138,8 +138,10 @@ export class Steering implements Processes {
     this.#hasLooked = true;
   }
 
-  #count(): Promise<void> {
-    return this.#workers.each(async (worker) => this.#counts.add(await worker.takeCounts()));
+  async #count(): Promise<void> {
+    const counts: WorkerCounts[] = [];
+    await this.#workers.each(async (worker) => void counts.push(await worker.takeCounts()));
+    this.#counts.add(counts);
   }
 
   async #round(): Promise<Millis | undefined> {

@@ -3,12 +3,14 @@
  *
  * HAProxy queues nothing without a server, and cannot pause a request that is already trying to reach a dead one. So
  * each backend has a backup server, which leads back into the proxy. There a request pauses while the map of holds
- * names its backend, and then enters that backend again.
+ * names its backend, waits for its turn (pacing.ts), and then enters that backend again.
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { HOLDS_FILE, inside, WAITING_SOCKET } from './paths.js';
-import { HANDED_OVER, UNAVAILABLE, type FixedResponse } from './setup.js';
+import { countOutcomes, OUTCOME_TABLES, TRACK_UNANSWERED } from './outcomes.js';
+import { pacingRules, PACING_TABLE } from './pacing.js';
+import { HOLDS_FILE, inside, relayFile, WAITING_SOCKET } from './paths.js';
+import { HANDED_OVER, SCHEMES, UNAVAILABLE, type FixedResponse, type Scheme } from './setup.js';
 import { section, sectionsSince, sinceVersion, text } from './syntax.js';
 
 /** The name of that server. */
@@ -27,16 +29,23 @@ const TRIES_OF_ONLY_TASK = 20;
 /** Fields of the PROXY protocol, which no visitor can set. */
 const [BACKEND_FIELD, VISITS_FIELD] = ['0xE0', '0xE1'];
 
+/** The options of a server that leads back into the proxy. */
+const CANCELLABLE = [
+  // With HTTP/1.1, HAProxy would not notice that a paused request was cancelled.
+  'proto h2 ws h1',
+  // No connection is reused, but each stays long enough to pass on a cancellation.
+  'pool-conn-name uuid pool-purge-delay 100ms',
+  // Otherwise HAProxy keeps only one of several that become idle together.
+  `pool-low-conn ${limits.proxy_held_max}`,
+].join(' ');
+
 /** `backend`: an expression for its name. */
 const server = (backend: string): string =>
   [
     `server ${WAITING_ROOM} unix@${inside(WAITING_SOCKET)} send-proxy-v2`,
     `set-proxy-v2-tlv-fmt(${BACKEND_FIELD}) %[${backend}]`,
     `set-proxy-v2-tlv-fmt(${VISITS_FIELD}) %[var(txn.visits,0),add(1)]`,
-    // With HTTP/1.1, HAProxy would not notice that a paused request was cancelled.
-    'proto h2 ws h1',
-    // No connection is reused, but each stays long enough to pass on a cancellation.
-    'pool-conn-name uuid pool-purge-delay 100ms',
+    CANCELLABLE,
   ].join(' ');
 
 /** Returns the lines of a service's backend. */
@@ -46,19 +55,24 @@ export const holding = ({ isHeld, failsFast }: Record<'isHeld' | 'failsFast', bo
     `${server('be_name')} backup${isHeld ? '' : ' disabled'}`,
   ]);
 
+/** Some proxies send this with every request. The way to the room would take it for a real upgrade. */
+const DROP_FALSE_UPGRADE =
+  'http-request del-header connection if { req.hdr(connection) -m str -i upgrade } !{ req.hdr(upgrade) -m found }';
+
 /** The last lines that all backends share. A refusal comes from there, so that each request enters its backend twice. */
 export const AROUND_WAITING = ifAble([
-  // Some proxies send this with every request. The way to the room would take it for a real upgrade.
-  'http-request del-header connection if { req.hdr(connection) -m str -i upgrade } !{ req.hdr(upgrade) -m found }',
+  DROP_FALSE_UPGRADE,
   'acl has_waited var(txn.visits) -m found',
   `http-request ${text(503, UNAVAILABLE)} if has_waited { var(txn.refused) -m found }`,
   // The route's rules have seen it already.
   'http-request disable-l7-retry if has_waited !METH_GET',
   'http-request allow if has_waited',
+  ...countOutcomes(WAITING_ROOM),
 ]);
 
 const DEADLINE = `var(txn.backend),map_str_int(${inside(HOLDS_FILE)})`;
 const FRONTEND_NAME = 'waiting';
+const DROP_CANCELLED = 'http-request return status 400 if { fs.aborted -m bool }';
 
 const FRONTEND = [
   `bind unix@${inside(WAITING_SOCKET)} mode 666 accept-proxy`,
@@ -75,6 +89,7 @@ const FRONTEND = [
   `http-request set-var(txn.deadline) ${DEADLINE}`,
   'http-request track-sc0 var(txn.backend)',
   'http-request track-sc2 str(all)',
+  ...TRACK_UNANSWERED,
   // A released request is still tracked, but no longer waits.
   `http-request set-var(txn.released) str(released),table_conn_cur(${FRONTEND_NAME})`,
   `acl is_too_much sc_conn_cur(0) gt ${limits.route_held_max}`,
@@ -84,22 +99,48 @@ const FRONTEND = [
   'http-request allow if is_refused',
   // The language has no loops.
   ...Array<string>(limits.route_hold_ms / PAUSE).fill(`http-request pause ${PAUSE}ms if is_held has_time !is_old`),
-  'http-request return status 400 if { fs.aborted -m bool }',
+  DROP_CANCELLED,
   'http-request set-var(txn.refused) bool(1) if is_held !is_old',
+  ...pacingRules('!is_refused !is_old'),
+  DROP_CANCELLED,
   'http-request track-sc1 str(released)',
   'use_backend to_newest_room if is_old !is_refused',
   'use_backend %[var(txn.backend)]',
   `default_backend ${'closed' satisfies FixedResponse}`,
 ];
 
-const TO_NEWEST = [
-  `timeout server ${limits.route_timeout_ms_max}ms`,
-  `timeout tunnel ${limits.route_timeout_ms_max}ms`,
+/** The service's backend has the route's timeouts. */
+const LONGEST_TIMEOUTS = ['server', 'tunnel'].map((kind) => `timeout ${kind} ${limits.route_timeout_ms_max}ms`);
 
-  server('var(txn.backend)'),
+const TO_NEWEST = [...LONGEST_TIMEOUTS, server('var(txn.backend)')];
+
+/**
+ * Only `abortonclose` makes HAProxy cancel a request whose client has closed its connection. In a service's backend, it
+ * would also cut off clients that merely close their sending side, at all times. So only the requests that arrive during
+ * a hold pass a backend with this option, and are then routed again.
+ */
+const abortOnClose = (scheme: Scheme): string[] => [
+  'option abortonclose',
+  ...LONGEST_TIMEOUTS,
+  DROP_FALSE_UPGRADE,
+  `server relay unix@${inside(relayFile(scheme))} send-proxy-v2 ${CANCELLABLE}`,
 ];
+
+/** Returns the lines of a public frontend that send requests there. `backend`: an expression for its name. */
+export const relayWhileHeld = (scheme: Scheme, backend: string): string[] =>
+  ifAble([
+    `acl is_held ${backend},map_str_int(${inside(HOLDS_FILE)}) -m found`,
+    // An upgrade passes with HTTP/1.1, which has no cancellation.
+    `http-request set-var(txn.relayed) bool(1) if is_held !{ req.hdr(upgrade) -m found } !{ var(${HANDED_OVER}) -m found }`,
+    // The frontend behind the relay logs the request.
+    'http-request set-log-level silent if { var(txn.relayed) -m found }',
+    `use_backend abort_on_close_${scheme} if { var(txn.relayed) -m found }`,
+  ]);
 
 export const WAITING_SECTIONS = sectionsSince(VERSION, [
   section(`frontend ${FRONTEND_NAME}`, FRONTEND),
   section('backend to_newest_room', TO_NEWEST),
+  ...SCHEMES.map((scheme) => section(`backend abort_on_close_${scheme}`, abortOnClose(scheme))),
+  PACING_TABLE,
+  ...OUTCOME_TABLES,
 ]);

@@ -20,7 +20,9 @@ import {
 import { changesBetween, serverPath, type Changes } from './changes.js';
 import { drainAction, type ClosedServer, type DrainRecords } from './drain.js';
 import { fit, withServersOf } from './fit.js';
+import { readOutcomes, SHOW_OUTCOMES, subtractOutcomes, type BackendOutcomes } from './outcomes.js';
 import { HOLDS_FILE, inside, routesFile } from './paths.js';
+import type { WorkerCounts } from './request-counts.js';
 import { STREAMS } from './settings-file.js';
 import { HANDED_OVER, serverOf, type Setup } from './setup.js';
 import type { Ask } from './socket.js';
@@ -42,6 +44,8 @@ export class Worker {
   /** By path. */
   readonly #closed = new Map<string, ClosedServer>();
   #isHandedOver = false;
+  /** The last reading. Undefined: it does not count these. */
+  #outcomes: BackendOutcomes | undefined;
   /** Undefined: the copy must be read. Null: it was read, and has followed nothing since. */
   #followed: Setup | null | undefined;
 
@@ -56,6 +60,7 @@ export class Worker {
   static async read(master: Ask, pid: number, clock: Clock): Promise<Worker> {
     const worker = new Worker(master, pid, clock);
     await worker.#read();
+    worker.#outcomes = await worker.#readOutcomes();
     return worker;
   }
 
@@ -126,8 +131,18 @@ export class Worker {
   }
 
   /** Returns the figures since the last call. HAProxy's mean latency follows recent requests only after a reset. */
-  takeCounts(): Promise<Row[]> {
-    return this.#rows('-1', BACKENDS + SERVERS, `; ${this.#prefix}clear counters all`);
+  async takeCounts(): Promise<WorkerCounts> {
+    const rows = await this.#rows('-1', BACKENDS + SERVERS, `; ${this.#prefix}clear counters all`);
+    const before = this.#outcomes;
+    if (!before) return { rows };
+    // A worker that has just ended must not take its rows with it.
+    const now = await this.#readOutcomes().catch(() => undefined);
+    this.#outcomes = now ?? before;
+    return { rows, outcomes: now ? subtractOutcomes(now, before) : new Map() };
+  }
+
+  async #readOutcomes(): Promise<BackendOutcomes | undefined> {
+    return readOutcomes(await this.#ask(SHOW_OUTCOMES.map((command) => this.#prefix + command).join('; ')));
   }
 
   #note({ opened, closed }: Changes, setup: Setup, wanted: Setup): void {

@@ -1,8 +1,16 @@
-/** How soon a held request is answered after its task has opened its port. Proxy and task are on different hosts. */
+/** How soon held requests are answered after their task has opened its port. Proxy and task are on different hosts. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { loadImage } from '../../e2e/images/load.js';
+import { CHECKOUT } from '../../e2e/lab/programs.js';
+import { Visitor } from '../../e2e/proxy/visitor.js';
 import { Curl } from '../../e2e/routes/curl.js';
 import { PLAIN_APP, plainAppImage } from '../../e2e/routes/customers.js';
+import { releaseToShortQueue } from '../../e2e/routes/short-queue.js';
 import type { Cluster } from '../../e2e/scenarios/cluster.js';
+import { must } from '../../lib/assert.js';
 import { median } from '../network-tables.js';
 
 export async function measureHolds(cluster: Cluster, rounds: number): Promise<void> {
@@ -33,4 +41,30 @@ export async function measureHolds(cluster: Cluster, rounds: number): Promise<vo
     `  a held request is answered ${median(delays)} ms after the port has opened, at most ${Math.max(...delays)} ms (aim 500 ms)`,
   );
   await cluster.swarm('service', 'rm', 'held');
+}
+
+const BACKLOG = 400;
+
+export async function measureBacklog(cluster: Cluster, rounds: number): Promise<void> {
+  const [sockets, address] = [mkdtempSync(join(tmpdir(), 'backlog-')), cluster.address('h1')];
+  const relay = cluster.lab.start('h2', [process.execPath, `${CHECKOUT}/dist/e2e/proxy/relay.js`, sockets, address]);
+  try {
+    await once(must(relay.stdout, 'its output'), 'data');
+    const visitor = new Visitor(sockets, address);
+    const times: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      const { served, overflows, seconds } = await releaseToShortQueue(cluster, visitor, {
+        host: 'h3',
+        count: BACKLOG,
+      });
+      if (served < BACKLOG || overflows > 0) console.log(`  ${served} were served, after ${overflows} overflows`);
+      times.push(seconds);
+    }
+    console.log(
+      `  the last of ${BACKLOG} is answered after ${median(times).toFixed(1)} s, at most ${Math.max(...times).toFixed(1)} s (aim 3 s)`,
+    );
+  } finally {
+    relay.kill('SIGKILL');
+    rmSync(sockets, { recursive: true });
+  }
 }

@@ -19,8 +19,9 @@ export async function reportingDisruptions(
   const code = await change();
   if (code === exitCodes.interrupted) return code;
   const requests = (count: number): string => `${count} ${plural(count, 'request')}`;
-  for (const { service, held, lost, uncounted } of await disruptions()) {
-    const end = uncounted > 0 ? ` (not counted on ${uncounted} ${plural(uncounted, 'node')})` : '';
+  for (const { service, held, lost, hasWaiting, uncounted } of await disruptions()) {
+    const where = uncounted > 0 ? ` (not counted on ${uncounted} ${plural(uncounted, 'node')})` : '';
+    const end = where + (hasWaiting ? '. Other held requests still wait for an answer' : '');
     if (lost > 0) {
       const others = held > 0 ? `. The proxy held and then served ${held} more` : '';
       app.warn([`${service} lost ${requests(lost)} during this change, since no task answered${others}${end}`]);

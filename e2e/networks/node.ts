@@ -43,6 +43,8 @@ export type Request =
   /** Answers with a ProxyState. */
   | { do: 'proxy' }
   | { do: 'sample' }
+  /** Answers with a RequestTotals. */
+  | { do: 'latest'; serviceId: string }
   | { do: 'pid' }
   /** Answers with the logged requests since the last time, each after the name of its service. */
   | { do: 'requests' }
@@ -145,6 +147,8 @@ async function answer(request: Request): Promise<unknown> {
       return { status: proxy.status, open } satisfies ProxyState;
     case 'sample':
       return proxy.sample();
+    case 'latest':
+      return (await proxy.latest([request.serviceId]))[0];
     case 'pid':
       return process.pid;
     case 'requests':

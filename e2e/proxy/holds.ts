@@ -108,6 +108,14 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     await held(1);
     leave.abort();
     await cancelled;
+    await held(0);
+    const [tab, socket] = [visitor.http2('secure.held.test'), visitor.plain()];
+    void tab.send({ ':method': 'POST', 'x-order': 'closed HTTP/2' });
+    socket.write('POST / HTTP/1.1\r\nhost: held.test\r\nx-order: closed HTTP/1.1\r\ncontent-length: 1\r\n\r\nx');
+    await held(2);
+    tab.close();
+    socket.destroy();
+    await held(0);
     assert.equal(await visitor.status(`${URL}now`, order('not held')), 503);
     assert.equal(await visitor.status(`${URL}brief`, order('timed out')), 504);
     const last = visitor.status(URL, order('last'));
@@ -116,6 +124,33 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     await last;
     await held(0);
     assert.deepEqual(await it.ordersOf('a'), ['last']);
+  });
+
+  await t.test('each held request counts once, as served or as lost', async () => {
+    await serve();
+    const before = await it.countDisrupted('held');
+    const statuses = [
+      ...Array.from({ length: 6 }, () => visitor.status(`${URL}crash`)),
+      ...Array.from({ length: 5 }, () => visitor.status(URL, { headers: { 'x-fail': 'a' } })),
+    ];
+    await held(11);
+    await serve('a');
+    assert.deepEqual(await Promise.all(statuses), [...Array<number>(6).fill(502), ...Array<number>(5).fill(500)]);
+    await held(0);
+    const after = await it.countDisrupted('held');
+    assert.deepEqual([after.held - before.held, after.lost - before.lost], [5, 6]);
+  });
+
+  await t.test('held requests that get no answer do not keep the others from being sent', async () => {
+    await serve();
+    const [tab, count] = [visitor.http2('secure.held.test'), 2 * limits.route_release_window];
+    for (let i = 0; i < count; i++) void tab.send({ 'x-hang': 'a' });
+    await held(count);
+    await serve('a');
+    for (let i = 0; i < count; i++) assert.equal(await it.site('a').next(), 'pending');
+    assert.equal((await it.countDisrupted('held')).waiting, count);
+    tab.close();
+    await until('none waits', async () => (await it.countDisrupted('held')).waiting === 0);
   });
 
   await t.test('a request that cannot reach a dead task goes to its successor', async () => {
@@ -150,10 +185,12 @@ export async function holdTests(t: TestContext, it: ProxyStage): Promise<void> {
     await serve('a');
     await serve();
     const statuses: Promise<number>[] = [];
+    let answered = 0;
     while (statuses.length < 5_000) {
-      statuses.push(...Array.from({ length: 250 }, () => visitor.status(URL)));
+      statuses.push(...Array.from({ length: 250 }, () => visitor.status(URL).finally(() => answered++)));
       await visitor.seen('http://other.test/');
     }
+    await until('the others are refused', () => answered >= 5_000 - limits.route_held_max);
     await held(limits.route_held_max);
     await serve('a');
     const counts = groupBy(await Promise.all(statuses), String);

@@ -28,8 +28,12 @@ export const routes = {
   route_hold_ms: 60_000,
   /** Requests that a proxy holds for one route. */
   route_held_max: 1_000,
-  /** The same for all routes together. Each takes buffers and three sockets. */
+  /** The same for all routes together. Each takes buffers and five sockets. */
   proxy_held_max: 5_000,
+  /** Held requests that a proxy sends ahead of the answers. Python's and BusyBox's servers queue 6 and 10 connections. */
+  route_release_window: 4,
+  /** Milliseconds after the end of a hold by which all its requests are sent, however slowly tasks answer. */
+  route_release_ms: 10_000,
   /** Milliseconds for which a WebSocket or a stream of gRPC may be quiet, unless its route has a timeout. */
   route_stream_idle_ms: 3_600_000,
   /** Milliseconds of the longest timeout of a route. A connection to a visitor who has vanished stays so long. */

@@ -6,7 +6,12 @@ export interface RequestTotals extends Pick<Tally, 'requests' | 'errors'> {
   disrupted?: Disrupted;
 }
 /** As in the message Disruption. */
-export type Disrupted = Record<'held' | 'lost', number>;
+export interface Disrupted {
+  held: number;
+  lost: number;
+  /** Nodes before 0.21.0 leave it out. */
+  waiting?: number;
+}
 
 export interface RouteCalls {
   /** The requests of the last 10 to 20 seconds, up to this moment, in the order of the ids. None without a proxy. */

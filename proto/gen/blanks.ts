@@ -78,7 +78,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "SetMaintenanceResponse": () => ({  }),
   "CountDisruptionsRequest": () => ({ service_ids: [] }),
   "CountDisruptionsResponse": () => ({ disruptions: [], proxies: 0 }),
-  "Disruption": () => ({ node_id: "", service_id: "", held: 0, lost: 0 }),
+  "Disruption": () => ({ node_id: "", service_id: "", held: 0, lost: 0, waiting: 0 }),
   "Version": () => ({ index: 0 }),
   "ExternalCa": () => ({ options: {}, protocol: "cfssl", url: "", ca_cert: Buffer.alloc(0) }),
   "ApiCa": () => ({ certificate: Buffer.alloc(0), key: Buffer.alloc(0) }),

@@ -78,7 +78,7 @@ export const schema: Readonly<Record<string, string>> = {
   SetMaintenanceResponse: `{"fields":{}}`,
   CountDisruptionsRequest: `{"fields":{"service_ids":{"rule":"repeated","type":"string","id":1}}}`,
   CountDisruptionsResponse: `{"fields":{"disruptions":{"rule":"repeated","type":"Disruption","id":1},"proxies":{"type":"uint32","id":2}}}`,
-  Disruption: `{"fields":{"node_id":{"type":"string","id":1},"service_id":{"type":"string","id":2},"held":{"type":"uint64","id":3},"lost":{"type":"uint64","id":4}}}`,
+  Disruption: `{"fields":{"node_id":{"type":"string","id":1},"service_id":{"type":"string","id":2},"held":{"type":"uint64","id":3},"lost":{"type":"uint64","id":4},"waiting":{"type":"uint32","id":5}}}`,
   Version: `{"fields":{"index":{"type":"uint64","id":1}}}`,
   ExternalCa: `{"fields":{"protocol":{"type":"Protocol","id":1},"url":{"type":"string","id":2},"options":{"keyType":"string","type":"string","id":3},"ca_cert":{"type":"bytes","id":4}},"nested":{"Protocol":{"values":{"cfssl":0}}}}`,
   ApiCa: `{"fields":{"certificate":{"type":"bytes","id":1},"key":{"type":"bytes","id":2}}}`,

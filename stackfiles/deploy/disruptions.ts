@@ -1,25 +1,35 @@
 /** Finds out what visitors have noticed of a change. */
-import type { Disrupted } from '../../model/route/calls.js';
+import { sleep, type Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
 import { servedRoutes } from '../../model/route/hosts.js';
 import { leadsToTasks } from '../../model/route/ports.js';
 import type { Disruption } from '../../proto/gen/swarm/v1/Disruption.js';
 import type { Service } from '../../proto/types.js';
 import type { Context } from './context.js';
 
-export interface ServiceDisruption extends Disrupted {
+/** The last held request is sent at the limit, and then needs its answer. */
+const ANSWERS_WAIT_MAX: Millis = limits.route_release_ms + 5_000;
+const COUNT_EVERY: Millis = 500;
+
+export interface DisruptedRequests {
   service: string;
+  held: number;
+  lost: number;
+  /** Whether held requests have no answer yet, and so are in neither count. */
+  hasWaiting: boolean;
   /** The number of proxies that are too old to count, or have not answered. */
   uncounted: number;
 }
 
 /**
  * Begins to count the held and lost requests of these services, without delaying the change. The returned function
- * gives the services that have had any since then. Managers that cannot tell give none.
+ * waits for the answers to held requests, and gives the services that have had any since then.
+ * Managers that cannot tell give none.
  */
 export function watchDisruptions(
-  { cluster, call }: Context<'countDisruptions'>,
+  { cluster, call, clock }: Context<'countDisruptions'>,
   services: readonly Service[],
-): () => Promise<ServiceDisruption[]> {
+): () => Promise<DisruptedRequests[]> {
   const routed = services.filter((service) => servedRoutes(service).some(leadsToTasks));
   if (routed.length === 0) return () => Promise.resolve([]);
   const count = () =>
@@ -30,17 +40,27 @@ export function watchDisruptions(
   return async () => {
     const before = new Map((await first).disruptions.map((one) => [keyOf(one), one]));
     if (before.size === 0) return [];
-    const { disruptions, proxies } = await count();
+    const deadline = clock.monotonic() + ANSWERS_WAIT_MAX;
+    let last = await count();
+    while (last.disruptions.some(isWaiting) && clock.monotonic() < deadline) {
+      await sleep(clock, COUNT_EVERY);
+      const next = await count();
+      if (next.disruptions.length === 0) break;
+      last = next;
+    }
+    const { disruptions, proxies } = last;
     return routed
       .map(({ id, spec }) => {
         const counted = disruptions.filter((one) => one.service_id === id && before.has(keyOf(one)));
         // A swarmd that has restarted counts from 0 again.
-        const rise = (kind: keyof Disrupted): number =>
+        const rise = (kind: 'held' | 'lost'): number =>
           counted.reduce((sum, one) => sum + Math.max(0, one[kind] - (before.get(keyOf(one))?.[kind] ?? 0)), 0);
-        return { service: spec.name, held: rise('held'), lost: rise('lost'), uncounted: proxies - counted.length };
+        const [hasWaiting, uncounted] = [counted.some(isWaiting), proxies - counted.length];
+        return { service: spec.name, held: rise('held'), lost: rise('lost'), hasWaiting, uncounted };
       })
-      .filter(({ held, lost }) => held + lost > 0);
+      .filter(({ held, lost, hasWaiting }) => held + lost > 0 || hasWaiting);
   };
 }
 
+const isWaiting = ({ waiting }: Disruption): boolean => waiting > 0;
 const keyOf = ({ node_id, service_id }: Disruption): string => `${node_id} ${service_id}`;

@@ -14,6 +14,7 @@ import { resticImage } from '../../images/restic.js';
 import { until } from '../../lab/run.js';
 import { launchBrowser } from '../../page/browser.js';
 import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
+import { releaseToShortQueue } from '../../routes/short-queue.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
 import { Cluster } from '../cluster.js';
@@ -122,6 +123,12 @@ test('restarts: visitors of a single task see no error', async (t) => {
       assert.match(said, /notes_web: its program did not exit on SIGTERM, and was killed after 10s/);
     }),
   );
+
+  await chapter('400 held requests do not overflow a short listen queue, and the update counts them', async () => {
+    const { served, overflows, said } = await releaseToShortQueue(cluster, visitor, { host: 'h2', count: 400 });
+    assert.deepEqual({ served, overflows }, { served: 400, overflows: 0 });
+    assert.match(said, /The proxy held 400 requests while httpd restarted, and lost none\n/);
+  });
 
   await chapter('a release that crashes at its start fails, and the one before serves', async () => {
     const breakIt = async (site: string) => assert.equal((await tryDeploy(site, { BROKEN: 1, START_MS: 500 })).code, 1);

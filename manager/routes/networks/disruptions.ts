@@ -18,7 +18,9 @@ export async function countDisruptions(
   const disruptions = answers.flatMap(({ node, counts }) =>
     serviceIds.flatMap((service_id, at) => {
       const counted = counts[at]?.disrupted;
-      return counted ? { node_id: node.id, service_id, held: counted.held, lost: Math.max(0, counted.lost) } : [];
+      if (!counted) return [];
+      const { held, lost, waiting = 0 } = counted;
+      return { node_id: node.id, service_id, held, lost: Math.max(0, lost), waiting: Math.max(0, waiting) };
     }),
   );
   return { disruptions, proxies: among.size };

@@ -7,6 +7,7 @@ export interface DisruptionInput {
   'service_id'?: (string);
   'held'?: (number | string | Long);
   'lost'?: (number | string | Long);
+  'waiting'?: (number);
 }
 
 export interface Disruption {
@@ -14,4 +15,5 @@ export interface Disruption {
   'service_id': (string);
   'held': (number);
   'lost': (number);
+  'waiting': (number);
 }

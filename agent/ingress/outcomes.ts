@@ -1,0 +1,68 @@
+/**
+ * Counts held and lost requests in HAProxy's tables. Pure.
+ *
+ * Its statistics cannot tell these: a held request enters its backend twice, and a failure may count on either pass or
+ * on both. The tables are never cleared, so no request falls between a reading and a clearing.
+ */
+import type { Disrupted } from '../../model/route/calls.js';
+import { section } from './syntax.js';
+
+/** Both are by the names of backends. */
+const [TOTALS, UNANSWERED] = ['outcomes', 'unanswered'];
+/** The counters of the first. */
+const [SERVED_AFTER_HOLD, VISITOR_ERRORS, TASK_ERRORS] = [0, 1, 2];
+/** Ends the key under which requests in the waiting room are tracked a second time, once they have an answer. */
+const ANSWERED = '/answered';
+
+export const OUTCOME_TABLES = [
+  section(`backend ${TOTALS}`, ['stick-table type string len 160 size 100k store gpc(3)']),
+  section(`backend ${UNANSWERED}`, ['stick-table type string len 176 size 10k expire 1s store conn_cur']),
+];
+export const SHOW_OUTCOMES = [TOTALS, UNANSWERED].map((table) => `show table ${table}`);
+
+const increment = (counter: number): string => `set-var(txn.counted) be_name,table_inc_gpc(${counter},${TOTALS})`;
+
+/** Returns lines for the backends of services. `room`: the name of the server that is no task. */
+export const countOutcomes = (room: string): string[] => [
+  'acl is_second_pass var(txn.visits) -m found',
+  `acl is_from_room srv_name -m str ${room}`,
+  // Unlike the last line, these two do not see the proxy's own answers.
+  `http-response ${increment(SERVED_AFTER_HOLD)} if is_second_pass !is_from_room`,
+  `http-response ${increment(TASK_ERRORS)} if { status ge 500 } !is_from_room`,
+  `http-after-response ${increment(VISITOR_ERRORS)} if { status ge 500 } !is_second_pass`,
+];
+
+/** Lines for the waiting room. */
+export const TRACK_UNANSWERED = [
+  `http-request track-sc4 var(txn.backend) table ${UNANSWERED}`,
+  `http-response track-sc5 var(txn.backend),concat(${ANSWERED}) table ${UNANSWERED}`,
+];
+
+/** By the names of backends. */
+export type BackendOutcomes = ReadonlyMap<string, Required<Disrupted>>;
+
+/** Reads the answers to SHOW_OUTCOMES. Returns undefined if the worker has no such tables. */
+export function readOutcomes(text: string): BackendOutcomes | undefined {
+  if (!text.includes(`# table: ${TOTALS},`)) return undefined;
+  const outcomes = new Map<string, Required<Disrupted>>();
+  for (const [, key = '', fields = ''] of text.matchAll(/ key=(\S+) (.*)/g)) {
+    const read = (name: string): number => Number(new RegExp(`\\b${name}=(\\d+)`).exec(fields)?.[1] ?? 0);
+    const backend = key.replace(ANSWERED, '');
+    const { held, lost, waiting } = outcomes.get(backend) ?? { held: 0, lost: 0, waiting: 0 };
+    outcomes.set(backend, {
+      held: held + read(`gpc${SERVED_AFTER_HOLD}`),
+      lost: lost + read(`gpc${VISITOR_ERRORS}`) - read(`gpc${TASK_ERRORS}`),
+      waiting: waiting + (backend === key ? 1 : -1) * read('conn_cur'),
+    });
+  }
+  return outcomes;
+}
+
+/** Returns what was held and lost between two readings, and what waits at the second. */
+export const subtractOutcomes = (now: BackendOutcomes, before: BackendOutcomes | undefined): BackendOutcomes =>
+  new Map(
+    [...now].map(([backend, { held, lost, waiting }]) => {
+      const earlier = before?.get(backend) ?? { held: 0, lost: 0 };
+      return [backend, { held: held - earlier.held, lost: lost - earlier.lost, waiting }];
+    }),
+  );

@@ -1,0 +1,73 @@
+/** One task of BusyBox's httpd, whose listen queue takes 10 connections. It opens its port only when it is told to. */
+import { uptime } from 'node:os';
+import { readRows } from '../../agent/ingress/answers.js';
+import { WAITING_ROOM } from '../../agent/ingress/waiting-room.js';
+import { must } from '../../lib/assert.js';
+import { CHECKOUT } from '../lab/programs.js';
+import { until } from '../lab/run.js';
+import type { Visitor } from '../proxy/visitor.js';
+import type { Cluster } from '../scenarios/cluster.js';
+
+const NAME = 'httpd';
+const URL = 'http://httpd.test/';
+const SCRIPT = `until [ -z "$GATE" -o -e "$GATE" ]; do sleep 0.1; done
+  mkdir /www; cat /proc/uptime > /www/index.html; exec httpd -f -p 8080 -h /www`;
+
+export interface ReleaseResult {
+  /** The number of answers with 200. */
+  served: number;
+  /** By the task's kernel. */
+  overflows: number;
+  /** From the opening of the port to the last answer. */
+  seconds: number;
+  /** What the update has printed. */
+  said: string;
+}
+
+/** Creates the service on `host`, restarts it while the proxy of h1 holds `count` requests, and removes it. */
+export async function releaseToShortQueue(
+  cluster: Cluster,
+  visitor: Visitor,
+  { host, count }: { host: string; count: number },
+): Promise<ReleaseResult> {
+  const { lab } = cluster;
+  await cluster.swarm(
+    ...['service', 'create', '--name', NAME, '--no-resolve-image', '--route', 'httpd.test:8080,tls=none'],
+    ...['--constraint', `node.hostname==${host}`, '--update-order', 'stop-first', '--update-monitor', '1s'],
+    ...['--stop-signal', 'SIGKILL', 'busybox', 'sh', '-c', SCRIPT],
+  );
+  await until('it answers', async () => (await visitor.status(URL).catch(String)) === 200);
+
+  const update = cluster.trySwarm('service', 'update', '--no-resolve-image', '--env-add', 'GATE=/open', NAME);
+  const findSuccessor = () =>
+    cluster.tasks(NAME).find(({ status }) => status.state === 'starting' && status.container_status?.container_id);
+  await cluster.until('its successor starts', () => findSuccessor() !== undefined);
+  const container = must(findSuccessor()?.status.container_status, 'its container').container_id;
+  const inTask = (...argv: string[]): Promise<string> => lab.must(host, ['docker', 'exec', container, ...argv]);
+
+  const answers = Array.from({ length: count }, () => visitor.get(URL));
+  await until(`${count} requests are held`, async () => (await countHeld(cluster)) === count);
+  await until('the task is told to open its port', () =>
+    inTask('touch', '/open').then(
+      () => true,
+      () => false,
+    ),
+  );
+  const served = (await Promise.all(answers)).filter(({ status }) => status === 200);
+  const seconds = uptime() - parseFloat(served[0]?.body ?? '');
+
+  const [names = [], values = []] = (await inTask('grep', '^TcpExt', '/proc/net/netstat'))
+    .split('\n')
+    .map((line) => line.split(' '));
+  const { stderr: said } = await update;
+  await cluster.swarm('service', 'rm', NAME);
+  return { served: served.length, overflows: Number(values[names.indexOf('ListenOverflows')]), seconds, said };
+}
+
+async function countHeld({ lab }: Cluster): Promise<number> {
+  const ask = `${process.execPath} ${CHECKOUT}/dist/e2e/proxy/ask.js '@1 show stat -1 4 -1' 1`;
+  const answers = await lab.must('h1', ['sh', '-c', `${ask} /run/swarm/proxy/shared/master.*.sock`]);
+  return readRows((JSON.parse(answers) as string[]).join())
+    .filter(({ server }) => server === WAITING_ROOM)
+    .reduce((sum, { open }) => sum + open, 0);
+}
