@@ -27,7 +27,7 @@ const MAY_IMPORT: Record<string, readonly string[]> = {
 const MANAGER_LAYERS: Record<string, readonly string[]> = {
   store: [],
   loops: [],
-  rules: ['objects', 'directories', 'tasks', 'networks', 'volumes', 'placement', 'validate', 'specs'],
+  rules: ['objects', 'directories', 'tasks', 'networks', 'volumes', 'disruption', 'placement', 'validate', 'specs'],
   access: ['ca', 'tunnels', 'roles'],
   cluster: ['features', 'members', 'sessions', 'dispatcher', 'recovery'],
   data: ['volumes', 'host-paths', 'filesets', 'backups', 'standby'],

@@ -10,7 +10,7 @@ import { until } from '../../lab/run.js';
 import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
-import { Cluster } from '../cluster.js';
+import { Cluster, IMAGE } from '../cluster.js';
 import { folder } from '../folder.js';
 
 test('defaults: neither the upgrade nor the new defaults restart a task', async (t) => {
@@ -87,5 +87,59 @@ test('defaults: neither the upgrade nor the new defaults restart a task', async 
     await deploy(2);
     assert.equal(await containers(), before);
     await unnoticed(async () => assert.doesNotMatch(await deploy(3), /held|Warning/));
+  });
+});
+
+test('defaults: the update orders and members of 0.21 restart no task of 33a02e38', async (t) => {
+  const old = await available(t, releaseOf('33a02e38'));
+  if (!old) return;
+  const cluster = await Cluster.up(t, 1, 0);
+  const { lab } = cluster;
+  lab.install('h1', old);
+  await cluster.form(1, 1);
+  const [chapter, write] = [chapters(t), folder(t)];
+  const idle = { image: IMAGE, init: true, command: 'sleep 1d' };
+  const deploy = async (RELEASE: number): Promise<string> => {
+    const healthcheck = { test: 'nc -z localhost 80', interval: '1s' };
+    const services = {
+      api: { ...idle, command: 'httpd -f', environment: { RELEASE }, healthcheck },
+      front: { ...idle, environment: { API: 'http://api' }, volumes: ['/etc/hostname:/etc/host:ro'] },
+      worker: { ...idle, environment: { RELEASE }, deploy: { update_config: { failure_action: 'rollback' } } },
+      store: { ...idle, volumes: ['data:/data'], deploy: { replicas: 3 } },
+    };
+    const file = write('shop.yml', JSON.stringify({ services, volumes: { data: { name: 'store-{{.Task.Slot}}' } } }));
+    const { code, stderr } = await cluster.trySwarm('stack', 'deploy', '-c', file, '--resolve-image', 'never', 'shop');
+    assert.equal(code, 0, stderr);
+    return stderr;
+  };
+  const containers = () => lab.must('h1', ['docker', 'ps', '--quiet']);
+  await deploy(1);
+  const before = await containers();
+  assert.equal(before.trim().split('\n').length, 6);
+
+  await chapter('the upgrade, the new defaults, and a deploy of the same file after each', async () => {
+    lab.install('h1');
+    await lab.kill('h1', 'swarmd', 'SIGTERM');
+    await lab.startSwarmd('h1');
+    await until('the level has risen', async () =>
+      (await cluster.trySwarm('info')).stdout.includes(`Feature Level: ${FEATURE_LEVEL}`),
+    );
+    assert.doesNotMatch(await deploy(1), /Downtime/);
+    await cluster.swarm('update', '--defaults', 'latest');
+    assert.doesNotMatch(await deploy(1), /Downtime/);
+    assert.equal(await containers(), before);
+  });
+
+  await chapter('the next release starts the API first, and says that the worker is down', async () => {
+    const since = new Date().toISOString();
+    assert.deepEqual((await deploy(2)).match(/^Downtime: \S+/gm), ['Downtime: shop_worker']);
+    const listEvents = async (service: string): Promise<string> => {
+      const filters = [`label=com.docker.swarm.service.name=${service}`, 'event=start', 'event=die'];
+      const range = ['--since', since, '--until', new Date().toISOString(), '--format', '{{.Action}}'];
+      const events = await lab.must('h1', ['docker', 'events', ...range, ...filters.map((one) => `--filter=${one}`)]);
+      return events.trim().split('\n').join();
+    };
+    await until('the old API has ended', async () => (await listEvents('shop_api')).includes('die'));
+    assert.deepEqual([await listEvents('shop_api'), await listEvents('shop_worker')], ['start,die', 'die,start']);
   });
 });

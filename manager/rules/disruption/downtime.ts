@@ -14,7 +14,7 @@ import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { membersOf } from '../tasks/pods.js';
 import { isLost } from '../tasks/task.js';
-import { gatherOrderFacts } from './facts.js';
+import { gatherOrderFacts } from '../volumes/task-order.js';
 
 export const isServing = (task: Task, view: StoreView): boolean =>
   isWanted(task) && isUp(task) && !task.run && !isLost(task, view);

@@ -4,11 +4,11 @@ import { localVolumes } from '../../../model/service/local-volumes.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { startsBesideOld } from '../disruption/facts.js';
 import type { Moment } from '../tasks/plan.js';
 import { hasCrashed } from '../tasks/restart.js';
 import { returnsUntil } from '../tasks/task.js';
 import { overrulesHistory } from './slot-volumes.js';
+import { startsBesideOld } from './task-order.js';
 
 /**
  * Returns the node on which a task of the slot last ran with one of the service's present local volumes. Returns "" if

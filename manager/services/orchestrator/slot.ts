@@ -7,7 +7,6 @@ import { isCompletion, isJob, isOfCurrentRun } from '../../../model/service/job-
 import { runsReady } from '../../../model/task/readiness.js';
 import { compareStates, isAtLeast, isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { startsBesideOld, updatesStartFirst } from '../../rules/disruption/facts.js';
 import { holdOf } from '../../rules/tasks/head-start.js';
 import { STOPPED_FIRST, type Plan, type Slot } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
@@ -34,6 +33,7 @@ import { rulesOf } from '../../rules/tasks/update-rules.js';
 import { startsAt, waitsUntil } from '../../rules/tasks/wait.js';
 import { dataAwaitedUntil, dataNodeOf } from '../../rules/volumes/data-node.js';
 import { awaitsRecord, findSharedCopy, whyOffVolume, whyWithVolume } from '../../rules/volumes/slot-volumes.js';
+import { startsBesideOld, updatesStartFirst } from '../../rules/volumes/task-order.js';
 import { extraStartTime } from './extra-start-time.js';
 import { makeWay } from './make-way.js';
 import { moveBack } from './move-back.js';

@@ -15,7 +15,6 @@ import { isPortOverdue, runsReady, runsUnready } from '../../../model/task/readi
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task, UpdateStatus } from '../../../proto/types.js';
 import { mayRollBackTo } from '../../rules/directories/older-data.js';
-import { updatesStartFirst } from '../../rules/disruption/facts.js';
 import { awaitsTrial, previousStanding } from '../../rules/specs/good-version.js';
 import { withLastLogin, withRevision } from '../../rules/specs/service-history.js';
 import { headStartOf, lifeOf } from '../../rules/tasks/head-start.js';
@@ -26,6 +25,7 @@ import { endedByItself, isDirty, isDone, isLost, isRefused, serves } from '../..
 import { rulesOf, type UpdateRules } from '../../rules/tasks/update-rules.js';
 import { waitsUntil } from '../../rules/tasks/wait.js';
 import { dataAwaitedUntil } from '../../rules/volumes/data-node.js';
+import { updatesStartFirst } from '../../rules/volumes/task-order.js';
 import { portConflict } from '../../store/ports.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';

@@ -17,13 +17,13 @@ import type { ServicePreview } from '../../../proto/gen/swarm/v1/ServicePreview.
 import { makeService, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { completeDowntimes } from '../../rules/disruption/downtime.js';
-import { startsBesideOld } from '../../rules/disruption/facts.js';
 import { predictScheduledDowntime } from '../../rules/disruption/scheduled-downtime.js';
 import { runsKnownServer } from '../../rules/placement/directory-terms.js';
 import { assumingImages } from '../../rules/placement/filters/images.js';
 import { joined, ownerTaskFor } from '../../rules/tasks/pods.js';
 import { hasEnded } from '../../rules/tasks/task.js';
 import { trackVolume } from '../../rules/volumes/records.js';
+import { startsBesideOld } from '../../rules/volumes/task-order.js';
 import { draftOf, type Draft } from '../../store/draft.js';
 import type { StoreView } from '../../store/types.js';
 import { mustFollowMembers } from '../orchestrator/pods.js';

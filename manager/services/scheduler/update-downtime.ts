@@ -2,9 +2,9 @@
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { predictDowntime, servingTasks } from '../../rules/disruption/downtime.js';
-import { findExclusion } from '../../rules/disruption/facts.js';
 import { Demands } from '../../rules/placement/demands.js';
 import { fitsOn } from '../../rules/placement/place.js';
+import { findExclusion } from '../../rules/volumes/task-order.js';
 import type { StoreView } from '../../store/types.js';
 import type { ClusterState } from './cluster-state.js';
 import type { Decision } from './schedule.js';

@@ -1,4 +1,4 @@
-/** Gathers from the store what model/disruption needs to know about a task. Pure. */
+/** Whether a task's successor starts first: the facts from the store that model/disruption/order.ts decides by. Pure. */
 import {
   decideOrder,
   type DisruptionReason,
@@ -13,7 +13,7 @@ import type { Service, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import { isInPod } from '../tasks/pods.js';
 import { isAlive } from '../tasks/task.js';
-import { findSharedCopy } from '../volumes/slot-volumes.js';
+import { findSharedCopy } from './slot-volumes.js';
 
 /** `service` has the specification of the successor of `old`. */
 export function gatherOrderFacts(old: Task, service: Service, view: StoreView, action: ReplacingAction): OrderFacts {
