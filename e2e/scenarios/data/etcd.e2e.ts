@@ -24,7 +24,9 @@ import { hostOf, inTask } from '../probe.js';
 
 const SERVERS = ['h2', 'h3', 'h4'];
 const SLOTS = [1, 2, 3];
-const STACK = printedIn('stacks.md', '## Clustered stateful services', 'yaml');
+const FIRST_STACK = printedIn('stacks.md', '## Clustered stateful services', 'yaml');
+const STACK = FIRST_STACK.replace('_STATE: new', '_STATE: existing');
+const DEPLOY = 'swarm stack deploy --resolve-image never kv';
 const BACKUP_KEYS = printedIn('stacks.md', '### Back up and restore all members', 'yaml');
 const IMAGE = must(/image: (\S+)/.exec(STACK)?.[1], 'an image');
 /** Notes each confirmed write with its second. No key is written twice. */
@@ -32,7 +34,7 @@ const WRITER = `trap exit TERM; i=0; while sleep 0.3; do
   i=$((i + 1))
   etcdctl --endpoints etcd:2379 --command-timeout 2s put key-$i x >/dev/null 2>&1 && echo key-$i $(date +%s) >>/tmp/confirmed
 done`;
-/** An election, or some attempts at a lost member. The restart of a host or the replacement of a member takes longer. */
+/** For an election, or some attempts at a lost member, on a busy machine. */
 const GAP_SECONDS_MAX = 15;
 const ADD_TARGET =
   'swarm volume target create --password-file password --recovery-key-file recovery.key --ssh-key-file ssh.key --known-hosts-file known_hosts vault';
@@ -49,7 +51,7 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
   const env = await ssh.client('h1', SERVERS);
   const vault = await SftpStore.start(lab, 'h1', { port: 2222 });
   const write = folder(t);
-  const project = dirname(write('compose.yaml', STACK));
+  const project = dirname(write('compose.yaml', FIRST_STACK));
   write('password', 'a long password');
   write('recovery.key', 'another and much longer password');
   write('ssh.key', vault.sshKey);
@@ -57,8 +59,7 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
 
   /** Returns the output and the errors of commands, all of which must succeed. */
   const type = async (script: string, host = 'h1'): Promise<string> => {
-    const offline = script.replace(/swarm stack deploy/g, '$& --resolve-image never');
-    const said = await lab.must(host, ['sh', '-ec', `exec 2>&1; cd ${project}; ${offline}`], { env });
+    const said = await lab.must(host, ['sh', '-ec', `exec 2>&1; cd ${project}; ${script}`], { env });
     t.diagnostic(`$ ${script}\n${said}`);
     if (host === 'h1') await cluster.caughtUp();
     return said;
@@ -85,9 +86,11 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
   const whileWriting = (name: string, act: () => Promise<void>): Promise<void> =>
     chapter(name, async () => {
       const first = (await readConfirmed()).length - 1;
-      let fewest = SLOTS.length;
-      cluster.onEvent(() => (fewest = Math.min(fewest, SLOTS.filter(findMember).length)));
-      await act();
+      let [fewest, isActing] = [SLOTS.length, true];
+      cluster.onEvent(() => {
+        if (isActing) fewest = Math.min(fewest, SLOTS.filter(findMember).length);
+      });
+      await act().finally(() => (isActing = false));
       const count = (await readConfirmed()).length;
       await until('the client writes', async () => (await readConfirmed()).length > count, { everyMs: 1000 });
       const confirmed = await readConfirmed();
@@ -98,7 +101,6 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
       assert.ok(gap <= GAP_SECONDS_MAX, `no write was confirmed for ${gap} s`);
       await assertStored(confirmed.map(({ key }) => key));
     });
-  const [found = '', redeploy = ''] = printedIn('stacks.md', '## Clustered stateful services').split('\n');
   let backedUp: string[] = [];
 
   await chapter('the first deploy founds the cluster', async () => {
@@ -110,7 +112,7 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
         ...machines.map((each) => each.must(['docker', 'load'], { input })),
       ]);
     }
-    await type(`swarm node update --availability pause h1\n${found}\nswarm node update --availability active h1`);
+    await type(`swarm node update --availability pause h1\n${DEPLOY}\nswarm node update --availability active h1`);
     const flags = '--name writer --network kv_default --constraint node.hostname==h1 --no-resolve-image'.split(' ');
     await cluster.swarm('service', 'create', ...flags, IMAGE, 'sh', '-c', WRITER);
     await until('the client writes', async () => (await readConfirmed()).length > 0, { everyMs: 1000 });
@@ -118,7 +120,8 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
 
   await whileWriting('a deploy replaces all members', async () => {
     const before = SLOTS.map((slot) => findMember(slot)?.id);
-    await type(redeploy);
+    write('compose.yaml', STACK);
+    await type(DEPLOY);
     for (const slot of SLOTS) assert.ok(!before.includes(findMember(slot)?.id), `member ${slot} was not replaced`);
   });
 
@@ -142,7 +145,7 @@ test('etcd: three members keep their quorum and every confirmed write, and are r
     const [file, keys] = [STACK, BACKUP_KEYS].map((text) => parse(text) as { volumes: { data: object } });
     const data = { ...file?.volumes.data, ...keys?.volumes.data };
     write('compose.yaml', JSON.stringify({ ...file, ...keys, volumes: { data } }));
-    assert.doesNotMatch(await type(`${ADD_TARGET} ${vault.address}\n${redeploy}`), /Downtime|Warning/);
+    assert.doesNotMatch(await type(`${ADD_TARGET} ${vault.address}\n${DEPLOY}`), /Downtime|Warning/);
     backedUp = (await readConfirmed()).map(({ key }) => key);
     await type('swarm stack backup kv');
     assert.deepEqual(

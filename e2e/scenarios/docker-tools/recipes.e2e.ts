@@ -30,10 +30,7 @@ test('recipes: the members of an etcd service find each other, even after one wa
   const cluster = await Cluster.up(t, 3);
   const file = printed('stacks.md', '## Clustered stateful services');
   await loadImage(cluster.lab, await etcdImage(must(/image: (\S+)/.exec(file)?.[1], 'an image')));
-  await cluster.lab.swarm('h1', ['stack', 'deploy', '-c', folder(t)('etcd.yml', file), 'kv'], {
-    env: { STATE: 'new' },
-  });
-  await cluster.caughtUp();
+  await cluster.swarm('stack', 'deploy', '-c', folder(t)('etcd.yml', file), 'kv');
   const etcdctl = (slot: number, ...args: string[]) => {
     const member = must(
       cluster.running('kv_etcd').find((task) => task.slot === slot),
