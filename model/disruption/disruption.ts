@@ -16,7 +16,7 @@ export interface ServiceDisruption {
    * - `rolling`: tasks stop first, while others serve.
    * - `one_member`: one member of a clustered store is down at a time.
    * - `held`: no task serves for a time, and the proxy holds the requests to its routes.
-   * - `outage`: no task serves for a time, or several members of a store are down.
+   * - `outage`: no task serves for a time, or a store loses its majority.
    */
   kind: 'none' | 'start_first' | 'rolling' | 'one_member' | 'held' | 'outage';
   reason: DisruptionReason;
@@ -28,6 +28,8 @@ export interface DisruptionFacts extends OrderFacts {
   affectedTasks: number;
   /** For a stopping action: how many members of the store it stops, in all its services. Default: `affectedTasks`. */
   affectedMembers?: number;
+  /** How many members the store should have, in all its services. Default: 3. */
+  members?: number;
 }
 
 const STOP_REASONS = { volume_move: 'volume_move', node_stop: 'no_other_node', backup: 'backup' } as const;
@@ -43,11 +45,13 @@ export function assessDisruption(
   const { isStartFirst, reason } = isStopping(action)
     ? { isStartFirst: false, reason: facts.exclusion ?? { code: STOP_REASONS[action] } }
     : decideOrder(spec, action, facts);
-  const { servingTasks, affectedTasks, affectedMembers = affectedTasks } = facts;
+  const { servingTasks, affectedTasks, affectedMembers = affectedTasks, members = 3 } = facts;
   if (affectedTasks === 0) return { kind: 'none', reason };
   if (isStartFirst) return { kind: 'start_first', reason };
-  if (findQuorumGroup(spec, facts.cluster))
-    return { kind: isStopping(action) && affectedMembers > 1 ? 'outage' : 'one_member', reason };
+  if (findQuorumGroup(spec, facts.cluster)) {
+    const down = isStopping(action) ? affectedMembers : 1;
+    return { kind: down >= members / 2 ? 'outage' : down > 1 ? 'rolling' : 'one_member', reason };
+  }
   if (Math.min(affectedTasks, readBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
   // A node is gone for longer than a request is held.
   return { kind: action !== 'node_stop' && holdsRequests(spec) ? 'held' : 'outage', reason };

@@ -5,7 +5,7 @@ import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.j
 import type { ServiceSpec } from '../../proto/types.js';
 import { LATEST_DEFAULTS } from '../defaults.js';
 import { leadsToTasks } from '../route/ports.js';
-import { healthRounds } from '../service/monitor.js';
+import { hasCheck } from '../service/monitor.js';
 import { suitsStartFirst } from './default-order.js';
 import { assessDisruption, isDowntime, type DisruptionFacts, type DisruptiveAction } from './disruption.js';
 import { looksClustered } from './members.js';
@@ -33,6 +33,7 @@ export type DowntimeRemedy =
   | 'room_and_start_first'
   | 'ingress_port'
   | 'other_node'
+  | 'more_members'
   | 'no_deadline'
   | 'dump'
   | 'same_dump';
@@ -40,8 +41,6 @@ export type DowntimeRemedy =
 export interface DowntimeFacts extends DisruptionFacts {
   /** No node has room for a successor beside the old task. */
   lacksRoom?: boolean | undefined;
-  /** For a clustered store: how many members it should have, in all its services. */
-  members?: number | undefined;
   /** The tasks stay on a drained node until its deadline stops them. */
   isAtDeadline?: boolean | undefined;
   node?: string | undefined;
@@ -58,7 +57,7 @@ export function forecastDowntime(
   const facts = isInTheWay ? withoutRoom(spec, action, known) : known;
   const disruption = assessDisruption(spec, ACTIONS[action], facts);
   const { affectedTasks, affectedMembers = affectedTasks, members = 0 } = facts;
-  if (!isDowntime(disruption) || affectedMembers < members / 2) return undefined;
+  if (!isDowntime(disruption)) return undefined;
   const { kind, reason } = disruption;
   return {
     service: spec.name,
@@ -101,6 +100,7 @@ function chooseRemedy(
 ): DowntimeRemedy | undefined {
   if (facts.isAtDeadline) return 'no_deadline';
   if (action === 'backup') return code === 'pod' ? undefined : looksClustered(spec) ? 'same_dump' : 'dump';
+  if (facts.members && facts.members < 3) return 'more_members';
   if (action === 'volume_move' || code === 'pod') return undefined;
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
   // A rollback takes its settings from the earlier version, which nobody can change.
@@ -126,7 +126,5 @@ function chooseOrderRemedy(
     if (suitsStartFirst(spec, { cluster: latest })) return 'latest_defaults';
   }
   // Without a check, the old task would stop as soon as the new process exists.
-  const isChecked =
-    spec.routes.some(leadsToTasks) || Boolean(spec.task_template.ready ?? healthRounds(spec.task_template));
-  return isChecked ? 'start_first' : 'check_and_start_first';
+  return spec.routes.some(leadsToTasks) || hasCheck(spec.task_template) ? 'start_first' : 'check_and_start_first';
 }

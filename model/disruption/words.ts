@@ -1,5 +1,6 @@
 /** The line that announces a downtime. The managers may be newer, and send codes that are not listed here. */
 import { nanosToMillis } from '../../lib/clock.js';
+import { counted } from '../../lib/format.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { DowntimeAction, DowntimeRemedy } from './downtime.js';
 import type { DisruptionReason } from './order.js';
@@ -16,8 +17,8 @@ const PERIODS: Phrases<DowntimeAction> = {
   backup: ({ schedule }) => (schedule === '' ? 'during a backup' : `during each backup (${schedule})`),
 };
 
-const describeStop = ({ stopped_tasks: count }: ServiceDowntime): string =>
-  count > 1 ? `all ${count} tasks stop first` : 'its only task stops first';
+const describeStop = ({ stopped_tasks: count, members }: ServiceDowntime): string =>
+  members > 0 ? 'a member stops first' : count > 1 ? `all ${count} tasks stop first` : 'its only task stops first';
 const nameRollout = ({ action }: ServiceDowntime): string => (action === 'rollback' ? 'rollback' : 'update');
 const explainStop =
   (why: (subject: string) => string) =>
@@ -57,6 +58,7 @@ const REMEDIES: Phrases<DowntimeRemedy> = {
   room_and_start_first: () => `To avoid that, make room for a second task, and use ${START_FIRST}`,
   ingress_port: () => `To avoid that, publish in ingress mode, and use ${START_FIRST}`,
   other_node: () => 'To avoid that, add a node that can run it',
+  more_members: () => 'To avoid that, run at least three members',
   no_deadline: () => 'Without --deadline, it keeps running',
   dump: () => 'The method dump needs no stop',
   same_dump: () => 'The method dump with "same_dump: true" needs no stop',
@@ -76,7 +78,7 @@ export function describeDowntime(downtime: ServiceDowntime): string {
   const why = phrase(REASONS, reason, downtime);
   return [
     `Downtime: ${service} is down ${phrase(PERIODS, action, downtime) ?? 'for a time'}${why ? `: ${why}` : ''}`,
-    ...(members > 0 ? [`${down} of the store's ${members} members are then down`] : []),
+    ...(members > 0 ? [`That stops the store, with ${down} of ${counted(members, 'member')} down`] : []),
     ...(kind === 'held' ? [describeHold(downtime)] : []),
     ...[phrase(REMEDIES, remedy, downtime) ?? []].flat(),
   ].join('. ');

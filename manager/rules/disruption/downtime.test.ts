@@ -103,6 +103,19 @@ test('downtime of a deploy: two services need the only spare room', async () => 
   assert.ok(await hasGap(cluster, () => cluster.deployAll({ first: next, app: next })));
 });
 
+test('downtime of a store: it is down without its majority', async () => {
+  const quorum = { group: 'db' };
+  const pair = { ...SLOTS, ...replicas(2), quorum };
+  const cluster = await deploy(pair);
+  assert.match(forecastChange(cluster, { app: { ...pair, image: 'app:2' } }), /1 of 2 members down.*three members$/);
+  await cluster.deploy('app', { ...SLOTS, quorum });
+  await cluster.settle(MINUTE);
+  assert.equal(forecastChange(cluster, { app: { ...SLOTS, quorum, image: 'app:2' } }), '');
+  assert.equal(forecastDrain(cluster, MINUTE), '');
+  await cluster.setDown(cluster.tasks('app')[0]!.node_id);
+  assert.match(forecastDrain(cluster, MINUTE), /2 of 3 members down\. Without --deadline/);
+});
+
 test('downtime of a rollback: its own order counts', async () => {
   const cluster = await deploy({ ...STATELESS, ...START_FIRST });
   const app = { ...STATELESS, ...START_FIRST, image: 'app:0' };
@@ -166,7 +179,7 @@ test('downtime of backups: a set stops all members together, and their own polic
   const volumes: SpecOverrides['volumes'] = [{ source: 'data-{{.Task.Slot}}', backup: { method: 'stop' } }];
   assert.equal(forecastChange(cluster, { db: { ...SLOTS, volumes } }), '');
   const members = Object.fromEntries(['a', 'b', 'c'].map((name) => [name, { mounts: [name], quorum, stack_backup }]));
-  assert.equal(forecastChange(cluster, members).match(/3 of the store's 3 members/g)?.length, 3);
+  assert.equal(forecastChange(cluster, members).match(/3 of 3 members down/g)?.length, 3);
 });
 
 test('downtime: codes of a newer manager are left out of the line', async () => {

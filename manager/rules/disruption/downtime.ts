@@ -1,8 +1,8 @@
 /** Gathers from the store what model/disruption needs to forecast the downtime of services. Pure. */
 import { groupBy } from '../../../lib/group-by.js';
+import { listGroupServices } from '../../../model/disruption/availability.js';
 import { forecastDowntime, type DowntimeAction, type DowntimeFacts } from '../../../model/disruption/downtime.js';
-import { findQuorumGroup } from '../../../model/disruption/members.js';
-import { STACK_LABEL } from '../../../model/labels.js';
+import type { ReplacingAction } from '../../../model/disruption/order.js';
 import { isUp } from '../../../model/service/canary.js';
 import { isJob } from '../../../model/service/mode.js';
 import { isWanted } from '../../../model/task/state.js';
@@ -26,16 +26,6 @@ export const servingTasks = (view: StoreView, service: Service): Task[] =>
 export const hasClients = ({ spec }: Service): boolean =>
   !isJob(spec) && !isStandby(spec.labels) && !isReceiver(spec.labels);
 
-/** Returns the services of the clustered store to which this one belongs. None: it is no member. */
-export function findStoreServices(view: StoreView, service: Service): Service[] {
-  const findKey = ({ spec }: Service): string | undefined => findQuorumGroup(spec, view.cluster())?.key;
-  const key = findKey(service);
-  if (key === undefined) return [];
-  const stack = service.spec.labels[STACK_LABEL];
-  const others = stack === undefined ? view.services.values() : view.services.byStack(stack);
-  return [service, ...[...others].filter((other) => other.id !== service.id && findKey(other) === key)];
-}
-
 /**
  * Returns the downtime of the service, if any. `service` has the specification of the successors. `stopping`: the tasks
  * that the action stops, also those of other services. `known`: what the caller knows better.
@@ -52,10 +42,9 @@ export function predictDowntime(
   const affected = serving.filter(({ id }) => ids.has(id));
   const [first] = affected;
   if (!first || !hasClients(service)) return [];
-  const isReplaced = action === 'update' || action === 'rollback' || action === 'move';
   const facts: DowntimeFacts = {
-    ...gatherOrderFacts(first, service, view, isReplaced ? action : 'move'),
-    ...(!isReplaced && { exclusion: undefined }),
+    ...gatherOrderFacts(first, service, view, isReplacing(action) ? action : 'move'),
+    ...(!isReplacing(action) && { exclusion: undefined }),
     servingTasks: serving.length,
     affectedTasks: affected.length,
     ...countMembers(view, service, action, ids),
@@ -64,6 +53,9 @@ export function predictDowntime(
   return [forecastDowntime(service.spec, action, facts) ?? []].flat();
 }
 
+const isReplacing = (action: DowntimeAction): action is ReplacingAction =>
+  action === 'update' || action === 'rollback' || action === 'move';
+
 /** Members that are down already count only for actions that do not wait for them. */
 function countMembers(
   view: StoreView,
@@ -71,10 +63,11 @@ function countMembers(
   action: DowntimeAction,
   stopping: ReadonlySet<string>,
 ): Pick<DowntimeFacts, 'members' | 'affectedMembers'> {
-  const services = findStoreServices(view, service);
+  const services = listGroupServices(view, service);
   if (services.length === 0) return {};
   const serving = services.flatMap((each) => servingTasks(view, each));
   const members = Math.max(serving.length, countReplicas(services));
+  if (isReplacing(action)) return { members, affectedMembers: 1 };
   const down = action === 'drain' || action === 'backup' ? members - serving.length : 0;
   return { members, affectedMembers: down + serving.filter(({ id }) => stopping.has(id)).length };
 }

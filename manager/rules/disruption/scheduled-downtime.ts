@@ -1,11 +1,12 @@
 /** Forecasts the downtime that the backups of a service will cause again and again. Pure. */
+import { listGroupServices } from '../../../model/disruption/availability.js';
 import { findStoppingBackup, type StoppingBackup } from '../../../model/disruption/backups.js';
 import { forecastDowntime } from '../../../model/disruption/downtime.js';
 import type { ServiceDowntime } from '../../../proto/gen/swarm/v1/ServiceDowntime.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { countReplicas, findStoreServices, hasClients, servingTasks } from './downtime.js';
+import { countReplicas, hasClients, servingTasks } from './downtime.js';
 
 /**
  * Returns a downtime only if the change brings it or alters it, so that a deploy does not repeat it every time. `view`
@@ -26,7 +27,7 @@ function predictForSpec(view: StoreView, service: Service): ServiceDowntime | un
   if (!backup) return undefined;
   const tasks = service.spec.mode.replicated?.replicas ?? Math.max(1, servingTasks(view, service).length);
   const affectedTasks = backup.stopsAll ? tasks : Math.min(1, tasks);
-  const store = findStoreServices(view, service);
+  const store = listGroupServices(view, service);
   const together = backup.isOfSet ? store.filter((each) => findBackup(each)?.isOfSet) : [];
   return forecastDowntime(service.spec, 'backup', {
     cluster: view.cluster(),
