@@ -5,12 +5,13 @@ import test from 'node:test';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { haproxyImage } from '../../images/haproxy.js';
 import { loadImage } from '../../images/load.js';
+import { LOCAL_IMAGE } from '../../lab/image.js';
 import { releaseOf } from '../../lab/release.js';
 import { until } from '../../lab/run.js';
 import { Customers, PLAIN_APP, plainAppImage, routesOf } from '../../routes/customers.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
-import { Cluster, IMAGE } from '../cluster.js';
+import { Cluster } from '../cluster.js';
 import { folder } from '../folder.js';
 
 test('defaults: neither the upgrade nor the new defaults restart a task', async (t) => {
@@ -98,7 +99,7 @@ test('defaults: the update orders and members of 0.21 restart no task of 33a02e3
   lab.install('h1', old);
   await cluster.form(1, 1);
   const [chapter, write] = [chapters(t), folder(t)];
-  const idle = { image: IMAGE, init: true, command: 'sleep 1d' };
+  const idle = { image: LOCAL_IMAGE, init: true, command: 'sleep 1d' };
   const deploy = async (RELEASE: number): Promise<string> => {
     const healthcheck = { test: 'nc -z localhost 80', interval: '1s' };
     const services = {
