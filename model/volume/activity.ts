@@ -65,6 +65,9 @@ export const isPromoting = ({ operation }: Volume): boolean => operation !== nul
 /** Whether a lagging standby is about to take over. */
 export const isForcingFailover = ({ operation }: Volume): boolean => operation?.forced ?? false;
 
+/** Whether its move stops a member of a clustered store even while another one is unavailable. */
+export const ignoresQuorum = ({ operation }: Volume): boolean => operation?.ignores_quorum ?? false;
+
 /** Returns the node on which the true copy is after the operation that runs. */
 export const futureNodeOf = (volume: Volume): string =>
   (isRelocating(volume) && volume.operation?.node_id) || volume.node_id;

@@ -196,6 +196,15 @@ test("flags that Docker's services lack", async () => {
   assert.deepEqual([devices, privileges, shm_size, after.rebalance], [[], null, 0, 'rebalance_off']);
 });
 
+test('--quorum names a group, opts out, or is removed', async () => {
+  await create('--quorum mongo');
+  assert.deepEqual(specOf('CreateService').quorum, { group: 'mongo', disabled: false });
+  await update('--quorum false');
+  assert.deepEqual(specOf('UpdateService').quorum, { group: '', disabled: true });
+  await update('--quorum=');
+  assert.equal(specOf('UpdateService').quorum, null);
+});
+
 test('switches take =true and =false, in their short form too', async () => {
   assert.deepEqual((await fake.swarm(['service', 'create', '-d=true', '-t=1', '--name', 'web', 'x'])).code, 0);
   assert.deepEqual([specOf('CreateService').task_template.container_spec.tty, fake.sent('Watch').length], [true, 0]);

@@ -4,6 +4,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { formatWait } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { describeMemberWait, explainMemberWait, FORCE_MOVE } from '../../../model/disruption/member-wait.js';
+import { ignoresQuorum } from '../../../model/volume/activity.js';
 import { decideStop, writeLocks, type StopDecision } from '../../rules/disruption/budget.js';
 import { tasksOn } from '../../rules/volumes/find.js';
 import type { StoreChange } from '../../store/types.js';
@@ -44,7 +45,7 @@ export class MemberGate implements HoldGate {
 
   #decide(): StopDecision {
     const { view, clock, volume, volumes } = this.#run;
-    const isForced = view.volumes.get(volume.id)?.operation?.ignores_quorum === true;
+    const isForced = ignoresQuorum(view.volumes.get(volume.id) ?? volume);
     return decideStop({ view, now: clock.now() }, isForced ? [] : volumes.flatMap((each) => tasksOn(view, each)));
   }
 }

@@ -15,8 +15,8 @@ import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { whyNoTakeover } from '../../rules/placement/takeover.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
-import { sharingOperation, updated, withOperation } from '../../rules/volumes/operation.js';
-import type { Store, StoreChange, StoreView } from '../../store/types.js';
+import { forceMove, sharingOperation, updated, withOperation } from '../../rules/volumes/operation.js';
+import type { Store, StoreView } from '../../store/types.js';
 import { planMove } from './move-plan.js';
 
 /** Stores a move, which the leader then carries out. If such a move is under way, only `force` changes it. */
@@ -54,9 +54,6 @@ export async function moveVolume(
   });
   return answer;
 }
-
-const forceMove = ({ operation, ...volume }: Volume): StoreChange =>
-  updated({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
 
 /** Returns what `moveVolume` would move, to where, and what would stay behind. */
 export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): MovePreview {

@@ -49,6 +49,10 @@ export function withOperation(
   return { ...free, operation: makeVolumeOperation({ ...input, requested_at: rfc3339(moment.now), progress }) };
 }
 
+/** Lets a move that is under way stop its tasks, whatever that means for their clustered store. */
+export const forceMove = ({ operation, ...volume }: Volume): StoreChange =>
+  updated({ ...volume, operation: operation && { ...operation, ignores_quorum: true } });
+
 /** Returns the volume with its tasks free to run. */
 export function released(volume: Volume, now: Millis): Volume {
   const { hold, operation } = volume;

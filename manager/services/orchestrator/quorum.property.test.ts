@@ -37,7 +37,9 @@ async function run(seed: number, hasPod: boolean): Promise<void> {
   let before = MEMBERS;
   w.store.watch(({ events }) => {
     const now = countServing();
-    const hasCrashed = events.some(({ kind, object }) => kind === 'task' && object.status.state === 'failed' && object.desired_state === 'running');
+    const hasCrashed = events.some(
+      ({ kind, object }) => kind === 'task' && object.status.state === 'failed' && object.desired_state === 'running',
+    );
     assert.ok(now >= before || now === MEMBERS - 1 || hasCrashed, `seed ${seed}: from ${before} to ${now} members`);
     before = now;
   });

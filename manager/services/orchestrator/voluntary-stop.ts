@@ -19,7 +19,7 @@ import { clusterLevel } from '../../rules/objects/levels.js';
 import type { Moment, Plan } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
 
-/** Returns false if the task must keep running for now. `why` is the reason in `service ps`. */
+/** Returns false if the task must keep running. `why` is the reason in `service ps`. */
 export function stopVoluntarily(plan: Plan, task: Task, why?: TaskError): boolean {
   const { awaited, locks } = decideStop(plan, [task], plan.stopping);
   if (awaited) {
