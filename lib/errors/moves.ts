@@ -28,6 +28,10 @@ export const moves = {
     'ABORTED',
   ),
   DRAIN_WITHOUT_MOVE: row('{why}. So {node} was not changed, and no volume moves', 'FAILED_PRECONDITION'),
+  DRAIN_LEFT_VOLUMES: row(
+    '{node} is drained, but these volumes stay there with their tasks: {volumes} ({why}). Remove the cause and run this command again, or stop those tasks with {stop}',
+    'FAILED_PRECONDITION',
+  ),
   STAGING_GONE: row(
     'the new data of the volume {name} is gone: the node was restarted, or somebody has removed it. Run the command again',
     'ABORTED',

@@ -10,6 +10,7 @@ import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { whyRefused } from '../rules/objects/callers.js';
+import { findMoveRefusal } from '../rules/placement/move-decision.js';
 import type { Store } from '../store/types.js';
 import type { LeaderOptions } from './through-leader.js';
 
@@ -31,7 +32,10 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Call
   // Only the leader knows what the nodes have measured. Another manager's call is never forwarded, or it might come back.
   const answer = outage === undefined && caller.kind !== 'node' ? await askLeader(options) : undefined;
   const { view } = store;
-  const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured, sinceOf, wasExplained };
+  const facts: Facts = {
+    ...{ view, now: clock.now(), times: timesOf(view.cluster()), measured, sinceOf, wasExplained },
+    findMoveRefusal: (volume) => findMoveRefusal(view, volume),
+  };
   const health = answer ?? (await inSlices(healthOf(facts, outage), clock, signal));
   return { ...health, leader_id: outage === undefined ? (group.status().leader ?? '') : '' };
 }

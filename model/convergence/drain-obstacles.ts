@@ -50,5 +50,9 @@ const awaitsImage = ({ spec }: Task, nodes: readonly Node[]): boolean =>
 
 /** `node`: its name, quoted for a shell. */
 export function drainAdvice(node: string): string {
-  return `Remove the cause and drain it again, or end the drain with "swarm node update --availability active ${node}". To stop the tasks anyway, add --deadline 0s to the drain`;
+  return `Remove the cause and drain it again, or end the drain with "swarm node update --availability active ${node}". To stop the tasks anyway, use ${formatForcedDrain(node)}`;
 }
+
+/** Returns the command that stops the tasks which cannot leave a node. `node`: its name, quoted for a shell. */
+export const formatForcedDrain = (node: string): string =>
+  `"swarm node update --availability drain --deadline 0s ${node}"`;

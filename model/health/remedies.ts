@@ -8,7 +8,7 @@ import { nodeArgument, nodeName } from '../node/name.js';
 import { taskReason } from '../reasons.js';
 import { factOf, matches, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
-import { isBeingRestored, isPromoting } from '../volume/activity.js';
+import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.js';
 import { isReceiver } from '../volume/archive.js';
 import { waysWithout } from '../volume/doubts.js';
 import { findMembership } from '../volume/membership.js';
@@ -62,7 +62,7 @@ export function remedyFor(cause: ExternalCause, service: Service, facts: Facts):
       return [
         `To run tasks there again, use ${activate(cause.node, view)}`,
         cause.volume
-          ? `Or move the data of ${name} with "swarm volume move ${refOf(cause.volume, view)}"`
+          ? describeMove(cause.volume, name, facts)
           : 'Or let another node meet their constraints and reservations',
       ];
     case 'unfit':
@@ -84,6 +84,14 @@ export function remedyFor(cause: ExternalCause, service: Service, facts: Facts):
       return [`If other services need it, use "swarm service ${command}"`];
     }
   }
+}
+
+function describeMove(volume: Volume, service: string, { view, findMoveRefusal }: Facts): string {
+  if (isBeingMoved(volume)) return `Or wait for the move of volume ${volume.name}`;
+  const refusal = findMoveRefusal?.(volume);
+  return refusal === undefined
+    ? `Or move the data of ${service} with "swarm volume move ${refOf(volume, view)}"`
+    : capital(refusal);
 }
 
 function refit(node: Node, constraint: string, service: Service, view: HealthView): string {

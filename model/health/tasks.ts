@@ -3,7 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import { counted } from '../../lib/format.js';
 import { someOf } from '../../lib/some-of.js';
-import type { Service, Task } from '../../proto/types.js';
+import type { Service, Task, Volume } from '../../proto/types.js';
 import { pullRemedy } from '../image/pull-failure.js';
 import { awaitsPort, runsReady } from '../task/readiness.js';
 import { hasPresentContainer } from '../task/up-to-date.js';
@@ -60,7 +60,8 @@ export function crashLoop(state: ServiceState, facts: Facts): Finding | undefine
   if (!last) return undefined;
   const since = earliest(loops.flat().map(endOf));
   // If this version has worked, the cause is most likely on its host.
-  const paired = last.ran_well ? volumesUsedBy(last, facts.view).find(isInSync) : undefined;
+  const canSwitchOver = (volume: Volume): boolean => isInSync(volume) && facts.findMoveRefusal?.(volume) === undefined;
+  const paired = last.ran_well ? volumesUsedBy(last, facts.view).find(canSwitchOver) : undefined;
   const switchover =
     paired &&
     `If the cause is on its host, such as a full disk, switch over to its standby with "swarm volume move ${paired.id}"`;

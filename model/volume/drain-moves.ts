@@ -1,35 +1,44 @@
 /** A drain that takes the volumes of the node's tasks along. */
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
+import type { MoveVolumeRequest } from '../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Node, Volume } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { formatForcedDrain } from '../convergence/drain-obstacles.js';
 import { nodeName } from '../node/name.js';
 import { isTerminal, isWanted } from '../task/state.js';
-import { boundTo, volumeRecords } from '../warnings/data-left.js';
-import { hasLocalData } from '../warnings/volume-facts.js';
+import {
+  boundTo,
+  hasLocalData,
+  volumeRecords,
+  type RecordAccess,
+  type VolumeRecords,
+} from '../warnings/volume-facts.js';
 import { isBeingMoved } from './activity.js';
-import { tracksVolumes } from './binding.js';
+import { onLossOf, tracksVolumes } from './binding.js';
 import { exactRef, volumeNamesOf, writesTo } from './names.js';
 import { placeOfData } from './sharing.js';
 
 type Access = ClusterAccess<'getCluster' | 'listVolumes' | 'listTasks' | 'moveVolume' | 'cancelVolumeOperation'>;
 
-interface Move {
-  volume: Volume;
-  /** How a user names the volume. */
-  ref: string;
+export interface DrainMoves<Answer> {
+  /** One for each group of volumes that move together. `ref`: how a user names the volume. */
+  moves: { volume: Volume; ref: string; answer: Answer }[];
+  /** The volumes whose moves the managers refuse. */
+  staying: { volume: Volume; why: string }[];
+  /** DRAIN_WITHOUT_MOVE, if `--move-volumes` is refused as a whole. */
+  refusal: Error | undefined;
 }
 
 /** Returns all records of volumes. Throws USAGE if the managers keep none. */
-export async function movableVolumes(access: Access): Promise<readonly Volume[]> {
-  const { cluster, volumes } = await volumeRecords(access);
-  if (tracksVolumes(cluster)) return volumes;
+export async function movableVolumes(access: RecordAccess): Promise<VolumeRecords> {
+  const records = await volumeRecords(access);
+  if (tracksVolumes(records.cluster)) return records;
   throw swarmError('USAGE', { why: '--move-volumes needs a newer version of swarm-ts on all managers' });
 }
-
-export const notDrained = (node: Node, cause: unknown): Error =>
-  swarmError('DRAIN_WITHOUT_MOVE', { why: messageOf(cause), node: nodeName(node) }, { cause });
 
 /**
  * Throws DRAIN_WITHOUT_MOVE if the node has all the data of a service whose replicas follow no move. After the drain,
@@ -64,29 +73,114 @@ export async function checkAllFollow(
   }
 }
 
-/** Stores a move for each volume of the node, and then runs `drain`. If any of that is refused, nothing changes. */
-export async function withMoves(access: Access, node: Node, drain: () => Promise<unknown>): Promise<Move[]> {
-  const volumes = await movableVolumes(access);
-  await checkAllFollow(access, node, volumes);
-  const moves: Move[] = [];
+/** Returns what `withMoves` would do now. A move has no answer if the managers are too old for previews. */
+export async function previewDrainMoves(
+  access: ClusterAccess<'listTasks' | 'previewMove'>,
+  node: Node,
+  records: VolumeRecords,
+): Promise<DrainMoves<MovePreview | undefined>> {
+  const plan = await requestMoves(node, records, async (request) => {
+    const answer = await access.cluster.previewMove(request, access.call).catch((error: unknown) => {
+      if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
+      return undefined;
+    });
+    return { answer, takesAlong: ({ name }) => answer?.volumes.includes(name) ?? false };
+  });
+  try {
+    await checkAllFollow(access, node, records.volumes);
+    return plan;
+  } catch (error) {
+    if (!(error instanceof SwarmError) || error.code !== 'DRAIN_WITHOUT_MOVE') throw error;
+    return { ...plan, refusal: error };
+  }
+}
+
+/**
+ * Stores a move for each volume of the node that can move, and then runs `drain`. Each answer is the record with its
+ * move. If it throws, nothing has changed.
+ */
+export async function withMoves(
+  access: Access,
+  node: Node,
+  drain: () => Promise<unknown>,
+): Promise<DrainMoves<Volume>> {
+  const records = await movableVolumes(access);
+  await checkAllFollow(access, node, records.volumes);
   const begun: Volume[] = [];
   try {
-    for (const record of boundTo(node, volumes)) {
-      if (moves.some(({ volume }) => volume.operation?.volumes.includes(record.id))) continue;
-      const volume = await access.cluster.moveVolume({ ref: exactRef(record), node: '', max_pause: 0 }, access.call);
-      const isAlone = volumes.every(({ id, name }) => id === record.id || name !== record.name);
-      moves.push({ volume, ref: isAlone ? record.name : `${nodeName(node)}:${record.name}` });
+    const plan = await requestMoves(node, records, async (request, record) => {
+      const answer = await access.cluster.moveVolume(request, access.call);
       if (!isBeingMoved(record)) begun.push(record);
-    }
+      return { answer, takesAlong: ({ id }) => answer.operation?.volumes.includes(id) ?? false };
+    }).catch((cause: unknown) => {
+      throw swarmError('DRAIN_WITHOUT_MOVE', { why: messageOf(cause), node: nodeName(node) }, { cause });
+    });
+    if (plan.refusal) throw plan.refusal;
+    await drain();
+    return plan;
   } catch (error) {
     await cancel(access, begun);
-    throw notDrained(node, error);
-  }
-  await drain().catch(async (error: unknown) => {
-    await cancel(access, begun);
     throw error;
-  });
-  return moves;
+  }
+}
+
+/** Returns the error with which a drain ends that has left volumes behind. */
+export function makeVolumesLeftError(node: Node, { staying }: DrainMoves<unknown>): SwarmError {
+  const name = nodeName(node);
+  const [volumes, why] = [
+    staying.map(({ volume }) => volume.name).join(', '),
+    staying.map(({ why }) => why).join('; '),
+  ];
+  return swarmError('DRAIN_LEFT_VOLUMES', { node: name, volumes, why, stop: formatForcedDrain(shellQuote(name)) });
+}
+
+type MoveRequester<Answer> = (
+  request: MoveVolumeRequest,
+  record: Volume,
+) => Promise<{ answer: Answer; takesAlong: (other: Volume) => boolean }>;
+
+async function requestMoves<Answer>(
+  node: Node,
+  records: VolumeRecords,
+  request: MoveRequester<Answer>,
+): Promise<DrainMoves<Answer>> {
+  const found: Omit<DrainMoves<Answer>, 'refusal'> = { moves: [], staying: [] };
+  const groups: ((other: Volume) => boolean)[] = [];
+  for (const volume of boundTo(node, records.volumes)) {
+    if (groups.some((includes) => includes(volume))) continue;
+    const isAlone = records.volumes.every(({ id, name }) => id === volume.id || name !== volume.name);
+    try {
+      const { answer, takesAlong } = await request({ ref: exactRef(volume), node: '', max_pause: 0 }, volume);
+      groups.push(takesAlong);
+      found.moves.push({ volume, ref: isAlone ? volume.name : `${nodeName(node)}:${volume.name}`, answer });
+    } catch (error) {
+      if (!(error instanceof SwarmError) || error.retryable) throw error;
+      found.staying.push({ volume, why: error.message });
+    }
+  }
+  return { ...found, refusal: findRefusal(node, found, records) };
+}
+
+/** The drain goes on without a volume only if its tasks wait for it. Others would start empty on another node. */
+function findRefusal(
+  node: Node,
+  { moves, staying }: Omit<DrainMoves<unknown>, 'refusal'>,
+  { cluster }: VolumeRecords,
+): Error | undefined {
+  const name = nodeName(node);
+  const refuse = (why: string, way: string): Error =>
+    swarmError('DRAIN_WITHOUT_MOVE', { why, node: name }, { suggestion: `. ${way}` });
+  const abandoned = staying.find(({ volume }) => onLossOf(volume, cluster) === 'empty');
+  if (abandoned)
+    return refuse(
+      abandoned.why,
+      `In a drain, its tasks would start empty on another node. To accept that, leave out --move-volumes. To prevent it, give the volume "x-on-loss: wait"`,
+    );
+  if (moves.length > 0 || staying.length === 0) return undefined;
+  return refuse(
+    staying.map(({ why }) => why).join('; '),
+    `To drain the node and stop the tasks whose data stays, use ${formatForcedDrain(shellQuote(name))}`,
+  );
 }
 
 async function cancel({ cluster, call }: Access, volumes: readonly Volume[]): Promise<void> {

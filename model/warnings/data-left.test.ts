@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { makeNode } from '../../proto/objects.js';
+import { makeNode, makeServiceSpec } from '../../proto/objects.js';
 import { HOST_PATHS_LEVEL as level } from '../features/table.js';
 import { ARCHIVE_LABEL, STANDBY_LABEL } from '../labels.js';
-import { boundTo, dataLeftBehind } from './data-left.js';
+import { dataLeftBehind } from './data-left.js';
 import { forgottenFolderWarnings } from './host-folders.js';
 import { accessTo, bound, db, h1, h2, named, record, withFolder, type Setting } from './testing/cluster.js';
+import { boundTo } from './volume-facts.js';
 
 const folder = bound('/srv/db');
 const drain = async (setting: Setting, moving: string[] = []): Promise<string> =>
@@ -21,7 +22,25 @@ test('a drain names the folders of tasks that really go to another node', async 
   assert.match(await drain({ ...tied, volumes: [record('data', { policy: { on_loss: 'empty' } })] }), /\ndb\.1 moves/);
 });
 
-test('so does a change of labels that sends a task away', async () => {
+test('a drain recommends only the moves that the managers would accept', async () => {
+  const setting = { before: db([named('a'), named('b')]), volumes: [record('a'), record('b')] };
+  const commands = async (...unmovable: string[]) =>
+    (await drain({ ...setting, unmovable })).match(/(?<="swarm )[^"]+/g);
+  const stop = 'node update --availability drain --deadline 0s h1';
+  assert.deepEqual(await commands(), ['node update --availability drain --move-volumes h1']);
+  assert.deepEqual(await commands('b'), ['volume move a', stop]);
+  assert.deepEqual(await commands('a', 'b'), [stop]);
+  assert.match(await drain({ ...setting, unmovable: ['b'] }), /Cannot move the volume b: no room/);
+});
+
+test('a drain warns of project files only once a task has written to them', async () => {
+  const container_spec = { mounts: [named('conf')], project_mounts: [{ volume: 'conf', digest: 'd' }] };
+  const before = makeServiceSpec({ name: 'db', task_template: { container_spec } });
+  assert.equal(await drain({ before }), '');
+  assert.match(await drain({ before, volumes: [record('conf')] }), /cannot move.*db\.1 \(conf\)/);
+});
+
+test('a change of labels names the folders of a task that it sends away', async () => {
   const before = db([folder], { on: 'node.labels.a!=b' });
   const change = (labels: Record<string, string>) =>
     dataLeftBehind(accessTo({ before }), h1, makeNode({ spec: { labels } }).spec);

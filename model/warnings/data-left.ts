@@ -1,20 +1,24 @@
 /** Warns people about local volumes and folders before a task must leave its node, because their data stays behind. */
+import { capital } from '../../lib/human.js';
 import { collect } from '../../lib/listing.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import type { ClusterAccess } from '../cluster-access.js';
+import { formatForcedDrain } from '../convergence/drain-obstacles.js';
 import { writtenFolders } from '../host-paths/binds.js';
 import { tracksHostPaths } from '../host-paths/entries.js';
 import { nodeName } from '../node/name.js';
+import { mayBeReproducible } from '../project/mounts.js';
 import { matches, parseConstraint } from '../service/constraint.js';
 import { volumesOn } from '../service/local-volumes.js';
 import { isTerminal } from '../task/state.js';
 import { isBeingMoved } from '../volume/activity.js';
 import { isReceiver } from '../volume/archive.js';
-import { onLossOf, tracksVolumes } from '../volume/binding.js';
-import type { Cluster, Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
+import { onLossOf } from '../volume/binding.js';
+import { previewDrainMoves, type DrainMoves } from '../volume/drain-moves.js';
+import type { Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
 import { isInSync, isStandby } from '../volume/standby.js';
 import { awaitedFolderWarning, awaitedPaths, forgottenFolderWarnings, leftFolderWarnings } from './host-folders.js';
-import { nodesFor } from './volume-facts.js';
+import { boundTo, nodesFor, volumeRecords, type RecordAccess, type VolumeRecords } from './volume-facts.js';
 
 const COPY = '"swarm volume cp" copies volumes';
 const MOVE = '"swarm volume move VOLUME" moves a volume with its tasks';
@@ -25,31 +29,20 @@ interface NamedNode {
   node: Node;
 }
 
-export interface VolumeRecords {
-  cluster: Cluster;
-  /** Empty while the managers keep none. */
-  volumes: readonly Volume[];
-}
-
 interface Outlook extends VolumeRecords {
   /** Names of volumes whose moves will be stored first. */
   moving: readonly string[];
 }
 
-type RecordAccess = ClusterAccess<'getCluster' | 'listVolumes'>;
 type LeftAccess = RecordAccess & ClusterAccess<'listTasks' | 'listServices' | 'listNodes'>;
-
-export async function volumeRecords({ cluster: api, call }: RecordAccess): Promise<VolumeRecords> {
-  const cluster = await api.getCluster({}, call);
-  return { cluster, volumes: tracksVolumes(cluster) ? (await api.listVolumes({}, call)).volumes : [] };
-}
+type DrainAccess = LeftAccess & ClusterAccess<'previewMove'>;
 
 /**
  * Returns warnings about tasks that would have to leave the node, and their local data, under this specification.
  * `moving`: names of volumes whose moves will be stored first.
  */
 export async function dataLeftBehind(
-  access: LeftAccess,
+  access: DrainAccess,
   node: Node,
   spec: NodeSpec,
   moving: readonly string[] = [],
@@ -71,8 +64,9 @@ export async function dataLeftBehind(
   const switching = isDrain ? boundTo(node, known.volumes).filter(isInSync) : [];
   const records = { ...known, moving: [...moving, ...switching.map(({ name }) => name)] };
   const leaving = isDrain ? withData : unfitTasks(node, { ...node, spec }, withData, await servicesOf(access));
+  const fates = fatesOf(node, leaving, records);
   return [
-    ...(isDrain ? drainWarnings : unfitWarnings)(named, leaving, records),
+    ...(isDrain ? await drainWarnings(access, named, spec, fates, records) : unfitWarnings(named, fates)),
     ...(await foldersLeft(access, { from: node, isExcluded: !isDrain }, leaving, records)),
   ];
 }
@@ -126,18 +120,39 @@ async function servicesOf({ cluster, call }: LeftAccess): Promise<Service[]> {
   return listed.map(({ service }) => service);
 }
 
-/**
- * Returns the warnings for a node that is drained. `tasks`: those on the node. Tasks of global services do not move.
- */
-function drainWarnings({ name, node }: NamedNode, tasks: readonly Task[], records: Outlook): string[] {
-  const { waiting, empty, isMovable } = fatesOf(node, tasks, records);
-  const along = `To take the data along, use "swarm node update --availability drain --move-volumes ${shellQuote(name)}"`;
+/** Returns the warnings for a node that is drained. They recommend only moves that the managers would accept now. */
+async function drainWarnings(
+  access: DrainAccess,
+  { name, node }: NamedNode,
+  spec: NodeSpec,
+  { waiting, empty, isMovable }: Fates,
+  records: Outlook,
+): Promise<string[]> {
+  const plan = waiting || isMovable ? await previewDrainMoves(access, node, records) : undefined;
+  const canAllMove = plan !== undefined && plan.refusal === undefined && plan.staying.length === 0;
+  const along = `"swarm node update --availability drain --move-volumes ${shellQuote(name)}"`;
+  const ways = canAllMove
+    ? [`To take the data along, use ${along}`]
+    : describePartialMove(plan, records, spec.drain_deadline === '' ? shellQuote(name) : undefined);
   return [
-    waiting && `these tasks cannot move, since their data stays on ${name}: ${waiting}. ${along}`,
+    waiting && [`these tasks cannot move, since their data stays on ${name}: ${waiting}`, ...ways].join('. '),
     empty &&
       `local volumes stay on ${name}, so these tasks start with empty ones if they move to another node: ${empty}. ` +
-        (isMovable ? 'Next time, --move-volumes takes the data along' : COPY),
+        (isMovable && canAllMove ? 'Next time, --move-volumes takes the data along' : COPY),
   ].filter((warning) => warning !== '');
+}
+
+/** Returns sentences about the volumes for which tasks wait. `node`: as an argument, unless a deadline stops them. */
+function describePartialMove(plan: DrainMoves<unknown> | undefined, records: Outlook, node?: string): string[] {
+  const isAwaited = ({ volume }: { volume: Volume }): boolean =>
+    onLossOf(volume, records.cluster) !== 'empty' && !isMoving(volume, records);
+  const commands = (plan?.moves ?? []).filter(isAwaited).map(({ ref }) => `"swarm volume move ${shellQuote(ref)}"`);
+  const refusals = (plan?.staying ?? []).filter(isAwaited).map(({ why }) => capital(why));
+  return [
+    ...(commands.length > 0 ? [`To move what can move, use ${commands.join(' and ')}`] : []),
+    ...refusals,
+    ...(refusals.length > 0 && node ? [`To stop the tasks that stay, use ${formatForcedDrain(node)}`] : []),
+  ];
 }
 
 /** Returns the tasks that may not stay when the labels or the role of their node change. */
@@ -152,21 +167,13 @@ function unfitTasks(before: Node, after: Node, tasks: readonly Task[], services:
   return tasks.filter(mustLeave);
 }
 
-function unfitWarnings({ name, node }: NamedNode, tasks: readonly Task[], records: Outlook): string[] {
-  const { waiting, empty } = fatesOf(node, tasks, records);
+function unfitWarnings({ name }: NamedNode, { waiting, empty }: Fates): string[] {
   const unfit = `${name} does not meet the constraints of these tasks any more`;
   return [
     waiting && `${unfit}. They stop and wait, since their data stays there: ${waiting}. ${MOVE}`,
     empty && `${unfit}. They move away, but their local volumes stay there: ${empty}. ${COPY}`,
   ].filter((warning) => warning !== '');
 }
-
-/** Returns the volumes on the node that tasks of present services follow. Those of a service with several do not. */
-export const boundTo = (node: Node, volumes: readonly Volume[]): Volume[] =>
-  volumes.filter(
-    ({ node_id, services, in_use, has_data, has_driver }) =>
-      node_id === node.id && services.length > 0 && in_use && has_data && !has_driver,
-  );
 
 interface Fates {
   /** Texts such as "web.1 (data); db.1 (db)", or "": the tasks that wait for their data, and those that leave it. */
@@ -184,7 +191,9 @@ function fatesOf(node: Node, tasks: readonly Task[], records: Outlook): Fates {
     const isSafe = (name: string): boolean =>
       own.some((volume) => volume.name === name && (isMoving(volume, records) || reachesOtherNodes(volume))) ||
       records.volumes.some((volume) => volume.name === name && volume.node_id === node.id && volume.has_driver);
-    const staying = volumesOn(node, task).filter((name) => !isSafe(name));
+    const staying = volumesOn(node, task).filter(
+      (name) => !isSafe(name) && !hasOnlyProjectFiles(name, task, node, records),
+    );
     const bound = own.filter(({ name }) => staying.includes(name));
     if (staying.length === 0) continue;
     const waits = bound.some((volume) => onLossOf(volume, records.cluster) !== 'empty');
@@ -193,6 +202,11 @@ function fatesOf(node: Node, tasks: readonly Task[], records: Outlook): Fates {
   }
   return { ...found, waiting: found.waiting.sort().join('; '), empty: found.empty.sort().join('; ') };
 }
+
+/** Each node makes such a volume anew from the project's files. It gets a record when a task first writes to it. */
+const hasOnlyProjectFiles = (name: string, { spec }: Task, node: Node, { volumes }: VolumeRecords): boolean =>
+  spec.container_spec.project_mounts.some((mount) => mount.volume === name && mayBeReproducible(mount)) &&
+  !volumes.some((volume) => volume.name === name && volume.node_id === node.id);
 
 const hasSuccessor = ({ slot, desired_state, status }: Task): boolean =>
   slot !== 0 && !isTerminal(desired_state) && !isTerminal(status.state);

@@ -5,8 +5,7 @@ import { nodeName } from '../node/name.js';
 import { onLossOf } from '../volume/binding.js';
 import { isFollowed } from '../volume/copies.js';
 import { doubtView, waysWithout } from '../volume/doubts.js';
-import { boundTo } from './data-left.js';
-import { hasLocalData, type VolumeFacts } from './volume-facts.js';
+import { boundTo, hasLocalData, type VolumeFacts } from './volume-facts.js';
 
 export function removalWarnings(
   node: Node,

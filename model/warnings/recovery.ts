@@ -2,7 +2,7 @@
 import { someOf } from '../../lib/some-of.js';
 import type { Volume } from '../../proto/types.js';
 import { onLossOf } from '../volume/binding.js';
-import type { VolumeRecords } from './data-left.js';
+import type { VolumeRecords } from './volume-facts.js';
 
 export function recoveryWarnings({ cluster, volumes }: VolumeRecords): string[] {
   const filled = volumes.filter(({ has_data, has_driver }) => has_data && !has_driver);

@@ -27,6 +27,26 @@ export async function volumeFacts({ cluster: api, call }: FactsAccess): Promise<
   return { cluster, volumes, nodes: await collect(nodes) };
 }
 
+export interface VolumeRecords {
+  cluster: Cluster;
+  /** Empty while the managers keep none. */
+  volumes: readonly Volume[];
+}
+
+export type RecordAccess = ClusterAccess<'getCluster' | 'listVolumes'>;
+
+export async function volumeRecords({ cluster: api, call }: RecordAccess): Promise<VolumeRecords> {
+  const cluster = await api.getCluster({}, call);
+  return { cluster, volumes: tracksVolumes(cluster) ? (await api.listVolumes({}, call)).volumes : [] };
+}
+
+/** Returns the volumes on the node that tasks of present services follow. Those of a service with several do not. */
+export const boundTo = (node: Node, volumes: readonly Volume[]): Volume[] =>
+  volumes.filter(
+    ({ node_id, services, in_use, has_data, has_driver }) =>
+      node_id === node.id && services.length > 0 && in_use && has_data && !has_driver,
+  );
+
 /** Whether the node of the true copy has data that no other node reaches. */
 export const hasLocalData = ({ has_data, has_driver, missing }: Volume): boolean =>
   has_data && !has_driver && missing !== 'gone';

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { must } from '../../lib/assert.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
-import { volumeRecords } from '../../model/warnings/data-left.js';
+import { volumeRecords } from '../../model/warnings/volume-facts.js';
 import { recoveryWarnings } from '../../model/warnings/recovery.js';
 import type { InitRequest } from '../../proto/gen/swarm/v1/InitRequest.js';
 import type { InitResponseInput } from '../../proto/gen/swarm/v1/InitResponse.js';

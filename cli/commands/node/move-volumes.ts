@@ -2,7 +2,7 @@
 import { shellQuote } from '../../../lib/shell-quote.js';
 import { movableVolumes } from '../../../model/volume/drain-moves.js';
 import { exactRef } from '../../../model/volume/names.js';
-import { boundTo } from '../../../model/warnings/data-left.js';
+import { boundTo } from '../../../model/warnings/volume-facts.js';
 import { warningsAboutMoves } from '../../../model/warnings/volume-move.js';
 import type { Node } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -13,7 +13,7 @@ import { follow, type FollowFlags, type Started } from '../volume/follow.js';
 /** Says what the tasks that follow the node's volumes will leave behind. */
 export async function warnOfMoves(app: App, node: Node): Promise<void> {
   const context = contextOf(app);
-  const volumes = boundTo(node, await movableVolumes(context));
+  const volumes = boundTo(node, (await movableVolumes(context)).volumes);
   const requests = volumes.map((volume) => ({ ref: exactRef(volume), node: '', max_pause: 0 }));
   for (const warning of await warningsAboutMoves(context, requests)) app.io.err(`Warning: ${warning}\n`);
 }

@@ -1,5 +1,5 @@
 import { swarmError } from '../../../lib/errors.js';
-import { withMoves } from '../../../model/volume/drain-moves.js';
+import { makeVolumesLeftError, withMoves } from '../../../model/volume/drain-moves.js';
 import type { NodeSpec } from '../../../proto/types.js';
 import { contextOf } from '../../cluster-client.js';
 import { exitCodes } from '../../exit-codes.js';
@@ -55,7 +55,8 @@ export const addCommand: AddCommand = (command, app) => {
       const before = options.wait ? await tasksLeftOn(app, node.id) : [];
       const update = (): Promise<void> => updateNode(app, node, spec, { ...options, drainTime });
       if (options.moveVolumes) await warnOfMoves(app, node);
-      const moves = options.moveVolumes ? await withMoves(contextOf(app), node, update) : await update().then(() => []);
+      const plan = options.moveVolumes ? await withMoves(contextOf(app), node, update) : void (await update());
+      const moves = (plan?.moves ?? []).map(({ answer, ref }) => ({ volume: answer, ref }));
       app.io.out(`${ref}\n`);
       const moved = await followMoves(app, ref, moves, options);
       if (moved !== exitCodes.done) return moved;
@@ -63,9 +64,13 @@ export const addCommand: AddCommand = (command, app) => {
         spec.role === node.spec.role
           ? exitCodes.done
           : await awaitRole(app, { ...options, ref, id: node.id, role: spec.role });
-      return options.wait && roleTaken === exitCodes.done
-        ? awaitDrain(app, { ref, id: node.id, time: drainTime, before })
-        : roleTaken;
+      const code =
+        options.wait && roleTaken === exitCodes.done
+          ? await awaitDrain(app, { ref, id: node.id, time: drainTime, before })
+          : roleTaken;
+      // A script must not go on to remove a host that still has data.
+      if (code === exitCodes.done && plan?.staying.length) throw makeVolumesLeftError(node, plan);
+      return code;
     }),
   );
 };

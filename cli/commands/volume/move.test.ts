@@ -97,7 +97,16 @@ test('drain --move-volumes: the moves are stored first, and followed', async () 
   assert.match(err, /n2 is drained, .*"swarm node update --availability active n2"/);
 });
 
-test('drain --move-volumes: if one volume cannot move, nothing changes', async () => {
+test('drain --move-volumes: it moves what can move, and ends with 1, what stays and the way on', async () => {
+  moves.refusals.set('db', swarmError('MOVE_REFUSED', { name: 'db', why: 'no node can take it' }));
+  const { code, out, err } = await fake.swarm([...DRAIN, '--move-volumes', 'n2']);
+  assert.deepEqual([code, out], [1, 'n2\ncache: moved\n']);
+  assert.match(err, /Error: host-2 is drained, but .*: db \(.*no node can take it\).* --deadline 0s host-2"/);
+  assert.doesNotMatch(err, /--move-volumes|volume move/);
+  assert.deepEqual(changes(), ['MoveVolume :db', 'MoveVolume :cache', 'UpdateNode n2']);
+});
+
+test('drain --move-volumes: if a task would start empty since its volume cannot move, nothing changes', async () => {
   moves.refusals.set('cache', swarmError('MOVE_REFUSED', { name: 'cache', why: 'no node can take it' }));
   const { code, err } = await fake.swarm([...DRAIN, '--move-volumes', 'n2']);
   assert.equal(code, 1);

@@ -11,7 +11,7 @@ import { explainTask } from '../../services/scheduler/explain.js';
 import { preview } from '../../services/scheduler/preview.js';
 import { Hosts, mounting } from '../../testing/host-path-cluster.js';
 import { JOB, specOf } from '../../testing/volume-cluster.js';
-import { planMove } from '../volumes/move-plan.js';
+import { planMove } from '../../rules/placement/move-plan.js';
 import { findHostPaths } from './find.js';
 import { withFreshPaths } from './preview.js';
 

@@ -4,20 +4,18 @@ import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
 import { taskName } from '../../../model/task/name.js';
 import { futureNodeOf, isBeingMoved } from '../../../model/volume/activity.js';
-import { checkAdmits } from '../../../model/volume/arbiter.js';
 import { slotWarnings } from '../../../model/volume/standby-words.js';
-import { isInSync } from '../../../model/volume/standby.js';
 import { moveWarnings } from '../../../model/warnings/volume-move.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../../proto/types.js';
 import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
-import { whyNoTakeover } from '../../rules/placement/takeover.js';
+import { decideMove, findStandbyNode, type MoveDecision } from '../../rules/placement/move-decision.js';
+import { planMove } from '../../rules/placement/move-plan.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { forceMove, sharingOperation, updated, withOperation } from '../../rules/volumes/operation.js';
 import type { Store, StoreView } from '../../store/types.js';
-import { planMove } from './move-plan.js';
 
 /** Stores a move, which the leader then carries out. If such a move is under way, only `force` changes it. */
 export async function moveVolume(
@@ -31,15 +29,14 @@ export async function moveVolume(
     answer = resolveVolume(view, ref);
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
     if (isMovingTo(answer, nodeId)) return force ? sharingOperation(view, answer).map(forceMove) : [];
-    checkAdmits(view, answer, 'move');
     const moment = { view, now: clock.now() };
-    const standby = standbyFor(view, answer, nodeId);
-    if (standby) {
-      const input = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: standby } as const;
+    const decision = decideMove(view, answer, nodeId);
+    if (decision.kind === 'switchover') {
+      const input = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: decision.nodeId } as const;
       answer = withOperation(moment, answer, 'move', input);
       return [updated(answer)];
     }
-    const { volumes, nodeId: node_id } = planMove(view, answer, nodeId);
+    const { volumes, nodeId: node_id } = decision;
     const input = {
       id: newId(random),
       kind: 'move' as const,
@@ -60,17 +57,16 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
   const volume = resolveVolume(view, ref);
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
-  if (!isUnderWay) checkAdmits(view, volume, 'move');
-  const standby = standbyFor(view, volume, asked);
-  if (standby)
+  const decision = isUnderWay ? describeRunningMove(view, volume, asked) : decideMove(view, volume, asked);
+  if (decision.kind === 'switchover')
     return {
-      to_node: shownNode(view, standby),
+      to_node: shownNode(view, decision.nodeId),
       volumes: [volume.name],
       tasks: tasksOn(view, volume).map(taskName),
       warnings: slotWarnings(volume),
       downtimes: predictVolumeDowntimes(view, 'volume_move', [volume]),
     };
-  const { nodeId, volumes, slots } = planMove(view, volume, isUnderWay ? futureNodeOf(volume) : asked);
+  const { nodeId, volumes, slots } = decision;
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
   const tasks = slots.map(({ task }) => task);
   const move = { to: asked || isUnderWay ? to : undefined, tasks, moving: volumes, volumes: view.volumes };
@@ -87,11 +83,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
 const isMovingTo = (volume: Volume, nodeId: string): boolean =>
   isBeingMoved(volume) && [futureNodeOf(volume), ''].includes(nodeId);
 
-/** Returns the node of the standby, if the move is a switchover. Throws MOVE_REFUSED. */
-function standbyFor(view: StoreView, volume: Volume, nodeId: string): string | undefined {
-  const standby = isInSync(volume) ? volume.standby?.node_id : undefined;
-  if (standby === undefined || ![standby, ''].includes(nodeId)) return undefined;
-  const why = whyNoTakeover(view, volume, standby);
-  if (why !== undefined) throw swarmError('MOVE_REFUSED', { name: volume.name, why });
-  return standby;
+function describeRunningMove(view: StoreView, volume: Volume, asked: string): MoveDecision {
+  const nodeId = findStandbyNode(view, volume, asked);
+  return nodeId ? { kind: 'switchover', nodeId } : { kind: 'copy', ...planMove(view, volume, futureNodeOf(volume)) };
 }

@@ -15,7 +15,7 @@ import { withSameChain } from '../../rules/volumes/archive-status.js';
 import { shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { MemberGate } from './member-gate.js';
 import { Pace } from './move-pace.js';
-import { planMove, type MovePlan } from './move-plan.js';
+import { planMove, type MovePlan } from '../../rules/placement/move-plan.js';
 import type { Outcome, Procedure, Run } from './run.js';
 import { onNode, VolumeTransfer, type Adopted } from './transfer.js';
 

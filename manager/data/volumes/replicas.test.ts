@@ -12,7 +12,7 @@ import { makeNode, makeServiceSpec } from '../../../proto/objects.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { preview } from '../../services/scheduler/preview.js';
 import { specOf, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
-import { planMove } from './move-plan.js';
+import { planMove } from '../../rules/placement/move-plan.js';
 import { VolumeApi } from './requests.js';
 
 const { signal } = new AbortController();

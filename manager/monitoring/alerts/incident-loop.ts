@@ -20,6 +20,7 @@ import { survey } from '../../../model/health/rules.js';
 import { timesOf } from '../../../model/health/times.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
+import { findMoveRefusal } from '../../rules/placement/move-decision.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { decide } from './incidents.js';
@@ -57,7 +58,10 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
     seen.countFrom(this.#leadsSince + settle);
     this.enqueueAfter(KEY, Math.min(Math.max(delay / LOOKS_PER_DELAY, PAUSE.least), PAUSE.most));
     const { sinceOf, wasExplained } = seen;
-    const facts = { view: store.view, now: clock.now(), times, measured, sinceOf, wasExplained };
+    const facts: Facts = {
+      ...{ view: store.view, now: clock.now(), times, measured, sinceOf, wasExplained },
+      findMoveRefusal: (volume) => findMoveRefusal(store.view, volume),
+    };
     try {
       const traced = await inSlices(this.#look(facts), clock);
       await store.update((view) => this.#decide(traced, { ...facts, view }));

@@ -103,13 +103,10 @@ test('volumes: a task that cannot run on its node says why, and what ends the wa
   await c.deploy('db', { cpus: 3 });
   assert.match(
     err(),
-    /^cannot take the task \(cpus: 3 asked.*\)\. To end the wait, remove that cause, or move the data with/,
+    /^cannot take the task \(cpus: 3 asked.*\)\. To end the wait, remove that cause\. Cannot move the volume data: no node can take it: h2 /,
   );
   await c.deploy('db', on('h2'));
-  assert.match(
-    err(),
-    /^cannot take the task \(constraint node.hostname ?== ?h2: is h1\).*"swarm volume move data NODE"$/,
-  );
+  assert.match(err(), /^cannot take the task \(constraint node.hostname ?== ?h2: is h1\).*"swarm volume move data"$/);
   await c.deploy('db');
   await c.setSpec('h1', { availability: 'drain' });
   assert.match(err(), /^is drained\. To end the wait, use "swarm node update --availability active h1", or move/);
@@ -124,6 +121,15 @@ test('volumes: a task that cannot run on its node says why, and what ends the wa
   await c.change(updated({ ...c.volume(), backup_status, copies }));
   assert.match(err(), /"swarm volume use data h3", or .* "swarm volume restore data", or .*--empty data"$/);
   assert.equal(c.shown('db'), 'pending: awaits_volume');
+});
+
+test('volumes: a waiting task recommends a move only while a node can take it', async () => {
+  const c = await withDatabase();
+  for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'pause' });
+  await c.setSpec('h1', { availability: 'drain' });
+  assert.match(c.task('db').status.err, /active h1"\. Cannot move the volume data: no node can take it: [^"]+$/);
+  await c.setSpec('h3', { availability: 'active' });
+  assert.match(c.task('db').status.err, /or move the data with "swarm volume move data"$/);
 });
 
 test('volumes: a user’s copy becomes true if a constraint or a drain sends the task there, not a loss', async () => {
@@ -163,6 +169,9 @@ test('volumes: a new volume goes to the others of its task, and two on different
   assert.deepEqual(c.records(), ['data on h1 for db', 'files on h2 for files', 'logs on h1 for db']);
   await c.deploy('both', { mounts: ['data', 'files'] });
   assert.match(c.task('both').status.err, /but volume files is on node h2\..*"swarm volume move files h1"$/);
+  await c.deploy('files', { mounts: ['files'], ...on('h2') });
+  await c.deploy('both', { mounts: ['data', 'files'], cpus: 0.1 });
+  assert.match(c.task('both').status.err, /"swarm volume move data h2"$/);
 });
 
 test('volumes: under empty, a service that must go elsewhere takes the true copy from no other', async () => {

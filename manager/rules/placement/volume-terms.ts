@@ -30,8 +30,11 @@ import {
   awaitsReunion,
   awaitsRun,
   awaitsVolume,
+  awaitsVolumeNode,
   whereIs,
+  type MoveCheck,
 } from '../volumes/waits.js';
+import { findMoveRefusal } from './move-decision.js';
 
 /** A record before and after an assignment. If both are the same, the write only proves that it has not changed. */
 export interface VolumeWrite {
@@ -131,8 +134,10 @@ export class VolumeTerms {
     const apart = others.find(({ node_id }) => node_id !== tied?.node_id);
     const lost = [tied, apart].find((volume) => volume && view.nodes.get(volume.node_id)?.status.state !== 'ready');
     if (lost) return awaitsVolume(view, lost);
-    if (tied && apart) return awaitsReunion(view, tied, apart);
-    if (tied && demandsOn(tied.node_id).length > 0) return awaitsVolume(view, tied, demandsOn(tied.node_id));
+    const checkMove: MoveCheck = (volume, nodeId) => findMoveRefusal(view, volume, nodeId);
+    if (tied && apart) return awaitsReunion(view, tied, apart, checkMove);
+    if (tied && demandsOn(tied.node_id).length > 0)
+      return awaitsVolumeNode(view, tied, demandsOn(tied.node_id), checkMove);
     const isCandidate = (nodeId: string): boolean =>
       (!tied || nodeId === tied.node_id) && demandsOn(nodeId).length === 0;
     for (const volume of this.volumes) {

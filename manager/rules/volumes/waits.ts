@@ -1,4 +1,5 @@
 /** What a task's status says while it waits for a volume, with the commands that end the wait. Pure. */
+import { capital } from '../../../lib/human.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
 import type { TaskError } from '../../../model/reasons.js';
@@ -35,14 +36,44 @@ export const leftCopy = ({ name }: Pick<Volume, 'name'>): TaskError => ({
 export const whereIs = (view: StoreView, { name, node_id }: Volume): string =>
   `volume ${name} is on node ${shownNode(view, node_id)}`;
 
-/** `refusals`: why the task cannot run on the node with the true copy, if that node is ready and active. */
-export function awaitsVolume(view: StoreView, volume: Volume, refusals: readonly string[] = []): TaskError {
+/** Returns why `swarm volume move` would be refused now. `nodeId`: where to; by default, to any node. */
+export type MoveCheck = (volume: Volume, nodeId?: string) => string | undefined;
+
+/** For a task whose data is on a node that is not ready, or was removed. */
+export function awaitsVolume(view: StoreView, volume: Volume): TaskError {
   const node = view.nodes.get(volume.node_id);
-  const ways = isRelocating(volume)
-    ? `Waiting for ${operationOf(volume)} of the volume`
-    : `${restoreNote(view, volume, node)}To end the wait, ${waysOut(view, volume, node).join(', or ')}`;
-  return { err: `${whereIs(view, volume)}, which ${troubleOf(node, refusals)}. ${ways}`, reason_code: 'awaits_volume' };
+  const isClosed = node !== undefined && node.spec.availability !== 'active';
+  const back = isClosed ? `bring the node back and ${describeActivation(view, volume)}` : 'bring the node back';
+  // The ways that lose no data come first.
+  const ways = [...(node && !node.status.has_left ? [back] : []), ...waysWithout(volume, view)];
+  return describeWait(view, volume, [], `${restoreNote(view, volume, node)}To end the wait, ${ways.join(', or ')}`);
 }
+
+/** For a task whose data is on a node that is ready, and does not take it. `refusals`: why, if that node is active. */
+export function awaitsVolumeNode(
+  view: StoreView,
+  volume: Volume,
+  refusals: readonly string[],
+  checkMove: MoveCheck,
+): TaskError {
+  const isActive = view.nodes.get(volume.node_id)?.spec.availability === 'active';
+  const refusal = checkMove(volume);
+  const move =
+    refusal === undefined
+      ? `, or move the data with "swarm volume move ${shellQuote(refOf(view, volume))}"`
+      : `. ${capital(refusal)}`;
+  const ways = `To end the wait, ${isActive ? 'remove that cause' : describeActivation(view, volume)}${move}`;
+  return describeWait(view, volume, refusals, ways);
+}
+
+function describeWait(view: StoreView, volume: Volume, refusals: readonly string[], ways: string): TaskError {
+  const trouble = troubleOf(view.nodes.get(volume.node_id), refusals);
+  const outlook = isRelocating(volume) ? `Waiting for ${operationOf(volume)} of the volume` : ways;
+  return { err: `${whereIs(view, volume)}, which ${trouble}. ${outlook}`, reason_code: 'awaits_volume' };
+}
+
+const describeActivation = (view: StoreView, { node_id }: Volume): string =>
+  `use "swarm node update --availability active ${shellQuote(shownNode(view, node_id))}"`;
 
 /** Says what `x-on-loss: restore` does, or why it does nothing. */
 function restoreNote(view: StoreView, volume: Volume, node: Node | undefined): string {
@@ -66,17 +97,6 @@ export function troubleOf(node: Node | undefined, refusals: readonly string[]): 
   return `cannot take the task (${refusals.join('; ')})`;
 }
 
-/** The ways that lose no data come first. */
-function waysOut(view: StoreView, volume: Volume, node: Node | undefined): string[] {
-  const ref = shellQuote(refOf(view, volume));
-  const activate = `use "swarm node update --availability active ${shellQuote(shownNode(view, volume.node_id))}"`;
-  const isClosed = node !== undefined && node.spec.availability !== 'active';
-  if (node?.status.state === 'ready')
-    return [isClosed ? activate : 'remove that cause', `move the data with "swarm volume move ${ref} NODE"`];
-  const back = isClosed ? `bring the node back and ${activate}` : 'bring the node back';
-  return [...(node && !node.status.has_left ? [back] : []), ...waysWithout(volume, view)];
-}
-
 /** Returns why no node may get the task, while it is not certain where its data is. */
 export function awaitsCertainty(view: StoreView, volume: Volume, isStrict: boolean): TaskError | undefined {
   const doubt = doubtsOf(volume, view).find(({ kind }) => kind === 'unanswered' || (kind === 'missing' && isStrict));
@@ -85,12 +105,15 @@ export function awaitsCertainty(view: StoreView, volume: Volume, isStrict: boole
 }
 
 /** For a task that needs two volumes on different nodes. */
-export function awaitsReunion(view: StoreView, one: Volume, other: Volume): TaskError {
-  const move = `swarm volume move ${shellQuote(refOf(view, other))} ${shellQuote(shownNode(view, one.node_id))}`;
-  return {
-    err: `${whereIs(view, one)}, but ${whereIs(view, other)}. To end the wait, bring them together with "${move}"`,
-    reason_code: 'awaits_volume',
-  };
+export function awaitsReunion(view: StoreView, one: Volume, other: Volume, checkMove: MoveCheck): TaskError {
+  const refusal = checkMove(other, one.node_id);
+  const [moved, kept] = refusal === undefined ? [other, one] : [one, other];
+  const move = `swarm volume move ${shellQuote(refOf(view, moved))} ${shellQuote(shownNode(view, kept.node_id))}`;
+  const way =
+    refusal === undefined || checkMove(one, other.node_id) === undefined
+      ? `To end the wait, bring them together with "${move}"`
+      : `They must be on one node. ${capital(refusal)}`;
+  return { err: `${whereIs(view, one)}, but ${whereIs(view, other)}. ${way}`, reason_code: 'awaits_volume' };
 }
 
 /** For a task that fits only on nodes with a copy that it must not use. `nodeId`: one of them. */

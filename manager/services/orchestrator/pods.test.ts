@@ -6,7 +6,7 @@ import { isWanted } from '../../../model/task/state.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { OnLoss, TaskSpec, TaskState } from '../../../proto/types.js';
 import { companionsOf, nodeForRestore } from '../../data/backups/nodes.js';
-import { planMove } from '../../data/volumes/move-plan.js';
+import { planMove } from '../../rules/placement/move-plan.js';
 import { checkNetworkOwner, checkPod } from '../../rules/validate/pods.js';
 import { JOB, specOf, START_FIRST, VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { previewDrain } from '../scheduler/drain-preview.js';

@@ -1,11 +1,13 @@
 /** For tests: a cluster of the nodes h1 and h2 that answers what the warnings about data ask. */
 import assert from 'node:assert/strict';
+import { swarmError } from '../../../lib/errors.js';
 import type { HostPathInput } from '../../../proto/gen/swarm/v1/HostPath.js';
 import type { MountInput } from '../../../proto/gen/swarm/v1/Mount.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import { makeCluster, makeNode, makeService, makeServiceSpec, makeTask, makeVolume } from '../../../proto/objects.js';
 import type { Node, ServiceSpec, Task, Volume } from '../../../proto/types.js';
+import type { ClusterAccess } from '../../cluster-access.js';
 import { VOLUMES_LEVEL } from '../../features/table.js';
 import { NO_EFFECT, type Forecast } from '../../service/forecast.js';
 import type { RuleAccess } from '../proposal.js';
@@ -48,6 +50,8 @@ export interface Setting {
   forecast?: Forecast;
   /** The cluster's feature level. Default: the first with volumes. */
   level?: number;
+  /** Names of volumes that no other node can take. */
+  unmovable?: string[];
 }
 
 /** The answers of nodes whose engines have neither projects of Compose nor anonymous volumes. */
@@ -63,7 +67,8 @@ export function accessTo({
   existing = [],
   nodes = [h1, h2],
   level = VOLUMES_LEVEL,
-}: Setting): RuleAccess {
+  unmovable = [],
+}: Setting): RuleAccess & ClusterAccess<'previewMove'> {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const stored = before ? [before] : [];
   const counts = { running_tasks: 0, desired_tasks: 0, completed_tasks: 0 };
@@ -74,6 +79,11 @@ export function accessTo({
       ...plainEngines,
       findComposeProjects: () => Promise.resolve({ projects: [], existing_volumes: existing }),
       getCluster: () => Promise.resolve({ ...cluster, feature_level: level }),
+      previewMove: ({ ref }) => {
+        const name = ref.slice(1);
+        if (unmovable.includes(name)) return Promise.reject(swarmError('MOVE_REFUSED', { name, why: 'no room' }));
+        return Promise.resolve({ to_node: 'h2', volumes: [name], tasks: [], warnings: [] });
+      },
       listVolumes: () => Promise.resolve({ volumes }),
       listNodes: () => Promise.resolve({ nodes }),
       listServices: () => Promise.resolve({ services }),

@@ -71,6 +71,7 @@ export const MISHAPS: Record<string, Mishap> = {
       shop.assertWhole('app:2');
     },
     title: /^node h3 cannot be drained/,
+    follow: FIRST_COMMAND,
   },
   'the kernel kills a child process': {
     strike: (shop) => shop.running('mail').forEach(({ host, id }) => host.engine.oomKill(id)),

@@ -4,9 +4,7 @@ import { groupBy } from '../../../lib/group-by.js';
 import { naturalOrder } from '../../../lib/human.js';
 import { someOf } from '../../../lib/some-of.js';
 import { nodeName } from '../../../model/node/name.js';
-import { checkAllFollow, movableVolumes, notDrained } from '../../../model/volume/drain-moves.js';
-import { exactRef } from '../../../model/volume/names.js';
-import { boundTo } from '../../../model/warnings/data-left.js';
+import { movableVolumes, previewDrainMoves } from '../../../model/volume/drain-moves.js';
 import type { DrainedTask } from '../../../proto/gen/swarm/v1/DrainedTask.js';
 import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { Node } from '../../../proto/types.js';
@@ -16,15 +14,9 @@ import { TASKS_NAMED_MAX } from './stack-plan.js';
 
 /** Returns the moves that `withMoves` would store. */
 export async function movesAlong(context: Context, node: Node): Promise<MovePreview[]> {
-  const moves: MovePreview[] = [];
-  const records = await movableVolumes(context);
-  await checkAllFollow(context, node, records);
-  for (const volume of boundTo(node, records)) {
-    if (moves.some(({ volumes }) => volumes.includes(volume.name))) continue;
-    const move = context.cluster.previewMove({ ref: exactRef(volume), node: '', max_pause: 0 }, context.call);
-    moves.push(await move.catch((error: unknown) => Promise.reject(notDrained(node, error))));
-  }
-  return moves;
+  const { moves, refusal } = await previewDrainMoves(context, node, await movableVolumes(context));
+  if (refusal) throw refusal;
+  return moves.flatMap(({ answer }) => answer ?? []);
 }
 
 /** The worst comes first. */

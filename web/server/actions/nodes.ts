@@ -1,6 +1,7 @@
 /** `swarm node update --availability`. */
 import * as v from 'valibot';
 import { swarmError } from '../../../lib/errors.js';
+import { someOf } from '../../../lib/some-of.js';
 import { forecastDrain } from '../../../model/disruption/forecasts.js';
 import { describeDowntime } from '../../../model/disruption/words.js';
 import { nodeName } from '../../../model/node/name.js';
@@ -63,8 +64,11 @@ export const nodeKinds: Kinds<'set-availability'> = {
           ],
         }),
         async run() {
-          await (moveVolumes ? withMoves(context, node, update) : update());
-          return { text: `node ${shown} ${done}` };
+          const plan = moveVolumes ? await withMoves(context, node, update) : void (await update());
+          const staying = (plan?.staying ?? []).map(({ volume }) => volume.name);
+          return {
+            text: `node ${shown} ${done}${staying.length > 0 ? `. These volumes stay: ${someOf(staying)}` : ''}`,
+          };
         },
       };
     },

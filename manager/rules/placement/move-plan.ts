@@ -12,13 +12,13 @@ import { volumeNamesOf } from '../../../model/volume/names.js';
 import { placeOfData } from '../../../model/volume/sharing.js';
 import { makeTask } from '../../../proto/objects.js';
 import type { Node, Service, Task, Volume } from '../../../proto/types.js';
-import { whyVolumeClosed } from '../../rules/objects/containers.js';
-import { Demands } from '../../rules/placement/demands.js';
-import type { NodeInfo } from '../../rules/placement/node-info.js';
-import { nodeWithout } from '../../rules/placement/place.js';
-import { peersOf } from '../../rules/tasks/pods.js';
-import { boundServices, shownNode } from '../../rules/volumes/find.js';
-import { sharingOperation } from '../../rules/volumes/operation.js';
+import { whyVolumeClosed } from '../objects/containers.js';
+import { Demands } from './demands.js';
+import type { NodeInfo } from './node-info.js';
+import { nodeWithout } from './place.js';
+import { peersOf } from '../tasks/pods.js';
+import { boundServices, shownNode } from '../volumes/find.js';
+import { sharingOperation } from '../volumes/operation.js';
 import type { StoreView } from '../../store/types.js';
 
 export interface MovePlan {
@@ -50,9 +50,10 @@ export function planMove(view: StoreView, volume: Volume, nodeId: string): MoveP
     volumes: volumes.filter(({ node_id }) => node_id !== id),
     slots,
   });
+  const moving = [...view.volumes.values()].filter((each) => activityOf(each, view) === 'move');
   const verdicts = [...view.nodes.values()]
     .filter(({ id }) => (nodeId === '' ? id !== volume.node_id : id === nodeId))
-    .map((node) => ({ node, ...verdictOn(view, node, planFor(node)) }))
+    .map((node) => ({ node, ...verdictOn(view, node, planFor(node), moving) }))
     .sort((a, b) => a.load - b.load || (a.node.id < b.node.id ? -1 : 1));
   const best = verdicts.find(({ refusals }) => refusals.length === 0);
   if (best) return planFor(best.node);
@@ -147,9 +148,14 @@ const SURVEY_DUE = 'the managers are still asking the nodes who has it. Try agai
 const isTooOld = ({ description }: Node): boolean => (description?.feature_level ?? 0) < VOLUMES_LEVEL;
 
 /** `load`: the number of tasks on the node, with those that other moves bring. */
-function verdictOn(view: StoreView, node: Node, { volumes, slots }: MovePlan): { refusals: string[]; load: number } {
+function verdictOn(
+  view: StoreView,
+  node: Node,
+  { volumes, slots }: MovePlan,
+  moving: readonly Volume[],
+): { refusals: string[]; load: number } {
   const info = nodeWithout(view, node, []);
-  for (const { task } of comingTo(view, node.id, volumes)) reserve(info, task);
+  for (const { task } of comingTo(view, node.id, moving, volumes)) reserve(info, task);
   const load = info.activeTasks;
   if (node.status.state !== 'ready') return { refusals: ['it is down'], load };
   if (node.spec.availability !== 'active') return { refusals: [`its availability is ${node.spec.availability}`], load };
@@ -169,14 +175,9 @@ function verdictOn(view: StoreView, node: Node, { volumes, slots }: MovePlan): {
 }
 
 /** Returns the tasks that will follow other volumes to the node. */
-function comingTo(view: StoreView, nodeId: string, own: readonly Volume[]): MovingSlot[] {
-  return [...view.volumes.values()]
-    .filter(
-      (volume) =>
-        activityOf(volume, view) === 'move' &&
-        futureNodeOf(volume) === nodeId &&
-        sharingOperation(view, volume)[0] === volume,
-    )
+function comingTo(view: StoreView, nodeId: string, moving: readonly Volume[], own: readonly Volume[]): MovingSlot[] {
+  return moving
+    .filter((volume) => futureNodeOf(volume) === nodeId && sharingOperation(view, volume)[0] === volume)
     .filter(({ id }) => !own.some((volume) => volume.id === id))
     .flatMap((volume) => groupOf(view, volume).slots)
     .filter(({ isActive }) => isActive);

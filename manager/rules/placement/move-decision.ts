@@ -1,0 +1,37 @@
+/** Whether a volume can move now. The request, its preview and all advice to move ask here, so that they agree. Pure. */
+import { SwarmError, swarmError } from '../../../lib/errors.js';
+import { checkAdmits } from '../../../model/volume/arbiter.js';
+import { isInSync } from '../../../model/volume/standby.js';
+import type { Volume } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { planMove, type MovePlan } from './move-plan.js';
+import { whyNoTakeover } from './takeover.js';
+
+export type MoveDecision = { kind: 'switchover'; nodeId: string } | ({ kind: 'copy' } & MovePlan);
+
+/** `nodeId` "": to the best node. Throws as `checkAdmits` and `planMove`. */
+export function decideMove(view: StoreView, volume: Volume, nodeId: string): MoveDecision {
+  checkAdmits(view, volume, 'move');
+  const standby = findStandbyNode(view, volume, nodeId);
+  return standby ? { kind: 'switchover', nodeId: standby } : { kind: 'copy', ...planMove(view, volume, nodeId) };
+}
+
+/** Returns the message with which `swarm volume move` would be refused now. Undefined: the move would begin. */
+export function findMoveRefusal(view: StoreView, volume: Volume, nodeId = ''): string | undefined {
+  try {
+    decideMove(view, volume, nodeId);
+    return undefined;
+  } catch (error) {
+    if (error instanceof SwarmError) return error.message;
+    throw error;
+  }
+}
+
+/** Returns the node of the standby, if the move is a switchover. Throws MOVE_REFUSED. */
+export function findStandbyNode(view: StoreView, volume: Volume, nodeId: string): string | undefined {
+  const standby = isInSync(volume) ? volume.standby?.node_id : undefined;
+  if (standby === undefined || ![standby, ''].includes(nodeId)) return undefined;
+  const why = whyNoTakeover(view, volume, standby);
+  if (why !== undefined) throw swarmError('MOVE_REFUSED', { name: volume.name, why });
+  return standby;
+}
