@@ -1,4 +1,5 @@
 /** The screen of `swarm status`. */
+import { splitAdvice } from '../../lib/advice-list.js';
 import { parseTime } from '../../lib/clock.js';
 import { counted, formatSpan } from '../../lib/format.js';
 import { silencedText } from '../../model/health/muting.js';
@@ -38,7 +39,7 @@ export function renderStatus(health: Health, trunc: boolean): string {
       `${title} (${marks.join(', ')})`,
       ...[lead && beyondTitle(title, lead.text), lead?.detail, before].flatMap((line) => (line ? [`  ${line}`] : [])),
       ...some(others, LINES_MAX, ({ text }) => [`  - ${text}`]),
-      `  What to do: ${advice}`,
+      ...renderAdvice(advice),
     ];
   };
   const verdict = troubles.length > 0 ? `${counted(troubles.length, 'problem')}.` : 'All is well.';
@@ -54,6 +55,20 @@ export function renderStatus(health: Health, trunc: boolean): string {
     ),
     ...(notes.length > 0 ? ['', ...notes.map((note) => `${capital(note)}.`)] : []),
   ]);
+}
+
+function renderAdvice(advice: string): string[] {
+  const sentences = splitAdvice(advice);
+  if (!sentences) return [`  What to do: ${advice}`];
+  const lines = sentences.flatMap(({ text, steps }) => [
+    ...(text ? [text] : []),
+    ...steps.flatMap((ways, index) => {
+      const mark = steps.length > 1 ? `${index + 1}. ` : '- ';
+      const further = steps.length > 1 ? ' '.repeat(mark.length) : mark;
+      return ways.map((way, at) => (at === 0 ? `  ${mark}${way}` : `  ${further}or ${way}`));
+    }),
+  ]);
+  return ['  What to do:', ...lines.map((line) => `    ${line}`)];
 }
 
 function trialLines({ service, stable, canary }: Trial): string[] {

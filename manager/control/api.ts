@@ -240,7 +240,7 @@ function handlers(options: Options): Handlers {
       const time = drain_time === undefined ? Infinity : nanosToMillis(drain_time);
       return inSlices(previewDrain(view, resolveNode(view, ref), clock.now(), time), clock, signal);
     },
-    previewMove: (request) => previewMove(store.view, request),
+    previewMove: (request) => previewMove({ view: store.view, now: clock.now() }, request),
     rebalance: (request) => rebalance(options, request),
     resolveImage: (request) => resolveImage(options, store.view, request),
 

@@ -1,7 +1,7 @@
 /** Answers whether all is well. Unlike other calls, this one also works without a majority. */
 import type { Clock } from '../../lib/clock.js';
 import { hasCode, messageOf, SwarmError } from '../../lib/errors.js';
-import { inSlices } from '../../lib/slices.js';
+import { inSlices, type Steps } from '../../lib/slices.js';
 import type { Call } from '../../model/cluster-api.js';
 import type { Facts } from '../../model/health/problem.js';
 import { healthOf } from '../../model/health/report.js';
@@ -10,8 +10,9 @@ import type { Health } from '../../proto/gen/swarm/v1/Health.js';
 import { unary } from '../../proto/rpc/client.js';
 import type { GroupMember } from '../cluster/members/group.js';
 import { whyRefused } from '../rules/objects/callers.js';
-import { findMoveRefusal } from '../rules/placement/move-decision.js';
-import type { Store } from '../store/types.js';
+import { explainUnmovable } from '../rules/placement/move-obstacles.js';
+import { findSpreadHints } from '../services/rebalance/hint.js';
+import type { Store, StoreView } from '../store/types.js';
 import type { LeaderOptions } from './through-leader.js';
 
 const LEADER_TIMEOUT_MS = 5_000;
@@ -34,10 +35,15 @@ export async function getHealth(options: HealthOptions, { caller, signal }: Call
   const { view } = store;
   const facts: Facts = {
     ...{ view, now: clock.now(), times: timesOf(view.cluster()), measured, sinceOf, wasExplained },
-    findMoveRefusal: (volume) => findMoveRefusal(view, volume),
+    explainUnmovable: (volume) => explainUnmovable({ view, now: clock.now() }, volume),
   };
-  const health = answer ?? (await inSlices(healthOf(facts, outage), clock, signal));
+  const health = answer ?? (await inSlices(assessHealth(view, facts, outage), clock, signal));
   return { ...health, leader_id: outage === undefined ? (group.status().leader ?? '') : '' };
+}
+
+function* assessHealth(view: StoreView, facts: Facts, outage: string | undefined): Steps<Omit<Health, 'leader_id'>> {
+  const health = yield* healthOf(facts, outage);
+  return outage === undefined ? { ...health, notes: [...(yield* findSpreadHints(view)), ...health.notes] } : health;
 }
 
 function outageOf(error: unknown): string {

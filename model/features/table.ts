@@ -189,6 +189,7 @@ export const FEATURES: readonly Feature[] = [
     level: 20,
     indicators: ['VolumeOperation.ignores_quorum', 'MoveVolumeRequest.force'],
   },
+  { name: 'the last replacement of a volume', level: 20, indicators: ['Volume.replacement'] },
   { name: 'update settings without an order', level: 20, indicators: ['UpdateConfig.order_unset'], mayBeDropped: true },
   {
     name: 'same_dump and load_offline',
@@ -279,6 +280,8 @@ export const FORMER_ROUTES_LEVEL = 17;
 export const REMOVALS_LEVEL = 17;
 /** From this level on, nodes report which services have written to which directories, and services have a data epoch. */
 export const WRITE_RECORDS_LEVEL = 18;
+/** From this level on, the record of a volume says when a user has last replaced its data. */
+export const REPLACEMENTS_LEVEL = 20;
 /** From this level on, the status of a node that is down says whether its host answers. */
 export const HOST_REACHABLE_LEVEL = 19;
 /** From this level on, a specification says whether its user has written an update order. */

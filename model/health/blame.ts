@@ -1,12 +1,15 @@
 /**
  * Decides what a trouble is blamed on, and so what users are advised. Evidence comes before suspicion: the last change
- * is named, and its rollback offered, only if no lost node and no other external cause explains the trouble.
+ * is named, and its rollback offered, only if no lost node and no other external cause explains the trouble, and
+ * nothing has happened to the service's data since.
  */
+import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { someOf } from '../../lib/some-of.js';
 import type { WayBack } from '../../proto/gen/swarm/v1/WayBack.js';
 import type { Traced } from './causes.js';
 import { changeBefore } from './change-before.js';
+import { describeDataChange, describeFormerData, findDataChange } from './data-change.js';
 import type { ExternalCause } from './external-cause.js';
 import { lossAdvice } from './nodes.js';
 import { changeKeyOf, isChangeKey } from './occasions.js';
@@ -28,6 +31,14 @@ export function blameOf(lead: Traced, problems: readonly Traced[], facts: Facts)
   if (lead.external) return ofExternal(lead, lead.external, problems, facts);
   const { title, advice, subject, since, suspectsChange } = lead;
   if (lead.clearsChange) return { title, advice, wayBack: null };
+  const change = findDataChange(lead, facts);
+  if (change)
+    return {
+      title,
+      before: `${formatSpan(since - change.at)} before, ${describeDataChange(change)}`,
+      advice: [advice, ...(suspectsChange ? describeFormerData(change, facts) : [])].join('. '),
+      wayBack: null,
+    };
   // A service in a crash loop goes on to back off for a while after the cause has ended.
   if (facts.wasExplained?.(changeKeyOf(subject, facts))) return { title, advice, wayBack: null };
   const service = suspectsChange ? facts.view.services.get(subject.id) : undefined;

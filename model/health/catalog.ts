@@ -46,6 +46,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   awaits_data: 'a task cannot run where its volume is',
   no_task: 'no task of a service is ready',
   too_few_tasks: `some tasks have failed, are lost, are not ready, or have not started within ${formatSpan(START_MAX)}`,
+  update_blocked: 'an update has waited a minute for a place or a quorum member',
   task_pending: 'no node fits a task',
   most_requests_fail: `${percent(MOST_FAIL)} or more of the requests to a service get an answer from 500 to 599`,
   some_requests_fail: `${percent(SOME_FAIL)} or more of the requests to a service get such an answer`,

@@ -67,8 +67,8 @@ export interface Facts {
   now: Millis;
   times: Times;
   measured: Measured;
-  /** Returns why `swarm volume move` would be refused now. Only managers can tell, since it depends on placement. */
-  findMoveRefusal?: ((volume: Volume) => string | undefined) | undefined;
+  /** Returns why `swarm volume move` cannot succeed now. Only managers can tell, since it depends on placement. */
+  explainUnmovable?: ((volume: Volume) => string | undefined) | undefined;
   /** The earliest beginning that the leader has found for a problem, which it has seen ever since. */
   sinceOf?: ((problem: Pick<Problem, 'key' | 'rule'>) => Millis | undefined) | undefined;
   /** Whether the leader has lately found an external cause for a service's problems. `change`: see `changeKeyOf`. */

@@ -86,9 +86,9 @@ export function remedyFor(cause: ExternalCause, service: Service, facts: Facts):
   }
 }
 
-function describeMove(volume: Volume, service: string, { view, findMoveRefusal }: Facts): string {
+function describeMove(volume: Volume, service: string, { view, explainUnmovable }: Facts): string {
   if (isBeingMoved(volume)) return `Or wait for the move of volume ${volume.name}`;
-  const refusal = findMoveRefusal?.(volume);
+  const refusal = explainUnmovable?.(volume);
   return refusal === undefined
     ? `Or move the data of ${service} with "swarm volume move ${refOf(volume, view)}"`
     : capital(refusal);

@@ -13,6 +13,7 @@ import { managersBackupProblems, volumeBackupProblems } from '../volume/backup-h
 import { namesIn, volumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
 import { backupRule, type BackupState } from './backups.js';
+import { findBlockedUpdate } from './blocked-update.js';
 import { clockWrong } from './clocks.js';
 import { findDirectoryConflict, findOlderDataWait } from './directories.js';
 import { diskExhausted, diskFull, logUnlimited, nodeNotice } from './disks.js';
@@ -102,6 +103,7 @@ const SERVICE_RULES = [
   { code: 'awaits_data', topic: 'tasks', severity: 'critical', waits: 1, find: awaitsData },
   { code: 'no_task', topic: 'tasks', severity: 'critical', waits: 1, find: noTask },
   { code: 'too_few_tasks', topic: 'tasks', severity: 'warning', waits: 4, find: tooFewTasks },
+  { code: 'update_blocked', topic: 'tasks', severity: 'warning', waits: 4, find: findBlockedUpdate },
   { code: 'task_pending', topic: 'tasks', severity: 'warning', waits: 10, find: taskPending },
   { code: 'oom_kills', topic: 'memory', severity: 'warning', waits: 1, find: oomKills },
   { code: 'update_paused', topic: 'update', severity: 'critical', waits: 1, find: updatePaused },

@@ -25,7 +25,7 @@ export const LOOP_MIN = 3;
 export const SHORT_LIFE: Millis = 5 * 60_000;
 /** A task that ends well so soon was not meant to. */
 const MOMENT: Millis = 10_000;
-const REASON_BYTES_MAX = 250;
+export const REASON_BYTES_MAX = 250;
 
 export function outOfMemory(state: ServiceState, facts: Facts): Finding | undefined {
   const { now, times } = facts;
@@ -60,7 +60,7 @@ export function crashLoop(state: ServiceState, facts: Facts): Finding | undefine
   if (!last) return undefined;
   const since = earliest(loops.flat().map(endOf));
   // If this version has worked, the cause is most likely on its host.
-  const canSwitchOver = (volume: Volume): boolean => isInSync(volume) && facts.findMoveRefusal?.(volume) === undefined;
+  const canSwitchOver = (volume: Volume): boolean => isInSync(volume) && facts.explainUnmovable?.(volume) === undefined;
   const paired = last.ran_well ? volumesUsedBy(last, facts.view).find(canSwitchOver) : undefined;
   const switchover =
     paired &&
@@ -236,7 +236,7 @@ export function failureOf(task: Task): string {
 export const seeWhy = ({ spec: { name } }: Service): string =>
   `Use "swarm service ps --no-trunc ${name}" and "swarm service logs ${name}" to see why`;
 /** A task that is still `new` lacks an address, not a node. */
-const seeWhyNowhere = (task: Task): string =>
+export const seeWhyNowhere = (task: Task): string =>
   task.status.state === 'new'
     ? `Use "swarm service ps --no-trunc ${task.service_name}" to see how to make room in its network`
     : `Use "swarm task why ${taskName(task)}" to see what each node lacks`;

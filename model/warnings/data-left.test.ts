@@ -31,6 +31,7 @@ test('a drain recommends only the moves that the managers would accept', async (
   assert.deepEqual(await commands('b'), ['volume move a', stop]);
   assert.deepEqual(await commands('a', 'b'), [stop]);
   assert.match(await drain({ ...setting, unmovable: ['b'] }), /Cannot move the volume b: no room/);
+  assert.match(await drain({ ...setting, obstacle: 'a peer is down' }), /^[^"]*A peer is down$/);
 });
 
 test('a drain warns of project files only once a task has written to them', async () => {

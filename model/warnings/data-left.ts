@@ -15,6 +15,7 @@ import { isBeingMoved } from '../volume/activity.js';
 import { isReceiver } from '../volume/archive.js';
 import { onLossOf } from '../volume/binding.js';
 import { previewDrainMoves, type DrainMoves } from '../volume/drain-moves.js';
+import type { MovePreview } from '../../proto/gen/swarm/v1/MovePreview.js';
 import type { Node, NodeSpec, Service, Task, Volume } from '../../proto/types.js';
 import { isInSync, isStandby } from '../volume/standby.js';
 import { awaitedFolderWarning, awaitedPaths, forgottenFolderWarnings, leftFolderWarnings } from './host-folders.js';
@@ -129,7 +130,11 @@ async function drainWarnings(
   records: Outlook,
 ): Promise<string[]> {
   const plan = waiting || isMovable ? await previewDrainMoves(access, node, records) : undefined;
-  const canAllMove = plan !== undefined && plan.refusal === undefined && plan.staying.length === 0;
+  const canAllMove =
+    plan !== undefined &&
+    !plan.refusal &&
+    plan.staying.length === 0 &&
+    plan.moves.every(({ answer }) => !answer?.obstacle);
   const along = `"swarm node update --availability drain --move-volumes ${shellQuote(name)}"`;
   const ways = canAllMove
     ? [`To take the data along, use ${along}`]
@@ -143,13 +148,21 @@ async function drainWarnings(
 }
 
 /** Returns sentences about the volumes for which tasks wait. `node`: as an argument, unless a deadline stops them. */
-function describePartialMove(plan: DrainMoves<unknown> | undefined, records: Outlook, node?: string): string[] {
+function describePartialMove(
+  plan: DrainMoves<MovePreview | undefined> | undefined,
+  records: Outlook,
+  node?: string,
+): string[] {
   const isAwaited = ({ volume }: { volume: Volume }): boolean =>
     onLossOf(volume, records.cluster) !== 'empty' && !isMoving(volume, records);
-  const commands = (plan?.moves ?? []).filter(isAwaited).map(({ ref }) => `"swarm volume move ${shellQuote(ref)}"`);
+  const moves = (plan?.moves ?? []).filter(isAwaited);
+  const commands = moves
+    .filter(({ answer }) => !answer?.obstacle)
+    .map(({ ref }) => `"swarm volume move ${shellQuote(ref)}"`);
   const refusals = (plan?.staying ?? []).filter(isAwaited).map(({ why }) => capital(why));
   return [
     ...(commands.length > 0 ? [`To move what can move, use ${commands.join(' and ')}`] : []),
+    ...moves.flatMap(({ answer }) => (answer?.obstacle ? [capital(answer.obstacle)] : [])),
     ...refusals,
     ...(refusals.length > 0 && node ? [`To stop the tasks that stay, use ${formatForcedDrain(node)}`] : []),
   ];

@@ -203,6 +203,7 @@ import type { VolumeOperationInput as _swarm_v1_VolumeOperationInput, VolumeOper
 import type { VolumeOptionsInput as _swarm_v1_VolumeOptionsInput, VolumeOptions as _swarm_v1_VolumeOptions } from './swarm/v1/VolumeOptions.js';
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from './swarm/v1/VolumePolicy.js';
 import type { VolumeProgressInput as _swarm_v1_VolumeProgressInput, VolumeProgress as _swarm_v1_VolumeProgress } from './swarm/v1/VolumeProgress.js';
+import type { VolumeReplacementInput as _swarm_v1_VolumeReplacementInput, VolumeReplacement as _swarm_v1_VolumeReplacement } from './swarm/v1/VolumeReplacement.js';
 import type { WriteRecordInput as _swarm_v1_WriteRecordInput, WriteRecord as _swarm_v1_WriteRecord } from './swarm/v1/WriteRecord.js';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -415,6 +416,7 @@ export interface ProtoGrpcType {
       VolumeOptions: MessageTypeDefinition<_swarm_v1_VolumeOptionsInput, _swarm_v1_VolumeOptions>
       VolumePolicy: MessageTypeDefinition<_swarm_v1_VolumePolicyInput, _swarm_v1_VolumePolicy>
       VolumeProgress: MessageTypeDefinition<_swarm_v1_VolumeProgressInput, _swarm_v1_VolumeProgress>
+      VolumeReplacement: MessageTypeDefinition<_swarm_v1_VolumeReplacementInput, _swarm_v1_VolumeReplacement>
       WriteRecord: MessageTypeDefinition<_swarm_v1_WriteRecordInput, _swarm_v1_WriteRecord>
     }
   }

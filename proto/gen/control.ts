@@ -474,6 +474,7 @@ import type { VolumeOperationInput as _swarm_v1_VolumeOperationInput, VolumeOper
 import type { VolumeOptionsInput as _swarm_v1_VolumeOptionsInput, VolumeOptions as _swarm_v1_VolumeOptions } from './swarm/v1/VolumeOptions.js';
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from './swarm/v1/VolumePolicy.js';
 import type { VolumeProgressInput as _swarm_v1_VolumeProgressInput, VolumeProgress as _swarm_v1_VolumeProgress } from './swarm/v1/VolumeProgress.js';
+import type { VolumeReplacementInput as _swarm_v1_VolumeReplacementInput, VolumeReplacement as _swarm_v1_VolumeReplacement } from './swarm/v1/VolumeReplacement.js';
 import type { WatchEventInput as _swarm_v1_WatchEventInput, WatchEvent as _swarm_v1_WatchEvent } from './swarm/v1/WatchEvent.js';
 import type { WatchRequestInput as _swarm_v1_WatchRequestInput, WatchRequest as _swarm_v1_WatchRequest } from './swarm/v1/WatchRequest.js';
 import type { WayBackInput as _swarm_v1_WayBackInput, WayBack as _swarm_v1_WayBack } from './swarm/v1/WayBack.js';
@@ -965,6 +966,7 @@ export interface ProtoGrpcType {
       VolumeOptions: MessageTypeDefinition<_swarm_v1_VolumeOptionsInput, _swarm_v1_VolumeOptions>
       VolumePolicy: MessageTypeDefinition<_swarm_v1_VolumePolicyInput, _swarm_v1_VolumePolicy>
       VolumeProgress: MessageTypeDefinition<_swarm_v1_VolumeProgressInput, _swarm_v1_VolumeProgress>
+      VolumeReplacement: MessageTypeDefinition<_swarm_v1_VolumeReplacementInput, _swarm_v1_VolumeReplacement>
       WatchEvent: MessageTypeDefinition<_swarm_v1_WatchEventInput, _swarm_v1_WatchEvent>
       WatchRequest: MessageTypeDefinition<_swarm_v1_WatchRequestInput, _swarm_v1_WatchRequest>
       WayBack: MessageTypeDefinition<_swarm_v1_WayBackInput, _swarm_v1_WayBack>

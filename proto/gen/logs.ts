@@ -271,6 +271,7 @@ import type { VolumeOperationInput as _swarm_v1_VolumeOperationInput, VolumeOper
 import type { VolumeOptionsInput as _swarm_v1_VolumeOptionsInput, VolumeOptions as _swarm_v1_VolumeOptions } from './swarm/v1/VolumeOptions.js';
 import type { VolumePolicyInput as _swarm_v1_VolumePolicyInput, VolumePolicy as _swarm_v1_VolumePolicy } from './swarm/v1/VolumePolicy.js';
 import type { VolumeProgressInput as _swarm_v1_VolumeProgressInput, VolumeProgress as _swarm_v1_VolumeProgress } from './swarm/v1/VolumeProgress.js';
+import type { VolumeReplacementInput as _swarm_v1_VolumeReplacementInput, VolumeReplacement as _swarm_v1_VolumeReplacement } from './swarm/v1/VolumeReplacement.js';
 import type { WelcomeInput as _swarm_v1_WelcomeInput, Welcome as _swarm_v1_Welcome } from './swarm/v1/Welcome.js';
 import type { WithdrawalAckInput as _swarm_v1_WithdrawalAckInput, WithdrawalAck as _swarm_v1_WithdrawalAck } from './swarm/v1/WithdrawalAck.js';
 import type { WithdrawalRequestInput as _swarm_v1_WithdrawalRequestInput, WithdrawalRequest as _swarm_v1_WithdrawalRequest } from './swarm/v1/WithdrawalRequest.js';
@@ -555,6 +556,7 @@ export interface ProtoGrpcType {
       VolumeOptions: MessageTypeDefinition<_swarm_v1_VolumeOptionsInput, _swarm_v1_VolumeOptions>
       VolumePolicy: MessageTypeDefinition<_swarm_v1_VolumePolicyInput, _swarm_v1_VolumePolicy>
       VolumeProgress: MessageTypeDefinition<_swarm_v1_VolumeProgressInput, _swarm_v1_VolumeProgress>
+      VolumeReplacement: MessageTypeDefinition<_swarm_v1_VolumeReplacementInput, _swarm_v1_VolumeReplacement>
       Welcome: MessageTypeDefinition<_swarm_v1_WelcomeInput, _swarm_v1_Welcome>
       WithdrawalAck: MessageTypeDefinition<_swarm_v1_WithdrawalAckInput, _swarm_v1_WithdrawalAck>
       WithdrawalRequest: MessageTypeDefinition<_swarm_v1_WithdrawalRequestInput, _swarm_v1_WithdrawalRequest>

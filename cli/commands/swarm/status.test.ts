@@ -24,6 +24,20 @@ test('status: counts jobs beside the services', async (t) => {
   assert.match((await fake.swarm(['status'])).out, /, 2 services with 4 tasks, 2 jobs\.$/m);
 });
 
+test('status: prints several steps as a list, and as one text in JSON', async (t) => {
+  const advice = 'Check it. If it is gone, restore with "swarm a", or give up by "swarm b", then use "swarm c"';
+  const fake = await answering(t, { troubles: [{ title: 'node a is down', advice }], counts });
+  assert.deepEqual((await fake.swarm(['status'])).out.split('\n').slice(3, -1), [
+    '  What to do:',
+    '    Check it.',
+    '    If it is gone:',
+    '      1. restore with "swarm a"',
+    '         or give up by "swarm b"',
+    '      2. use "swarm c"',
+  ]);
+  assert.ok((await fake.swarm(['status', '--format', 'json'])).out.includes(JSON.stringify(advice)));
+});
+
 test('status: says what is wrong, since when, and what to do', async (t) => {
   const problems = [{ text: 'web runs 0 of 3 tasks', detail: 'one\ntwo' }, { text: 'the update of web is paused' }];
   const trouble = { title: 'web is down', since: rfc3339(NOW - 300_000), problems, before: 'A change', advice: 'Look' };

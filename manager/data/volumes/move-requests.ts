@@ -10,9 +10,11 @@ import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../../proto/types.js';
 import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
+import { findMoveObstacle } from '../../rules/placement/move-obstacles.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { decideMove, findStandbyNode, type MoveDecision } from '../../rules/placement/move-decision.js';
 import { planMove } from '../../rules/placement/move-plan.js';
+import type { Moment } from '../../rules/tasks/plan.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { forceMove, sharingOperation, updated, withOperation } from '../../rules/volumes/operation.js';
 import type { Store, StoreView } from '../../store/types.js';
@@ -53,7 +55,8 @@ export async function moveVolume(
 }
 
 /** Returns what `moveVolume` would move, to where, and what would stay behind. */
-export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): MovePreview {
+export function previewMove(moment: Moment, { ref, node }: MoveVolumeRequest): MovePreview {
+  const { view } = moment;
   const volume = resolveVolume(view, ref);
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
@@ -65,6 +68,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
       tasks: tasksOn(view, volume).map(taskName),
       warnings: slotWarnings(volume),
       downtimes: predictVolumeDowntimes(view, 'volume_move', [volume]),
+      obstacle: '',
     };
   const { nodeId, volumes, slots } = decision;
   const [from, to] = [view.nodes.get(volume.node_id), shownNode(view, nodeId)];
@@ -76,6 +80,7 @@ export function previewMove(view: StoreView, { ref, node }: MoveVolumeRequest): 
     tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
     warnings: from ? moveWarnings({ ...move, from }) : [],
     downtimes: predictVolumeDowntimes(view, 'volume_move', volumes),
+    obstacle: findMoveObstacle(moment, volumes) ?? '',
   };
 }
 

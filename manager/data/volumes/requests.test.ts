@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { swarmError } from '../../../lib/errors.js';
+import { REPLACEMENTS_LEVEL } from '../../../model/features/table.js';
 import type { VolumeInput } from '../../../proto/gen/swarm/v1/Volume.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { VolumeStore } from '../../testing/volumes.js';
@@ -9,8 +10,8 @@ import { VolumeApi } from './requests.js';
 const { signal } = new AbortController();
 
 /** The true copy of "data" is on h1. `engines`: the volumes that the nodes have, as "h1:data". */
-async function setUp(volume: VolumeInput = {}, engines = ['h1:data', 'h2:data']) {
-  const store = await VolumeStore.open();
+async function setUp(volume: VolumeInput = {}, engines = ['h1:data', 'h2:data'], level?: number) {
+  const store = await VolumeStore.open(level);
   await store.putVolume({ node_id: 'h1', services: ['db'], has_data: true, in_use: true, generation: 1, ...volume });
   const nodes = { has: new Set(engines), fails: undefined as Error | undefined };
   const answer = (node: string, call: string, { name = '', names }: { name?: string; names?: string[] }) => {
@@ -44,6 +45,16 @@ test('use: the chosen copy becomes the true one of a new generation, and the cho
   assert.deepEqual(store.records(), ['data on h2 for db; stale on h1']);
   assert.equal((await use('h1')).has_data, true);
   assert.deepEqual(store.records(), ['data on h1 for db; stale on h2']);
+});
+
+test('use and cp: the record notes other data, once all managers know the field', async () => {
+  const { store, api, use } = await setUp(on('h2', 'split'), undefined, REPLACEMENTS_LEVEL);
+  assert.equal((await use('h1')).replacement, null);
+  assert.equal((await use('h2')).replacement?.kind, 'choice');
+  await api.noteCopy({ name: 'data', node: 'h2' }, signal);
+  assert.equal(store.volume().replacement?.kind, 'copy');
+  const older = await setUp(on('h2', 'split'), undefined, REPLACEMENTS_LEVEL - 1);
+  assert.equal((await older.use('h2')).replacement, null);
 });
 
 test('use: choosing the true copy ends a split, even while no node answers', async () => {

@@ -2,6 +2,7 @@ import { rfc3339, type Clock } from '../../../lib/clock.js';
 import { hasCode, swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
+import { REPLACEMENTS_LEVEL } from '../../../model/features/table.js';
 import { admits, checkAdmits } from '../../../model/volume/arbiter.js';
 import { tracksVolumes } from '../../../model/volume/binding.js';
 import type { VolumeFinding } from '../../../model/volume/calls/survey.js';
@@ -24,6 +25,7 @@ import { sameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import { whyVolumeClosed } from '../../rules/objects/containers.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
 import { withForcedFailover } from '../../rules/placement/takeover.js';
 import { withChainEnded } from '../../rules/volumes/archive-status.js';
@@ -84,7 +86,14 @@ export class VolumeApi {
       const volume = this.#stored(known.id);
       checkChoice(view, volume, nodeId);
       if (volume.generation !== known.generation) throw swarmError('VOLUME_CHANGED', { name: known.name });
-      return recordsAfter(view, volume, { nodeId, ...(needsLook && { mark }) }, this.#clock.now()).map(updated);
+      const now = this.#clock.now();
+      return recordsAfter(view, volume, { nodeId, ...(needsLook && { mark }) }, now)
+        .map((next) =>
+          next.id === volume.id && next.generation !== volume.generation
+            ? withReplacement(view, next, { kind: 'choice', at: rfc3339(now) })
+            : next,
+        )
+        .map(updated);
     });
     return this.#stored(known.id);
   }
@@ -143,7 +152,7 @@ export class VolumeApi {
         const replaced = withNextGeneration(free, volume.missing === 'present' ? stale(now) : split('lost'), now);
         return [
           updated({
-            ...withChainEnded(replaced, 'files were copied into it'),
+            ...withReplacement(view, withChainEnded(replaced, 'files were copied into it'), { kind: 'copy', at: now }),
             has_data: true,
             missing: 'present',
             mark,
@@ -260,3 +269,6 @@ function whyNeeded(view: StoreView, owner: Owner | undefined): string | undefine
   }
   return owner.copy.state === 'split' ? MAY_HAVE_MORE : 'was put there by a user';
 }
+
+const withReplacement = (view: StoreView, volume: Volume, replacement: Volume['replacement']): Volume =>
+  clusterLevel(view) < REPLACEMENTS_LEVEL ? volume : { ...volume, replacement };

@@ -20,7 +20,7 @@ import { survey } from '../../../model/health/rules.js';
 import { timesOf } from '../../../model/health/times.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
-import { findMoveRefusal } from '../../rules/placement/move-decision.js';
+import { explainUnmovable } from '../../rules/placement/move-obstacles.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { decide } from './incidents.js';
@@ -60,7 +60,7 @@ export class IncidentLoop extends KeyedLoop<LoopOptions & Pick<Facts, 'measured'
     const { sinceOf, wasExplained } = seen;
     const facts: Facts = {
       ...{ view: store.view, now: clock.now(), times, measured, sinceOf, wasExplained },
-      findMoveRefusal: (volume) => findMoveRefusal(store.view, volume),
+      explainUnmovable: (volume) => explainUnmovable({ view: store.view, now: clock.now() }, volume),
     };
     try {
       const traced = await inSlices(this.#look(facts), clock);

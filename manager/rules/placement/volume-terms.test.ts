@@ -1,6 +1,7 @@
 import { atOnce } from '../../../lib/slices.js';
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { VOLUMES_LEVEL } from '../../../model/features/table.js';
 import { makeVolumeCopy } from '../../../proto/blank.js';
 import type { ServiceSpec, VolumeCopy } from '../../../proto/types.js';
 import { explainTask } from '../../services/scheduler/explain.js';
@@ -98,6 +99,7 @@ test('volumes: a job goes to the data of a service, and waits for it even under 
 
 test('volumes: a task that cannot run on its node says why, and what ends the wait', async () => {
   const c = await withDatabase();
+  await c.setNodeLevels(VOLUMES_LEVEL);
   const err = (): string => c.task('db').status.err.replace('volume data is on node h1, which ', '');
   await c.deploy('db', NONE);
   await c.deploy('db', { cpus: 3 });
@@ -125,6 +127,7 @@ test('volumes: a task that cannot run on its node says why, and what ends the wa
 
 test('volumes: a waiting task recommends a move only while a node can take it', async () => {
   const c = await withDatabase();
+  await c.setNodeLevels(VOLUMES_LEVEL);
   for (const id of ['h2', 'h3']) await c.setSpec(id, { availability: 'pause' });
   await c.setSpec('h1', { availability: 'drain' });
   assert.match(c.task('db').status.err, /active h1"\. Cannot move the volume data: no node can take it: [^"]+$/);
@@ -164,6 +167,7 @@ test('volumes: a fresh start avoids stale and split copies, and says so if no ot
 
 test('volumes: a new volume goes to the others of its task, and two on different nodes let it wait', async () => {
   const c = await withDatabase();
+  await c.setNodeLevels(VOLUMES_LEVEL);
   await c.deploy('db', { mounts: ['data', 'logs'] });
   await c.deploy('files', { mounts: ['files'] });
   assert.deepEqual(c.records(), ['data on h1 for db', 'files on h2 for files', 'logs on h1 for db']);
@@ -229,7 +233,8 @@ test('volumes: a plan predicts what then happens, also for services without a re
   const [a, b] = plan(c, specOf('a', { mounts: ['new'], cpus: 2 }), specOf('b', { mounts: ['new'], cpus: 2 }));
   assert.deepEqual([a?.unplaced_tasks, b?.unplaced_tasks], [0, 1]);
   await c.deployAll({ a: { mounts: ['new'], cpus: 2 }, b: { mounts: ['new'], cpus: 2 } });
-  assert.equal(b?.unplaced_reason, c.task('b').status.err);
+  // Only the real volume has data, so only its task can say whether that could move.
+  assert.equal(b?.unplaced_reason, c.task('b').status.err.replace(/\. Cannot move .*/, ''));
 
   const [update] = plan(c, specOf('db', { image: 'app:2', ...START_FIRST }));
   assert.deepEqual([update?.stopped_first_tasks, update?.moved_task_ids, update?.unplaced_tasks], [1, [], 0]);

@@ -61,7 +61,9 @@ export function awaitsVolumeNode(
   const move =
     refusal === undefined
       ? `, or move the data with "swarm volume move ${shellQuote(refOf(view, volume))}"`
-      : `. ${capital(refusal)}`;
+      : volume.has_data
+        ? `. ${capital(refusal)}`
+        : '';
   const ways = `To end the wait, ${isActive ? 'remove that cause' : describeActivation(view, volume)}${move}`;
   return describeWait(view, volume, refusals, ways);
 }

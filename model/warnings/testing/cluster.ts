@@ -52,6 +52,8 @@ export interface Setting {
   level?: number;
   /** Names of volumes that no other node can take. */
   unmovable?: string[];
+  /** What each move would wait for. */
+  obstacle?: string;
 }
 
 /** The answers of nodes whose engines have neither projects of Compose nor anonymous volumes. */
@@ -68,6 +70,7 @@ export function accessTo({
   nodes = [h1, h2],
   level = VOLUMES_LEVEL,
   unmovable = [],
+  obstacle = '',
 }: Setting): RuleAccess & ClusterAccess<'previewMove'> {
   const unexpected = (): never => assert.fail('no rule has a reason to ask the cluster for this');
   const stored = before ? [before] : [];
@@ -82,7 +85,7 @@ export function accessTo({
       previewMove: ({ ref }) => {
         const name = ref.slice(1);
         if (unmovable.includes(name)) return Promise.reject(swarmError('MOVE_REFUSED', { name, why: 'no room' }));
-        return Promise.resolve({ to_node: 'h2', volumes: [name], tasks: [], warnings: [] });
+        return Promise.resolve({ to_node: 'h2', volumes: [name], tasks: [], warnings: [], downtimes: [], obstacle });
       },
       listVolumes: () => Promise.resolve({ volumes }),
       listNodes: () => Promise.resolve({ nodes }),

@@ -29,7 +29,8 @@ for (const [name, mishap] of Object.entries(MISHAPS)) {
     assert.match(problem.split('\n')[0] ?? '', title, screen);
     assert.match(verdict, /^1 problem\./, screen);
 
-    const [words] = follow.exec(/What to do: (.*)/.exec(problem)?.[1] ?? '') ?? assert.fail(screen);
+    const advice = problem.split('What to do:')[1]?.replaceAll(/\s+/g, ' ').trim();
+    const [words] = follow.exec(advice ?? '') ?? assert.fail(screen);
     await byHand?.(shop);
     for (const [, line = ''] of words.matchAll(/"(swarm [^"]+)"/g)) await shop.swarm(line);
     for (let looks = 0; !screen.startsWith('All is well') || / starts: | is being /.test(screen); looks++) {

@@ -46,6 +46,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   awaits_data: 'Waits for data',
   no_task: 'Down',
   too_few_tasks: 'Too few tasks',
+  update_blocked: 'Update blocked',
   task_pending: 'No place',
   most_requests_fail: 'Requests fail',
   some_requests_fail: 'Some requests fail',

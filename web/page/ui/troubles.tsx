@@ -2,6 +2,7 @@
 import './troubles.css';
 import { BellOff, History, MapPinOff, ScrollText, Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
+import { splitAdvice, type AdviceSentence } from '../../../lib/advice-list.js';
 import { beyondTitle, lastingText } from '../../../lib/trouble-words.js';
 import { ActionButton } from '../actions/act.js';
 import { actionOf } from '../actions/way-back.js';
@@ -77,7 +78,7 @@ function TroubleCard({ trouble }: { trouble: Trouble }) {
           <div>
             <dt>What to do</dt>
             <dd>
-              <Sentence text={advice} />
+              <Advice text={advice} />
             </dd>
           </div>
         </dl>
@@ -85,6 +86,34 @@ function TroubleCard({ trouble }: { trouble: Trouble }) {
       </div>
     </article>
   );
+}
+
+function Advice({ text }: { text: string }) {
+  const sentences = splitAdvice(text);
+  if (!sentences) return <Sentence text={text} />;
+  return (
+    <>
+      {sentences.map(({ text, steps }, index) => (
+        <div key={index}>
+          {text && <Sentence text={text} />}
+          {steps.length > 0 && <Steps steps={steps} />}
+        </div>
+      ))}
+    </>
+  );
+}
+
+function Steps({ steps }: Pick<AdviceSentence, 'steps'>) {
+  const lines = steps.map((ways) =>
+    ways.map((way, at) => (
+      <div key={at}>
+        <Sentence text={at > 0 ? `or ${way}` : way} />
+      </div>
+    )),
+  );
+  const isOrdered = steps.length > 1;
+  const items = (isOrdered ? lines : lines.flat()).map((item, index) => <li key={index}>{item}</li>);
+  return isOrdered ? <ol class="trouble-steps">{items}</ol> : <ul class="trouble-steps">{items}</ul>;
 }
 
 const Age = ({ trouble }: { trouble: Trouble }) => (

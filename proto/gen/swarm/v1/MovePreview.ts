@@ -8,6 +8,7 @@ export interface MovePreviewInput {
   'tasks'?: (string)[];
   'warnings'?: (string)[];
   'downtimes'?: (_swarm_v1_ServiceDowntimeInput)[];
+  'obstacle'?: (string);
 }
 
 export interface MovePreview {
@@ -16,4 +17,5 @@ export interface MovePreview {
   'tasks': (string)[];
   'warnings': (string)[];
   'downtimes': (_swarm_v1_ServiceDowntime)[];
+  'obstacle': (string);
 }

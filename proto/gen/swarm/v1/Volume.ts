@@ -7,6 +7,7 @@ import type { VolumeHoldInput as _swarm_v1_VolumeHoldInput, VolumeHold as _swarm
 import type { VolumeOperationInput as _swarm_v1_VolumeOperationInput, VolumeOperation as _swarm_v1_VolumeOperation } from '../../swarm/v1/VolumeOperation.js';
 import type { BackupStatusInput as _swarm_v1_BackupStatusInput, BackupStatus as _swarm_v1_BackupStatus } from '../../swarm/v1/BackupStatus.js';
 import type { StandbyStatusInput as _swarm_v1_StandbyStatusInput, StandbyStatus as _swarm_v1_StandbyStatus } from '../../swarm/v1/StandbyStatus.js';
+import type { VolumeReplacementInput as _swarm_v1_VolumeReplacementInput, VolumeReplacement as _swarm_v1_VolumeReplacement } from '../../swarm/v1/VolumeReplacement.js';
 import type { Long } from '@grpc/proto-loader';
 
 // Original file: proto/volume.proto
@@ -72,6 +73,7 @@ export interface VolumeInput {
   'purposes'?: (string)[];
   'stacks'?: (string)[];
   'standby'?: (_swarm_v1_StandbyStatusInput | null);
+  'replacement'?: (_swarm_v1_VolumeReplacementInput | null);
 }
 
 export interface Volume {
@@ -101,4 +103,5 @@ export interface Volume {
   'purposes': (string)[];
   'stacks': (string)[];
   'standby': (_swarm_v1_StandbyStatus | null);
+  'replacement': (_swarm_v1_VolumeReplacement | null);
 }

@@ -1,0 +1,51 @@
+/** Lays out advice with several steps as a list. Alerts and JSON keep it as one text. */
+
+export interface AdviceSentence {
+  /** With its full stop, or with a colon if steps follow. "": the steps have no introduction. */
+  text: string;
+  /** In their order. Each has its alternatives, of which the user takes one. */
+  steps: string[][];
+}
+
+/** From so many alternatives or sentences with commands on, one line is hard to read. */
+const LIST_MIN = 3;
+const CONDITION = /^(If|To) /;
+
+/** Returns the sentences of the advice. Undefined: it is simple enough for one line. */
+export function splitAdvice(advice: string): AdviceSentence[] | undefined {
+  const sentences = splitOutsideQuotes(advice, ['. ']);
+  const list = sentences.map(splitSentence);
+  const isLong = list.some(({ steps }) => steps.length > 0) || sentences.filter(hasCommand).length >= LIST_MIN;
+  return isLong ? list : undefined;
+}
+
+function splitSentence(sentence: string): AdviceSentence {
+  const [first = '', ...rest] = splitOutsideQuotes(sentence, [', ']);
+  const condition = CONDITION.test(first) && rest.length > 0 ? first : '';
+  const steps = splitOutsideQuotes(condition ? rest.join(', ') : sentence, [', then ', ', and then ']).map((step) =>
+    splitOutsideQuotes(step, [', or ']),
+  );
+  const isList = hasCommand(sentence) && (steps.length > 1 || steps.flat().length >= LIST_MIN);
+  return isList ? { text: condition && `${condition}:`, steps } : { text: `${sentence}.`, steps: [] };
+}
+
+const hasCommand = (text: string): boolean => text.includes('"swarm ');
+
+/** Commands and remarks in parentheses stay whole. */
+function splitOutsideQuotes(text: string, separators: readonly string[]): string[] {
+  const parts: string[] = [];
+  let [start, depth, isQuoted] = [0, 0, false];
+  for (let at = 0; at < text.length; at++) {
+    const char = text[at];
+    if (char === '"') isQuoted = !isQuoted;
+    if (isQuoted) continue;
+    if (char === '(') depth++;
+    if (char === ')' && depth > 0) depth--;
+    const separator = depth === 0 ? separators.find((each) => text.startsWith(each, at)) : undefined;
+    if (separator === undefined) continue;
+    parts.push(text.slice(start, at));
+    start = at + separator.length;
+    at = start - 1;
+  }
+  return [...parts, text.slice(start)];
+}

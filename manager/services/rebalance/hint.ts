@@ -1,0 +1,29 @@
+/** Tasks do not move back by themselves after a drain, so one lost node may take a whole replicated service down. */
+import { mapInSteps, type Steps } from '../../../lib/slices.js';
+import { someOf } from '../../../lib/some-of.js';
+import { localVolumes } from '../../../model/service/local-volumes.js';
+import { isWanted } from '../../../model/task/state.js';
+import type { Service } from '../../../proto/types.js';
+import type { StoreView } from '../../store/types.js';
+import { planMoves } from './plan.js';
+import { byName } from './rebalance.js';
+
+const NAMED_MAX = 5;
+
+/** Returns a note for `swarm status` about services with all replicas on one node, if a rebalance would spread them. */
+export function* findSpreadHints(view: StoreView): Steps<string[]> {
+  const found = yield* mapInSteps(view.services.values(), (service) => (isOnOneNode(service, view) ? [service] : []));
+  const services = byName(found.flat());
+  if (services.length === 0 || [...view.nodes.values()].length < 2) return [];
+  const names = [...new Set((yield* planMoves(view, services)).map(({ service_name }) => service_name))];
+  if (names.length === 0) return [];
+  const command = ['swarm service rebalance', ...(names.length > NAMED_MAX ? [] : names)].join(' ');
+  return [`all replicas of ${someOf(names, NAMED_MAX)} run on one node. To spread them, use "${command}"`];
+}
+
+function isOnOneNode({ id, spec }: Service, view: StoreView): boolean {
+  if ((spec.mode.replicated?.replicas ?? 0) < 2 || localVolumes(spec.task_template).length > 0) return false;
+  const nodeIds = new Set<string>();
+  for (const task of view.tasks.byService(id)) if (isWanted(task) && nodeIds.add(task.node_id).size > 1) return false;
+  return nodeIds.size === 1;
+}

@@ -1,0 +1,62 @@
+/** An update that cannot finish hurts nobody yet, since the old tasks serve. So no other rule notices it. */
+import { parseTime, type Millis } from '../../lib/clock.js';
+import { cut } from '../../lib/cut.js';
+import type { Task } from '../../proto/types.js';
+import { adviseForcedUpdate, describeMemberWait, findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
+import { taskReason } from '../reasons.js';
+import { isUpdating } from '../service/update-state.js';
+import { isWanted } from '../task/state.js';
+import { isUpToDate } from '../task/up-to-date.js';
+import { isRelocating } from '../volume/activity.js';
+import { volumeNamesOf } from '../volume/names.js';
+import type { Facts, Finding } from './problem.js';
+import { hasNoPlace, type ServiceState } from './slots.js';
+import { earliest, REASON_BYTES_MAX, seeWhyNowhere } from './tasks.js';
+
+/** Until then, another task may be about to free its room. */
+const PATIENCE: Millis = 60_000;
+
+export const findBlockedUpdate = (state: ServiceState, facts: Facts): Finding | undefined =>
+  findUnplacedSuccessor(state, facts) ?? findAwaitedMember(state, facts);
+
+function findAwaitedMember({ service }: ServiceState, { view, now }: Facts): Finding | undefined {
+  const member = isUpdating(service) ? findMemberWait(view.tasks.byService(service.id)) : undefined;
+  if (!member || !isMemberBroken(member) || now - parseTime(member.since) < PATIENCE) return undefined;
+  const title = `the update of ${service.spec.name} cannot finish`;
+  return {
+    title,
+    text: `${title}: it waits for ${describeMemberWait(member)}`,
+    since: parseTime(member.since),
+    advice: `Bring that member back. ${adviseForcedUpdate(service, member)}`,
+    clearsChange: true,
+  };
+}
+
+function findUnplacedSuccessor({ service, slots }: ServiceState, facts: Facts): Finding | undefined {
+  const waiting = slots.flatMap(({ state, task: serving, tasks }) => {
+    const next = tasks.at(-1);
+    // The replacement for a drain belongs to the problem of its node.
+    if (state !== 'up' || !next || next === serving || !isWanted(next) || next.replaces !== '') return [];
+    const isOverdue = facts.now - parseTime(next.created_at) >= PATIENCE;
+    const isBlocked = hasNoPlace(next) || isKeptFromData(next, facts);
+    return isOverdue && isBlocked && !isUpToDate(serving, service, facts.view.nodes) ? [next] : [];
+  });
+  const [first] = waiting;
+  if (!first) return undefined;
+  const title = `the update of ${service.spec.name} cannot finish`;
+  const why = hasNoPlace(first)
+    ? `a new task has no place: ${cut(first.status.err, REASON_BYTES_MAX)}`
+    : 'a new task cannot run on the node with its data';
+  return {
+    title,
+    text: `${title}: ${why}`,
+    detail: first.status.err,
+    since: earliest(waiting.map(({ created_at }) => parseTime(created_at))),
+    advice: seeWhyNowhere(first),
+    suspectsChange: true,
+  };
+}
+
+const isKeptFromData = (task: Task, { view }: Facts): boolean =>
+  taskReason(task.status) === 'awaits_volume' &&
+  !volumeNamesOf(task).some((name) => [...view.volumes.byName(name)].some(isRelocating));
