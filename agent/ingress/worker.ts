@@ -4,7 +4,7 @@
  * Owns: a copy of its setup. That is read from the worker, at first and after each failed command.
  */
 import type { Clock } from '../../lib/clock.js';
-import { swarmError } from '../../lib/errors.js';
+import { hasCode, swarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { Connection } from './abort.js';
 import {
@@ -135,8 +135,11 @@ export class Worker {
     const rows = await this.#rows('-1', BACKENDS + SERVERS, `; ${this.#prefix}clear counters all`);
     const before = this.#outcomes;
     if (!before) return { rows };
-    // A worker that has just ended must not take its rows with it.
-    const now = await this.#readOutcomes().catch(() => undefined);
+    const now = await this.#readOutcomes().catch((error: unknown) => {
+      // The rows of a worker that has just ended still count.
+      if (hasCode(error, 'PROXY_SILENT') || hasCode(error, 'PROXY_GONE')) return undefined;
+      throw error;
+    });
     this.#outcomes = now ?? before;
     return { rows, outcomes: now ? subtractOutcomes(now, before) : new Map() };
   }
