@@ -7,6 +7,7 @@ import { STACK_LABEL } from '../labels.js';
 import { nodeArgument } from '../node/name.js';
 import { lastTaskChange } from '../revision/service-history.js';
 import { isWanted } from '../task/state.js';
+import { admits } from '../volume/arbiter.js';
 import { isUsedBy } from '../volume/copies.js';
 import { volumeNamesOf } from '../volume/names.js';
 import { copyRef, namesIn, volumeRef } from '../volume/refs.js';
@@ -111,7 +112,8 @@ export function describeFormerData({ kind, volume, from, at }: DataChange, { vie
 /** Undefined: that cannot be done now, or would stop other replicas, which may be all that still serves. */
 function describeReturn(volume: Volume, copy: VolumeCopy, view: Facts['view']): string | undefined {
   const node = view.nodes.get(copy.node_id);
-  if (node?.status.state !== 'ready' || node.spec.availability !== 'active' || volume.operation) return undefined;
+  if (node?.status.state !== 'ready' || node.spec.availability !== 'active') return undefined;
+  if (!admits(view, volume, 'choice of another copy')) return undefined;
   const host = nodeArgument(node, view.nodes);
   const ref = shellQuote(volumeRef(volume, [...view.volumes.byName(volume.name)], namesIn(view)));
   if (copy.name === '') return `To return to it, use "swarm volume use ${ref} ${host}"`;
