@@ -3,6 +3,7 @@ import { parseTime, type Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
 import type { Task } from '../../proto/types.js';
 import { adviseForcedUpdate, describeMemberWait, findMemberWait, isMemberBroken } from '../disruption/member-wait.js';
+import { STACK_LABEL } from '../labels.js';
 import { taskReason } from '../reasons.js';
 import { isUpdating } from '../service/update-state.js';
 import { isWanted } from '../task/state.js';
@@ -16,8 +17,18 @@ import { earliest, REASON_BYTES_MAX, seeWhyNowhere } from './tasks.js';
 /** Until then, another task may be about to free its room. */
 const PATIENCE: Millis = 60_000;
 
-export const findBlockedUpdate = (state: ServiceState, facts: Facts): Finding | undefined =>
-  findUnplacedSuccessor(state, facts) ?? findAwaitedMember(state, facts);
+export function findBlockedUpdate(state: ServiceState, facts: Facts): Finding | undefined {
+  const found = findUnplacedSuccessor(state, facts) ?? findAwaitedMember(state, facts);
+  return found && !isOfFailedDeploy(state, facts) ? found : undefined;
+}
+
+/** Such a deploy is a problem of its own, with the reason. */
+function isOfFailedDeploy({ service }: ServiceState, { view }: Facts): boolean {
+  const deploy = view.stackRevisions.byStack(service.spec.labels[STACK_LABEL] ?? '').at(-1);
+  return (
+    deploy?.state === 'failed' && view.serviceRevisions.byService(service.id).at(-1)?.stack_revision === deploy.number
+  );
+}
 
 function findAwaitedMember({ service }: ServiceState, { view, now }: Facts): Finding | undefined {
   const member = isUpdating(service) ? findMemberWait(view.tasks.byService(service.id)) : undefined;
