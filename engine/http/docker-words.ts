@@ -29,7 +29,7 @@ const shared: Readonly<Record<string, string>> = {
   'service rm': '',
   'service rollback': 'accept-older-data to',
   'service scale': '',
-  'service update': `${ofServices} depends-on-add depends-on-rm timeout`,
+  'service update': `${ofServices} depends-on-add depends-on-rm timeout ignore-quorum`,
   'stack config': 'env-file format profile',
   'stack deploy':
     'accept-older-data build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within show-passwords timeout verbose',

@@ -107,8 +107,7 @@ export class Judge {
 function withAwaited(verdict: Verdict, seen: Observed, id: string): Verdict {
   const service = seen.services.get(id);
   const member = service && verdict.phase === 'waiting' && findMemberWait(seen.tasks.get(id)?.values() ?? []);
-  if (member)
-    return { ...verdict, awaited: `waiting for ${explainMemberWait(member, adviseForcedUpdate(service, member))}` };
+  if (member) return { ...verdict, awaited: `waiting for ${explainMemberWait(member, adviseForcedUpdate(service))}` };
   const isSilent = verdict.phase === 'waiting' && verdict.pause === undefined && hindrances(verdict).length === 0;
   return service && isSilent ? { ...verdict, awaited: awaitedBy(seen, service) } : verdict;
 }

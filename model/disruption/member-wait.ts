@@ -1,7 +1,7 @@
 /** Words for an action that waits for a member of a clustered store. Pure. */
 import type { MemberWait } from '../../proto/gen/swarm/v1/MemberWait.js';
 import type { Service, Task } from '../../proto/types.js';
-import { isRollingBack } from '../service/update-state.js';
+import { isUpdating } from '../service/update-state.js';
 import { isWanted } from '../task/state.js';
 
 type Awaited = Pick<MemberWait, 'name' | 'state'>;
@@ -30,15 +30,11 @@ export const describeMemberWait = ({ name, state }: Awaited): string => `quorum 
 export const explainMemberWait = (wait: Awaited, advice: string): string =>
   `${describeMemberWait(wait)}${isMemberBroken(wait) ? `. ${advice}` : ''}`;
 
-/** For an update, a rollback or a rebalance of the service. */
-export function adviseForcedUpdate(service: Service, wait: Pick<MemberWait, 'service'>): string {
-  const { name, update_config, rollback_config } = service.spec;
-  const [action, config] = isRollingBack(service) ? ['rollback', rollback_config] : ['update', update_config];
-  // A replica that cannot start keeps its turn, so the others need a second one.
-  const lacksTurn = wait.service === name && (config?.parallelism ?? 1) === 1;
-  const flags = `--quorum false${lacksTurn ? ` --${action}-parallelism 2` : ''}`;
-  return `To go on without it, and risk the quorum, use "swarm service update ${flags} ${name}"`;
-}
+/** For an update or a rollback of the service. A rebalance can wait. */
+export const adviseForcedUpdate = (service: Service): string =>
+  isUpdating(service)
+    ? `To go on without it, and risk the quorum, use "swarm service update --ignore-quorum ${service.spec.name}"`
+    : 'It goes on when that member is back';
 
 export const FORCE_DRAIN = 'To go on without it, and risk the quorum, add --deadline 0s to the drain';
 export const FORCE_REBOOT = 'To go on without it, and risk the quorum, add --force to the reboot';

@@ -189,6 +189,11 @@ export const FEATURES: readonly Feature[] = [
     level: 20,
     indicators: ['VolumeOperation.ignores_quorum', 'MoveVolumeRequest.force'],
   },
+  {
+    name: '--ignore-quorum',
+    level: 20,
+    indicators: ['UpdateStatus.ignores_quorum', 'UpdateServiceRequest.ignore_quorum'],
+  },
   { name: 'the last replacement of a volume', level: 20, indicators: ['Volume.replacement'] },
   { name: 'update settings without an order', level: 20, indicators: ['UpdateConfig.order_unset'], mayBeDropped: true },
   {

@@ -38,7 +38,7 @@ function findAwaitedMember({ service }: ServiceState, { view, now }: Facts): Fin
     title,
     text: `${title}: it waits for ${describeMemberWait(member)}`,
     since: parseTime(member.since),
-    advice: `Bring that member back. ${adviseForcedUpdate(service, member)}`,
+    advice: `Bring that member back. ${adviseForcedUpdate(service)}`,
     clearsChange: true,
   };
 }

@@ -80,7 +80,7 @@ function ofService({ service, slots, up, wanted }: ServiceState, { view }: Facts
   const ready = `${up} of ${counted(wanted, 'task')} ready`;
   const member = findMemberWait(view.tasks.byService(service.id));
   if (isUpdating(service)) {
-    const wait = member ? `; it waits for ${explainMemberWait(member, adviseForcedUpdate(service, member))}` : '';
+    const wait = member ? `; it waits for ${explainMemberWait(member, adviseForcedUpdate(service))}` : '';
     return `${spec.name} is being ${isRollingBack(service) ? 'rolled back' : 'updated'}: ${ready}${wait}`;
   }
   if (member) return `a move of ${spec.name} waits for ${describeMemberWait(member)}`;

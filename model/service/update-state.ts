@@ -22,3 +22,7 @@ export const isPutOff = ({ update_status: status }: Updated): boolean =>
 /** Whether the service's update has replaced all tasks, and only watches them for late failures. */
 export const isOnlyWatched = ({ update_status: status }: Updated): boolean =>
   status?.state === 'updating' && updateReason(status) === 'watching';
+
+/** Whether a user lets the update in progress stop members of a clustered store while others are unavailable. */
+export const ignoresQuorum = (service: Updated): boolean =>
+  isUpdating(service) && service.update_status?.ignores_quorum === true;

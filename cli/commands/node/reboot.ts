@@ -63,6 +63,7 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
   const [named, skipped] = [await idsOf(app, refs), await idsOf(app, options.skip)];
   const nodes = first.nodes.filter(({ id }) => (options.all ?? named.includes(id)) && !skipped.includes(id));
   if (nodes.length === 0) throw swarmError('USAGE', { why: '--skip leaves no node to reboot' });
+  const force = options.force ? { force: true } : {};
   const ask = (request: Partial<PlanRebootRequest>) => app.cluster.planReboot(request, { readsOnly: true });
 
   return Hosts.during(app, async (pool) => {
@@ -72,7 +73,8 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
     if (plan.obstacles.length > 0)
       throw swarmError('REBOOT_REFUSED', { lines: plan.obstacles.map((each) => `\n${each}`).join('') });
     const interruptions: string[] = [];
-    for (const { node } of plan.steps) interruptions.push(...(await ask({ ref: node.id, action: 'preview' })).warnings);
+    for (const { node } of plan.steps)
+      interruptions.push(...(await ask({ ref: node.id, action: 'preview', ...force })).warnings);
     io.out(renderPlan(plan, (id) => hosts.get(id)?.name ?? '', interruptions));
     if (options.dryRun) return exitCodes.done;
     if (!options.yes && !(await confirm(app, 'Reboot?'))) {
@@ -81,8 +83,7 @@ async function reboot(app: App, refs: readonly string[], options: Options): Prom
     }
     return interruptibly(app, plan.steps, {
       hosts: new Map([...hosts].map(([id, host]) => [id, rebootable(host)])),
-      begin: (ref, time) =>
-        ask({ ref, action: 'begin', time: millisToNanos(time), ...(options.force && { force: true }) }),
+      begin: (ref, time) => ask({ ref, action: 'begin', time: millisToNanos(time), ...force }),
       cancel: (ref) => ask({ ref, action: 'cancel' }),
       say: (line) => io.err(`${line}\n`),
       clock: io.clock,

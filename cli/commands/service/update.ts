@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { swarmError } from '../../../lib/errors.js';
 import { withTag } from '../../../model/image/reference.js';
 import { checkAutoscaled } from '../../../model/service/scaling.js';
+import { isRollingBack } from '../../../model/service/update-state.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Service, ServiceSpec } from '../../../proto/types.js';
 import { changeService } from '../../../stackfiles/deploy/change-service.js';
@@ -27,7 +28,7 @@ import { settleOrder } from './order.js';
 import { addImageOptions, type ImageFlags } from './prepare.js';
 import { rollBack } from './rollback.js';
 import { submit } from './submit.js';
-import { addTimeoutOption, addWaitOptions, type WaitFlags } from '../await-services.js';
+import { addTimeoutOption, addWaitOptions, converge, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
 
 const image = text<Draft>('--image <string>', 'Image of the service', (draft, value) => {
@@ -58,12 +59,14 @@ const updateFlags: readonly Flag<Draft>[] = [
 
 interface Options extends DataConsent, WaitFlags, ImageFlags {
   rollback?: boolean;
+  ignoreQuorum?: boolean;
 }
 
 export const addCommand: AddCommand = (command, app) => {
   command
     .argument('<service>', 'name, id or the beginning of an id')
     .option('--rollback', 'Roll back to the previous specification')
+    .option('--ignore-quorum', 'Let the update in progress stop members of a clustered store while others are down')
     .addOption(createOlderDataOption());
   addTimeoutOption(addWaitOptions(addImageOptions(addFlags(command, updateFlags))));
   addLeftOut(command, ['credential-spec', 'isolation']);
@@ -86,11 +89,11 @@ Examples:
   );
   command.action(
     app.action<Options>(([ref = ''], options) => {
-      if (!options.rollback) return update(app, command, ref, options);
-      if (othersGiven(command)) {
-        throw swarmError('USAGE', { why: 'other flags may not be combined with --rollback' });
-      }
-      return rollBack(app, ref, options);
+      if (!options.rollback && !options.ignoreQuorum) return update(app, command, ref, options);
+      const [name, flag] = options.rollback ? ['rollback', '--rollback'] : ['ignoreQuorum', '--ignore-quorum'];
+      if (othersGiven(command, name))
+        throw swarmError('USAGE', { why: `other flags may not be combined with ${flag}` });
+      return options.rollback ? rollBack(app, ref, options) : forceUpdate(app, ref, options);
     }),
   );
 };
@@ -115,8 +118,17 @@ async function update(app: App, command: Command, ref: string, options: Options)
   );
 }
 
-function othersGiven(command: Command): boolean {
-  const alone = new Set(['rollback', 'detach', 'quiet', 'acceptOlderData']);
+async function forceUpdate(app: App, ref: string, options: Options): Promise<ExitCode> {
+  const { id, version } = await app.cluster.getService({ ref });
+  const service = await app.cluster.updateService({ ref: id, version: version.index, ignore_quorum: true });
+  const { name } = service.spec;
+  app.io.out(`${ref}\n`);
+  const waiting = { services: [{ id, name }], hint: `swarm service ps ${name}`, rollback: isRollingBack(service) };
+  return converge(app, waiting, options);
+}
+
+function othersGiven(command: Command, own: string): boolean {
+  const alone = new Set([own, 'detach', 'quiet', 'acceptOlderData']);
   return command.options.some((option) => {
     const name = option.attributeName();
     return !option.hidden && !alone.has(name) && command.getOptionValueSource(name) === 'cli';

@@ -55,7 +55,7 @@ export async function moveVolume(
 }
 
 /** Returns what `moveVolume` would move, to where, and what would stay behind. */
-export function previewMove(moment: Moment, { ref, node }: MoveVolumeRequest): MovePreview {
+export function previewMove(moment: Moment, { ref, node, force }: MoveVolumeRequest): MovePreview {
   const { view } = moment;
   const volume = resolveVolume(view, ref);
   const asked = node === '' ? '' : resolveNode(view, node).id;
@@ -79,7 +79,7 @@ export function previewMove(moment: Moment, { ref, node }: MoveVolumeRequest): M
     volumes: volumes.map(({ name }) => name),
     tasks: slots.filter(({ isActive }) => isActive).map(({ task }) => taskName(task)),
     warnings: from ? moveWarnings({ ...move, from }) : [],
-    downtimes: predictVolumeDowntimes(view, 'volume_move', volumes),
+    downtimes: predictVolumeDowntimes(view, 'volume_move', volumes, force),
     obstacle: findMoveObstacle(moment, volumes) ?? '',
   };
 }

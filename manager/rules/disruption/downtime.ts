@@ -35,7 +35,7 @@ export function predictDowntime(
   service: Service,
   action: DowntimeAction,
   stopping: readonly Task[],
-  known: Partial<DowntimeFacts> = {},
+  { isForced = false, ...known }: Partial<DowntimeFacts> & { isForced?: boolean | undefined } = {},
 ): ServiceDowntime[] {
   const ids = new Set(stopping.map(({ id }) => id));
   const serving = servingTasks(view, service);
@@ -47,7 +47,7 @@ export function predictDowntime(
     ...(!isReplacing(action) && { exclusion: undefined }),
     servingTasks: serving.length,
     affectedTasks: affected.length,
-    ...countMembers(view, service, action, ids),
+    ...countMembers(view, service, action, ids, isForced),
     ...known,
   };
   return [forecastDowntime(service.spec, action, facts) ?? []].flat();
@@ -62,13 +62,14 @@ function countMembers(
   service: Service,
   action: DowntimeAction,
   stopping: ReadonlySet<string>,
+  isForced: boolean,
 ): Pick<DowntimeFacts, 'members' | 'affectedMembers'> {
   const services = listGroupServices(view, service);
   if (services.length === 0) return {};
   const serving = services.flatMap((each) => servingTasks(view, each));
   const members = Math.max(serving.length, countReplicas(services));
   if (isReplacing(action)) return { members, affectedMembers: 1 };
-  const down = action === 'drain' || action === 'backup' ? members - serving.length : 0;
+  const down = isForced || action === 'drain' || action === 'backup' ? members - serving.length : 0;
   return { members, affectedMembers: down + serving.filter(({ id }) => stopping.has(id)).length };
 }
 
@@ -80,6 +81,7 @@ export function predictVolumeDowntimes(
   view: StoreView,
   action: 'volume_move' | 'backup',
   volumes: readonly Volume[],
+  isForced = false,
 ): ServiceDowntime[] {
   const findVolume = (task: Task): Volume | undefined =>
     volumesUsedBy(task, view).find((used) => volumes.some(({ id }) => id === used.id));
@@ -87,7 +89,7 @@ export function predictVolumeDowntimes(
   const downtimes = [...groupBy(tasks, ({ service_id }) => service_id)].flatMap(([id, [task]]) => {
     const service = view.services.get(id);
     const exclusion = { code: action, subject: (task && findVolume(task)?.name) ?? '' };
-    return service ? predictDowntime(view, service, action, tasks, { exclusion }) : [];
+    return service ? predictDowntime(view, service, action, tasks, { exclusion, isForced }) : [];
   });
   return completeDowntimes(view, downtimes);
 }

@@ -75,6 +75,13 @@ export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): C
     const previous_spec = stored.previous_spec && withPoliciesOf(spec, stored.previous_spec);
     return { spec, previous_spec, update_status: isUpdating(stored) ? stored.update_status : update_status };
   }
+  // The first deploy after an upgrade records that an order is unset, which must not cost the way back.
+  if (differsInOrderChoice(stored.spec, spec))
+    return {
+      spec,
+      previous_spec: stored.previous_spec,
+      update_status: isUpdating(stored) ? stored.update_status : update_status,
+    };
   const aside = isUpdating(stored) ? changedAside(stored.spec, spec) : undefined;
   if (aside) {
     // The update continues. Otherwise nothing would watch the tasks that it has created, or report a rollback.
@@ -91,6 +98,13 @@ export function changeOf(moment: Moment, stored: Service, asked: ServiceSpec): C
   if (!sameMessage(spec, stored.spec)) return { spec, previous_spec: goodVersion(moment, stored, spec), update_status };
   if (!isPaused && stored.update_status?.state !== 'rollback_completed') return undefined;
   return { spec, previous_spec: stored.previous_spec, update_status };
+}
+
+function differsInOrderChoice(before: ServiceSpec, after: ServiceSpec): boolean {
+  const { update_config: config } = before;
+  return (
+    config !== null && sameMessage({ ...before, update_config: { ...config, order_unset: !config.order_unset } }, after)
+  );
 }
 
 /**

@@ -12,6 +12,7 @@
  * - stopped.ts: services that a user has stopped
  */
 import { rfc3339 } from '../../../lib/clock.js';
+import { listGroupServices } from '../../../model/disruption/availability.js';
 import { routePortsOf } from '../../../model/route/ports.js';
 import { isOnTrial } from '../../../model/service/canary.js';
 import { isGlobal, isJob } from '../../../model/service/job-runs.js';
@@ -62,6 +63,8 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
   plan.waits = waitsOf(plan, service);
   if (plan.waits)
     plan.heeded.push(...new Set([...service.spec.depends_on.map((one) => one.service), ...plan.waits.services]));
+  // A wait of any member may let this one go before its dependencies: see `awaitsDependent`.
+  if (plan.waits) plan.heeded.push(...listGroupServices(view, service).map(({ spec }) => spec.name));
   plan.heeded.push(...podNamesOf(service, view));
   if (isJob(service)) reconcileJob(plan, service);
   else reconcileService(plan, service);

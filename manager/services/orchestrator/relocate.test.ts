@@ -3,7 +3,7 @@ import test from 'node:test';
 import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { assertEvery } from '../../../lib/testing/every.js';
 import type { ServiceSpecInput } from '../../../proto/gen/swarm/v1/ServiceSpec.js';
-import type { Task } from '../../../proto/types.js';
+import type { Service, ServiceSpec, Task } from '../../../proto/types.js';
 import { fitsOn } from '../../rules/placement/place.js';
 import { apiWith } from '../../testing/api.js';
 import { World } from '../../testing/orchestrator.js';
@@ -428,4 +428,24 @@ test('drain: a read-only mount, and update settings without an order, leave no g
   assert.equal(await least({ task_template: { container_spec: { image: 'web:1', mounts: [...mounts] } } }), 1);
   assert.equal(await least({ update_config: { parallelism: 1, failure_action: 'rollback', order_unset: true } }), 1);
   assert.equal(await least({ update_config: { parallelism: 1, order: 'stop_first' } }), 0);
+});
+
+test('recording that an order is unset keeps the version that a rollback returns to', async () => {
+  const w = await world(1, { update_config: { parallelism: 1 } });
+  await w.keepRevisions();
+  const update = async (edit: (spec: ServiceSpec) => void): Promise<Service> => {
+    const api = apiWith(w);
+    const { spec, version } = structuredClone(await api.getService({ ref: 'web' }, localCall()));
+    edit(spec);
+    await api.updateService(
+      { ref: 'web', version: version.index, spec, rollback: false, registry_auth_from: 'spec', note_reapplied: false },
+      localCall(),
+    );
+    await w.settle();
+    return api.getService({ ref: 'web' }, localCall());
+  };
+  const { previous_spec: first } = await update((spec) => (spec.task_template.container_spec.image = 'web:2'));
+  const { spec, previous_spec } = await update(({ update_config }) => (update_config!.order_unset = true));
+  assert.ok(first && spec.update_config?.order_unset);
+  assert.deepEqual(previous_spec, first);
 });

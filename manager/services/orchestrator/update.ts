@@ -10,7 +10,13 @@ import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { updateReason, type UpdateMessage } from '../../../model/reasons.js';
 import { hasOwnMonitor } from '../../../model/service/monitor.js';
 import { isFoundByTasks } from '../../../model/service/traefik.js';
-import { isOnlyWatched, isRollingBack, isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
+import {
+  ignoresQuorum,
+  isOnlyWatched,
+  isRollingBack,
+  isUpdatePaused,
+  isUpdating,
+} from '../../../model/service/update-state.js';
 import { isPortOverdue, runsReady, runsUnready } from '../../../model/task/readiness.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, ServiceSpec, Task, UpdateStatus } from '../../../proto/types.js';
@@ -167,6 +173,9 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
   const isBounded = rules.isStartFirst && isFoundByTasks(service.spec.labels);
   let room = isBounded ? Math.max(rules.parallelism, Math.ceil(all.length / 2)) : Infinity;
   const isStopping = (task: Task): boolean => !isWanted(task) && task.status.state === 'running' && !isLost(task, view);
+  // A forced update would otherwise wait for the turn of a member that cannot start.
+  const isGivenUp = ({ tasks }: Slot): boolean =>
+    ignoresQuorum(service) && tasks.filter(isWanted).every((task) => isRefused(task) || isLost(task, view));
   const pending: Slot[] = [];
   for (const { slot, pending: isPending, underWay, settledAt, first, isNew } of all) {
     const isUnready = !isPending && awaitsReadiness(plan, slot);
@@ -177,7 +186,7 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     const pause = first && hasFailed(first, rules) ? rules.delay : Math.max(rules.delay, trial);
     const until = awaited ?? (settledAt === undefined ? now : waitsUntil(settledAt, pause, now));
     if (until > now) plan.wake(until);
-    if (underWay || isUnready || until > now) free--;
+    if ((underWay || isUnready || until > now) && !isGivenUp(slot)) free--;
     if (slot.tasks.some(isStopping)) room--;
     if (isPending && awaited === undefined) pending.push(slot);
   }

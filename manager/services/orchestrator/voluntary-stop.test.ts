@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MINUTE, rfc3339, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { drainLines } from '../../../model/convergence/drain.js';
 import { obstacleTo } from '../../../model/convergence/drain-obstacles.js';
@@ -11,6 +12,8 @@ import { isWanted } from '../../../model/task/state.js';
 import type { Task } from '../../../proto/types.js';
 import { rollbackOf } from '../../rules/specs/service-changes.js';
 import { isLost } from '../../rules/tasks/task.js';
+import { apiWith } from '../../testing/api.js';
+import { localCall } from '../../testing/timeline.js';
 import { VolumeCluster, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { observedOf } from '../deploys/stack.js';
 import { reconcile } from './reconcile.js';
@@ -67,6 +70,22 @@ async function setUp(services: Record<string, SpecOverrides>, defaults = '0.21')
       const present = view.tasks.get(task.id)!;
       const object = { ...present, status: { ...present.status, not_ready: !isReady } };
       return cluster.change({ action: 'update', kind: 'task', object });
+    },
+    force: (ref: string) => {
+      const version = view.services.byName(ref)!.version.index;
+      const api = apiWith({ store: cluster.store, clock: cluster.clock, random: new SeededRandom(1) });
+      return api.updateService(
+        {
+          ref,
+          version,
+          ignore_quorum: true,
+          spec: null,
+          rollback: false,
+          registry_auth_from: 'spec',
+          note_reapplied: false,
+        },
+        localCall(),
+      );
     },
     judge: (...names: string[]) => {
       const serviceIds = names.map((name) => view.services.byName(name)!.id);
@@ -136,22 +155,44 @@ test('quorum: an update says for which member it waits, and goes on when that is
   assert.deepEqual([images(), waits()], ['11', ['db3.1 not_ready']]);
   assert.match(
     judge('db1')[0]?.awaited ?? '',
-    /^waiting for quorum member db3\.1, which is not ready\. .*"swarm service update --quorum false db1"$/,
+    /^waiting for quorum member db3\.1, which is not ready\. .*"swarm service update --ignore-quorum db1"$/,
   );
   await setReady(third, true);
   assert.deepEqual([images(), waits()], ['112', []]);
 });
 
 test('quorum: the advised flags force an update beside a lost replica', async () => {
-  const { cluster, pass, images, judge } = await setUp({ db: replicas('app:1') });
+  const { cluster, seen, pass, images, judge, force } = await setUp({ db: replicas('app:1') });
   await cluster.setDown(cluster.task('db').node_id);
   await cluster.deploy('db', replicas('app:2'));
   await pass();
   assert.equal(images(), '11');
-  assert.match(judge('db')[0]?.awaited ?? '', /which is down\. .*--quorum false --update-parallelism 2 db"$/);
-  await cluster.deploy('db', replicas('app:2', { quorum: { disabled: true }, update_config: { parallelism: 2 } }));
+  assert.match(judge('db')[0]?.awaited ?? '', /which is down\. .*--ignore-quorum db"$/);
+  await force('db');
   await pass();
-  assert.equal(images(), '22');
+  assert.deepEqual([images(), seen.fewest], ['22', 1]);
+  await cluster.deploy('db', replicas('app:3'));
+  await pass();
+  assert.equal(images(), '22', 'the consent was for one update');
+});
+
+test('quorum: only an update in progress can be forced', async () => {
+  const { force } = await setUp({ db: replicas('app:1') });
+  await assert.rejects(force('db'), /db has none/);
+});
+
+test('quorum: a fix reaches a broken member at the end of a chain of dependencies', async () => {
+  const chain = (image: string) =>
+    ({
+      db1: member('db1', image),
+      db2: { ...member('db2', image), depends_on: [{ service: 'db1', condition: 'healthy', required: true }] },
+      db3: { ...member('db3', image), depends_on: [{ service: 'db2', condition: 'healthy', required: true }] },
+    }) satisfies Record<string, SpecOverrides>;
+  const { cluster, pass, images, setReady } = await setUp(chain('app:1'));
+  await setReady(cluster.task('db3'), false);
+  await cluster.deployAll(chain('app:2'));
+  await pass();
+  assert.equal(images(), '222');
 });
 
 test('quorum: a version that fails takes down one member, and fails the deploy of the others', async () => {

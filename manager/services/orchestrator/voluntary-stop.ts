@@ -12,16 +12,18 @@ import {
 import { findMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
 import { QUORUM_LEVEL } from '../../../model/features/table.js';
 import type { TaskError } from '../../../model/reasons.js';
+import { ignoresQuorum } from '../../../model/service/update-state.js';
 import { isWanted } from '../../../model/task/state.js';
 import type { Service, Task } from '../../../proto/types.js';
-import { decideStop } from '../../rules/disruption/budget.js';
+import { decideStop, type StopDecision } from '../../rules/disruption/budget.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
 import type { Moment, Plan } from '../../rules/tasks/plan.js';
 import { peerTasksOf } from '../../rules/tasks/pods.js';
+import { isDirty } from '../../rules/tasks/task.js';
 
 /** Returns false if the task must keep running. `why` is the reason in `service ps`. */
 export function stopVoluntarily(plan: Plan, task: Task, why?: TaskError): boolean {
-  const { awaited, locks } = decideStop(plan, [task], plan.stopping);
+  const { awaited, locks } = decideTaskStop(plan, task);
   if (awaited) {
     noteWait(plan, task, awaited);
     return false;
@@ -35,8 +37,14 @@ export function stopVoluntarily(plan: Plan, task: Task, why?: TaskError): boolea
 
 /** For a task whose turn has not come: tells users if another member is the reason. */
 export function noteMemberWait(plan: Plan, task: Task): void {
-  const { awaited } = decideStop(plan, [task], plan.stopping);
+  const { awaited } = decideTaskStop(plan, task);
   if (awaited) noteWait(plan, task, awaited);
+}
+
+function decideTaskStop(plan: Plan, task: Task): StopDecision {
+  const service = plan.view.services.get(task.service_id);
+  const isForced = service !== undefined && ignoresQuorum(service) && isDirty(task, service, plan.view);
+  return decideStop(plan, isForced ? [] : [task], plan.stopping);
 }
 
 function noteWait(plan: Plan, task: Task, { name, service, state, availableAt }: UnavailableMember): void {
@@ -58,8 +66,11 @@ export function clearEndedWaits(plan: Plan, service: Service): void {
  * Each would wait for the other for ever, so the dependent goes first.
  */
 export function awaitsDependent({ view, now }: Moment, dependency: Service, dependent: Service): boolean {
-  if (!dependent.spec.quorum?.group || !findMemberWait(view.tasks.byService(dependency.id))) return false;
-  if (!listGroupServices(view, dependent).some(({ id }) => id === dependency.id)) return false;
+  if (!dependent.spec.quorum?.group) return false;
+  const group = listGroupServices(view, dependent);
+  // The dependency may wait through a chain of others.
+  const isWaiting = group.some(({ id }) => id !== dependent.id && findMemberWait(view.tasks.byService(id)));
+  if (!isWaiting || !group.some(({ id }) => id === dependency.id)) return false;
   const needsNewVersion = ({ name, state, task }: QuorumMember): boolean =>
     state !== 'available' && (isMemberBroken({ name, state }) || task?.status.state === 'new');
   return listMembers(view, dependent, now).some(

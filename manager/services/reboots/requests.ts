@@ -28,7 +28,7 @@ export async function servePlanReboot(
 ): Promise<PlanRebootResponse> {
   if (action === 'preview') {
     const node = resolveNode(store.view, ref);
-    const downtimes = predictRebootDowntimes(store.view, node);
+    const downtimes = predictRebootDowntimes(store.view, node, force);
     const others = [...describeStandbyEffects(store.view, node), ...strandedVisitors(store.view, node)];
     return { downtimes, warnings: [...downtimes.map((one) => `${describeDowntime(one)}.`), ...others] };
   }

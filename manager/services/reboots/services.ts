@@ -50,7 +50,7 @@ export function hasOtherPlace(view: StoreView, task: Task): boolean {
 const findPairedVolume = (view: StoreView, task: Task): Volume | undefined =>
   volumesUsedBy(task, view).find((volume) => isInSync(volume) || awaitsSync(volume));
 
-export function predictRebootDowntimes(view: StoreView, node: Node): ServiceDowntime[] {
+export function predictRebootDowntimes(view: StoreView, node: Node, isForced: boolean): ServiceDowntime[] {
   const tasks = [...view.tasks.byNode(node.id)].filter(
     (task) => isServing(task, view) && !findPairedVolume(view, task),
   );
@@ -60,7 +60,7 @@ export function predictRebootDowntimes(view: StoreView, node: Node): ServiceDown
     const [subject] = localVolumes(service.spec.task_template);
     const exclusion = subject === undefined ? undefined : ({ code: 'data_on_node', subject } as const);
     return [
-      ...predictDowntime(view, service, 'reboot', staying, { node: nodeName(node), exclusion }),
+      ...predictDowntime(view, service, 'reboot', staying, { node: nodeName(node), exclusion, isForced }),
       ...predictDowntime(view, service, 'move', moving),
     ].slice(0, 1);
   });

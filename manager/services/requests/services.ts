@@ -1,10 +1,12 @@
 import type { Clock } from '../../../lib/clock.js';
+import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import { mapLazily } from '../../../lib/listing.js';
 import type { Random } from '../../../lib/random.js';
 import { knownFeatures } from '../../../model/features/features.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { taskCounts, type TaskCounts } from '../../../model/service/task-counts.js';
+import { isUpdating } from '../../../model/service/update-state.js';
 import { checkStackAdmits } from '../../../model/volume/arbiter.js';
 import type { CreateServiceRequestInput } from '../../../proto/gen/swarm/v1/CreateServiceRequest.js';
 import type { ListRequest } from '../../../proto/gen/swarm/v1/ListRequest.js';
@@ -65,11 +67,12 @@ export class ServiceApi {
    * changes, so that a stack file can be deployed repeatedly. But a paused update continues.
    */
   async update(request: UpdateServiceRequest, author = ''): Promise<Service> {
-    const asked = request.rollback ? undefined : readSpec(request.spec);
+    const asked = request.rollback || request.ignore_quorum ? undefined : readSpec(request.spec);
     const { id } = this.get(request.ref);
     await this.#store.update((view) => {
       const stored = resolveService(view, id);
       const { current } = assertServiceVersion(stored, request.version);
+      if (request.ignore_quorum) return [forceUpdate(stored)];
       const moment = { view, now: this.#clock.now() };
       const { to_revision: number } = request;
       const by = { author, acceptsOlderData: request.accept_older_data };
@@ -110,6 +113,18 @@ export class ServiceApi {
       ...taskCounts(view, service),
     }));
   }
+}
+
+/** The consent ends with this update, and the service stays a member for drains, reboots and restores. */
+function forceUpdate(stored: Service): StoreChange {
+  const { spec, update_status: status } = stored;
+  if (!status || !isUpdating(stored))
+    throw swarmError('USAGE', { why: `--ignore-quorum applies to an update in progress, and ${spec.name} has none` });
+  return {
+    action: 'update',
+    kind: 'service',
+    object: { ...stored, update_status: { ...status, ignores_quorum: true } },
+  };
 }
 
 function withSitesChecked({ view, now }: Moment, changes: StoreChange[]): StoreChange[] {

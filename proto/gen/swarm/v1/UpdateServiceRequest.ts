@@ -27,8 +27,10 @@ export interface UpdateServiceRequestInput {
   'note_reapplied'?: (boolean);
   'to_revision'?: (number | string | Long);
   'accept_older_data'?: (boolean);
+  'ignore_quorum'?: (boolean);
   '_to_revision'?: "to_revision";
   '_accept_older_data'?: "accept_older_data";
+  '_ignore_quorum'?: "ignore_quorum";
 }
 
 export interface UpdateServiceRequest {
@@ -40,4 +42,5 @@ export interface UpdateServiceRequest {
   'note_reapplied': (boolean);
   'to_revision'?: (number);
   'accept_older_data'?: (boolean);
+  'ignore_quorum'?: (boolean);
 }

@@ -41,6 +41,8 @@ export interface UpdateStatusInput {
   'reason_code'?: (string);
   'awaited_services'?: (string)[];
   'canary'?: (_swarm_v1_CanaryStatusInput | null);
+  'ignores_quorum'?: (boolean);
+  '_ignores_quorum'?: "ignores_quorum";
 }
 
 export interface UpdateStatus {
@@ -52,4 +54,5 @@ export interface UpdateStatus {
   'reason_code': (string);
   'awaited_services': (string)[];
   'canary': (_swarm_v1_CanaryStatus | null);
+  'ignores_quorum'?: (boolean);
 }
