@@ -3,6 +3,7 @@ import { inTime } from '../../../lib/within.js';
 import { methodOf } from '../../../model/volume/methods/table.js';
 import { shortSnapshot, suspectSizes } from '../../../model/volume/suspect.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
+import { MemberGate } from '../volumes/member-gate.js';
 import type { Outcome, Procedure, Run } from '../volumes/run.js';
 import { checkStoppable, maxPauseOf, planBackup, timeoutOf } from './backup-plan.js';
 import { withPool } from './pool.js';
@@ -21,9 +22,12 @@ async function backUp(run: Run, callNode: CallNode): Promise<Outcome> {
   const confirmed = await inTime(clock, timeLimit('backup', timeoutOf(policy), run.signal), async (signal) => {
     await backup.firstPass(signal);
     if (methodOf(policy).stopsTasks) {
+      // A user who asks for a backup is told its downtime, and may need that of a broken store's last member.
+      const members = run.operation.automatic ? new MemberGate(run) : undefined;
+      await members?.wait();
       checkStoppable(view, volume);
       run.report({ step: 'stopping the tasks' });
-      await run.hold(maxPauseOf(policy));
+      await run.hold(maxPauseOf(policy), run.volumes, members);
       await backup.secondPass(signal);
     }
     run.report({ step: 'removing old backups' });

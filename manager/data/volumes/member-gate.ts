@@ -1,4 +1,4 @@
-/** Keeps a move from stopping a member of a clustered store while another one is unavailable. */
+/** Keeps a move or a scheduled backup from stopping a member of a clustered store while another one is unavailable. */
 import type { Millis } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { formatWait } from '../../../lib/format.js';
@@ -20,17 +20,21 @@ export class MemberGate implements HoldGate {
     this.#run = run;
   }
 
-  /** Returns whether it had to wait. Throws MOVE_REFUSED in the end, since a move keeps backups of its volumes waiting. */
+  /** Returns whether it had to wait. Gives up in the end, since the operation keeps others of its volumes waiting. */
   async wait(): Promise<boolean> {
     const run = this.#run;
     const end = run.clock.monotonic() + limits.member_wait_ms;
+    const isMove = run.operation.kind === 'move';
     let told = '';
     for (let { awaited } = this.#decide(); awaited; { awaited } = this.#decide()) {
       if (run.clock.monotonic() >= end) {
-        const why = `it has waited ${formatWait(limits.member_wait_ms)} for ${describeMemberWait(awaited)}. ${FORCE_MOVE}`;
-        throw swarmError('MOVE_REFUSED', { name: run.volume.name, why });
+        const why = `it has waited ${formatWait(limits.member_wait_ms)} for ${describeMemberWait(awaited)}`;
+        const { name } = run.volume;
+        throw isMove
+          ? swarmError('MOVE_REFUSED', { name, why: `${why}. ${FORCE_MOVE}` })
+          : swarmError('BACKUP_IMPOSSIBLE', { name, why: `${why}. The stop for the backup would risk the quorum` });
       }
-      const step = `waiting for ${explainMemberWait(awaited, FORCE_MOVE)}`;
+      const step = `waiting for ${isMove ? explainMemberWait(awaited, FORCE_MOVE) : describeMemberWait(awaited)}`;
       if (step !== told) run.report({ step });
       told = step;
       await run.until(() => false, LOOK_AGAIN);

@@ -1,6 +1,6 @@
 /**
  * The disruption budget of clustered stores: no member is stopped on purpose while another one is unavailable. Every
- * voluntary stop asks `decideStop`: the orchestrator's, the hold of a volume's move, and a reboot. Pure.
+ * voluntary stop asks `decideStop`: the orchestrator's, the hold of a move or a scheduled backup, and a reboot. Pure.
  */
 import {
   findUnavailableMember,
