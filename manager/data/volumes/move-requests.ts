@@ -10,9 +10,9 @@ import type { MovePreview } from '../../../proto/gen/swarm/v1/MovePreview.js';
 import type { MoveVolumeRequest } from '../../../proto/gen/swarm/v1/MoveVolumeRequest.js';
 import type { Volume } from '../../../proto/types.js';
 import { predictVolumeDowntimes } from '../../rules/disruption/downtime.js';
-import { findMoveObstacle } from '../../rules/placement/move-obstacles.js';
+import { decideRequestedMove, findMoveObstacle } from '../../rules/placement/move-obstacles.js';
 import { resolveNode } from '../../rules/objects/resolve.js';
-import { decideMove, findStandbyNode, type MoveDecision } from '../../rules/placement/move-decision.js';
+import { findStandbyNode, type MoveDecision } from '../../rules/placement/move-decision.js';
 import { planMove } from '../../rules/placement/move-plan.js';
 import type { Moment } from '../../rules/tasks/plan.js';
 import { resolveVolume, shownNode, tasksOn } from '../../rules/volumes/find.js';
@@ -32,7 +32,7 @@ export async function moveVolume(
     const nodeId = node === '' ? '' : resolveNode(view, node).id;
     if (isMovingTo(answer, nodeId)) return force ? sharingOperation(view, answer).map(forceMove) : [];
     const moment = { view, now: clock.now() };
-    const decision = decideMove(view, answer, nodeId);
+    const decision = decideRequestedMove(moment, answer, nodeId);
     if (decision.kind === 'switchover') {
       const input = { id: newId(random), kind: 'move', promotion: 'switchover', node_id: decision.nodeId } as const;
       answer = withOperation(moment, answer, 'move', input);
@@ -60,7 +60,7 @@ export function previewMove(moment: Moment, { ref, node, force }: MoveVolumeRequ
   const volume = resolveVolume(view, ref);
   const asked = node === '' ? '' : resolveNode(view, node).id;
   const isUnderWay = isMovingTo(volume, asked);
-  const decision = isUnderWay ? describeRunningMove(view, volume, asked) : decideMove(view, volume, asked);
+  const decision = isUnderWay ? describeRunningMove(view, volume, asked) : decideRequestedMove(moment, volume, asked);
   if (decision.kind === 'switchover')
     return {
       to_node: shownNode(view, decision.nodeId),

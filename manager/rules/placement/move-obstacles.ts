@@ -1,19 +1,37 @@
 /** What keeps the move of a volume from succeeding, for advice. Pure. */
+import { SwarmError } from '../../../lib/errors.js';
+import type { UnavailableMember } from '../../../model/disruption/availability.js';
 import { describeMemberWait, isMemberBroken } from '../../../model/disruption/member-wait.js';
 import type { Volume } from '../../../proto/types.js';
 import { decideStop } from '../disruption/budget.js';
 import type { Moment } from '../tasks/plan.js';
 import { tasksOn } from '../volumes/find.js';
-import { findMoveRefusal } from './move-decision.js';
+import { decideMove, findMoveRefusal, type MoveDecision } from './move-decision.js';
 
-/** Returns why a move of these volumes would wait until a user acts: a peer in their clustered store is broken. */
-export function findMoveObstacle(moment: Moment, volumes: readonly Volume[]): string | undefined {
+function findBrokenPeer(moment: Moment, volumes: readonly Volume[]): UnavailableMember | undefined {
   const { awaited } = decideStop(
     moment,
     volumes.flatMap((volume) => tasksOn(moment.view, volume)),
   );
-  if (!awaited || !isMemberBroken(awaited)) return undefined;
-  return `a move of the volume ${volumes[0]?.name} would wait for ${describeMemberWait(awaited)}`;
+  return awaited && isMemberBroken(awaited) ? awaited : undefined;
+}
+
+/** Returns why a move of these volumes would wait until a user acts: a peer in their clustered store is broken. */
+export function findMoveObstacle(moment: Moment, volumes: readonly Volume[]): string | undefined {
+  const peer = findBrokenPeer(moment, volumes);
+  return peer && `a move of the volume ${volumes[0]?.name} would wait for ${describeMemberWait(peer)}`;
+}
+
+/** As `decideMove`. A drain quotes a refusal and then offers a deadline, so the refusal says what that would risk. */
+export function decideRequestedMove(moment: Moment, volume: Volume, nodeId: string): MoveDecision {
+  try {
+    return decideMove(moment.view, volume, nodeId);
+  } catch (error) {
+    const peer = nodeId === '' ? findBrokenPeer(moment, [volume]) : undefined;
+    if (!peer || !(error instanceof SwarmError)) throw error;
+    const caution = `To stop its task by a drain's deadline risks the quorum: that does not wait for ${describeMemberWait(peer)}`;
+    throw new SwarmError(error.code, `${error.message}. ${caution}`, { cause: error });
+  }
 }
 
 /** Returns why `swarm volume move` cannot succeed now. */
