@@ -10,8 +10,7 @@ import { factOf, matches, parseConstraint } from '../service/constraint.js';
 import { fitsPlacement } from '../service/placement.js';
 import { isBeingMoved, isBeingRestored, isPromoting } from '../volume/activity.js';
 import { isReceiver } from '../volume/archive.js';
-import { waysWithout } from '../volume/doubts.js';
-import { findMembership } from '../volume/membership.js';
+import { findAdvisedMembership, waysWithout } from '../volume/doubts.js';
 import { fallbacksOf } from '../volume/fallbacks.js';
 import { namesIn, volumeRef } from '../volume/refs.js';
 import { isStandby } from '../volume/standby.js';
@@ -108,7 +107,7 @@ function refit(node: Node, constraint: string, service: Service, view: HealthVie
 }
 
 /** Returns the clauses that tell how services can go on without these nodes. A restore needs a node that fits. */
-export function stepsWithout(nodeIds: readonly string[], facts: Facts): string[] {
+export function stepsWithout(nodeIds: readonly string[], facts: Pick<Facts, 'view' | 'now'>): string[] {
   const { view } = facts;
   const volumes = [...view.volumes.values()].filter(
     ({ node_id, in_use, has_data, has_driver, services }) =>
@@ -141,12 +140,13 @@ function unpin(service: Service, nodes: readonly Node[]): string[] {
   return flags.length > 0 ? [`unpin ${name}${alsoInFile(service)} with ${command}`] : [];
 }
 
-function recover(volume: Volume, { view, now }: Facts): string {
+function recover(volume: Volume, { view, now }: Pick<Facts, 'view' | 'now'>): string {
   const { name } = volume;
   if (isBeingRestored(volume)) return `wait for the restore of volume ${name}`;
   if (isPromoting(volume)) return `wait for the failover of volume ${name}`;
   const [ways, fallbacks] = [waysWithout(volume, view, now), fallbacksOf(volume, view)];
-  if (findMembership(volume, view.services)) return ways[0] ?? '';
+  if (findAdvisedMembership(volume, view))
+    return fallbacks[0]?.asOf === Infinity ? (ways[0] ?? '') : ways.join(', or ');
   // Nobody is advised to lose data while a complete copy is at hand, or to lose all while some is.
   if (fallbacks[0]?.asOf === Infinity) return ways.at(-1 - fallbacks.length) ?? '';
   const lack = fallbacks.some(({ kind }) => kind === 'backup') ? '' : ` (volume ${name} has no backup)`;

@@ -7,14 +7,16 @@ import { formatSpan } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
-import type { Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
+import type { Cluster, Node, Service, Volume, VolumeCopy } from '../../proto/types.js';
 import { nodeArgument } from '../node/name.js';
+import { onLossOf } from './binding.js';
 import { copyOn, isReturned, isSplit, mayLackData } from './copies.js';
 import { fallbacksOf, isTrueCopyLost, standbyFallback, type Fallback } from './fallbacks.js';
 import {
   describeWholeRestore,
   findMembership,
   getStoreName,
+  isProtected,
   type ServiceLookup,
   type StoreMembership,
 } from './membership.js';
@@ -28,14 +30,21 @@ export interface DoubtView {
   nodes: { get(id: string): Node | undefined; values(): Iterable<Node> };
   volumes: { byName(name: string): Iterable<Volume> };
   services: ServiceLookup;
+  cluster(): Cluster | undefined;
 }
 
-export function doubtView(volumes: readonly Volume[], nodes: Iterable<Node>, services: readonly Service[]): DoubtView {
+export function doubtView(
+  volumes: readonly Volume[],
+  nodes: Iterable<Node>,
+  services: readonly Service[],
+  cluster: Cluster,
+): DoubtView {
   const named = groupBy(volumes, ({ name }) => name);
   return {
     nodes: new Map([...nodes].map((node) => [node.id, node])),
     volumes: { byName: (name) => named.get(name) ?? [] },
     services: { byName: (name) => services.find(({ spec }) => spec.name === name), values: () => services },
+    cluster: () => cluster,
   };
 }
 
@@ -67,10 +76,21 @@ export const doubtLine = ({ text, advice }: Doubt): string => `The ${text}. ${ad
 
 /**
  * Returns how tasks can go on without the true copy. The ways that lose the least come first, and the last one gives up
- * all data. A member of a clustered store gets no way to older data for itself alone. Without `now`, they name times and not ages, as a text must that is stored.
+ * all data. A volume that is known to be of a clustered store's member gets no way to older data for itself alone.
+ * Without `now`, they name times and not ages, as a text must that is stored.
  */
 export const waysWithout = (volume: Volume, view: DoubtView, now?: Millis): string[] =>
   new Phrases(volume, view, now).waysWithout();
+
+/** Undefined also where the managers restore the volume by themselves, so that no advice contradicts them. */
+export function findAdvisedMembership(volume: Volume, view: DoubtView): StoreMembership | undefined {
+  const membership = findMembership(volume, view.services);
+  if (!membership || isProtected(membership, view.cluster())) return membership;
+  return onLossOf(volume, view.cluster()) === 'restore' && hasBackup(volume, view) ? undefined : membership;
+}
+
+const hasBackup = (volume: Volume, view: DoubtView): boolean =>
+  fallbacksOf(volume, view).some(({ kind }) => kind === 'backup');
 
 const CAUSES: Record<VolumeCopy['cause'], string> = {
   failed_over: 'it was the primary until a failover',
@@ -191,14 +211,33 @@ class Phrases {
     const isUsable = awaited_nodes.length > 0 && has_data && missing === 'present' && stateOf(node_id) === 'ready';
     const standby = standbyFallback(volume);
     const away = standby && stateOf(standby.nodeId) === 'down' ? [standby] : [];
-    const membership = findMembership(volume, this.#view.services);
+    const membership = findAdvisedMembership(volume, this.#view);
     const fallbacks = fallbacksOf(volume, this.#view).filter(({ asOf }) => !membership || asOf === Infinity);
     return [
       ...(isUsable ? [`go on with the copy on ${this.node(node_id)} by ${this.use(node_id)}`] : []),
       ...away.map((each) => `bring back ${this.node(each.nodeId)}, whose standby has ${this.#dataOf(each)}`),
       ...fallbacks.map((each) => this.#wayTo(each)),
-      membership ? this.#describeMemberRecovery(membership) : `start without the data by ${this.#useEmpty}`,
+      ...(membership ? this.#listMemberWays(membership) : [this.#startEmpty]),
     ];
+  }
+
+  /** Only the user knows whether a guess is right, so it gets the ways for both cases. */
+  #listMemberWays(membership: StoreMembership): string[] {
+    const recovery = this.#describeMemberRecovery(membership);
+    if (!membership.isGuessed) return [recovery];
+    const isAlone = isProtected(membership, this.#view.cluster());
+    const older = fallbacksOf(this.#volume, this.#view)
+      .filter(({ asOf }) => asOf !== Infinity)
+      .map((each) => this.#wayTo(each, isAlone));
+    const independent = older.length > 0 ? older.join(' or ') : this.#startEmpty;
+    return [
+      `if the replicas of ${membership.service.spec.name} are independent, ${independent}`,
+      `if they form one clustered store, ${recovery}`,
+    ];
+  }
+
+  get #startEmpty(): string {
+    return `start without the data by ${this.#useEmpty}`;
   }
 
   get #useEmpty(): string {
@@ -214,17 +253,23 @@ class Phrases {
         .filter(({ services }) => services.includes(member.service_name))
         .every((each) => each.id !== volume.id && !isTrueCopyLost(each, view));
     const { members, service } = membership;
-    const hasMajority = members.filter(hasData).length > members.length / 2;
-    if (!hasMajority && fallbacksOf(volume, view).some(({ kind }) => kind === 'backup'))
-      return describeWholeRestore(volume, membership);
-    return `replace this member of ${getStoreName(service.spec)} by the procedure of its program, and let it recover from its peers with ${this.#useEmpty}`;
+    const [store, survivors] = [getStoreName(service.spec), members.filter(hasData).length];
+    if (survivors > members.length / 2)
+      return `replace this member of ${store} by the procedure of its program, and let it recover from its peers with ${this.#useEmpty}`;
+    if (hasBackup(volume, view)) return describeWholeRestore(volume, membership);
+    const lastResort =
+      survivors > 0
+        ? `rebuild it from a surviving member by the disaster recovery of its program, and only then add this member again with ${this.#useEmpty}`
+        : this.#startEmpty;
+    return `bring back hosts until most members of ${store} have their data, or else ${lastResort}`;
   }
 
-  #wayTo(fallback: Fallback): string {
+  #wayTo(fallback: Fallback, isAlone = false): string {
     const data = this.#dataOf(fallback);
     if (fallback.kind === 'backup') {
       const { suspect, last_snapshot } = this.#volume.backup_status;
-      return `restore ${data} with "swarm volume restore ${suspect ? `--snapshot ${last_snapshot} ` : ''}${this.#ref}"`;
+      const flags = `${isAlone ? '--alone ' : ''}${suspect ? `--snapshot ${last_snapshot} ` : ''}`;
+      return `restore ${data} with "swarm volume restore ${flags}${this.#ref}"`;
     }
     const [node, isComplete] = [this.node(fallback.nodeId), fallback.asOf === Infinity];
     if (fallback.kind === 'former standby') return this.returnToClone(fallback.nodeId, fallback.name);

@@ -1,7 +1,7 @@
 /** Which volumes hold the data of one member of a clustered store. Such data is only valid beside that of its peers. Pure. */
 import { shellQuote } from '../../lib/shell-quote.js';
-import type { Service, ServiceSpec, Volume } from '../../proto/types.js';
-import { looksClustered } from '../disruption/members.js';
+import type { Cluster, Service, ServiceSpec, Volume } from '../../proto/types.js';
+import { findQuorumGroup, looksClustered } from '../disruption/members.js';
 import { STACK_LABEL } from '../labels.js';
 import { writesTo, type Mounter } from './names.js';
 import { slotsOf } from './policy.js';
@@ -18,6 +18,8 @@ export interface StoreMembership {
   services: Service[];
   /** A task for each member. */
   members: Mounter[];
+  /** Only the names of the volumes suggest a store. The replicas may be independent shards. */
+  isGuessed: boolean;
 }
 
 /** The same for all services of a stack that form one store. */
@@ -35,13 +37,19 @@ export function findMembership(volume: Volume, lookup: ServiceLookup): StoreMemb
   const services = quorum?.group ? [...lookup.values()].filter(isInGroup) : [service];
   const members = services.flatMap(({ spec }) => slotsOf(spec));
   const writers = members.filter((task) => writesTo(task, volume.name));
-  return members.length > 1 && writers.length === 1 ? { service, services, members } : undefined;
+  const isGuessed = !quorum?.group && !volume.policy.backup?.same_dump;
+  return members.length > 1 && writers.length === 1 ? { service, services, members, isGuessed } : undefined;
 }
+
+/** Whether a restore of one member is refused. A guess counts only with the defaults that recognize members. */
+export const isProtected = ({ isGuessed, service }: StoreMembership, cluster: Cluster | undefined): boolean =>
+  !isGuessed || findQuorumGroup(service.spec, cluster) !== undefined;
 
 /** Returns a clause with the commands that restore the whole store. */
 export function describeWholeRestore({ stacks: [stack] }: Volume, { service, services }: StoreMembership): string {
   const all = `all members of ${getStoreName(service.spec)}`;
-  if (stack !== undefined) return `restore ${all} together with "swarm stack restore ${shellQuote(stack)}"`;
+  const hasSets = services.every(({ spec }) => spec.stack_backup);
+  if (stack !== undefined && hasSets) return `restore ${all} together with "swarm stack restore ${shellQuote(stack)}"`;
   const names = services.map(({ spec }) => spec.name).sort();
   return `stop ${all} with "swarm service stop ${names.join(' ')}", and restore each from a backup of the same moment`;
 }

@@ -14,7 +14,7 @@ export function removalWarnings(
 ): string[] {
   const name = nodeName(node);
   const remaining = nodes.filter(({ id }) => id !== node.id);
-  const view = doubtView(volumes, remaining, services);
+  const view = doubtView(volumes, remaining, services, cluster);
   const here = volumes.filter((volume) => volume.node_id === node.id && hasLocalData(volume));
   const needed = here.filter((volume) => volume.in_use && isFollowed(volume) && onLossOf(volume, cluster) !== 'empty');
   const others = [

@@ -10,7 +10,8 @@ export const VOLUME_REF = 'its name, or NODE:VOLUME if several nodes have separa
 export async function doubtsAbout(app: App, volumes: readonly Volume[], all?: readonly Volume[]): Promise<Doubt[]> {
   if (volumes.every((volume) => doubtKinds(volume).length === 0)) return [];
   const { nodes } = await app.cluster.listNodes({});
-  const view = doubtView(all ?? (await listVolumes(app)), nodes, await listAllServices(app));
+  const cluster = await app.cluster.getCluster({});
+  const view = doubtView(all ?? (await listVolumes(app)), nodes, await listAllServices(app), cluster);
   return volumes.flatMap((volume) => doubtsOf(volume, view));
 }
 

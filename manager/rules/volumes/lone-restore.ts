@@ -1,23 +1,19 @@
 /** One member of a clustered store is not restored alone: it would forget writes and votes that its peers rely on. Pure. */
 import { swarmError } from '../../../lib/errors.js';
-import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import {
   describeWholeRestore,
   findMembership,
   getStoreName,
+  isProtected,
   type StoreMembership,
 } from '../../../model/volume/membership.js';
 import type { Volume } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 
-/** A guess counts only with the defaults that recognize members, since the replicas may be independent shards. */
 export function findProtectedMembership(view: StoreView, volume: Volume): StoreMembership | undefined {
   const membership = findMembership(volume, view.services);
-  if (!membership) return undefined;
-  return volume.policy.backup?.same_dump || findQuorumGroup(membership.service.spec, view.cluster())
-    ? membership
-    : undefined;
+  return membership && isProtected(membership, view.cluster()) ? membership : undefined;
 }
 
 /**

@@ -1,15 +1,21 @@
 /** Backups and restores of a clustered store, whose members have the volumes kv-1 to kv-3. */
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
-import { MINUTE } from '../../../lib/clock.js';
+import { MINUTE, rfc3339 } from '../../../lib/clock.js';
+import { limits } from '../../../lib/limits.js';
+import { servesAsMember } from '../../../model/disruption/availability.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { IDLE_COMMAND } from '../../../model/volume/calls/backup.js';
+import { stepsWithout } from '../../../model/health/remedies.js';
 import { waysWithout } from '../../../model/volume/doubts.js';
 import { policyWarnings } from '../../../model/warnings/volume-settings.js';
 import type { BackupPolicyInput } from '../../../proto/gen/swarm/v1/BackupPolicy.js';
+import { makeTask } from '../../../proto/objects.js';
 import { withAnswerToLoss } from '../../data/backups/loss.js';
 import { BackupApi } from '../../data/backups/requests.js';
 import { NEVER } from '../../data/backups/testing/backup-world.js';
+import { moveVolume, previewMove } from '../../data/volumes/move-requests.js';
+import { withOperation } from '../../rules/volumes/operation.js';
 import { awaitsVolume } from '../../rules/volumes/waits.js';
 import { specOf, type SpecOverrides } from '../../testing/volume-cluster.js';
 import { setStopped } from '../requests/stop-start.js';
@@ -98,7 +104,7 @@ test('one member is restored only on demand, as a test, or while all are stopped
 });
 
 test('a lost member waits, and the advice is recovery from its peers, or a whole restore once most are lost', async () => {
-  const world = await openBackedUp(makeReplicas(DUMP));
+  const world = await openBackedUp(makeReplicas({ ...DUMP, same_dump: true }));
   const { cluster } = world;
   await loseMember(world, 'kv-1');
   const { operation, backup_status } = answerLoss(world);
@@ -113,11 +119,113 @@ test('a lost member waits, and the advice is recovery from its peers, or a whole
   ]);
 });
 
+const adviseOnLoss = ({ cluster: { view, clock } }: SetWorld, nodeId: string): string =>
+  stepsWithout([nodeId], { view, now: clock.now() }).join();
+
+test('where membership is a guess, the advice has the restore of one volume, in the form that is accepted', async () => {
+  const waiting = makeReplicas(DUMP, { volumes: [{ source: SOURCE, backup: DUMP, on_loss: 'wait' }] });
+  for (const [defaults, alone] of [
+    ['0.19', false],
+    ['0.21', true],
+  ] as const) {
+    const world = await openBackedUp(waiting, defaults);
+    await loseMember(world, 'kv-1');
+    const advice = adviseOnLoss(world, world.cluster.volume('kv-1').node_id);
+    assert.ok(advice.includes(`"swarm volume restore ${alone ? '--alone ' : ''}kv-1"`), advice);
+    assert.match(advice, /^if the replicas of kv are independent, restore .*one clustered store, .*from its peers/);
+    assert.equal((await restoreMember(world, { alone })).operation?.kind, 'restore');
+  }
+});
+
+test('without a majority, the advice needs no peers, and no backup set that does not exist', async () => {
+  for (const [backup, advice] of [
+    [null, /^bring back hosts .* from a surviving member by the disaster recovery of its program/],
+    [DUMP, /^stop all members of kv with "swarm service stop kv", and restore each/],
+  ] as const) {
+    const world = await SetWorld.openEmpty();
+    const { cluster } = world;
+    const volumes = [{ source: SOURCE, backup }];
+    await cluster.deployAll(makeReplicas(DUMP, { stack_backup: null, quorum: { group: 'kv' }, volumes }));
+    await cluster.settle(MINUTE);
+    await loseMember(world, 'kv-1');
+    await loseMember(world, 'kv-2');
+    const volume = cluster.volume('kv-1');
+    const last_good_at = backup ? rfc3339(cluster.clock.now()) : '';
+    const backedUp = { ...volume, backup_status: { ...volume.backup_status, last_good_at } };
+    assert.match(waysWithout(backedUp, cluster.view).join(), advice);
+  }
+});
+
+test('a move that is refused says what a forced drain risks, if a peer is down', async () => {
+  const world = await openBackedUp(makeSeparateServices(DUMP));
+  const { cluster } = world;
+  const placement = { constraints: [`node.id==${cluster.volume('kv-2').node_id}`] };
+  const service = cluster.view.services.byName('kv-2')!;
+  const task_template = { ...service.spec.task_template, placement: makeTask({ spec: { placement } }).spec.placement };
+  await cluster.change({
+    action: 'update',
+    kind: 'service',
+    object: { ...service, spec: { ...service.spec, task_template } },
+  });
+  await cluster.settle(MINUTE);
+  const request = { ref: 'kv-2', node: '', max_pause: 0, force: false };
+  const preview = () => previewMove({ view: cluster.view, now: cluster.clock.now() }, request);
+  assert.throws(preview, { code: 'MOVE_REFUSED', message: /^(?!.*quorum)/ });
+  await loseMember(world, 'kv-1');
+  const refusal = { code: 'MOVE_REFUSED', message: /risks the quorum: .* kv-1\.1, which is down$/ };
+  assert.throws(preview, refusal);
+  await assert.rejects(moveVolume(cluster.options, request), refusal);
+});
+
+const SCHEDULED: BackupPolicyInput = { target: 'vault', method: 'stop', schedule: '@hourly' };
+const OWN_SCHEDULES = {
+  replicas: makeReplicas(SCHEDULED, { stack_backup: null, quorum: { group: 'kv' } }),
+  'separate services': Object.fromEntries(
+    Object.entries(makeSeparateServices(SCHEDULED)).map(([name, spec]) => [name, { ...spec, stack_backup: null }]),
+  ),
+};
+
+/** Returns when the backups of the volumes have ended that were due together. */
+async function runOwnSchedules({ cluster }: SetWorld, names: readonly string[], step = 2_000): Promise<void> {
+  for (const name of names) {
+    const input = { id: `op-${name}`, kind: 'backup', automatic: true } as const;
+    const moment = { view: cluster.view, now: cluster.clock.now() };
+    const object = withOperation(moment, cluster.volume(name), 'scheduled backup', input);
+    await cluster.store.update(() => [{ action: 'update', kind: 'volume', object }]);
+  }
+  while (names.some((name) => cluster.volume(name).operation)) await cluster.settle(step);
+}
+
+for (const [shape, services] of Object.entries(OWN_SCHEDULES))
+  test(`${shape}: the volumes' own scheduled backups stop one member at a time, and none while one is down`, async () => {
+    const world = await SetWorld.openEmpty();
+    const { cluster } = world;
+    await cluster.deployAll(services);
+    await cluster.settle(MINUTE);
+    for (const name of NAMES) world.nodes.data.set(`${cluster.volume(name).node_id}:${name}`, 'rows');
+    const countServing = () =>
+      [...cluster.view.tasks.values()].filter((task) => servesAsMember(task, cluster.view)).length;
+    let fewest = NAMES.length;
+    cluster.store.watch(() => void (fewest = Math.min(fewest, countServing())));
+    const getResult = (name: string) => cluster.volume(name).history.at(-1);
+    await runOwnSchedules(world, NAMES);
+    assert.deepEqual(
+      NAMES.map((name) => getResult(name)?.state),
+      ['succeeded', 'succeeded', 'succeeded'],
+    );
+    assert.equal(fewest, 2);
+    await loseMember(world, 'kv-1');
+    await runOwnSchedules(world, ['kv-2'], limits.member_wait_ms / 4);
+    assert.match(getResult('kv-2')?.message ?? '', /^cannot back up .* quorum member kv(-1)?\.1, which is down/);
+    assert.equal(fewest, 2);
+  });
+
 test('shards, and replicas in a swarm with older defaults, are restored one by one', async () => {
   const shards = await openBackedUp(makeReplicas(DUMP, { quorum: { disabled: true } }));
   for (const world of [shards, await openBackedUp(makeReplicas(DUMP), '0.19')]) {
     await loseMember(world, 'kv-1');
     assert.equal(answerLoss(world).operation?.kind, 'restore');
+    assert.match(adviseOnLoss(world, world.cluster.volume('kv-1').node_id), /^restore .* "swarm volume restore kv-1"$/);
     assert.equal((await restoreMember(world)).operation?.kind, 'restore');
   }
 });

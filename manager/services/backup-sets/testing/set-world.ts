@@ -10,6 +10,7 @@ import type { StackBackupPolicyInput } from '../../../../proto/gen/swarm/v1/Stac
 import { codec } from '../../../../proto/messages.js';
 import { makeBackupTarget, makeNode } from '../../../../proto/objects.js';
 import type { ServiceSpec } from '../../../../proto/types.js';
+import { backupProcedure } from '../../../data/backups/backup.js';
 import { setBackupProcedure } from '../../../data/backups/set-backup.js';
 import { setRestoreProcedure } from '../../../data/backups/set-restore.js';
 import { NEVER, VAULT } from '../../../data/backups/testing/backup-world.js';
@@ -56,6 +57,7 @@ export class SetWorld {
     this.nodes = new FakeNodes(cluster.clock);
     const options = { ...cluster.options, ...NO_ARTIFACTS, cache: this.cache, callNode: this.nodes.call, nodeId: 'h1' };
     const procedures = {
+      backup: backupProcedure(options.callNode),
       'set backup': setBackupProcedure(options.callNode),
       'set restore': setRestoreProcedure(options),
     };
