@@ -174,6 +174,9 @@ export class FakeEngine implements Engine {
     const found = this.containers.find((container) => container.labels['com.docker.swarm.task.id'] === taskId);
     return must(found, `container of task ${taskId}`);
   }
+  listAddresses(id: string): string[] {
+    return this.#networks.addressesOf(id);
+  }
   exit(id: string, code: number, more: Partial<Pick<Container, 'oomKilled' | 'error'>> = {}): void {
     const container = this.#container(id);
     if (container.state !== 'running') return;

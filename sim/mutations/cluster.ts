@@ -2,6 +2,7 @@
 import type { ClusterMutation } from './cluster-mutation.js';
 import { dataMutations } from './data.js';
 import { directoryMutations } from './directories.js';
+import { disruptionMutations } from './disruptions.js';
 import { slownessMutations } from './slowness.js';
 
 const LEDGER = [
@@ -208,4 +209,5 @@ export const clusterMutations: readonly ClusterMutation[] = [
   ...slownessMutations,
   ...dataMutations,
   ...directoryMutations,
+  ...disruptionMutations,
 ];

@@ -15,11 +15,10 @@ import type { Surroundings } from '../surroundings.js';
 import type { Answer } from '../users/ask.js';
 import { clientOf } from './client.js';
 
-/** Then the user presses Ctrl-C. */
 const PATIENCE: Millis = 60_000;
 
 const COMMANDS = new Map<string, AddCommand>();
-for (const noun of nouns.filter(({ name }) => ['volume', 'stack', 'service', 'node'].includes(name)))
+for (const noun of nouns.filter(({ name }) => ['volume', 'stack', 'service', 'node', 'task'].includes(name)))
   for (const verb of noun.verbs) COMMANDS.set(`${noun.name} ${verb.name}`, await verb.load());
 
 export interface Result {
@@ -32,6 +31,8 @@ export interface Result {
 export interface Input {
   files?: Record<string, string>;
   cwd?: string;
+  /** Then the user presses Ctrl-C. Default: a minute. */
+  patience?: Millis;
   /** Some commands ask their questions only on a terminal. */
   isInteractive?: boolean;
   /** Receives the output at once, since the command may take effect before it ends. */
@@ -104,7 +105,8 @@ export class Terminal {
   }
 
   /** A command that needs more of its host fails the seed. */
-  #io({ files = {}, cwd = '/nonexistent', isInteractive, agrees = () => true }: Input, print: Io['out']): Io {
+  #io(input: Input, print: Io['out']): Io {
+    const { files = {}, cwd = '/nonexistent', patience = PATIENCE, isInteractive, agrees = () => true } = input;
     const { clock, dice: random } = this.#around;
     const io: Partial<Io> = {
       ...{ clock, random, out: print, err: print, env: { TZ: 'UTC' }, cwd },
@@ -115,7 +117,7 @@ export class Terminal {
         return Promise.resolve(agrees(question) ? 'y' : 'n');
       },
       runHelper: (program) => Promise.resolve({ code: undefined, output: `spawn ${program} ENOENT` }),
-      onInterrupt: (listener) => clock.after(PATIENCE, listener),
+      onInterrupt: (listener) => clock.after(patience, listener),
     };
     return io as Io;
   }
