@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
-import test from 'node:test';
+import test, { before } from 'node:test';
 import { sleep } from '../../../lib/clock.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { stackOperationDoing } from '../../../model/stack/backup-words.js';
 import { prepareVirtualTime, SetWorld } from './testing/set-world.js';
 
+before(() => prepareVirtualTime());
+
 test('a backup shows how far its image is read and stored', async () => {
-  await prepareVirtualTime();
   const world = await SetWorld.open();
   const { clock, store } = world.cluster;
   const task_template = { container_spec: { image: 'own:1', never_pull: true } };
