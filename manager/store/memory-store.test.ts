@@ -285,6 +285,7 @@ test('an update of a task can change each field that may change, to any value an
     volume_marks: { db: 'a' },
     excused: true,
     move_failure: 'exit code 1',
+    awaited_member: { name: 'db.2', service: 'db', state: 'not_ready', since: '2026-01-01T00:00:04Z' },
     expects_image: true,
     data_epoch: 7,
     oom_killed_at: '2026-01-01T00:00:04Z',

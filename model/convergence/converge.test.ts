@@ -73,6 +73,9 @@ class World {
   }
 }
 
+const renderPlain = (...args: Parameters<typeof plainLines>): string[] =>
+  plainLines(...args).map((line) => (typeof line === 'string' ? line : line.text));
+
 test('a service has converged when every replica runs', () => {
   const world = new World().service(2).synced();
   assert.equal(world.phase, 'waiting');
@@ -143,7 +146,7 @@ test('a task that waits for the node with its volume shows why', () => {
 test('a global service needs a task on each node that the orchestrator chose', () => {
   const world = new World().node('n2').service('global').synced();
   assert.equal(world.phase, 'waiting');
-  assert.deepEqual(plainLines('web', world.verdict), [
+  assert.deepEqual(renderPlain('web', world.verdict), [
     'web: 0 out of 0 tasks',
     'web: waiting for new tasks, one for each node that meets its constraints',
   ]);
@@ -190,7 +193,7 @@ test('while an update pauses by its own settings, the progress says so', () => {
   assert.equal(world.verdict.pause, undefined);
   world.task('a', 1, 'running');
   const delay = 'the next tasks follow after a delay of 10m0s';
-  assert.deepEqual(plainLines('web', world.verdict), ['web: 1 out of 2 tasks', `web: ${delay}`]);
+  assert.deepEqual(renderPlain('web', world.verdict), ['web: 1 out of 2 tasks', `web: ${delay}`]);
   assert.equal(serviceLines(world.verdict).at(-1), delay);
   world.task('old', 2, 'shutdown', { version: 5, desired: 'shutdown' }).task('b', 2, 'running');
   assert.equal(summaryLines('web', world.verdict).at(-1), '  all tasks run, and are watched for 1m30s');
@@ -247,7 +250,7 @@ test('the lines for a terminal and for a file', () => {
     '2/2: rejected  no such image',
   ]);
   assert.deepEqual(summaryLines('web', verdict), ['web: 1 out of 2 tasks', '  no such image']);
-  assert.deepEqual(plainLines('web', verdict), ['web: 1 out of 2 tasks', 'web: no such image']);
+  assert.deepEqual(renderPlain('web', verdict), ['web: 1 out of 2 tasks', 'web: no such image']);
 });
 
 test('progress: if the services do not fit on the terminal, those that have not converged come first', () => {

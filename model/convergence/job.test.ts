@@ -43,6 +43,9 @@ class World {
 }
 const three = { replicated_job: { max_concurrent: 2, total_completions: 3 } };
 
+const renderPlain = (...args: Parameters<typeof plainLines>): string[] =>
+  plainLines(...args).map((line) => (typeof line === 'string' ? line : line.text));
+
 test('a replicated job is complete when each of its slots is; earlier runs do not count', () => {
   const world = new World(three).task('old', 1, 'complete', { run: 5 });
   assert.deepEqual([world.verdict.phase, world.verdict.running, world.verdict.wanted], ['waiting', 0, 3]);
@@ -56,7 +59,7 @@ test('a replicated job is complete when each of its slots is; earlier runs do no
   ]);
   world.task('b', 2, 'complete').task('c', 3, 'complete');
   assert.deepEqual([world.verdict.phase, ending('job', world.verdict)], ['converged', 'job complete']);
-  assert.deepEqual(plainLines('job', world.verdict), ['job: 3 out of 3 complete']);
+  assert.deepEqual(renderPlain('job', world.verdict), ['job: 3 out of 3 complete']);
 });
 
 test('a complete slot stays complete when its node is down; other tasks of a lost node do not count', () => {
@@ -140,8 +143,8 @@ test('a job with a schedule: a change is complete at once, but a requested run i
     assert.equal(assess(seen({ ...settled, schedule: '0 4 * * *' }, run), 'j').phase, 'waiting');
     const verdict = assess(seen(settled, run), 'j');
     assert.equal(ending('backup', verdict), 'backup runs next at 2026-12-23T03:00:00.000Z');
-    assert.deepEqual(plainLines('backup', verdict), ['backup: waits for its schedule']);
+    assert.deepEqual(renderPlain('backup', verdict), ['backup: waits for its schedule']);
     assert.deepEqual(serviceLines(verdict), ['job progress: waits for its schedule']);
   }
-  assert.deepEqual(plainLines('backup', assess(seen(settled, 10), 'j')), ['backup: 0 out of 3 complete']);
+  assert.deepEqual(renderPlain('backup', assess(seen(settled, 10), 'j')), ['backup: 0 out of 3 complete']);
 });

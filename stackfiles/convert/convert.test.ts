@@ -178,8 +178,10 @@ test('convert: update and rollback configuration', () => {
     monitor: 0,
     max_failure_ratio: 0,
     order: 'stop_first',
+    order_unset: false,
   });
   assert.deepEqual(rollback_config, {
+    order_unset: false,
     parallelism: 0,
     delay: 1e9,
     failure_action: 'continue',
