@@ -6,7 +6,7 @@ import { findQuorumGroup } from './members.js';
 import { decideOrder, type DisruptionReason, type OrderFacts, type ReplacingAction } from './order.js';
 
 /** The actions that stop all affected tasks at once, for longer than a restart takes. */
-export type StoppingAction = 'volume_move' | 'node_stop' | 'backup';
+export type StoppingAction = 'volume_move' | 'node_stop' | 'backup' | 'restore';
 export type DisruptiveAction = ReplacingAction | StoppingAction;
 
 export interface ServiceDisruption {
@@ -32,7 +32,12 @@ export interface DisruptionFacts extends OrderFacts {
   members?: number;
 }
 
-const STOP_REASONS = { volume_move: 'volume_move', node_stop: 'no_other_node', backup: 'backup' } as const;
+const STOP_REASONS = {
+  volume_move: 'volume_move',
+  node_stop: 'no_other_node',
+  backup: 'backup',
+  restore: 'restore',
+} as const;
 
 const isStopping = (action: DisruptiveAction): action is StoppingAction => action in STOP_REASONS;
 
@@ -53,8 +58,9 @@ export function assessDisruption(
     return { kind: down >= members / 2 ? 'outage' : down > 1 ? 'rolling' : 'one_member', reason };
   }
   if (Math.min(affectedTasks, readBatchSize(spec, action)) < servingTasks) return { kind: 'rolling', reason };
-  // A node is gone for longer than a request is held.
-  return { kind: action !== 'node_stop' && holdsRequests(spec) ? 'held' : 'outage', reason };
+  // A node is gone for longer than a request is held, and a restore stops the service itself.
+  const isHeld = action !== 'node_stop' && action !== 'restore' && holdsRequests(spec);
+  return { kind: isHeld ? 'held' : 'outage', reason };
 }
 
 export const isDowntime = ({ kind }: ServiceDisruption): boolean => kind === 'held' || kind === 'outage';

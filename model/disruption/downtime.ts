@@ -20,6 +20,7 @@ const ACTIONS = {
   drain: 'node_stop',
   reboot: 'node_stop',
   backup: 'backup',
+  restore: 'restore',
 } as const satisfies Record<string, DisruptiveAction>;
 export type DowntimeAction = keyof typeof ACTIONS;
 
@@ -101,7 +102,7 @@ function chooseRemedy(
   if (facts.isAtDeadline) return 'no_deadline';
   if (action === 'backup') return code === 'pod' ? undefined : looksClustered(spec) ? 'same_dump' : 'dump';
   if (facts.members && facts.members < 3) return 'more_members';
-  if (action === 'volume_move' || code === 'pod') return undefined;
+  if (action === 'volume_move' || action === 'restore' || code === 'pod') return undefined;
   if (action === 'drain' || action === 'reboot') return code === 'no_other_node' ? 'other_node' : undefined;
   // A rollback takes its settings from the earlier version, which nobody can change.
   if (action === 'rollback') return code === 'no_room' ? 'room' : undefined;

@@ -22,6 +22,7 @@ export interface DisruptionReason {
     | 'deadline' // that of a drain stops the task before its move has ended
     | 'data_on_node' // `subject`, a volume or a folder, keeps the task on its node
     | 'volume_move' // `subject` is copied to another node
+    | 'restore' // its stack stops while the data is put in place
     | 'backup'; // `subject` is backed up by the method stop
   subject?: string;
 }

@@ -14,6 +14,7 @@ const PERIODS: Phrases<DowntimeAction> = {
   volume_move: () => 'while its data moves',
   drain: ({ node, remedy }) => (remedy === 'no_deadline' ? `from the deadline of ${node}` : `while ${node} is drained`),
   reboot: ({ node }) => `while ${node} reboots`,
+  restore: () => 'during the restore',
   backup: ({ schedule }) => (schedule === '' ? 'during a backup' : `during each backup (${schedule})`),
 };
 
@@ -39,6 +40,7 @@ const REASONS: Phrases<DisruptionReason['code']> = {
   no_room: explainStop(() => 'no node has room for a successor beside it'),
   no_successor: () => 'its tasks stop at once, and the new ones start elsewhere',
   deadline: () => 'the deadline leaves no time to start a successor first',
+  restore: () => 'the whole stack stops while its data is put in place',
   no_other_node: () => 'no other node can run it',
   data_on_node: () => 'its data is there',
   volume_move: ({ subject }) => `it stops until the volume ${subject} is complete on the new node`,

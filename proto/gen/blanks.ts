@@ -481,7 +481,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "ListBackupSetsRequest": () => ({ stack: "", target: "" }),
   "ListBackupSetsResponse": () => ({ sets: [], warnings: [] }),
   "RestoreStackRequest": () => ({ stack: "", target: "", cluster_id: "", set: "", at: "", copy_name: "", allow_egress: false, test: false, replace: false, dry_run: false, drop_constraints: false }),
-  "RestoreStackResponse": () => ({ steps: [], warnings: [], set: null, stack: "", replaces: false, operation_id: "" }),
+  "RestoreStackResponse": () => ({ steps: [], warnings: [], downtimes: [], set: null, stack: "", replaces: false, operation_id: "" }),
   "RestoreStackResponse.Step": () => ({ kind: "", name: "", action: "", detail: "" }),
   "DeleteStackBackupsRequest": () => ({ volumes: [], confirmed: [], stack: "", target: "", cluster_id: "" }),
   "DeleteStackBackupsResponse": () => ({ repositories: [], kept: [] }),

@@ -11,6 +11,7 @@ import { parseMoment, TIMES_HELP } from '../../flags/period.js';
 import { sameAs } from '../../flags/scripting.js';
 import { renderRestorePlan } from '../../render/stack-backups.js';
 import { THROUGH_NODE } from '../backup-target/options.js';
+import { announceDowntimes } from '../downtime.js';
 import { createOlderDataOption, runWithConsent } from '../older-data.js';
 import { confirm, type AddCommand } from '../shared.js';
 import { addFollowOptions, type FollowFlags } from '../volume/follow.js';
@@ -91,6 +92,7 @@ async function restore(app: App, request: RestoreStackRequest, flags: FollowFlag
   const set = must(plan.set, 'the set of a plan');
   if (!flags.quiet || plan.operation_id === '') io.out(renderRestorePlan(plan, set, io.clock.now()));
   app.warn(plan.warnings);
+  if (!request.test) announceDowntimes(app, plan.downtimes);
   const { stack, steps: operations, replaces } = plan;
   app.result.add({
     stack,

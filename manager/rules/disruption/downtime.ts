@@ -94,6 +94,13 @@ export function predictVolumeDowntimes(
   return completeDowntimes(view, downtimes);
 }
 
+/** Returns the downtimes from the restore of a backup set over these services. */
+export function predictRestoreDowntimes(view: StoreView, services: readonly Service[]): ServiceDowntime[] {
+  const tasks = services.flatMap((service) => servingTasks(view, service));
+  const downtimes = services.flatMap((service) => predictDowntime(view, service, 'restore', tasks, { isForced: true }));
+  return completeDowntimes(view, downtimes);
+}
+
 /** Adds the services that stop with the owner of their network, and sorts by name. */
 export function completeDowntimes(view: StoreView, downtimes: readonly ServiceDowntime[]): ServiceDowntime[] {
   const ofMembers = downtimes.flatMap(({ service: owner, action, node, schedule }) =>

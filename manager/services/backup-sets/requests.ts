@@ -20,9 +20,11 @@ import { previewBackupTo } from '../../data/backups/backup-plan.js';
 import { isGone, nodeForTarget } from '../../data/backups/nodes.js';
 import { withPool } from '../../data/backups/pool.js';
 import { clusterIdOf, type Caller } from '../../data/backups/repository.js';
+import { predictRestoreDowntimes } from '../../rules/disruption/downtime.js';
 import { invalid, isServiceName } from '../../rules/validate/problem.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { Store } from '../../store/types.js';
+import { servicesOf } from '../deploys/stack.js';
 import { checkBindSources } from './bind-sources.js';
 import { listSets, targetsFor } from './catalog.js';
 import { chooseSet } from './choice.js';
@@ -137,6 +139,7 @@ export class BackupSetApi {
       steps,
       replaces,
       warnings: [...warnings, ...plan.warnings, ...ofData, ...ofWal],
+      downtimes: predictRestoreDowntimes(view, servicesOf(view, stack)),
       operation_id: '',
     };
   }

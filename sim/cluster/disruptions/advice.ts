@@ -57,7 +57,8 @@ async function runRecommended(site: Site, user: User, line: string, text: string
     pattern.test(each) ? values.map((value) => each.replace(pattern, value)) : each;
   const nodes = site.cluster.hosts.map(({ hostname }) => hostname);
   const variants = [line].flatMap(fill(/\bNODE\b/, nodes)).flatMap(fill(/\bVOLUME\b/, site.volumes));
-  if (/--deadline|--quorum false|^volume move .*--force/.test(line)) site.forecast.mayStopMembers = true;
+  if (/--deadline|--ignore-quorum|^volume move .*--force|^stack restore/.test(line))
+    site.forecast.mayStopMembers = true;
   const refusals: string[] = [];
   for (const variant of variants) {
     const { answer, output } = await user.run(variant);

@@ -1,7 +1,7 @@
 /** What the user has been told about the present action. */
 
 export class Forecast {
-  /** Several members may stop at once, if that is announced: for a backup, by force, or with their common host. */
+  /** Several members may stop at once, if that is announced: for a backup or a restore, by force, or with their host. */
   mayStopMembers = false;
   #commands: string[] = [];
   #text = '';

@@ -1,5 +1,6 @@
 /** Translates the restore of a backup set into the managers' request, and their dry run into a plan. Pure. */
 import { someOf } from '../../../lib/some-of.js';
+import { describeDowntime } from '../../../model/disruption/words.js';
 import { checkStackName } from '../../../model/stack/name.js';
 import type { RestoreStackRequest } from '../../../proto/gen/swarm/v1/RestoreStackRequest.js';
 import type { RestoreStackResponse } from '../../../proto/gen/swarm/v1/RestoreStackResponse.js';
@@ -30,7 +31,7 @@ const VERBS: Partial<Record<string, Change['verb']>> = { create: 'create', load:
 /** `live`: the services that the restore replaces. */
 export function restorePlanOf(
   request: RestoreStackRequest,
-  { set, stack, steps, warnings, replaces }: RestoreStackResponse & { set: BackupSet },
+  { set, stack, steps, warnings, downtimes, replaces }: RestoreStackResponse & { set: BackupSet },
   live: readonly Service[],
 ): Plan {
   const time = utcText(set.time);
@@ -57,6 +58,7 @@ export function restorePlanOf(
         ? [`the copy has the secrets of ${set.stack}, and can use them outside, such as to send mail`]
         : []),
       ...warnings,
+      ...downtimes.map(describeDowntime),
     ],
   });
 }

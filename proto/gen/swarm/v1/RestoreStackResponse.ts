@@ -1,6 +1,7 @@
 // Original file: proto/stack-backup.proto
 
 import type { BackupSetInput as _swarm_v1_BackupSetInput, BackupSet as _swarm_v1_BackupSet } from '../../swarm/v1/BackupSet.js';
+import type { ServiceDowntimeInput as _swarm_v1_ServiceDowntimeInput, ServiceDowntime as _swarm_v1_ServiceDowntime } from '../../swarm/v1/ServiceDowntime.js';
 
 export interface _swarm_v1_RestoreStackResponse_StepInput {
   'kind'?: (string);
@@ -23,6 +24,7 @@ export interface RestoreStackResponseInput {
   'warnings'?: (string)[];
   'replaces'?: (boolean);
   'operation_id'?: (string);
+  'downtimes'?: (_swarm_v1_ServiceDowntimeInput)[];
 }
 
 export interface RestoreStackResponse {
@@ -32,4 +34,5 @@ export interface RestoreStackResponse {
   'warnings': (string)[];
   'replaces': (boolean);
   'operation_id': (string);
+  'downtimes': (_swarm_v1_ServiceDowntime)[];
 }
