@@ -60,6 +60,7 @@ async function withSet(t: TestContext, replaces: (request: RestoreStackRequest) 
         { kind: 'secret', name: 'key', action: 'keep', detail: '' },
         { kind: 'volume', name: 'data', action: replaces(request) ? 'replace' : 'create', detail: '1kB on h1' },
       ],
+      downtimes: [],
       warnings: ['the volume cache is not in the set'],
       replaces: replaces(request),
       operation_id: begins ? 'op' : '',
