@@ -1,7 +1,7 @@
 /**
  * What the files of a stack request from the cluster. `convert`, `plan` and the stack commands share this interface.
  */
-import type { Rollout } from '../model/disruption/default-order.js';
+import type { RolloutField } from '../model/disruption/default-order.js';
 import type { DriverInput } from '../proto/gen/swarm/v1/Driver.js';
 import type { NetworkSpecInput } from '../proto/gen/swarm/v1/NetworkSpec.js';
 import type { ServiceSpecInput } from '../proto/gen/swarm/v1/ServiceSpec.js';
@@ -22,7 +22,7 @@ export interface StackSpecs {
   /** Names of the volumes whose backup method comes from their service's image, and not from the files. */
   inferredBackups?: string[];
   /** By the names of services: their settings for which the files give an `order`. */
-  chosenOrders?: Record<string, Rollout[]>;
+  chosenOrders?: Record<string, RolloutField[]>;
   /** Where a variable or an env file was missing. */
   gaps?: VariableGap[];
   /** The names of the migrations for which the files do not say whether they restart after a failure. */

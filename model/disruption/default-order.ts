@@ -12,7 +12,7 @@ import { hasCheck } from '../service/monitor.js';
 import { findState } from './order.js';
 
 export const ROLLOUTS = ['update_config', 'rollback_config'] as const;
-export type Rollout = (typeof ROLLOUTS)[number];
+export type RolloutField = (typeof ROLLOUTS)[number];
 
 export interface DefaultOrderFacts {
   cluster: Pick<Cluster, 'spec'>;
@@ -68,9 +68,9 @@ function isSingleton({ mode, task_template: { container_spec: container } }: Ser
  */
 export function completeOrders(
   spec: ServiceSpec,
-  chosen: readonly Rollout[],
+  chosen: readonly RolloutField[],
   facts: DefaultOrderFacts & { cluster: Pick<Cluster, 'feature_level'> },
-): Partial<Pick<ServiceSpec, Rollout>> {
+): Partial<Pick<ServiceSpec, RolloutField>> {
   const { update_config: update } = spec;
   const isChosen = chosen.includes('update_config');
   if (suitsStartFirst(spec, facts) && (!isChosen || update?.order === 'start_first')) {

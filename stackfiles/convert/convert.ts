@@ -1,5 +1,5 @@
 /** Converts a project to specifications for the cluster, as docker/cli's cli/compose/convert does. */
-import { ROLLOUTS, type Rollout } from '../../model/disruption/default-order.js';
+import { ROLLOUTS, type RolloutField } from '../../model/disruption/default-order.js';
 import type { AutoscaleInput } from '../../proto/gen/swarm/v1/Autoscale.js';
 import type { CanaryInput } from '../../proto/gen/swarm/v1/Canary.js';
 import type { PortConfigInput } from '../../proto/gen/swarm/v1/PortConfig.js';
@@ -60,7 +60,7 @@ export function convert(written: Project, stack: string): StackSpecs {
   };
 }
 
-function chosenOrders({ services }: Project, stack: string): [name: string, chosen: Rollout[]][] {
+function chosenOrders({ services }: Project, stack: string): [name: string, chosen: RolloutField[]][] {
   return Object.entries(services).flatMap(([key, { deploy }]) => {
     const chosen = ROLLOUTS.filter((which) => deploy?.[which]?.order !== undefined);
     return chosen.length > 0 ? [[`${stack}_${key}`, chosen]] : [];

@@ -5,7 +5,7 @@ import {
   completeOrders,
   ROLLOUTS,
   suitsStartFirst,
-  type Rollout,
+  type RolloutField,
 } from '../../../model/disruption/default-order.js';
 import type { ServiceSpec } from '../../../proto/types.js';
 import type { App } from '../../app.js';
@@ -17,7 +17,7 @@ const PREFIXES = { update_config: 'update', rollback_config: 'rollback' } as con
 export async function settleOrder(app: App, draft: Draft, command: Command, before?: ServiceSpec): Promise<void> {
   const { spec } = draft;
   const cluster = await app.cluster.getCluster({});
-  const isGiven = (which: Rollout): boolean => command.getOptionValueSource(`${PREFIXES[which]}Order`) === 'cli';
+  const isGiven = (which: RolloutField): boolean => command.getOptionValueSource(`${PREFIXES[which]}Order`) === 'cli';
   const chosen = ROLLOUTS.filter((which) => isGiven(which) || before?.[which]?.order_unset === false);
   const completed = completeOrders(spec, chosen, { cluster });
   for (const which of ROLLOUTS) {

@@ -2,23 +2,23 @@
 import { rule } from '../../context.js';
 import type { Host } from '../host/host.js';
 import { followAdvice, followStatus } from './advice.js';
-import type { Site } from './site.js';
+import type { DisruptionSite } from './site.js';
 import { getServiceName, STACK } from './stack.js';
-import { DEPLOY, type User } from './user.js';
+import { DEPLOY, type SimulatedUser } from './user.js';
 
-type Action = (site: Site, user: User) => Promise<unknown>;
+type Action = (site: DisruptionSite, user: SimulatedUser) => Promise<unknown>;
 
 /** Plans and commands must each say what will be down. */
-const runOrPlan = ({ around }: Site, user: User, line: string): Promise<unknown> =>
+const runOrPlan = ({ around }: DisruptionSite, user: SimulatedUser, line: string): Promise<unknown> =>
   around.dice.chance(500) ? user.run(line) : user.runAfterPlan(line);
 
-function pickBusyHost({ around, programs, cluster }: Site): Host {
+function pickBusyHost({ around, programs, cluster }: DisruptionSite): Host {
   const hosts = programs.serving.map(({ host }) => host);
   return around.dice.pick(hosts.length > 0 ? hosts : cluster.hosts);
 }
 
 /** Ends an action: all must serve again, and its forecast no longer counts. */
-export async function finishAction(site: Site, user: User): Promise<void> {
+export async function finishAction(site: DisruptionSite, user: SimulatedUser): Promise<void> {
   const isComplete = await site.waitUntil(90_000, () => site.isComplete);
   const status = isComplete ? '' : await user.readStatus();
   rule(isComplete, 'all serves after an action', () => `${site.forecast.describe()}\n${status}`);

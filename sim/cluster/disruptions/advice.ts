@@ -1,7 +1,7 @@
 /** The user runs the commands that `swarm status` and drains recommend. None may be refused. */
 import { rule } from '../../context.js';
-import type { Site } from './site.js';
-import type { User } from './user.js';
+import type { DisruptionSite } from './site.js';
+import type { SimulatedUser } from './user.js';
 
 /** With an operand or a flag. Without one, the text only names a command. */
 const COMMAND = /"swarm ((?:node|service|stack|task|volume) [\w-]+ [^"]+)"/g;
@@ -19,8 +19,8 @@ function listCommands(text: string): string[] {
  * `choose` picks it. Returns that command.
  */
 export async function followAdvice(
-  site: Site,
-  user: User,
+  site: DisruptionSite,
+  user: SimulatedUser,
   text: string,
   choose: (lines: string[]) => string | undefined,
 ): Promise<string | undefined> {
@@ -34,8 +34,8 @@ export async function followAdvice(
 
 /** Reads the status again after each step, until it recommends nothing new. */
 export async function followStatus(
-  site: Site,
-  user: User,
+  site: DisruptionSite,
+  user: SimulatedUser,
   choose: (lines: string[]) => string | undefined,
 ): Promise<void> {
   const done = new Set<string>();
@@ -52,7 +52,7 @@ export async function followStatus(
 }
 
 /** If the command leaves the choice of a node or a volume to the user, one choice must work. */
-async function runRecommended(site: Site, user: User, line: string, text: string): Promise<void> {
+async function runRecommended(site: DisruptionSite, user: SimulatedUser, line: string, text: string): Promise<void> {
   const fill = (pattern: RegExp, values: readonly string[]) => (each: string) =>
     pattern.test(each) ? values.map((value) => each.replace(pattern, value)) : each;
   const nodes = site.cluster.hosts.map(({ hostname }) => hostname);

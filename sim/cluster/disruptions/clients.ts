@@ -3,15 +3,15 @@ import { TASK_LABEL } from '../../../engine/labels.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { rule } from '../../context.js';
 import type { Host } from '../host/host.js';
-import type { Forecast } from './forecast.js';
-import type { Program, Programs } from './programs.js';
+import type { ActionForecast } from './forecast.js';
+import type { ProgramBehavior, SimulatedPrograms } from './programs.js';
 import { getServiceName, MEMBERS, type ServiceSetup } from './stack.js';
 
-export class Clients {
+export class SimulatedClients {
   readonly counts = { outages: 0, 'members stopped': 0 };
   readonly #hosts: readonly Host[];
-  readonly #programs: Programs;
-  readonly #forecast: Forecast;
+  readonly #programs: SimulatedPrograms;
+  readonly #forecast: ActionForecast;
   readonly #services: readonly ServiceSetup[];
   readonly #groups: ReadonlyMap<string, ServiceSetup[]>;
   /** At the last look: the services that were available, and the number of serving members of each group. */
@@ -19,7 +19,12 @@ export class Clients {
   readonly #members = new Map<string, number>();
   #isFault = false;
 
-  constructor(hosts: readonly Host[], services: readonly ServiceSetup[], programs: Programs, forecast: Forecast) {
+  constructor(
+    hosts: readonly Host[],
+    services: readonly ServiceSetup[],
+    programs: SimulatedPrograms,
+    forecast: ActionForecast,
+  ) {
     this.#hosts = hosts;
     this.#programs = programs;
     this.#forecast = forecast;
@@ -45,7 +50,7 @@ export class Clients {
     return result;
   }
 
-  #checkService(service: ServiceSetup, serving: readonly Program[]): void {
+  #checkService(service: ServiceSetup, serving: readonly ProgramBehavior[]): void {
     const own = serving.filter((program) => program.service === service);
     const cutOff = this.#hosts.find((host) => host.isOn && !canReach(host, service, own));
     if (own.length > 0 && !cutOff) return void this.#available.add(service);
@@ -54,7 +59,7 @@ export class Clients {
     this.#checkAnnounced([name], own.length > 0 ? `${cutOff?.hostname} reaches no task of ${name}` : `${name} is down`);
   }
 
-  #checkGroup(group: string, services: readonly ServiceSetup[], serving: readonly Program[]): void {
+  #checkGroup(group: string, services: readonly ServiceSetup[], serving: readonly ProgramBehavior[]): void {
     const count = new Set(serving.filter(({ service }) => service.group === group).map(({ slot }) => slot)).size;
     const before = this.#members.get(group) ?? 0;
     this.#members.set(group, count);
@@ -74,7 +79,7 @@ export class Clients {
 }
 
 /** A node that has no record of the service has no clients of it. */
-function canReach({ daemon }: Host, service: ServiceSetup, serving: readonly Program[]): boolean {
+function canReach({ daemon }: Host, service: ServiceSetup, serving: readonly ProgramBehavior[]): boolean {
   if (!daemon || service.clients === 'none') return true;
   const { inbox, records } = daemon;
   if (service.clients === 'proxy') {

@@ -1,6 +1,6 @@
 /** What the user has been told about the present action. */
 
-export class Forecast {
+export class ActionForecast {
   /** Several members may stop at once, if that is announced: for a backup or a restore, by force, or with their host. */
   mayStopMembers = false;
   #commands: string[] = [];

@@ -6,7 +6,7 @@ import type { Host } from '../host/host.js';
 import type { Container } from '../postgres/programs.js';
 import { getServiceName, type ServiceSetup } from './stack.js';
 
-export interface Program {
+export interface ProgramBehavior {
   readonly service: ServiceSetup;
   readonly host: Host;
   readonly container: Container;
@@ -16,10 +16,10 @@ export interface Program {
   readonly servesFrom: Millis;
 }
 
-export class Programs {
+export class SimulatedPrograms {
   /** When a container last started or ended. */
   changedAt: Millis = 0;
-  #running: Program[] = [];
+  #running: ProgramBehavior[] = [];
   readonly #stalledSlots = new Set<string>();
   readonly #clock: Clock;
   readonly #services: readonly ServiceSetup[];
@@ -29,7 +29,7 @@ export class Programs {
     this.#services = services;
   }
 
-  get serving(): Program[] {
+  get serving(): ProgramBehavior[] {
     const now = this.#clock.monotonic();
     return this.#running.filter(({ servesFrom, slot }) => servesFrom <= now && !this.#stalledSlots.has(slot));
   }
@@ -38,7 +38,7 @@ export class Programs {
   install(host: Host, onExit: () => void): void {
     const { engine, checks } = host;
     for (const { key, startTime } of this.#services) engine.images.set(`${key}:1`, { healthyAfter: startTime + 50 });
-    const listServing = (): Program[] => this.serving.filter((program) => program.host === host);
+    const listServing = (): ProgramBehavior[] => this.serving.filter((program) => program.host === host);
     checks.accepts = (to) => listServing().some(({ addresses }) => addresses.includes(to.host));
     checks.answer = ({ containerId }) =>
       listServing().some(({ container }) => container.id === containerId)

@@ -8,13 +8,13 @@ import { swarmError } from '../../../lib/errors.js';
 import { BUILD } from '../../../lib/version.js';
 import type { LocalStatus } from '../../../proto/gen/swarm/v1/LocalStatus.js';
 import type { Host } from '../host/host.js';
-import type { Site } from './site.js';
+import type { DisruptionSite } from './site.js';
 import { MEMBERS } from './stack.js';
 
 const BOOT_TIME: Millis = 3_000;
 const TIMEOUT: Millis = 45_000;
 
-export async function rebootHosts({ cluster, io }: App, site: Site, hosts: readonly Host[]): Promise<void> {
+export async function rebootHosts({ cluster, io }: App, site: DisruptionSite, hosts: readonly Host[]): Promise<void> {
   // The simulated client returns the store's own objects, which must not be changed.
   const listNodes = async () => structuredClone(await cluster.listNodes({}));
   const view = () => viewOf({ listNodes, getCluster: (request) => cluster.getCluster(request) });

@@ -6,9 +6,9 @@ import { Folders } from '../host/folders.js';
 import { NodeCalls } from '../host/node-calls.js';
 import type { Run } from '../run.js';
 import type { Surroundings } from '../surroundings.js';
-import { Clients } from './clients.js';
-import { Forecast } from './forecast.js';
-import { Programs } from './programs.js';
+import { SimulatedClients } from './clients.js';
+import { ActionForecast } from './forecast.js';
+import { SimulatedPrograms } from './programs.js';
 import { drawSetup, HOST_FILE, listVolumeNames, type StackSetup } from './stack.js';
 
 const POLL: Millis = 500;
@@ -16,20 +16,20 @@ const POLL: Millis = 500;
 const QUIET: Millis = 7_000;
 const ignore = (): void => undefined;
 
-export class Site {
+export class DisruptionSite {
   readonly around: Surroundings;
   readonly setup: StackSetup;
   readonly cluster: Cluster;
   readonly calls: NodeCalls;
   readonly faults: Faults;
-  readonly programs: Programs;
-  readonly clients: Clients;
-  readonly forecast = new Forecast();
+  readonly programs: SimulatedPrograms;
+  readonly clients: SimulatedClients;
+  readonly forecast = new ActionForecast();
 
   constructor(run: Run) {
     const around = (this.around = run.around);
     this.setup = drawSetup(around.dice);
-    this.programs = new Programs(around.clock, this.setup.services);
+    this.programs = new SimulatedPrograms(around.clock, this.setup.services);
     const check = (): void => run.judge(() => this.clients.check());
     this.cluster = new Cluster(
       around,
@@ -47,7 +47,7 @@ export class Site {
     );
     this.calls = new NodeCalls(this.cluster, around, { noteRestored: ignore, noteRemoved: ignore });
     this.faults = new Faults(this.cluster, around);
-    this.clients = new Clients(this.cluster.hosts, this.setup.services, this.programs, this.forecast);
+    this.clients = new SimulatedClients(this.cluster.hosts, this.setup.services, this.programs, this.forecast);
     for (const host of this.cluster.hosts) {
       host.bootId = 'first';
       host.disk.folders = new Folders();

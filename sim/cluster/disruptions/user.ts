@@ -4,13 +4,13 @@ import type { Millis } from '../../../lib/clock.js';
 import { Terminal, type Input, type Result } from '../data/terminal.js';
 import type { Host } from '../host/host.js';
 import { rebootHosts } from './reboot.js';
-import type { Site } from './site.js';
+import type { DisruptionSite } from './site.js';
 import { renderFile, STACK } from './stack.js';
 
 const PATIENCE: Millis = 180_000;
 export const DEPLOY = `stack deploy -c compose.yaml --resolve-image never ${STACK}`;
 
-export class User {
+export class SimulatedUser {
   /** The commands that have succeeded. */
   readonly counts: Record<string, number> = {};
   readonly terminal: Terminal;
@@ -18,9 +18,9 @@ export class User {
   readonly releases = new Map<string, number>();
   /** The project's folder. */
   cwd = '';
-  readonly #site: Site;
+  readonly #site: DisruptionSite;
 
-  constructor(site: Site) {
+  constructor(site: DisruptionSite) {
     this.#site = site;
     this.terminal = new Terminal(site.cluster, site.around);
   }

@@ -12,9 +12,9 @@ import { deriveKeysAtOnce } from '../data/real-time.js';
 import type { Run } from '../run.js';
 import { ACTIONS, finishAction, loseHost } from './actions.js';
 import { createProjectFolder } from './project.js';
-import { Site } from './site.js';
+import { DisruptionSite } from './site.js';
 import { TARGET } from './stack.js';
-import { DEPLOY, User } from './user.js';
+import { DEPLOY, SimulatedUser } from './user.js';
 
 /** Clients also look whenever a container starts or ends, and whenever a node gets records. */
 const TICK: Millis = 250;
@@ -23,13 +23,13 @@ const SECONDS_PER_ACTION = 30;
 
 export class DisruptionWorld {
   readonly #run: Run;
-  readonly #site: Site;
-  readonly #user: User;
+  readonly #site: DisruptionSite;
+  readonly #user: SimulatedUser;
 
   constructor(run: Run) {
     this.#run = run;
-    this.#site = new Site(run);
-    this.#user = new User(this.#site);
+    this.#site = new DisruptionSite(run);
+    this.#user = new SimulatedUser(this.#site);
   }
 
   get counts(): Record<string, number> {
