@@ -6,10 +6,10 @@ import { waitingFor } from './waiting.js';
 
 export type PollEnd = 'done' | 'late' | 'interrupted';
 
-export interface Look {
+export interface Look<Line = ProgressLine> {
   done: boolean;
   /** Lines that show the progress. */
-  lines: readonly ProgressLine[];
+  lines: readonly Line[];
 }
 
 /**

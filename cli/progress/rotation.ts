@@ -7,7 +7,7 @@ import type { Look } from './poll.js';
 const NAMED_MAX = 10;
 
 /** `done`: every node that is up trusts only the new root. */
-export function rotationLook(cluster: Cluster, nodes: readonly Node[]): Look {
+export function rotationLook(cluster: Cluster, nodes: readonly Node[]): Look<string> {
   const { digest, uncertified, trustful } = rotationProgress(cluster, nodes);
   const isUnderWay = cluster.root_ca.rotation !== null;
   const left = isUnderWay ? uncertified : trustful;

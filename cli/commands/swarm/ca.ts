@@ -93,7 +93,7 @@ async function converge(app: App, flags: WaitFlags): Promise<ExitCode> {
   return exitCodes.done;
 }
 
-async function look(app: App): Promise<Look> {
+async function look(app: App): Promise<Look<string>> {
   const { nodes } = await app.cluster.listNodes({});
   return rotationLook(await app.cluster.getCluster({}), nodes);
 }
