@@ -101,7 +101,7 @@ test('defaults: the update orders and members of 0.21 restart no task of 33a02e3
   const [chapter, write] = [chapters(t), folder(t)];
   const idle = { image: LOCAL_IMAGE, init: true, command: 'sleep 1d' };
   const deploy = async (RELEASE: number): Promise<string> => {
-    const healthcheck = { test: 'nc -z localhost 80', interval: '1s' };
+    const healthcheck = { test: 'wget -qO- http://127.0.0.1/etc/hostname', interval: '1s' };
     const services = {
       api: { ...idle, command: 'httpd -f', environment: { RELEASE }, healthcheck },
       front: { ...idle, environment: { API: 'http://api' }, volumes: ['/etc/hostname:/etc/host:ro'] },
