@@ -4,7 +4,7 @@
  * Its statistics cannot tell these: a held request enters its backend twice, and a failure may count on either pass or
  * on both. The tables are never cleared, so no request falls between a reading and a clearing.
  */
-import type { Disrupted } from '../../model/route/calls.js';
+import type { DisruptionCounts } from '../../model/route/calls.js';
 import { section } from './syntax.js';
 
 /** Both are by the names of backends. */
@@ -39,12 +39,12 @@ export const TRACK_UNANSWERED = [
 ];
 
 /** By the names of backends. */
-export type BackendOutcomes = ReadonlyMap<string, Required<Disrupted>>;
+export type BackendOutcomes = ReadonlyMap<string, Required<DisruptionCounts>>;
 
 /** Reads the answers to SHOW_OUTCOMES. Returns undefined if the worker has no such tables. */
 export function readOutcomes(text: string): BackendOutcomes | undefined {
   if (!text.includes(`# table: ${TOTALS},`)) return undefined;
-  const outcomes = new Map<string, Required<Disrupted>>();
+  const outcomes = new Map<string, Required<DisruptionCounts>>();
   for (const [, key = '', fields = ''] of text.matchAll(/ key=(\S+) (.*)/g)) {
     const read = (name: string): number => Number(new RegExp(`\\b${name}=(\\d+)`).exec(fields)?.[1] ?? 0);
     const backend = key.replace(ANSWERED, '');

@@ -1,6 +1,6 @@
 /** Sums up the figures of all workers for each service, and for its canaries. */
 import type { Millis } from '../../lib/clock.js';
-import type { RequestTotals, Disrupted } from '../../model/route/calls.js';
+import type { RequestTotals, DisruptionCounts } from '../../model/route/calls.js';
 import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import type { Row } from './answers.js';
 import type { BackendOutcomes } from './outcomes.js';
@@ -24,7 +24,7 @@ interface Sums {
 }
 const nothing = (): Sums => ({ requests: 0, errors: 0, answers: 0, waited: 0 });
 
-const UNDISTURBED: Required<Disrupted> = { held: 0, lost: 0, waiting: 0 };
+const UNDISTURBED: Required<DisruptionCounts> = { held: 0, lost: 0, waiting: 0 };
 
 export class RequestCounts {
   readonly #records: Pick<ProxyRecords, 'services' | 'targets'>;
@@ -36,7 +36,7 @@ export class RequestCounts {
   #canaries = new Map<string, string>();
   #since: Millis;
   /** By service. No period ends these. */
-  readonly #disrupted = new Map<string, Required<Disrupted>>();
+  readonly #disrupted = new Map<string, Required<DisruptionCounts>>();
 
   constructor(records: Pick<ProxyRecords, 'services' | 'targets'>, now: Millis) {
     this.#records = records;
@@ -75,7 +75,7 @@ export class RequestCounts {
     }
   }
 
-  #addDisrupted(backend: string, more: Required<Disrupted>): void {
+  #addDisrupted(backend: string, more: Required<DisruptionCounts>): void {
     const { serviceId } = backendOf(backend);
     const { held, lost, waiting } = this.#disrupted.get(serviceId) ?? UNDISTURBED;
     this.#disrupted.set(serviceId, {
@@ -118,7 +118,7 @@ export class RequestCounts {
 }
 
 /** The errors of a backend that none of its servers has sent are the proxy's own. A held request may fail twice. */
-function estimateOutcome({ backend, server, answers, errors }: Row): [string, Required<Disrupted>] {
+function estimateOutcome({ backend, server, answers, errors }: Row): [string, Required<DisruptionCounts>] {
   const held = server === WAITING_ROOM ? answers - errors : 0;
   return [backend, { held, lost: server === undefined ? errors : -errors, waiting: 0 }];
 }

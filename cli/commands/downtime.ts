@@ -1,4 +1,4 @@
-import { describeDowntime, toDowntimeFields } from '../../model/disruption/words.js';
+import { describeDowntime, encodeDowntimes } from '../../model/disruption/words.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { App } from '../app.js';
 import { asLines } from '../render/visible.js';
@@ -8,6 +8,6 @@ export function announceDowntimes(
   { io, result }: Pick<App, 'io' | 'result'>,
   downtimes: readonly ServiceDowntime[],
 ): void {
-  result.add(toDowntimeFields(downtimes));
+  result.add(encodeDowntimes(downtimes));
   if (downtimes.length > 0) io.err(asLines(downtimes.map(describeDowntime)));
 }

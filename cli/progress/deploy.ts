@@ -1,4 +1,4 @@
-import { toDowntimeFields } from '../../model/disruption/words.js';
+import { encodeDowntimes } from '../../model/disruption/words.js';
 import type { Progress, Report } from '../../stackfiles/deploy/context.js';
 import { linesOf, type Line } from '../../stackfiles/deploy/progress-lines.js';
 import type { App } from '../app.js';
@@ -7,7 +7,7 @@ import type { App } from '../app.js';
 export function printProgress({ io, result }: App, { isBrief = false } = {}): Report {
   return (progress) => {
     if (progress.type === 'orphans') result.add({ orphans: progress.services });
-    if (progress.type === 'checked') result.add(toDowntimeFields(progress.downtimes));
+    if (progress.type === 'checked') result.add(encodeDowntimes(progress.downtimes));
     for (const { kind, text } of isBrief ? briefLinesOf(progress) : linesOf(progress)) {
       if (kind === 'warning') result.addWarnings([text]);
       if (kind === 'step') io.out(`${text}\n`);

@@ -6,7 +6,7 @@ import { waitingFor } from './waiting.js';
 
 export type PollEnd = 'done' | 'late' | 'interrupted';
 
-export interface Look<Line = ProgressLine> {
+export interface PollResult<Line = ProgressLine> {
   done: boolean;
   /** Lines that show the progress. */
   lines: readonly Line[];
@@ -19,7 +19,7 @@ export interface Look<Line = ProgressLine> {
 export async function poll(
   app: App,
   display: Display,
-  look: () => Promise<Look>,
+  look: () => Promise<PollResult>,
   { deadline = Infinity, pause = 500 }: { deadline?: Millis; pause?: Millis } = {},
 ): Promise<PollEnd> {
   const { clock } = app.io;
@@ -42,7 +42,7 @@ export async function poll(
   }
 }
 
-async function lookOnce(look: () => Promise<Look>): Promise<Look> {
+async function lookOnce(look: () => Promise<PollResult>): Promise<PollResult> {
   try {
     return await look();
   } catch (error) {

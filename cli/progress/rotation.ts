@@ -1,13 +1,13 @@
 /** Shows the progress of a rotation of the root to the user. Pure. */
 import { rotationProgress } from '../../model/node/root-rotation.js';
 import type { Cluster, Node } from '../../proto/types.js';
-import type { Look } from './poll.js';
+import type { PollResult } from './poll.js';
 
 /** How many nodes are named. A large cluster has hundreds at the beginning. */
 const NAMED_MAX = 10;
 
 /** `done`: every node that is up trusts only the new root. */
-export function rotationLook(cluster: Cluster, nodes: readonly Node[]): Look<string> {
+export function rotationLook(cluster: Cluster, nodes: readonly Node[]): PollResult<string> {
   const { digest, uncertified, trustful } = rotationProgress(cluster, nodes);
   const isUnderWay = cluster.root_ca.rotation !== null;
   const left = isUnderWay ? uncertified : trustful;

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '../../lib/assert.js';
-import type { Disrupted, RequestTotals } from '../../model/route/calls.js';
+import type { DisruptionCounts, RequestTotals } from '../../model/route/calls.js';
 import { PROXY_IMAGE } from '../../model/route/settings.js';
 import { parseRoute } from '../../model/route/syntax.js';
 import type { NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
@@ -140,7 +140,7 @@ export class ProxyStage {
     return all.filter(({ service_id: id }) => id === service);
   }
 
-  async countDisrupted(serviceId: string): Promise<Disrupted> {
+  async countDisrupted(serviceId: string): Promise<DisruptionCounts> {
     return must((await this.stage.node('h1').ask<RequestTotals>({ do: 'latest', serviceId })).disrupted, 'its counts');
   }
 

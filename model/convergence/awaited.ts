@@ -22,7 +22,7 @@ export function awaitedBy(seen: Observed, service: Service): string {
   if (stopping) return `waiting for an old task${where(stopping)} to stop`;
   const present = wanted.filter((task) => isUpToDate(task, service, seen.nodes));
   const coming = present.find(({ status }) => status.state !== 'running');
-  if (coming) return `waiting for a task${where(coming)} ${nextStepOf(coming)}`;
+  if (coming) return `waiting for a task${where(coming)} ${describeNextStep(coming)}`;
   if (isJob(service.spec) && present[0]) return `waiting for a task${where(present[0])} to complete`;
   const unconfirmed = present.find(({ status }) => status.unconfirmed);
   if (unconfirmed) return `waiting for further health checks of a task${where(unconfirmed)}`;
@@ -30,7 +30,7 @@ export function awaitedBy(seen: Observed, service: Service): string {
   return `waiting for the leader to ${service.stopped ? 'stop' : 'create or replace'} tasks`;
 }
 
-function nextStepOf({ status: { state, awaits_port }, desired_state, start_after, spec }: Task): string {
+function describeNextStep({ status: { state, awaits_port }, desired_state, start_after, spec }: Task): string {
   if (state === 'new') return 'to get its addresses';
   if (state === 'pending') return 'to get a node';
   if (state === 'starting' && awaits_port) return 'to open its routed port';

@@ -87,7 +87,7 @@ export function describeDowntime(downtime: ServiceDowntime): string {
 }
 
 /** Returns the field for the JSON of a plan or a result. Without downtime, there is none. */
-export function toDowntimeFields(downtimes: readonly ServiceDowntime[]): { downtimes?: object[] } {
+export function encodeDowntimes(downtimes: readonly ServiceDowntime[]): { downtimes?: object[] } {
   const entries = downtimes.map((downtime) => {
     const { service, action, kind, reason, subject } = downtime;
     return { service, action, kind, reason, subject, message: describeDowntime(downtime) };

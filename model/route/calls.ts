@@ -3,10 +3,10 @@ import type { Tally } from '../usage/requests.js';
 
 export interface RequestTotals extends Pick<Tally, 'requests' | 'errors'> {
   /** Since swarmd started. Nodes before 0.17.0 leave it out. */
-  disrupted?: Disrupted;
+  disrupted?: DisruptionCounts;
 }
 /** As in the message Disruption. */
-export interface Disrupted {
+export interface DisruptionCounts {
   held: number;
   lost: number;
   /** Nodes before 0.21.0 leave it out. */

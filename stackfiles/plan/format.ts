@@ -3,7 +3,7 @@
  * them.
  */
 import { maskedDifferences } from '../../model/access/passwords.js';
-import { describeDowntime, toDowntimeFields } from '../../model/disruption/words.js';
+import { describeDowntime, encodeDowntimes } from '../../model/disruption/words.js';
 import type { ServiceDowntime } from '../../proto/gen/swarm/v1/ServiceDowntime.js';
 import type { ServiceDiff } from './compare.js';
 import { describeDifference, type Difference } from '../../model/words/differences.js';
@@ -121,7 +121,7 @@ export function planJson({ stack, restores, operations, orphans }: Plan, outlook
       return { action, kind, name, id, changes, ...extras(operation, services) };
     }),
     ...(orphans && { orphans }),
-    ...toDowntimeFields(downtimes),
+    ...encodeDowntimes(downtimes),
     warnings,
   };
 }

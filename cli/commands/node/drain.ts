@@ -11,7 +11,7 @@ import { drainLines, leftOn } from '../../../model/convergence/drain.js';
 import { drainAdvice } from '../../../model/convergence/drain-obstacles.js';
 import { DrainWatch } from '../../../model/convergence/drain-watch.js';
 import { taskName } from '../../../model/task/name.js';
-import { poll, type Look } from '../../progress/poll.js';
+import { poll, type PollResult } from '../../progress/poll.js';
 import { tasksOf } from '../tasks-of.js';
 import { chooseDisplay } from '../await-services.js';
 import { listTasks, nodeNames } from '../shared.js';
@@ -87,7 +87,7 @@ export async function awaitDrain(app: App, { ref, id, time, before }: Drain): Pr
   let left = before;
   const grace = stopTimeOf(left);
   const deadline = Number.isNaN(rest) ? Infinity : clock.monotonic() + Math.max(0, rest) + grace + STOP_MS;
-  const look = async (): Promise<Look> => {
+  const look = async (): Promise<PollResult> => {
     const node = await app.cluster.getNode({ ref: id });
     left = await tasksLeftOn(app, id);
     if (node.spec.availability !== 'drain')

@@ -6,7 +6,7 @@ import type { StackOperation } from '../../../proto/types.js';
 import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { renderOperation } from '../../progress/operation.js';
-import { poll, type Look } from '../../progress/poll.js';
+import { poll, type PollResult } from '../../progress/poll.js';
 import { chooseDisplay } from '../await-services.js';
 import { operationError, operationFields, type FollowFlags } from '../volume/follow.js';
 
@@ -14,7 +14,7 @@ import { operationError, operationFields, type FollowFlags } from '../volume/fol
 export async function followOperation(app: App, stack: string, id: string, flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
   const seen: { result?: StackOperation | undefined } = {};
-  const look = async (): Promise<Look> => {
+  const look = async (): Promise<PollResult> => {
     const record = (await app.cluster.listStackBackups({})).stacks.find((each) => each.id === stack);
     seen.result = record?.history.find((each) => each.id === id);
     if (seen.result) return { done: true, lines: [] };

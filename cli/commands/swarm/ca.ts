@@ -6,7 +6,7 @@ import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { collect } from '../../flags/define.js';
 import { EXTERNAL_CA, parseExternalCa } from '../../flags/external-ca.js';
 import { parseDuration } from '../../flags/units.js';
-import { poll, type Look } from '../../progress/poll.js';
+import { poll, type PollResult } from '../../progress/poll.js';
 import { rotationLook } from '../../progress/rotation.js';
 import { chooseDisplay, type WaitFlags } from '../await-services.js';
 import type { AddCommand } from '../shared.js';
@@ -93,7 +93,7 @@ async function converge(app: App, flags: WaitFlags): Promise<ExitCode> {
   return exitCodes.done;
 }
 
-async function look(app: App): Promise<Look<string>> {
+async function look(app: App): Promise<PollResult<string>> {
   const { nodes } = await app.cluster.listNodes({});
   return rotationLook(await app.cluster.getCluster({}), nodes);
 }

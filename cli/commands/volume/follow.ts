@@ -11,7 +11,7 @@ import type { App } from '../../app.js';
 import { exitCodes, type ExitCode } from '../../exit-codes.js';
 import { addResultFormat } from '../../flags/scripting.js';
 import { renderOperation } from '../../progress/operation.js';
-import { poll, type Look } from '../../progress/poll.js';
+import { poll, type PollResult } from '../../progress/poll.js';
 import { operationDoing, operationEnding } from '../../../model/volume/operation-words.js';
 import { chooseDisplay } from '../await-services.js';
 
@@ -54,7 +54,7 @@ export const operationError = ({ state }: VolumeOperation | StackOperation, why:
 export async function follow(app: App, started: readonly Started[], flags: FollowFlags): Promise<ExitCode> {
   const { io } = app;
   const followed = started.map(({ volume, ref }) => new Followed(volume, ref));
-  const look = async (): Promise<Look> => {
+  const look = async (): Promise<PollResult> => {
     for (const one of followed) await one.refresh(app);
     const running = followed.filter(({ isRunning }) => isRunning);
     const lines = running.flatMap(({ ref, operation }) =>

@@ -77,7 +77,7 @@ export class BackupApi {
       callNode,
     } = this.#options;
     const volume = recordOf(view, request.ref);
-    const { id: node_id } = placeOf(view, volume, request);
+    const { id: node_id } = chooseRestoreNode(view, volume, request);
     const choice = await this.#choice(volume, requestedBackup(view, volume, request), node_id, signal);
     const restore = { kind: request.test ? 'test' : 'restore', automatic: false, node_id, backup: choice } as const;
     const { backup, log } = await withPool({ view, callNode, clock, signal }, `search ${request.ref}`, (pooled) =>
@@ -98,7 +98,7 @@ export class BackupApi {
     const { ref, test, replace, alone } = request;
     const known = recordOf(store.view, ref);
     // Refusals come before the question whether to replace data, and before the slow look at the target.
-    const node = placeOf(store.view, known, request);
+    const node = chooseRestoreNode(store.view, known, request);
     const backup = await this.#choice(known, requestedBackup(store.view, known, request), node.id, signal);
     const kind = test ? 'test' : 'restore';
     // The restore would fail in the same way, but only after the question.
@@ -113,7 +113,7 @@ export class BackupApi {
       );
     return this.#write((view) => {
       const volume = recordOf(view, ref);
-      const { id: node_id } = placeOf(view, volume, request);
+      const { id: node_id } = chooseRestoreNode(view, volume, request);
       if (needsConsent(view, volume, request))
         throw swarmError('RESTORE_REPLACES', { name: volume.name, node: shownNode(view, volume.node_id) });
       return withOperation({ view, now: clock.now() }, volume, kind, {
@@ -296,7 +296,7 @@ function requestedBackup(
 }
 
 /** Returns the node for the restore. Throws VOLUME_BUSY, RESTORE_LONE_MEMBER and RESTORE_IMPOSSIBLE. */
-function placeOf(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
+function chooseRestoreNode(view: StoreView, volume: Volume, { node: ref, test, alone }: RestoreVolumeRequest): Node {
   checkAdmits(view, volume, test ? 'test' : 'restore');
   if (!test && !alone) checkLoneRestore(view, volume, { isAutomatic: false });
   if (volume.has_driver && !test)

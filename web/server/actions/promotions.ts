@@ -9,7 +9,7 @@ import type { Change } from '../../protocol/actions.js';
 import type { Context } from '../context.js';
 import { name } from '../row.js';
 import { change, planOf, swarm, type Kinds, type Prepared } from './kind.js';
-import { differencesOf, effectsOn, forecastFor } from './service-plan.js';
+import { differencesOf, effectsOn, forecastSpecs } from './service-plan.js';
 import { getService } from './services.js';
 
 export const promotionKinds: Kinds<'promote' | 'promote-stack'> = {
@@ -41,7 +41,7 @@ async function promotion(
   const waiting = services.filter(awaitsPromotion);
   if (waiting.length === 0) throw swarmError('NO_CANARIES', { what: `${kind} ${subject}` });
   const specs = waiting.map(({ spec }) => spec);
-  const forecast = await forecastFor(context, specs);
+  const forecast = await forecastSpecs(context, specs);
   const changeOf = async ({ spec, previous_spec: stable }: Service): Promise<Change> =>
     change('update', 'service', spec.name, {
       differences: stable ? await differencesOf(context, stable, spec) : [],

@@ -18,7 +18,7 @@ import { TASKS_NAMED_MAX } from './stack-plan.js';
 /** The scheduler places each task of a forecast, and a digit too many in a field must not keep a manager busy. */
 const FORECAST_TASKS_MAX = 10_000;
 
-export const forecastFor = (context: Context, specs: ServiceSpec[], is_rollback = false): Promise<Forecast> =>
+export const forecastSpecs = (context: Context, specs: ServiceSpec[], is_rollback = false): Promise<Forecast> =>
   forecastOf({ specs, remove_services: [], networks: [], is_rollback }, context);
 
 export function effectsOn({ name }: ServiceSpec, forecast: Forecast): Effect[] {
@@ -51,7 +51,7 @@ export async function servicePlanOf(context: Context, update: Update): Promise<P
   const { command, service, spec, why = '', notes = [], warnings = [] } = update;
   const isTooLarge = (spec.mode.replicated?.replicas ?? 0) > FORECAST_TASKS_MAX;
   const [forecast, differences] = await Promise.all([
-    isTooLarge ? NO_EFFECT : forecastFor(context, [spec], update.isRollback),
+    isTooLarge ? NO_EFFECT : forecastSpecs(context, [spec], update.isRollback),
     differencesOf(context, service.spec, spec),
   ]);
   const found = await warningsAbout({ services: [{ spec, before: service.spec }], forecast }, context);
