@@ -1,5 +1,5 @@
 /** The same as in package.json. A test compares them. */
-export const VERSION = '0.21.0';
+export const VERSION = '0.22.0';
 
 /** In the bundle, this is the commit that it was built from: see scripts/bundle.ts. */
 declare const COMMIT: string | undefined;
@@ -16,4 +16,4 @@ export const BUILD = buildOf(typeof COMMIT === 'string' ? COMMIT : '');
  * The highest level in model/features/table.ts that this version can use. Nodes and callers report it. Versions that
  * report none have level 0.
  */
-export const FEATURE_LEVEL = 20;
+export const FEATURE_LEVEL = 21;

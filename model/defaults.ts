@@ -6,9 +6,9 @@ import { swarmError } from '../lib/errors.js';
 import type { Cluster } from '../proto/types.js';
 
 /** The values of the setting, oldest first. Each includes those before it. */
-export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19', '0.21'] as const;
+export const DEFAULTS_VERSIONS = ['0.16', '0.17', '0.18', '0.19', '0.21', '0.22'] as const;
 type Version = (typeof DEFAULTS_VERSIONS)[number];
-export const LATEST_DEFAULTS: Version = '0.21';
+export const LATEST_DEFAULTS: Version = '0.22';
 
 /** Each default, with the version that brings it. */
 const SINCE = {
@@ -21,6 +21,7 @@ const SINCE = {
   older_data_refused: '0.19',
   called_start_first: '0.21',
   slots_are_members: '0.21',
+  shell_conflicts_refused: '0.22',
 } satisfies Record<string, Version>;
 
 export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];
