@@ -5,6 +5,7 @@ import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import { setKeyCommand } from '../lib/wireguard.js';
 import type { Finding, HostView, NodeFacts } from './check-types.js';
+import { ADVISED_NODES } from './nodejs-version.js';
 import { isOurRuntime } from './runtime-file.js';
 import { checkSelinux } from './selinux.js';
 
@@ -57,10 +58,6 @@ export async function checkHost(view: HostView, stateDir: string): Promise<Findi
  * is no such difference.
  */
 const WITHOUT_FIXES = [20, 21, 23, 25];
-/** The releases that docs/guides/install.md recommends. */
-export const ADVISED_NODES = '24 or 26';
-/** The oldest version that package.json allows. */
-export const OLDEST_NODE = [20, 19] as const;
 
 export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Finding {
   const subject = 'node.js';
@@ -68,10 +65,7 @@ export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Findi
   const fix = isOurRuntime(path)
     ? `name an archive of Node.js ${ADVISED_NODES} in $SWARM_NODEJS when you upgrade swarm-ts`
     : `install Node.js ${ADVISED_NODES} for the whole system, then install swarm-ts again`;
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  const [oldest, least] = OLDEST_NODE;
-  if (major < oldest || (major === oldest && minor < least))
-    return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODE.join('.')} is needed`, fix };
+  const major = parseInt(version);
   if (!WITHOUT_FIXES.includes(major)) return { subject, level: 'good', found };
   // Distributions maintain their release after the project has stopped, as Debian 13 does with 20.
   if (hasSharedOpenssl && path.startsWith('/usr/bin/'))

@@ -26,9 +26,9 @@ interface Entry extends Pick<Program, 'name' | 'saveAt'> {
   /** Its main file in the bundle. */
   main: string;
 }
-const COMMAND: Entry = { name: 'swarm', source: 'dist/cli/main.js', main: 'cli/main.js', saveAt: 'exit' };
+const COMMAND: Entry = { name: 'swarm', source: 'dist/cli/start.js', main: 'cli/main.js', saveAt: 'exit' };
 const SERVERS: readonly Entry[] = [
-  { name: 'swarmd', source: 'dist/node/main.js', main: 'node/main.js', saveAt: 'load' },
+  { name: 'swarmd', source: 'dist/node/start.js', main: 'node/main.js', saveAt: 'load' },
   { name: 'trial', source: 'dist/node/trial.js', main: 'node/trial.js', saveAt: 'load' },
   { name: 'pattern', source: 'dist/node/pattern-thread.js', main: 'node/pattern-thread.js', saveAt: 'load' },
   { name: 'reader', source: 'dist/web/server/deploy/main.js', main: 'server/deploy/main.js', saveAt: 'load' },
@@ -107,10 +107,15 @@ async function writePrograms(entries: readonly Entry[], plugins?: Plugin[]): Pro
 async function writeMainFile({ name, source, main, saveAt }: Entry, { outputs }: Metafile): Promise<void> {
   const chunk = Object.keys(outputs).find((path) => outputs[path]?.entryPoint === source);
   const program: Program = { name, saveAt, bundle: relative(dirname(main), '.'), chunk: basename(must(chunk, source)) };
-  const shebang = /^#!.*/.exec(readFileSync(join(ROOT, source), 'utf8'))?.[0] ?? '';
+  const unbundled = join(ROOT, dirname(source), basename(main));
+  const shebang = /^#!.*/.exec(readFileSync(unbundled, 'utf8'))?.[0] ?? '';
+  const contents = `${shebang}
+import { acceptNodejs } from './dist/host/nodejs-version.js';
+if (acceptNodejs(PROGRAM.name)) require('./dist/host/loader/main.js');`;
   await build({
     ...ONE_FILE,
-    stdin: { contents: `${shebang}\nimport './dist/host/loader/main.js';`, resolveDir: ROOT },
+    target: 'es2018', // an old Node.js must parse the whole file to print its refusal
+    stdin: { contents, resolveDir: ROOT },
     outfile: join(OUT, main),
     define: { PROGRAM: JSON.stringify(program) },
   });

@@ -4,9 +4,9 @@
  */
 import { swarmError } from '../../lib/errors.js';
 import { shown } from '../../proto/check.js';
-import { line, refusal, word } from './line.js';
-import { WIREGUARD } from './names-of-devices.js';
-import { chainRules, isSetName, SETS, TABLE } from './table.js';
+import { line, refusal, word } from '../../host/network/line.js';
+import { WIREGUARD } from '../../host/network/names-of-devices.js';
+import { chainRules, isSetName, SETS, TABLE } from '../../host/network/table.js';
 
 export interface EntryChange {
   key: string;

@@ -13,9 +13,9 @@ import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { Engine, EngineInfo, EngineNetwork, EngineNetworkConfig } from '../engine/engine.js';
 import type { Faults } from '../faults.js';
 import { output, type Commands } from './commands.js';
-import { line } from './line.js';
+import { line } from '../../host/network/line.js';
 import { MtuErrors } from './mtu-errors.js';
-import { engineNameOf, vniOf } from './names-of-devices.js';
+import { engineNameOf, vniOf } from '../../host/network/names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import {
   planDevices,

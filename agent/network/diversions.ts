@@ -7,8 +7,8 @@ import { formatAddress, sizeOf, subnetOf, type Family } from '../../lib/ip.js';
 import type { Fault } from '../../model/node/faults.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import { output, type Commands } from './commands.js';
-import { line } from './line.js';
-import { isOwnDevice } from './names-of-devices.js';
+import { line } from '../../host/network/line.js';
+import { isOwnDevice } from '../../host/network/names-of-devices.js';
 import { answerOf } from './readback.js';
 
 interface ChosenRoute {

@@ -3,12 +3,12 @@ import { isEncrypted, tunnelEndOf } from '../../model/network/encryption.js';
 import { facts, namesOf } from '../../model/network/facts.js';
 import type { Engine, EngineNetwork, NetworkContainer } from '../engine/engine.js';
 import { addressPart, canonicalAddress, canonicalSubnet } from '../../lib/ip.js';
-import { bridgeOf, BRIDGE_OPTION, tunneledOf, vniOf, vxlanOf } from './names-of-devices.js';
+import { bridgeOf, BRIDGE_OPTION, tunneledOf, vniOf, vxlanOf } from '../../host/network/names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { entry, type Part } from './program.js';
 import type { Device } from './readback.js';
 import type { Records } from './records.js';
-import { backendsOf } from './table.js';
+import { backendsOf } from '../../host/network/table.js';
 import type { TunnelState } from './wireguard.js';
 
 export interface InForce {

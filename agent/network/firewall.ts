@@ -9,10 +9,10 @@
  */
 import { attempt, output, outputIfAny, type Commands } from './commands.js';
 import { FALLBACK_TABLE } from './dns/fallback.js';
-import { NAME_SERVER_PORT, REDIRECTED_QUERY } from './dns/rules.js';
-import { WIREGUARD } from './names-of-devices.js';
+import { NAME_SERVER_PORT, REDIRECTED_QUERY } from '../../host/network/dns-rules.js';
+import { WIREGUARD } from '../../host/network/names-of-devices.js';
 import { answerOf } from './readback.js';
-import { NFT_LIST, TABLE } from './table.js';
+import { NFT_LIST, TABLE } from '../../host/network/table.js';
 
 const COMMENT = 'swarm-ts';
 /** The chain for users' rules about forwarded packets. If the engine has not created it, FORWARD decides. */

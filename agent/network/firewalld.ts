@@ -5,7 +5,7 @@
 import type { FaultKind } from '../faults.js';
 import { output, type Commands } from './commands.js';
 import { BRIDGES } from './firewall.js';
-import { isOwnDevice, WIREGUARD } from './names-of-devices.js';
+import { isOwnDevice, WIREGUARD } from '../../host/network/names-of-devices.js';
 import type { Device } from './readback.js';
 
 export const FIREWALLD_TABLE = 'firewalld';

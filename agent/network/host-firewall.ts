@@ -15,10 +15,10 @@ import {
   type Chain,
 } from './firewall.js';
 import { FIREWALLD_TABLE, keepTrusted, namesToTrust, readZones, refusalToTrust } from './firewalld.js';
-import { bridgeOf, WIREGUARD } from './names-of-devices.js';
+import { bridgeOf, WIREGUARD } from '../../host/network/names-of-devices.js';
 import type { Device } from './readback.js';
 import type { Records } from './records.js';
-import { NFT_LIST } from './table.js';
+import { NFT_LIST } from '../../host/network/table.js';
 
 const REFUSES: FaultKind = {
   code: 'firewall_refused',

@@ -10,7 +10,7 @@ import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
 import { pause } from '../pause.js';
 import { output, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
-import { isOwnDevice } from './names-of-devices.js';
+import { isOwnDevice } from '../../host/network/names-of-devices.js';
 import { isDefaultRoute, type RouteAnswer } from './plan-devices.js';
 import { answerOf } from './readback.js';
 

@@ -7,11 +7,11 @@ import type { Log } from '../../lib/log.js';
 import { shown } from '../../proto/check.js';
 import { changesBetween, toBatches, type Batches, type EntryChange } from './batches.js';
 import { output, type Commands } from './commands.js';
-import { bridgeOf, isOwnDevice, isVxlan, vniOf } from './names-of-devices.js';
+import { bridgeOf, isOwnDevice, isVxlan, vniOf } from '../../host/network/names-of-devices.js';
 import type { Part } from './program.js';
 import { addressEntries, forwardEntries, neighbourEntries, readTable, type Device } from './readback.js';
-import { RESETS_REMOVAL } from './resets/table.js';
-import { NFT_LIST, TABLE, tableText } from './table.js';
+import { RESETS_REMOVAL } from '../../host/network/resets-table.js';
+import { NFT_LIST, TABLE, tableText } from '../../host/network/table.js';
 
 export interface KernelRead {
   entries: Part;

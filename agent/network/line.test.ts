@@ -5,7 +5,7 @@ import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js'
 import { silentLog } from '../../lib/log.js';
 import { changesBetween, toBatches } from './batches.js';
 import { Claims } from './claims.js';
-import { line } from './line.js';
+import { line } from '../../host/network/line.js';
 import { planDevices } from './plan-devices.js';
 import { partOf } from './program.js';
 import { RecordFilter } from './record-filter.js';

@@ -1,7 +1,7 @@
 /** Finds programs of this host that listen on given ports. */
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import { output, type Commands } from './commands.js';
-import { isLocalResolver } from './dns/rules.js';
+import { isLocalResolver } from '../../host/network/dns-rules.js';
 
 /** `ports`: such as "tcp/8080". Throws COMMAND_FAILED. */
 export async function listenersOn(commands: Commands, ports: readonly string[]): Promise<PortListener[]> {

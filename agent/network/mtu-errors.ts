@@ -18,8 +18,8 @@ import type { Log } from '../../lib/log.js';
 import type { FaultKind, Faults } from '../faults.js';
 import { attempt, output, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
-import { line } from './line.js';
-import { bridgeOf, errorInletOf, errorPortOf, vniOf, vxlanOf } from './names-of-devices.js';
+import { line } from '../../host/network/line.js';
+import { bridgeOf, errorInletOf, errorPortOf, vniOf, vxlanOf } from '../../host/network/names-of-devices.js';
 import type { Route } from './plan-devices.js';
 import { type Device } from './readback.js';
 

@@ -11,10 +11,10 @@ import { isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { EngineNetwork } from '../engine/engine.js';
-import { bridgeOf } from './names-of-devices.js';
+import { bridgeOf } from '../../host/network/names-of-devices.js';
 import { entry, type Part } from './program.js';
 import type { Device } from './readback.js';
-import { clampChain } from './table.js';
+import { clampChain } from '../../host/network/table.js';
 
 /** Bytes that each adds to a packet, over IPv4 and over IPv6. Within the tunnel, VXLAN uses IPv6. */
 export const VXLAN_BYTES = { ipv4: 50, ipv6: 70 };

@@ -10,8 +10,8 @@ import { pause } from '../pause.js';
 import { outputIfAny, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
 import { mayHaveOurRules } from './firewall.js';
-import { isOwnDevice } from './names-of-devices.js';
-import { isOwnChain, TABLE } from './table.js';
+import { isOwnDevice } from '../../host/network/names-of-devices.js';
+import { isOwnChain, TABLE } from '../../host/network/table.js';
 
 /** `loss`: rules of ours may be gone, as after a firewall's reload. Published ports are dead until they are back. */
 type Meaning = 'loss' | 'change' | 'nothing';

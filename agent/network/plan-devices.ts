@@ -24,8 +24,16 @@ import {
   subnetOf,
   type Block,
 } from '../../lib/ip.js';
-import { line, refusal } from './line.js';
-import { bridgeOf, BRIDGE_OPTION, engineNameOf, tunneledOf, vniOf, vxlanOf, WIREGUARD } from './names-of-devices.js';
+import { line, refusal } from '../../host/network/line.js';
+import {
+  bridgeOf,
+  BRIDGE_OPTION,
+  engineNameOf,
+  tunneledOf,
+  vniOf,
+  vxlanOf,
+  WIREGUARD,
+} from '../../host/network/names-of-devices.js';
 import { answerOf, type Device } from './readback.js';
 import { carriedMtu, MTU_DEFAULT, MTU_LEAST_OF_IPV6, mtuOf, underlayOf, VXLAN_BYTES } from './mtu.js';
 

@@ -7,12 +7,12 @@ import { changesBetween, toBatches } from './batches.js';
 import { Claims } from './claims.js';
 import { factsInForce } from './facts.js';
 import { FakeTable } from '../testing/fake-table.js';
-import { bridgeOf, BRIDGE_OPTION, vxlanOf } from './names-of-devices.js';
+import { bridgeOf, BRIDGE_OPTION, vxlanOf } from '../../host/network/names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { partOf } from './program.js';
 import { readTable, type Device } from './readback.js';
 import { nothingDirty, Records, type Unit } from './records.js';
-import { tableText } from './table.js';
+import { tableText } from '../../host/network/table.js';
 import {
   changesOf,
   endpointRecord,

@@ -10,11 +10,11 @@ import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { PublishedPort } from '../../proto/gen/swarm/v1/PublishedPort.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
 import { addressPart, canonicalAddress, canonicalSubnet } from '../../lib/ip.js';
-import { fromChain, markOf } from './mark.js';
+import { fromChain, markOf } from '../../host/network/mark.js';
 import { endOf, hasBothTransports, tunnelEndOf, usesTunnel, wireguardPortOf } from '../../model/network/encryption.js';
-import { bridgeOf, tunneledOf, vxlanOf } from './names-of-devices.js';
+import { bridgeOf, tunneledOf, vxlanOf } from '../../host/network/names-of-devices.js';
 import { kindOf, type Records, type Unit } from './records.js';
-import { chainFor, type SetName } from './table.js';
+import { chainFor, type SetName } from '../../host/network/table.js';
 
 /** Entries by key. */
 export type Part = Map<string, string>;

@@ -1,9 +1,9 @@
 /** Reads devices, and entries with the keys of program.ts, from the JSON output of ip, bridge and nft. Pure. */
 import { messageOf, swarmError } from '../../lib/errors.js';
 import { canonicalAddress } from '../../lib/ip.js';
-import { isVxlan, vniOf, WIREGUARD } from './names-of-devices.js';
+import { isVxlan, vniOf, WIREGUARD } from '../../host/network/names-of-devices.js';
 import { entry, type Part } from './program.js';
-import { chainRules, endsDrawn, isOwnChain, isSetName, type SetName } from './table.js';
+import { chainRules, endsDrawn, isOwnChain, isSetName, type SetName } from '../../host/network/table.js';
 
 /** A network device of the host. */
 export interface Device {

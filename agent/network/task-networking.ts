@@ -5,7 +5,7 @@ import type { Task } from '../../proto/types.js';
 import { DEFAULT_NETWORKING, type TaskNetworking } from '../engine/config/networking.js';
 import { addressPart } from '../../lib/ip.js';
 import { divide } from './dns/upstreams.js';
-import { engineNameOf } from './names-of-devices.js';
+import { engineNameOf } from '../../host/network/names-of-devices.js';
 
 const PREDEFINED = new Set(['host', 'none', 'bridge']);
 

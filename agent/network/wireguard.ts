@@ -11,8 +11,8 @@ import { setKeyCommand } from '../../lib/wireguard.js';
 import { wireguardKey } from '../../proto/check.js';
 import { tunnelAddressOf } from '../../model/network/encryption.js';
 import { output, outputIfAny, runs, startDaemon, type Commands } from './commands.js';
-import { line } from './line.js';
-import { WIREGUARD } from './names-of-devices.js';
+import { line } from '../../host/network/line.js';
+import { WIREGUARD } from '../../host/network/names-of-devices.js';
 import { answerOf, type Device } from './readback.js';
 
 interface KeyPair {

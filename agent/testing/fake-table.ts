@@ -1,7 +1,7 @@
 /** The nftables table in memory, for tests. It reads text and prints JSON, and refuses what the real one refuses. */
 import { must } from '../../lib/assert.js';
 import { overlaps, subnetOf } from '../../lib/ip.js';
-import { endsDrawn, isSetName, SETS } from '../network/table.js';
+import { endsDrawn, isSetName, SETS } from '../../host/network/table.js';
 
 type Element = [key: string, value: string];
 

@@ -22,14 +22,14 @@ import type { Commands, Outcome } from '../network/commands.js';
 import { NameTable } from '../network/dns/names.js';
 import { Networks } from '../network/networks.js';
 import { FALLBACK_TABLE } from '../network/dns/fallback.js';
-import { BRIDGE_OPTION, ERROR_INLETS, WIREGUARD } from '../network/names-of-devices.js';
+import { BRIDGE_OPTION, ERROR_INLETS, WIREGUARD } from '../../host/network/names-of-devices.js';
 import { FakeFilters } from './fake-mtu-errors.js';
 import { FakeTable } from './fake-table.js';
 import { FakeTunnel } from './fake-tunnel.js';
 import type { PathHost } from '../network/paths/paths.js';
 import type { Device } from '../network/readback.js';
-import { RESETS_REMOVAL } from '../network/resets/table.js';
-import { trialText } from '../network/table.js';
+import { RESETS_REMOVAL } from '../../host/network/resets-table.js';
+import { trialText } from '../../host/network/table.js';
 import { nothingDirty, Records } from '../network/records.js';
 
 const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');

@@ -15,7 +15,8 @@ import { TestRoot } from '../../proto/testing/rpc.js';
 import { runHelper } from '../../host/run-program.js';
 import { renderFindings } from '../render/findings.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
-import { ADVISED_NODES, checkHost, checkNode, isProblem, OLDEST_NODE, type HostView } from '../../host/check.js';
+import { checkHost, checkNode, isProblem, type HostView } from '../../host/check.js';
+import { ADVISED_NODES, isSupportedNodejs, OLDEST_NODE } from '../../host/nodejs-version.js';
 import { checkPeers, reachOver, type Reach } from './peers.js';
 import { hostView } from '../../host/view.js';
 
@@ -56,15 +57,14 @@ test('check: a host that has everything a node needs passes', async () => {
 });
 
 test('check: the supported versions of Node.js are those of the docs and the package', () => {
-  const versions = ['18.20.0', '20.18.1', '20.19.0', '22.1.0', '24.1.0', '25.1.0', '26.1.0'].map((version) =>
+  const tried = ['18.20.0', '20.18.1', '20.19.0', '21.7.3', '22.1.0', '22.2.0', '23.0.0', '100.0.0'];
+  assert.deepEqual(tried.filter(isSupportedNodejs), ['20.19.0', '22.2.0', '23.0.0', '100.0.0']);
+  const versions = ['20.19.0', '22.2.0', '24.1.0', '25.1.0', '26.1.0'].map((version) =>
     checkNode({ ...NODE, version }),
   );
   const levels = versions.map(({ level }) => level);
-  assert.deepEqual(levels, ['poor', 'poor', 'poor', 'good', 'good', 'poor', 'good']);
-  assert.deepEqual(
-    [versions[1]?.found, versions[2]?.found],
-    ['Node.js 20.18.1, but 20.19 is needed', 'Node.js 20.19.0, which no longer gets security fixes'],
-  );
+  assert.deepEqual(levels, ['poor', 'good', 'good', 'poor', 'good']);
+  assert.equal(versions[0]?.found, 'Node.js 20.19.0, which no longer gets security fixes');
   for (const { fix } of versions.filter(isProblem))
     assert.match(fix ?? '', /^install Node\.js 24 or 26 for the whole system/);
   const text = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
@@ -73,9 +73,9 @@ test('check: the supported versions of Node.js are those of the docs and the pac
   assert.equal(engines.node, `>=${OLDEST_NODE.join('.')}`);
 });
 
-test("check: a distribution's own Node.js passes, unless it is too old to work", () => {
+test("check: a distribution's own Node.js passes", () => {
   const debian = { version: '20.19.2', path: '/usr/bin/node', hasSharedOpenssl: true };
-  const others = [{ version: '18.20.4' }, { path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
+  const others = [{ path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
   assert.equal(checkNode(debian).level, 'good');
   for (const other of others) assert.equal(checkNode({ ...debian, ...other }).level, 'poor');
 });

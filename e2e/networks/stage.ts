@@ -1,4 +1,4 @@
-import { NAME_SERVER_PORT } from '../../agent/network/dns/rules.js';
+import { NAME_SERVER_PORT } from '../../host/network/dns-rules.js';
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { must } from '../../lib/assert.js';

@@ -4,7 +4,7 @@ import { isGenerated, isTypeScript, lineOf, parse, walk } from './project.js';
 
 const CLOCK = 'take a Clock (lib/clock.ts) as an argument';
 const RANDOM = 'take a Random (lib/random.ts) as an argument';
-const MAIN = 'belongs into a main file';
+const MAIN = 'belongs into the start.ts of a program';
 
 /** What code must get as an argument instead, so that a test or the simulator can control it. */
 const BANNED_PROPERTIES: Record<string, string> = {
@@ -26,7 +26,7 @@ const BANNED_MODULES: Record<string, string> = { 'node:timers': CLOCK, 'node:tim
 
 /** Files that may use time, chance and the process directly. */
 const ALLOWED =
-  /^(lib\/(clock|random)\.ts|(e2e|bench|scripts|site|stackfiles\/examples)\/.*|(cli|node|host\/loader)\/main\.ts|.*\.test\.ts)$/;
+  /^(lib\/(clock|random)\.ts|(e2e|bench|scripts|site|stackfiles\/examples)\/.*|(cli|node)\/start\.ts|host\/loader\/main\.ts|.*\.test\.ts)$/;
 
 export function checkCalls(files: readonly ProjectFile[]): Finding[] {
   const findings: Finding[] = [];

@@ -109,7 +109,7 @@ test('calls: time, chance and the process come as arguments', () => {
   for (const use of uses) {
     const source = file('agent/a.ts', `const x = ${use};`);
     assert.equal(checkCalls([source]).length, 1, use);
-    for (const path of ['lib/clock.ts', 'e2e/x.ts', 'node/main.ts', 'agent/a.test.ts']) {
+    for (const path of ['lib/clock.ts', 'e2e/x.ts', 'node/start.ts', 'agent/a.test.ts']) {
       assert.deepEqual(checkCalls([{ ...source, path }]), [], `${use} in ${path}`);
     }
   }

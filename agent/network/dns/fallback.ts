@@ -12,7 +12,7 @@ import type { Log } from '../../../lib/log.js';
 import type { FaultKind, Faults } from '../../faults.js';
 import { attempt, output, outputIfAny, type Commands } from '../commands.js';
 import { Complaint } from '../complaint.js';
-import { NAME_SERVER_PORT } from './rules.js';
+import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
 
 export const FALLBACK_TABLE = 'ip swarm_names';
 

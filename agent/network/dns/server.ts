@@ -13,7 +13,7 @@ import { Listeners } from './listeners.js';
 import { type Query, rcodes, readQuery, replyOf } from './message.js';
 import { type Asker, type ChangesUnderWay, NameTable } from './names.js';
 import { ResolvConf } from './resolv-conf.js';
-import { NAME_SERVER_PORT } from './rules.js';
+import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
 import { type TaskServers, TaskUpstreams } from './upstreams.js';
 
 const DNS_PORT = 53;

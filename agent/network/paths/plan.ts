@@ -4,8 +4,8 @@ import { isEncrypted, tunnelAddressOf, usesTunnel, wireguardPortOf } from '../..
 import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { NAME_SERVER_PORT } from '../dns/rules.js';
-import { bridgeOf, vxlanOf, WIREGUARD } from '../names-of-devices.js';
+import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
+import { bridgeOf, vxlanOf, WIREGUARD } from '../../../host/network/names-of-devices.js';
 import {
   MTU_LEAST_OF_IPV6,
   underlayOf,

@@ -3,7 +3,7 @@ import { canonicalAddress } from '../../../lib/ip.js';
 import { facts } from '../../../model/network/facts.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { Commands } from '../commands.js';
-import { line } from '../line.js';
+import { line } from '../../../host/network/line.js';
 import { mtuOfRoute, type RouteAnswer } from '../plan-devices.js';
 import { answerOf } from '../readback.js';
 import type { TestedPath } from './monitor.js';

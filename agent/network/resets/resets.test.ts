@@ -4,7 +4,7 @@ import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { Resets } from './resets.js';
-import { RESETS_REMOVAL } from './table.js';
+import { RESETS_REMOVAL } from '../../../host/network/resets-table.js';
 
 const GONE = '10.0.1.12';
 const flow = (client: string, server: string, port = 1000): string =>

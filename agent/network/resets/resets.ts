@@ -1,7 +1,7 @@
 /**
  * Resets the TCP connections from and to tasks that are gone without closing them, as after a power loss. The other end
  * would wait for an answer, or keep a lock, for hours. The kernel's connection tracking knows these connections: they
- * are still established. table.ts says how they are reset.
+ * are still established. host/network/resets-table.ts says how they are reset.
  */
 import type { Clock, Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -14,7 +14,14 @@ import { output, type Commands } from '../commands.js';
 import { Complaint } from '../complaint.js';
 import { establishedFlows, type TrackedFlow } from '../conntrack.js';
 import type { SendSyn } from './syn.js';
-import { familyOf, RESETS_REMOVAL, resetsText, TICKLE_FLAGS, TICKLE_PORT, type HalfOpen } from './table.js';
+import {
+  familyOf,
+  RESETS_REMOVAL,
+  resetsText,
+  TICKLE_FLAGS,
+  TICKLE_PORT,
+  type HalfOpen,
+} from '../../../host/network/resets-table.js';
 
 /** The wait for the answers to a round. A socket of Linux answers one tickle in 500 ms (tcp_invalid_ratelimit). */
 const ROUND: Millis = 600;

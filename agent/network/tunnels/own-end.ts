@@ -5,7 +5,7 @@ import { hasBothTransports, modeOf } from '../../../model/network/encryption.js'
 import { isContainerInterface, isOfHost } from '../../../model/network/reach.js';
 import type { EncryptionStatus } from '../../../proto/gen/swarm/v1/EncryptionStatus.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
-import { tunneledOf, vxlanOf } from '../names-of-devices.js';
+import { tunneledOf, vxlanOf } from '../../../host/network/names-of-devices.js';
 import type { Here } from '../plan-devices.js';
 import type { Device } from '../readback.js';
 

@@ -1,6 +1,6 @@
 /** What a plan needs to know of a host. */
 import { isIP } from 'node:net';
-import { familyOf, PACKAGE_MANAGERS, TOOLS, type Family, type Tool } from './distributions.js';
+import { familyOf, PACKAGE_MANAGERS, TOOLS, type Family, type Tool } from '../../../host/distributions.js';
 import { FIREWALLS, type Firewall } from './firewalls.js';
 
 export type EngineState =

@@ -2,7 +2,7 @@
 import { someOf } from '../../../lib/some-of.js';
 import { isOlder } from '../release.js';
 import type { NeededRuntime } from '../runtime/on-host.js';
-import { fromDocker, START_ENGINE, type EnginePackages, type PackageManager } from './distributions.js';
+import { fromDocker, START_ENGINE, type EnginePackages, type PackageManager } from '../../../host/distributions.js';
 import type { Facts } from './facts.js';
 import { ANYWHERE, rangeOf, type Firewall, type Ports, type Rule } from './firewalls.js';
 import { authenticatedAmong } from './peers.js';

@@ -4,7 +4,7 @@ import { swarmError, type SwarmError } from '../../../lib/errors.js';
 import { formatSpan } from '../../../lib/format.js';
 import { limits } from '../../../lib/limits.js';
 import { isOlder } from '../release.js';
-import { ENCRYPTION_TOOLS, START_ENGINE, type PackageManager } from './distributions.js';
+import { ENCRYPTION_TOOLS, START_ENGINE, type PackageManager } from '../../../host/distributions.js';
 import type { Reached } from './survey.js';
 import { OLDEST_ENGINE, tooOld, type Step } from './plan.js';
 

@@ -5,7 +5,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { OLDEST_NODE } from '../../../host/check.js';
+import { isSupportedNodejs, SUPPORTED_NODES } from '../../../host/nodejs-version.js';
 import { messageOf, swarmError, type SwarmError } from '../../../lib/errors.js';
 import { fileError } from '../../../lib/files.js';
 import { limits } from '../../../lib/limits.js';
@@ -40,8 +40,6 @@ export function parseName(name: string): Pick<NodeArchive, 'name' | 'version' | 
   return version === undefined || platform === undefined ? undefined : { name, version, platform };
 }
 
-export const isNewEnough = (version: string): boolean => !isOlder(version, OLDEST_NODE.join('.'));
-
 /** Returns the newest archive for a platform. Throws NODEJS_UNUSABLE if that is too old. */
 export function newestFor(platform: Platform, archives: readonly NodeArchive[]): NodeArchive | undefined {
   const newest = archives
@@ -50,8 +48,8 @@ export function newestFor(platform: Platform, archives: readonly NodeArchive[]):
       (best, next) => (!best || isOlder(best.version, next.version) ? next : best),
       undefined,
     );
-  if (!newest || isNewEnough(newest.version)) return newest;
-  throw unusable(newest.from, `it is too old, and ${OLDEST_NODE.join('.')} is needed`);
+  if (!newest || isSupportedNodejs(newest.version)) return newest;
+  throw unusable(newest.from, `it is too old, and ${SUPPORTED_NODES} is needed`);
 }
 
 /** Returns the archive at a path, or those in a folder. One that is `pinned` must match. Throws FILE_UNREADABLE, NODEJS_UNUSABLE. */

@@ -1,7 +1,7 @@
 /** Which Node.js a host has, and which one a new version of swarm-ts gets there. Pure. */
-import { OLDEST_NODE } from '../../../host/check.js';
+import { isSupportedNodejs, OLDEST_NODE } from '../../../host/nodejs-version.js';
 import { isOlder } from '../release.js';
-import { isNewEnough, type Platform } from './archives.js';
+import type { Platform } from './archives.js';
 import { FIND_RUNTIME } from './layout.js';
 
 /** `$1`: where commands put the Node.js that they send. Prints one fact on each line, and needs only sh. */
@@ -36,7 +36,7 @@ export function parseFacts(output: string): Facts {
   const fact = (name: string): string => new RegExp(`^${name}=(.*)$`, 'm').exec(output)?.[1] ?? '';
   const found = (name: string): Found | undefined => {
     const [, version, path] = /^v(\d\S*) (.+)$/.exec(fact(name)) ?? [];
-    return version !== undefined && path !== undefined && isNewEnough(version) ? { version, path } : undefined;
+    return version !== undefined && path !== undefined && isSupportedNodejs(version) ? { version, path } : undefined;
   };
   const glibc = /(?:glibc|GNU libc).*?(\d+\.\d+)$/i.exec(fact('libc'))?.[1];
   return { machine: fact('machine'), glibc, own: found('own'), ours: found('ours'), sent: found('sent') };

@@ -85,11 +85,11 @@ test('ours is replaced by a newer one or a named one, while the installer runs w
   const { sent, put, says, command } = setUp(t);
   const ours = put(`version/${RUNTIME_FILE}`, fakeNode('24.2.0'));
   put('bin/node', fakeNode('26.0.0'));
-  for (const version of ['22.1.0', '24.2.0']) assert.equal(await command(version).forNewVersion(), ours);
+  for (const version of ['22.2.0', '24.2.0']) assert.equal(await command(version).forNewVersion(), ours);
   const newer = command('24.10.0');
   assert.deepEqual([await newer.forNewVersion(), await newer.forInstaller()], [sent, ours]);
-  const { name, data } = await publish('22.1.0', 'linux-x64');
-  assert.match((await command('24.10.0', put(name, data)).needed())?.words ?? '', /^Node.js 22.1.0 \(from .*tar.gz\)$/);
+  const { name, data } = await publish('22.2.0', 'linux-x64');
+  assert.match((await command('24.10.0', put(name, data)).needed())?.words ?? '', /^Node.js 22.2.0 \(from .*tar.gz\)$/);
   says('uname', 'Linux aarch64');
   assert.equal(await command('24.10.0').forNewVersion(), ours);
 });

@@ -146,6 +146,6 @@ test('a file that is missing, renamed, cut off, too old or for another processor
   await assert.rejects(programOf(supply({}, 'nothing'), 'linux-x64'), /nothing.*no such file or folder/);
   await refused('node.tar.gz', X64.data, /must have the name that nodejs.org gives it/);
   await refused(X64.name, X64.data.subarray(0, 60), /does not unpack \(\S/);
-  await refused(old.name, old.data, /too old, and 20.19 is needed/);
+  await refused(old.name, old.data, /too old, and 20.19 or a later 20, or 22.2 or later is needed/);
   await refused(ARM.name, ARM.data, /has none for linux-x64/);
 });

@@ -47,7 +47,7 @@ export function requestedBy({ spec }: Pick<Network, 'spec'>): Taken {
 
 /**
  * Returns the subnets that differ from that of an ingress network only in their first byte. Its extensions cannot have
- * them, because nodes tell each other apart by the other three bytes of their addresses (agent/network/mark.ts).
+ * them, because nodes tell each other apart by the other three bytes of their addresses (host/network/mark.ts).
  */
 export function twinsOf(network: Pick<Network, 'spec' | 'state'>): Taken {
   const { name, subnets } = takenBy(network);

@@ -3,7 +3,7 @@
  * Only the elements differ. Pure. docs/internals/networking.md follows a packet through it.
  */
 import { limits } from '../../lib/limits.js';
-import { LOCAL_QUERY, QUERIES_BY_HAND, QUERIES_TO_GATEWAYS, REDIRECTED_QUERY } from './dns/rules.js';
+import { LOCAL_QUERY, QUERIES_BY_HAND, QUERIES_TO_GATEWAYS, REDIRECTED_QUERY } from './dns-rules.js';
 import { MARK_MASK } from './mark.js';
 import { ERROR_INLETS, WIREGUARD } from './names-of-devices.js';
 

@@ -8,7 +8,7 @@
  *
  * Node.js has no raw sockets. So each tickle begins as a SYN to the loopback address, which a rule rewrites.
  */
-import { limits } from '../../../lib/limits.js';
+import { limits } from '../../lib/limits.js';
 
 const RESETS_TABLE = 'inet swarm_resets';
 export const RESETS_REMOVAL = `table ${RESETS_TABLE}\ndelete table ${RESETS_TABLE}\n`;

@@ -1,5 +1,5 @@
-/** What the kernel does with DNS queries: parts of the rules in ../table.ts and ../firewall.ts. Pure. */
-import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
+/** What the kernel does with DNS queries: parts of the rules in table.ts and agent/network/firewall.ts. Pure. */
+import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 
 /**
  * Where our name server listens at each gateway. The kernel leads queries for port 53 there, so that port 53 stays free

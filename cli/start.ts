@@ -1,0 +1,153 @@
+/** `swarm`: gives the commands this process, its streams and the real clock. */
+import { once } from 'node:events';
+import { closeSync, existsSync, fstatSync, openSync, readSync, statSync, writeSync } from 'node:fs';
+import { constants } from 'node:os';
+import { join } from 'node:path';
+import { SystemClock } from '../lib/clock.js';
+import { DAEMON_FLAGS } from '../host/daemon-flags.js';
+import { swarmError } from '../lib/errors.js';
+import { waitForFarHosts } from '../lib/far-hosts.js';
+import { limits } from '../lib/limits.js';
+import { SystemRandom } from '../lib/random.js';
+import { BUILD } from '../lib/version.js';
+import type { Io } from './app.js';
+import { exitCodes } from './exit-codes.js';
+import { nodejsOrigin } from './hosts/runtime/origin.js';
+import { run } from './program.js';
+import type { Size } from './terminal.js';
+import { decodeText } from '../lib/decode-text.js';
+
+/** Throws FILE_UNREADABLE. */
+function reading<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const detail = { ENOENT: 'no such file', EISDIR: 'it is a folder', EACCES: 'permission denied' }[code ?? ''];
+    throw swarmError('FILE_UNREADABLE', { path, detail: detail ?? message }, { cause: error });
+  }
+}
+const CHUNK_BYTES = 1024 * 1024;
+
+/** Returns the beginning of a file, which may be a device without an end. */
+function readBytes(path: string, most: number): Uint8Array {
+  return reading(path, () => {
+    const fd = openSync(path, 'r');
+    try {
+      const chunks: Buffer[] = [];
+      let length = 0;
+      for (let got = -1; got !== 0 && length < most; length += got) {
+        const chunk = Buffer.alloc(Math.min(most - length, CHUNK_BYTES));
+        got = readSync(fd, chunk, 0, chunk.length, null);
+        chunks.push(chunk.subarray(0, got));
+      }
+      return Buffer.concat(chunks);
+    } finally {
+      closeSync(fd);
+    }
+  });
+}
+
+async function readStdinBytes(most: number): Promise<Uint8Array> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length >= most) break;
+  }
+  return Buffer.concat(chunks).subarray(0, most);
+}
+
+const TEXT_MAX = limits.text_file_bytes_max;
+
+/** Throws FILE_UNREADABLE if a file is larger than any real text, or is not text. */
+function asText(path: string, bytes: Uint8Array): string {
+  const decoded = bytes.length > TEXT_MAX ? { error: `it is larger than ${TEXT_MAX} bytes` } : decodeText(bytes);
+  if ('text' in decoded) return decoded.text;
+  throw swarmError('FILE_UNREADABLE', { path, detail: decoded.error });
+}
+
+/** Some terminals report a size of 0. */
+const terminalSize = (): Size => ({ rows: process.stderr.rows || 24, columns: process.stderr.columns || 80 });
+
+const runHelper: Io['runHelper'] = async (...call) => (await import('../host/run-program.js')).runHelper(...call);
+
+const STOPS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+let stoppedBy: NodeJS.Signals | undefined;
+
+const io: Io = {
+  out: (data) => void process.stdout.write(data),
+  drained: async () => {
+    for (const stream of [process.stdout, process.stderr]) if (stream.writableNeedDrain) await once(stream, 'drain');
+  },
+  err: (data) => void process.stderr.write(data),
+  ...(process.stderr.isTTY ? { terminalSize } : {}),
+  isOnTerminal: process.stdout.isTTY && process.stderr.isTTY,
+  hasColours: process.stdout.isTTY && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb',
+  env: process.env,
+  nodejsOrigin: nodejsOrigin(process.env),
+  cwd: process.cwd(),
+  clock: new SystemClock(),
+  random: new SystemRandom(),
+  readFile: (path) => asText(path, readBytes(path, TEXT_MAX + 1)),
+  readBytes,
+  isFolder: (path) => reading(path, () => statSync(path).isDirectory()),
+  readStdin: async () => asText('-', await readStdinBytes(TEXT_MAX + 1)),
+  readStdinBytes,
+  // Few commands run programs or ask questions. The others do not load the code for it.
+  runHelper,
+  readSecret: async (prompt) => (await import('./read-line.js')).readSecret(prompt, process.stdin, process.stderr),
+  readLine: async (prompt) => (await import('./read-line.js')).readLine(prompt, process.stdin, process.stderr),
+  onInterrupt: (listener) => {
+    process.once('SIGINT', listener);
+    return () => void process.off('SIGINT', listener);
+  },
+  onStop: (listener) => {
+    const forget = (): void => STOPS.forEach((signal) => process.off(signal, stop));
+    const stop = (signal: NodeJS.Signals): void => {
+      forget(); // the next signal ends the command at once
+      stoppedBy = signal;
+      listener();
+    };
+    for (const signal of STOPS) process.on(signal, stop);
+    return forget;
+  },
+  terminal: async () => (await import('./terminal.js')).ownTerminal(),
+  version: BUILD,
+  ...(existsSync('/run/systemd/system') ? { unitFolder: '/etc/systemd/system' } : {}), // sd_booted(3)
+  checkHost: async (engine, stateDir) => {
+    const [{ checkHost }, { hostView }] = await Promise.all([import('../host/check.js'), import('../host/view.js')]);
+    return checkHost(hostView(runHelper, engine), stateDir);
+  },
+  swarmd: [process.execPath, ...DAEMON_FLAGS, join(import.meta.dirname, '../node/main.js')],
+  trialManager: [process.execPath, join(import.meta.dirname, '../node/trial.js')],
+};
+
+/** Ends the process. A reader that has seen enough, such as `head`, closes the pipe, which is not an error. */
+function outputFailed({ code, message }: NodeJS.ErrnoException): never {
+  if (code === 'EPIPE') process.exit(0);
+  process.stderr.write(`Error: cannot write standard output: ${message}\n`);
+  process.exit(1);
+}
+process.stdout.on('error', outputFailed);
+// Node.js writes to a file once, and does not check how much of the data a full disk has taken.
+if (fstatSync(process.stdout.fd).isFile()) {
+  process.stdout._write = (chunk: Buffer, _encoding, done) => {
+    try {
+      for (let at = 0; at < chunk.length;) at += writeSync(process.stdout.fd, chunk, at);
+    } catch (error) {
+      outputFailed(error as NodeJS.ErrnoException);
+    }
+    done();
+  };
+}
+
+// When nothing is left to do, this saves the time in which Node.js would free its heap.
+// Without an exit code, it has run out of work while the command still waits.
+process.once('beforeExit', () => process.exit(process.exitCode ?? exitCodes.failed));
+waitForFarHosts();
+void run(process.argv.slice(2), io).then((code) => {
+  // The exit code that shells use for a program that a signal has ended.
+  process.exitCode = stoppedBy && code === exitCodes.interrupted ? 128 + constants.signals[stoppedBy] : code;
+});

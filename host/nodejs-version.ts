@@ -1,0 +1,30 @@
+/**
+ * The versions of Node.js that run our programs. Old versions run this file too, so it imports nothing, and uses no
+ * syntax that Node.js 12 lacks.
+ */
+
+/** The releases that docs/guides/install.md recommends. */
+export const ADVISED_NODES = '24 or 26';
+/** The oldest version that package.json allows. */
+export const OLDEST_NODE = [20, 19] as const;
+/** Release 21, and 22 before this version, lack `zlib.crc32`. */
+const OLDEST_AFTER_GAP = [22, 2] as const;
+export const SUPPORTED_NODES = `${OLDEST_NODE.join('.')} or a later ${OLDEST_NODE[0]}, or ${OLDEST_AFTER_GAP.join('.')} or later`;
+
+export function isSupportedNodejs(version: string): boolean {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  if (major > OLDEST_AFTER_GAP[0]) return true;
+  return [OLDEST_NODE, OLDEST_AFTER_GAP].some(([release, least]) => major === release && minor >= least);
+}
+
+/** Whether the program may start. If not, this prints why, and makes the process fail. */
+export function acceptNodejs(program: string): boolean {
+  const version = process.versions.node;
+  if (isSupportedNodejs(version)) return true;
+  process.stderr.write(
+    `${program}: Node.js ${version} (${process.execPath}) is not supported. ` +
+      `Install Node.js ${ADVISED_NODES}. It needs ${SUPPORTED_NODES}.\n`,
+  );
+  process.exitCode = 1;
+  return false;
+}
