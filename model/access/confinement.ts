@@ -140,7 +140,8 @@ const TASK: Rules<TaskSpec> = {
 
 const SERVICE: Rules<ServiceSpec> = {
   name: harmless,
-  labels: harmless,
+  // With it, the service would get the variables, files and names of that stack.
+  labels: (labels) => refusedIf(STANDBY_STACK_LABEL in labels, `has the label ${STANDBY_STACK_LABEL}`),
   mode: harmless,
   update_config: harmless,
   rollback_config: harmless,

@@ -32,8 +32,10 @@ test('variables: no other stack can name, read or set them', async () => {
     create(shop('shop_web', 'web:1', { task_template: { container_spec: { secrets } } })),
     /no secret/,
   );
-  await assert.rejects(create({ ...user(variables), labels: { [STANDBY_STACK_LABEL]: 'bank' } }, ci), {
+  const task_template = { container_spec: { image: 'web:1', variables }, networks: [{ target: 'none' }] };
+  await assert.rejects(create({ name: 'shop_web', labels: { [STANDBY_STACK_LABEL]: 'bank' }, task_template }, ci), {
     code: 'UNCONFINED',
+    message: /has the label swarm-ts\.standby\.stack/,
   });
   await assert.rejects(api.setStackVariables({ ...request('bank', { KEY: 'psst' }), dry_run: true }, ci), {
     code: 'STACK_REFUSED',
