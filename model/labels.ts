@@ -20,6 +20,11 @@ export const ARCHIVE_LABEL = 'swarm-ts.archive';
 export const STANDBY_LABEL = 'swarm-ts.standby';
 /** Of that service, which belongs to no stack: the stack of its primary. */
 export const STANDBY_STACK_LABEL = 'swarm-ts.standby.stack';
+
+/** Returns the stack of a service, or for a standby that of its primary. "": none. */
+export const readStackLabel = (labels: Readonly<Record<string, string>>): string =>
+  labels[STACK_LABEL] ?? labels[STANDBY_STACK_LABEL] ?? '';
+
 /** A node with this label and the value "off" runs no receiver for the database of another node. */
 export const RECEIVERS_LABEL = 'swarm.archive';
 

@@ -78,6 +78,7 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     serving: anything,
     lasting_names: names,
     replaced: anything,
+    stack: anything,
   }),
   service: fields<NetworkService>({
     key,
@@ -88,6 +89,8 @@ const checks: { readonly [K in NetworkRecordKind]: Check<NetworkRecordKinds[K]> 
     virtual_ip: orEmpty(ipv4),
     sticky: anything,
     checked_by_name: anything,
+    stack: anything,
+    slot_hostname: anything,
   }),
   port: fields<PublishedPort>({
     key,

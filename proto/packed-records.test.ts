@@ -22,6 +22,7 @@ function endpoint(slot: number, more: Partial<NetworkEndpoint> = {}, task_id = n
       aliases: [],
       serving: true,
       replaced: false,
+      stack: 'shop',
       lasting_names: [`${slot}.tasks.web`],
     },
     ...more,

@@ -17,7 +17,7 @@ test('networks: during a slow command, names lose ended addresses at once, and g
   const networks = await open();
   const answers = (): string => {
     const asked = must(names.table.asker('10.0.1.11', '10.0.1.1'), 'the one that asks').networks;
-    return must(names.table.addressesOf(asked, 'tasks.web'), 'the name').join(' ');
+    return must(names.table.addressesOf({ stack: '', networks: asked }, 'tasks.web'), 'the name').join(' ');
   };
   networks.update(changesOf(WEB), 'full');
   await networks.settled();

@@ -16,7 +16,7 @@ test('restart: the stored names are answered before any program of the host has 
   const opening = open();
   while (!listening.has('10.0.1.1')) await nextTurn();
   const { networks } = must(names.table.asker('10.0.1.11', '10.0.1.1'), 'the local task');
-  assert.deepEqual(names.table.addressesOf(networks, 'web'), ['10.0.1.2']);
+  assert.deepEqual(names.table.addressesOf({ stack: '', networks }, 'web'), ['10.0.1.2']);
   resume();
   await (await opening).close();
 });

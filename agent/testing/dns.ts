@@ -50,6 +50,7 @@ export function endpoint(
       serving: true,
       lasting_names: [],
       replaced: false,
+      stack: '',
     },
     ...more,
   };
@@ -60,7 +61,7 @@ export function service(
 ): NetworkService {
   return {
     ...{ key: `service-${name}/id-${within}`, network_id: `id-${within}`, service_id: `service-${name}`, name },
-    ...{ aliases: [], virtual_ip: '', sticky: false, checked_by_name: false },
+    ...{ aliases: [], virtual_ip: '', sticky: false, checked_by_name: false, stack: '', slot_hostname: '' },
     ...more,
   };
 }

@@ -3,11 +3,10 @@ import type { FilesetRef } from '../../proto/gen/swarm/v1/FilesetRef.js';
 import type { FolderVersion } from '../../proto/gen/swarm/v1/FolderVersion.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ContainerSpec, Mount, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
-import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
+import { readStackLabel } from '../labels.js';
 
 /** Returns the stack whose files a service or a task with these labels mounts. */
-export const filesetStackOf = (labels: Readonly<Record<string, string>>): string =>
-  labels[STACK_LABEL] ?? labels[STANDBY_STACK_LABEL] ?? '';
+export const filesetStackOf = readStackLabel;
 
 /** Returns the filesets that a service or a task with these labels needs. */
 export function filesetsOf(labels: Readonly<Record<string, string>>, { container_spec }: TaskSpec): FilesetRef[] {

@@ -41,11 +41,10 @@ export const addressRecord = (data: string): ResourceRecord => ({ type: isIPv6(d
 
 /** Returns all records of a name. Undefined: the name is not ours. */
 function recordsOf(name: string, asker: Asker, table: NameTable): ResourceRecord[] | undefined {
-  const { networks } = asker;
   const address = addressAskedBy(name);
   if (address !== undefined)
-    return table.namesOfAddress(networks, address)?.map((data) => ({ type: 'PTR' as const, data }));
-  return (table.ownAddresses(asker, name) ?? table.addressesOf(networks, name))?.map(addressRecord);
+    return table.namesOfAddress(asker.networks, address)?.map((data) => ({ type: 'PTR' as const, data }));
+  return (table.ownAddresses(asker, name) ?? table.addressesOf(asker, name))?.map(addressRecord);
 }
 
 /** Fisher-Yates shuffle, because many clients use only the first address. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { namesOf } from '../../../model/network/facts.js';
+import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { addressAskedBy, NameTable } from './names.js';
 import { endpoint, network, records, service } from '../../testing/dns.js';
 
@@ -37,6 +38,7 @@ const some = records(
   ],
 );
 const table = new NameTable(some, 'self');
+const within = (...networks: NodeNetwork[]) => ({ stack: '', networks });
 
 test('names: finds the asker by its address, only on this node; the network of the query is first', () => {
   const cases: [string, string, string | undefined][] = [
@@ -74,9 +76,10 @@ test('names: services, tasks, containers and aliases, also with the name of thei
     ['.front', undefined],
     ['', undefined],
   ];
-  for (const [name, expected] of cases) assert.deepEqual(table.addressesOf([front, back, mesh], name), expected, name);
-  assert.deepEqual(table.addressesOf([back, front], 'web'), ['10.0.2.2']);
-  assert.deepEqual(table.addressesOf([apart], 'h'), ['10.0.3.9']);
+  for (const [name, expected] of cases)
+    assert.deepEqual(table.addressesOf(within(front, back, mesh), name), expected, name);
+  assert.deepEqual(table.addressesOf(within(back, front), 'web'), ['10.0.2.2']);
+  assert.deepEqual(table.addressesOf(within(apart), 'h'), ['10.0.3.9']);
 });
 
 test('names: lasting names belong to a task from its start, then only to a serving one; a service’s name takes precedence', () => {
@@ -147,10 +150,10 @@ test('names: ended addresses disappear at once, new ones wait for the kernel, an
   const arriving = new Set(['10.0.2.13', '10.0.2.15', '10.0.2.17', '10.0.2.19', '10.0.2.2']);
   const isArriving = (networkId: string, address: string): boolean => networkId === back.id && arriving.has(address);
   const between = new NameTable(now, 'self', { isArriving, before: () => before });
-  for (const [name, expected] of cases) assert.deepEqual(between.addressesOf([back], name), expected, name);
+  for (const [name, expected] of cases) assert.deepEqual(between.addressesOf(within(back), name), expected, name);
   arriving.clear();
-  assert.deepEqual(between.addressesOf([back], 'db'), ['10.0.2.12', '10.0.2.13']);
-  assert.deepEqual(between.addressesOf([back], 'young'), ['10.0.2.2']);
+  assert.deepEqual(between.addressesOf(within(back), 'db'), ['10.0.2.12', '10.0.2.13']);
+  assert.deepEqual(between.addressesOf(within(back), 'young'), ['10.0.2.2']);
 });
 
 test('names: reverse look-ups; other addresses of these subnets have no names, and the rest is not ours', () => {

@@ -6,36 +6,36 @@
 import { BlockList, isIPv6, SocketAddress } from 'node:net';
 import type { NetworkEndpoint } from '../../../proto/gen/swarm/v1/NetworkEndpoint.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
-import { namesOf, type NetworkRecords } from '../../../model/network/facts.js';
+import type { NetworkRecords } from '../../../model/network/facts.js';
+import {
+  findStack,
+  mapServicesToStacks,
+  mayNameTask,
+  searchOwnStackFirst,
+  selectStack,
+} from '../../../model/network/short-names.js';
 import { fitsMessage } from './message.js';
+import { NameScope, type ChangesUnderWay } from './scope.js';
 
 export interface Asker {
   /** Id of the task, or of a container that users run by hand. */
   id: string;
+  /** "": none. */
+  stack: string;
   /** First the network whose gateway received the query, then the others, sorted by name. */
   networks: readonly NodeNetwork[];
   /** Whether users run the container by hand. Then it may also be in networks that only its engine has. */
   isByHand: boolean;
 }
 
-/**
- * Records that are not in force in the kernel yet. Ended addresses disappear from the names at once, and new ones are
- * added when packets can reach them. If a name has only new addresses, it keeps its old ones that still exist. So
- * clients are not refused while one task replaces another.
- */
-export interface ChangesUnderWay {
-  isArriving(networkId: string, address: string): boolean;
-  /** Returns the records that are in force. */
-  before(): NetworkRecords;
-}
-
 export class NameTable {
   readonly #records: NetworkRecords;
   readonly #self: string;
-  readonly #names = new Map<string, Names>();
   readonly #subnets = new Map<string, BlockList>();
   readonly #changes: ChangesUnderWay | undefined;
-  readonly #namesBefore = new Map<string, Names>();
+  /** By stack. Undefined: the names of everybody. */
+  readonly #scopes = new Map<string | undefined, NameScope>();
+  #stacks: ReadonlyMap<string, string> | undefined;
   #endpoints: Index | undefined;
   #virtualIps: ReadonlySet<string> | undefined;
 
@@ -55,7 +55,7 @@ export class NameTable {
     const networks = [...ids].flatMap((networkId) => this.#records.networks.get(networkId) ?? []);
     const isAsked = ({ ipam }: NodeNetwork): boolean => ipam.some((config) => config.gateway === gateway);
     networks.sort((a, b) => Number(isAsked(b)) - Number(isAsked(a)) || (a.name < b.name ? -1 : 1));
-    return { id, networks, isByHand: own.task_id === '' };
+    return { id, stack: findStack(own, this.#stacksByService()), networks, isByHand: own.task_id === '' };
   }
 
   /**
@@ -64,7 +64,7 @@ export class NameTable {
    */
   #newcomer(address: string): Asker | undefined {
     const network = [...this.#records.networks.values()].find(({ range }) => isWithin(address, range));
-    return network && { id: address, networks: [network], isByHand: true };
+    return network && { id: address, stack: '', networks: [network], isByHand: true };
   }
 
   /**
@@ -72,16 +72,37 @@ export class NameTable {
    * from the first network that has some, so that both families lead to the same service. Empty: the name exists, but
    * nothing serves. Undefined: these networks do not have the name.
    */
-  addressesOf(networks: readonly NodeNetwork[], name: string): readonly string[] | undefined {
-    let known: readonly string[] | undefined;
-    for (const [unqualified, within] of readings(name, networks)) {
-      for (const { id } of within) {
-        const addresses = this.#reachable(id, unqualified);
-        if (addresses !== undefined && addresses.length > 0) return addresses;
-        known ??= addresses;
+  addressesOf({ stack, networks }: Pick<Asker, 'stack' | 'networks'>, name: string): readonly string[] | undefined {
+    return searchOwnStackFirst(stack, (only) => {
+      const scope = this.#scope(only);
+      let known: readonly string[] | undefined;
+      for (const [unqualified, within] of readings(name, networks)) {
+        for (const { id } of within) {
+          const addresses = scope.lookUp(id, unqualified);
+          if (addresses === undefined || addresses.length === 0) known ??= addresses;
+          else return only === undefined && this.#isReserved(stack, within, unqualified, addresses) ? [] : addresses;
+        }
       }
-    }
-    return known;
+      return known;
+    });
+  }
+
+  /**
+   * Whether the addresses are those of a task by a lasting name, such as "es02", that a task of the stack would have if
+   * it ran. Otherwise a clustered database that starts would join that of another stack.
+   */
+  #isReserved(
+    stack: string,
+    networks: readonly NodeNetwork[],
+    name: string,
+    [address = '']: readonly string[],
+  ): boolean {
+    if (stack === '') return false;
+    const endpoints = this.#index().byAddress.get(address) ?? this.#index().byAddress.get(canonical(address)) ?? [];
+    if (!endpoints.some(({ lasting_names }) => lasting_names.some((each) => each.toLowerCase() === name))) return false;
+    return [...this.#scope(stack).records.services.values()].some(
+      (service) => networks.some(({ id }) => id === service.network_id) && mayNameTask(service, name),
+    );
   }
 
   /**
@@ -90,18 +111,22 @@ export class NameTable {
    * Without such a check, the name leads to the tasks that serve as long as there are any: a new task may want to join
    * them.
    */
-  ownAddresses({ id, networks }: Asker, name: string): readonly string[] | undefined {
+  ownAddresses({ id, stack, networks }: Asker, name: string): readonly string[] | undefined {
+    const endpoints = this.#index().byOwner.get(id) ?? [];
+    if (endpoints.every(({ serving }) => serving)) return undefined;
+    // If its service has the name, then so has its stack.
+    const scope = this.#scope(stack === '' ? undefined : stack);
     for (const [unqualified, within] of readings(name, networks)) {
       for (const network of within) {
         const own = this.#records.endpoints.get(`${id}/${network.id}`);
         const service = own && this.#records.services.get(`${own.service_id}/${network.id}`);
         const hasName = service && [service.name, ...service.aliases].some((one) => one.toLowerCase() === unqualified);
         if (!own || !hasName) {
-          if (this.#reachable(network.id, unqualified)?.length) return undefined; // another service has the name first
+          if (scope.lookUp(network.id, unqualified)?.length) return undefined; // another service has the name first
           continue;
         }
         if (own.serving) return undefined;
-        const isAlone = !this.#reachable(network.id, `tasks.${unqualified}`)?.length;
+        const isAlone = !scope.lookUp(network.id, `tasks.${unqualified}`)?.length;
         return service.checked_by_name || isAlone ? own.addresses : undefined;
       }
     }
@@ -124,27 +149,29 @@ export class NameTable {
     return networks.some((network) => this.#subnetsOf(network).check(address, family)) ? [] : undefined;
   }
 
-  #reachable(networkId: string, name: string): readonly string[] | undefined {
-    const changes = this.#changes;
-    const addresses = this.#namesIn(networkId).get(name);
-    if (!changes || addresses === undefined || addresses.length === 0) return addresses;
-    const reachable = addresses.filter((address) => !changes.isArriving(networkId, address));
-    if (reachable.length > 0) return reachable;
-    const before = this.#namesBefore.get(networkId) ?? namesIn(changes.before(), networkId);
-    this.#namesBefore.set(networkId, before);
-    return (before.get(name) ?? []).filter((address) => this.#isAssigned(address));
+  #scope(stack: string | undefined): NameScope {
+    let scope = this.#scopes.get(stack);
+    if (!scope) {
+      const [records, changes] = [this.#records, this.#changes];
+      const isAssigned = (address: string): boolean => this.#isAssigned(address);
+      if (stack === undefined) scope = new NameScope(records, isAssigned, changes);
+      else {
+        const own = changes && {
+          isArriving: changes.isArriving.bind(changes),
+          before: () => selectStack(changes.before(), stack),
+        };
+        scope = new NameScope(selectStack(records, stack, this.#stacksByService()), isAssigned, own);
+      }
+      this.#scopes.set(stack, scope);
+    }
+    return scope;
+  }
+  #stacksByService(): ReadonlyMap<string, string> {
+    return (this.#stacks ??= mapServicesToStacks(this.#records));
   }
   #isAssigned(address: string): boolean {
     this.#virtualIps ??= new Set([...this.#records.services.values()].map(({ virtual_ip }) => virtual_ip));
     return this.#virtualIps.has(address) || this.#index().byAddress.has(canonical(address));
-  }
-  #namesIn(networkId: string): Names {
-    let names = this.#names.get(networkId);
-    if (!names) {
-      names = namesIn(this.#records, networkId);
-      this.#names.set(networkId, names);
-    }
-    return names;
   }
   #subnetsOf({ id, ipam }: NodeNetwork): BlockList {
     let subnets = this.#subnets.get(id);
@@ -163,11 +190,6 @@ export class NameTable {
     return this.#endpoints;
   }
 }
-
-type Names = ReadonlyMap<string, readonly string[]>;
-
-const namesIn = (records: NetworkRecords, networkId: string): Names =>
-  namesOf(records, networkId).get(networkId) ?? new Map<string, string[]>();
 
 function isWithin(address: string, range: string): boolean {
   const [first = '', bits] = range.split('/');

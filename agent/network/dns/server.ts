@@ -11,7 +11,8 @@ import { addressRecord, type Asked, decide, hasWayOut, wanted } from './answer.j
 import { Forwarder } from './forward.js';
 import { Listeners } from './listeners.js';
 import { type Query, rcodes, readQuery, replyOf } from './message.js';
-import { type Asker, type ChangesUnderWay, NameTable } from './names.js';
+import { type Asker, NameTable } from './names.js';
+import type { ChangesUnderWay } from './scope.js';
 import { ResolvConf } from './resolv-conf.js';
 import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
 import { type TaskServers, TaskUpstreams } from './upstreams.js';

@@ -3,10 +3,13 @@
  * other by them. They point to the task from its start, healthy or not, since many such programs become healthy only
  * together. Pure.
  */
+import { SwarmError } from '../../../../lib/errors.js';
 import { limits } from '../../../../lib/limits.js';
+import { SLOT_MARK } from '../../../../model/network/short-names.js';
 import { isAlias } from '../../../../model/service/names-and-paths.js';
 import { expandedOn } from '../../../../model/template/context.js';
-import type { Node, Task } from '../../../../proto/types.js';
+import { expandTemplate } from '../../../../model/template/template.js';
+import type { Node, Service, Task } from '../../../../proto/types.js';
 
 /**
  * Returns the task's hostname, and "1.tasks.db" for each name that its service has in the network. For a global
@@ -28,4 +31,19 @@ function ownHostname(task: Task, node: Node | undefined): string[] {
   const { hostname } = task.spec.container_spec;
   const own = /\{\{.*\.Task\./.test(hostname) ? expandedOn(node, task, hostname) : undefined;
   return own === undefined ? [] : [own];
+}
+
+/** Returns the hostname of the service's tasks with a mark for the slot, such as "es0#". "": it has no such form. */
+export function expandSlotHostname({ id, spec }: Service): string {
+  try {
+    const hostname = expandTemplate(spec.task_template.container_spec.hostname, {
+      Service: { ID: id, Name: spec.name, Labels: spec.labels },
+      Node: { ID: '', Hostname: '', Platform: { Architecture: '', OS: '' } },
+      Task: { ID: '', Name: '', Slot: SLOT_MARK },
+    });
+    return hostname.includes(SLOT_MARK) && isAlias(hostname.replaceAll(SLOT_MARK, '1')) ? hostname : '';
+  } catch (error) {
+    if (error instanceof SwarmError) return '';
+    throw error;
+  }
 }

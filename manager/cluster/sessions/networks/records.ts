@@ -1,5 +1,6 @@
 /** Derives the records of one stored object, as nodes receive them (proto/dispatcher.proto, NetworkChanges). Pure. */
 import { limits } from '../../../../lib/limits.js';
+import { readStackLabel } from '../../../../model/labels.js';
 import { encryptionOf, encryptionStateOf, isBehindNat } from '../../../../model/network/encryption.js';
 import { bridgeMacOf, macOf } from '../../../../model/network/facts.js';
 import { isUsable } from '../../../../model/network/needs.js';
@@ -28,7 +29,7 @@ import { whyOffVolume } from '../../../rules/volumes/slot-volumes.js';
 import type { StoreView } from '../../../store/types.js';
 import { isAssigned } from '../assignments.js';
 import { isCheckedByName } from './checked-by-name.js';
-import { lastingNames } from './lasting-names.js';
+import { expandSlotHostname, lastingNames } from './lasting-names.js';
 import { awaitsReplacement, isReplaced } from './replaced.js';
 
 /**
@@ -78,6 +79,7 @@ export function endpointsOf(task: Task, view: StoreView): ProjectedRecord[] {
       aliases: [],
       serving,
       replaced,
+      stack: readStackLabel(task.service_labels),
       lasting_names: isOfMesh || task.run ? [] : lastingNames(task, network_id, node),
     };
     const own = serving === servesHere && !replaced ? value : { ...value, serving: servesHere, replaced: false };
@@ -143,6 +145,8 @@ export function serviceRecords(service: Service, view: StoreView): ProjectedReco
       virtual_ip: virtual.get(network_id) ?? '',
       sticky: spec.sticky,
       checked_by_name: isCheckedByName(spec.task_template, [spec.name, ...aliases], view.secrets),
+      stack: readStackLabel(spec.labels),
+      slot_hostname: expandSlotHostname(service),
     };
     records.push({ group: network_id, kind: 'services', value });
   }
@@ -204,6 +208,7 @@ export function nodeRecords(node: Node, view: StoreView, encrypts: boolean): Pro
       lasting_names: [],
       serving: node.status.state !== 'down' || node.status.host_reachable,
       replaced: false,
+      stack: '',
     };
     records.push({ group: network_id, kind: 'endpoints', value, own: value, isLocal: false });
   }

@@ -14,6 +14,7 @@ export interface NetworkEndpointInput {
   'serving'?: (boolean);
   'lasting_names'?: (string)[];
   'replaced'?: (boolean);
+  'stack'?: (string);
 }
 
 export interface NetworkEndpoint {
@@ -29,4 +30,5 @@ export interface NetworkEndpoint {
   'serving': (boolean);
   'lasting_names': (string)[];
   'replaced': (boolean);
+  'stack': (string);
 }

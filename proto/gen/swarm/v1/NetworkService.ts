@@ -10,6 +10,8 @@ export interface NetworkServiceInput {
   'virtual_ip'?: (string);
   'sticky'?: (boolean);
   'checked_by_name'?: (boolean);
+  'stack'?: (string);
+  'slot_hostname'?: (string);
 }
 
 export interface NetworkService {
@@ -21,4 +23,6 @@ export interface NetworkService {
   'virtual_ip': (string);
   'sticky': (boolean);
   'checked_by_name': (boolean);
+  'stack': (string);
+  'slot_hostname': (string);
 }

@@ -1,0 +1,53 @@
+/** The names that some records give: those of one stack, or all. Each network's are computed at its first query. */
+import { namesOf, type NetworkRecords } from '../../../model/network/facts.js';
+
+/**
+ * Records that are not in force in the kernel yet. Ended addresses disappear from the names at once, and new ones are
+ * added when packets can reach them. If a name has only new addresses, it keeps its old ones that still exist. So
+ * clients are not refused while one task replaces another.
+ */
+export interface ChangesUnderWay {
+  isArriving(networkId: string, address: string): boolean;
+  /** Returns the records that are in force. */
+  before(): NetworkRecords;
+}
+
+type Names = ReadonlyMap<string, readonly string[]>;
+
+const NUMBERED_TASK = /^\d+\.(?=tasks\.)/;
+
+export class NameScope {
+  readonly records: NetworkRecords;
+  readonly #isAssigned: (address: string) => boolean;
+  readonly #changes: ChangesUnderWay | undefined;
+  readonly #names = new Map<string, Names>();
+  readonly #namesBefore = new Map<string, Names>();
+
+  /** `isAssigned`: whether a task or a service still has an address. */
+  constructor(records: NetworkRecords, isAssigned: (address: string) => boolean, changes?: ChangesUnderWay) {
+    this.records = records;
+    this.#isAssigned = isAssigned;
+    this.#changes = changes;
+  }
+
+  /** Returns the addresses that packets can reach. Empty: the name exists, but has none. Undefined: it does not exist. */
+  lookUp(networkId: string, name: string): readonly string[] | undefined {
+    const changes = this.#changes;
+    const names = this.#names.get(networkId) ?? computeNames(this.#names, this.records, networkId);
+    const addresses = names.get(name);
+    // "3.tasks.db" is a name of db, also while no task has that slot.
+    if (addresses === undefined)
+      return NUMBERED_TASK.test(name) && names.has(name.replace(NUMBERED_TASK, '')) ? [] : undefined;
+    if (!changes || addresses.length === 0) return addresses;
+    const reachable = addresses.filter((address) => !changes.isArriving(networkId, address));
+    if (reachable.length > 0) return reachable;
+    const before = this.#namesBefore.get(networkId) ?? computeNames(this.#namesBefore, changes.before(), networkId);
+    return (before.get(name) ?? []).filter(this.#isAssigned);
+  }
+}
+
+function computeNames(cache: Map<string, Names>, records: NetworkRecords, networkId: string): Names {
+  const names = namesOf(records, networkId).get(networkId) ?? new Map<string, string[]>();
+  cache.set(networkId, names);
+  return names;
+}

@@ -1,0 +1,57 @@
+/**
+ * Whose service a name means, where stacks share networks. The name server answers by this rule, and the warnings
+ * predict it. Pure.
+ */
+import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
+import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
+import type { NetworkRecords } from './facts.js';
+
+/**
+ * Searches the caller's own stack, and everybody's names only if that lacks the name. An empty result is a result: a
+ * service without tasks keeps its names. `search` looks in all networks of the caller, among the names of one stack or,
+ * without a stack, among all.
+ */
+export function searchOwnStackFirst<Found>(
+  stack: string,
+  search: (stack?: string) => Found | undefined,
+): Found | undefined {
+  return (stack === '' ? undefined : search(stack)) ?? search();
+}
+
+/** Returns the stack of each service, by its id. */
+export function mapServicesToStacks({ services }: NetworkRecords): Map<string, string> {
+  const stacks = new Map<string, string>();
+  for (const { service_id, stack } of services.values()) stacks.set(service_id, stack);
+  return stacks;
+}
+
+/** The service's record goes first, since a service can get another label while its tasks run. */
+export const findStack = (endpoint: NetworkEndpoint, stacks: ReadonlyMap<string, string>): string =>
+  stacks.get(endpoint.service_id) ?? endpoint.stack;
+
+/** Returns the records with only the services and tasks of one stack. */
+export function selectStack(
+  records: NetworkRecords,
+  stack: string,
+  stacks: ReadonlyMap<string, string> = mapServicesToStacks(records),
+): NetworkRecords {
+  const { networks, ports, peers } = records;
+  const [endpoints, services] = [new Map<string, NetworkEndpoint>(), new Map<string, NetworkService>()];
+  for (const each of records.endpoints.values()) if (findStack(each, stacks) === stack) endpoints.set(each.key, each);
+  for (const each of records.services.values()) if (each.stack === stack) services.set(each.key, each);
+  return { networks, endpoints, services, ports, peers };
+}
+
+/** Stands for the slot in `NetworkService.slot_hostname`. No hostname has this character. */
+export const SLOT_MARK = '#';
+
+/** Whether a task of the service could have this lasting name, in some slot or on some node. `name`: in lower case. */
+export function mayNameTask(service: NetworkService, name: string): boolean {
+  if ([service.name, ...service.aliases].some((each) => name.endsWith(`.tasks.${each.toLowerCase()}`))) return true;
+  const [first = '', ...others] = service.slot_hostname.toLowerCase().split(SLOT_MARK);
+  if (others.length === 0) return false;
+  const slotLength = (name.length - first.length - others.join('').length) / others.length;
+  const slot = name.slice(first.length, first.length + slotLength);
+  // The slot of a global service is the id of a node.
+  return /^(\d+|[0-9a-z]{25})$/.test(slot) && [first, ...others].join(slot) === name;
+}
