@@ -4,6 +4,7 @@
  */
 import type { ServiceSpec } from '../../proto/types.js';
 import { alertLabelWarnings } from '../health/labels.js';
+import { warnOfAmbiguousNames } from './ambiguous-names.js';
 import { anonymousVolumeWarnings } from './anonymous-volumes.js';
 import { bindMountWarnings } from './bind-mounts.js';
 import { firstVersionWarnings } from './canary.js';
@@ -47,6 +48,7 @@ const RULES = {
   staying: eachUpdate(stayingWarnings),
   canary: firstVersionWarnings,
   encryption: encryptionWarnings,
+  names: warnOfAmbiguousNames,
   ports: publishWarnings,
   proxies: proxyPortWarnings,
   routes: routedNetworkWarnings,

@@ -1,0 +1,94 @@
+/** Finds names that lead a service to one of several other stacks, by chance or by the order of its networks. Pure. */
+import { groupBy } from '../../lib/group-by.js';
+import { someOf } from '../../lib/some-of.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { readStackLabel } from '../labels.js';
+import { isReceiver } from '../volume/archive.js';
+import { isStandby } from '../volume/standby.js';
+import { storedNetworks } from './needs.js';
+import { searchOwnStackFirst } from './short-names.js';
+
+export interface AmbiguousName {
+  name: string;
+  /** Where the callers find it. Like the other lists, these are sorted names. */
+  networks: string[];
+  /** The services that have the name there. */
+  services: string[];
+  /** The services whose own stack does not decide. */
+  callers: string[];
+}
+
+/** A name of a service in a network. Services without a stack count as one stack here. */
+interface NameClaim {
+  name: string;
+  network: string;
+  service: string;
+  stack: string;
+}
+
+/** `nameNetwork`: returns the name of the network that a specification refers to. */
+export function findAmbiguousNames(
+  specs: readonly ServiceSpec[],
+  nameNetwork: (target: string) => string,
+): AmbiguousName[] {
+  // The swarm's own helpers call only full names.
+  const members = specs
+    .filter(({ labels }) => !isReceiver(labels) && !isStandby(labels))
+    .map(({ name: service, labels, task_template }) => ({
+      service,
+      stack: readStackLabel(labels),
+      attached: storedNetworks(task_template).map(({ target, aliases }) => ({ network: nameNetwork(target), aliases })),
+    }));
+  const claims = members.flatMap(({ service, stack, attached }) =>
+    attached.flatMap(({ network, aliases }) =>
+      [service, ...aliases].map((name): NameClaim => ({ name: name.toLowerCase(), network, service, stack })),
+    ),
+  );
+  const contested = [...groupBy(claims, ({ name }) => name).values()].filter(spansStacks).flat();
+  const byNetwork = new Map<string, Map<string, NameClaim[]>>();
+  for (const [network, all] of groupBy(contested, (claim) => claim.network))
+    byNetwork.set(
+      network,
+      groupBy(all, ({ name }) => name),
+    );
+  const byStack = groupBy(contested, ({ stack, network, name }) => `${stack} ${network} ${name}`);
+
+  /** Undefined: the name is not ambiguous in these networks. By the name and the networks that have it. */
+  const found = new Map<string, AmbiguousName | undefined>();
+  for (const { service, stack, attached } of members) {
+    const joined = attached.map(({ network }) => network).sort();
+    for (const name of new Set(joined.flatMap((network) => [...(byNetwork.get(network)?.keys() ?? [])]))) {
+      const result = searchOwnStackFirst(stack, (only) => {
+        const networks = joined.filter((network) =>
+          only === undefined ? byNetwork.get(network)?.has(name) : byStack.has(`${only} ${network} ${name}`),
+        );
+        return networks.length > 0 ? { isOwn: only !== undefined, networks } : undefined;
+      });
+      if (!result || result.isOwn) continue;
+      const { networks } = result;
+      const key = [name, ...networks].join(' ');
+      if (!found.has(key)) {
+        const all = networks.flatMap((network) => byNetwork.get(network)?.get(name) ?? []);
+        const services = sortUnique(all.map((claim) => claim.service));
+        found.set(key, spansStacks(all) ? { name, networks, services, callers: [] } : undefined);
+      }
+      const ambiguous = found.get(key);
+      if (ambiguous && (stack !== '' || !ambiguous.services.includes(service))) ambiguous.callers.push(service);
+    }
+  }
+  return [...found.values()].flatMap((each) => (each?.callers.length ? { ...each, callers: each.callers.sort() } : []));
+}
+
+const spansStacks = (claims: readonly NameClaim[]): boolean => claims.some(({ stack }) => stack !== claims[0]?.stack);
+const sortUnique = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
+
+/** Returns one text for each network, or set of networks. */
+export function describeAmbiguousNames(all: readonly AmbiguousName[]): string[] {
+  return [...groupBy(all, ({ networks }) => networks.join(', '))].map(([networks, group]) => {
+    const place = `network${networks.includes(',') ? 's' : ''} ${networks}`;
+    const names = sortUnique(group.map(({ name, services }) => `"${name}" (${someOf(services, 3)})`));
+    const callers = someOf(sortUnique(group.flatMap((each) => each.callers)), 3);
+    const subject = names.length > 1 ? `the names ${someOf(names, 3)} are` : `the name ${names.join()} is`;
+    return `in ${place}, ${subject} ambiguous for ${callers}. Calls from there need full names`;
+  });
+}

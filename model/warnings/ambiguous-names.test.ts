@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { inSlices } from '../../lib/slices.js';
+import { callAs, twoStacks } from '../../manager/testing/roles.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { convertSharing } from '../../stackfiles/testing/shared-network.js';
+import { NOTHING_MEASURED } from '../health/problem.js';
+import { healthOf } from '../health/report.js';
+import { timesOf } from '../health/times.js';
+import { ARCHIVE_LABEL, STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
+import { NO_EFFECT } from '../service/forecast.js';
+import { warnOfAmbiguousNames } from './ambiguous-names.js';
+
+const PROXY = 'networks: [proxy]';
+const plain = (name: string, labels = {}, aliases: string[] = []): ServiceSpec =>
+  makeServiceSpec({
+    ...{ name, labels },
+    task_template: { container_spec: { image: 'app' }, networks: [{ target: 'proxy', aliases }] },
+  });
+const app = (stack: string): ServiceSpec[] => convertSharing(stack, { app: PROXY, api: PROXY });
+
+async function storeServices(specs: readonly ServiceSpec[]) {
+  const { api, ask, asAdmin, store, clock } = await twoStacks();
+  for (const name of ['proxy', 'mail']) await asAdmin('createNetwork', { spec: { name } });
+  for (const spec of specs) await asAdmin('createService', { spec });
+  const warn = (wanted: readonly ServiceSpec[], more = {}, call = callAs('admin')) => {
+    const services = wanted.map((spec) => ({ spec, before: store.view.services.byName(spec.name)?.spec ?? null }));
+    return warnOfAmbiguousNames({ services, ...more }, { cluster: api, call });
+  };
+  const { view } = store;
+  const facts = { view, now: clock.now(), times: timesOf(view.cluster()), measured: NOTHING_MEASURED };
+  const health = await inSlices(healthOf(facts), clock);
+  return { ask, warn, store, health, notes: health.notes.filter((note) => note.includes('ambiguous')) };
+}
+
+test('ambiguous names: production and its previews alone are quiet, also with the receiver of a WAL', async () => {
+  const receiver = plain('receiver', { [ARCHIVE_LABEL]: 'v1' });
+  const { warn, notes } = await storeServices([...app('shop'), ...app('pr-1'), receiver]);
+  assert.deepEqual([notes, await warn(app('pr-2'))], [[], []]);
+});
+
+test('ambiguous names: a third stack is warned, and so is the stack that takes the name a second time', async () => {
+  const edge = convertSharing('edge', { nginx: PROXY });
+  const text =
+    'in network proxy, the names "api" (pr-1_api, shop_api), "app" (pr-1_app, shop_app) are ambiguous for edge_nginx. Calls from there need full names';
+  const withoutEdge = await storeServices([...app('shop'), ...app('pr-1')]);
+  assert.deepEqual(await withoutEdge.warn(edge), [text]);
+  const withoutShop = await storeServices([...edge, ...app('pr-1')]);
+  assert.deepEqual(withoutShop.notes, []);
+  assert.deepEqual(await withoutShop.warn(app('shop'), {}, callAs('deploy', ['network:proxy'])), [text]);
+
+  const all = await storeServices([...edge, ...app('shop'), ...app('pr-1')]);
+  assert.deepEqual(all.notes, [text]);
+  assert.ok(!JSON.stringify(all.health.troubles).includes('ambiguous'), 'nobody gets an alert');
+  assert.deepEqual(await all.warn(edge, { forecast: NO_EFFECT }), [text]);
+  assert.deepEqual(await all.warn(edge, { forecast: NO_EFFECT, removed: ['pr-1_api', 'pr-1_app'] }), []);
+  assert.deepEqual(await all.warn([all.store.view.services.byName('edge_nginx')!.spec]), [], 'an update of its image');
+  assert.deepEqual(await all.warn(convertSharing('other', { job: 'networks: [mail]' })), []);
+});
+
+test('ambiguous names: aliases count in any case, across the networks of a caller, and for services without a stack', async () => {
+  const { warn } = await storeServices([
+    ...convertSharing('shop', { db: PROXY }),
+    ...convertSharing('post', { store: 'networks: { mail: { aliases: [DB] } }' }),
+    plain('blue', {}, ['site']),
+    plain('green', {}, ['site']),
+  ]);
+  assert.deepEqual(await warn(convertSharing('crm', { app: 'networks: [proxy, mail]' })), [
+    'in networks mail, proxy, the name "db" (post_store, shop_db) is ambiguous for crm_app. Calls from there need full names',
+  ]);
+  assert.deepEqual(await warn(convertSharing('crm', { app: 'networks: [proxy, mail]', db: 'networks: [mail]' })), []);
+  assert.match((await warn([plain('db')])).join(), /"db" \(db, shop_db\) is ambiguous for blue, green\./);
+});
+
+test("names: the role deploy cannot put its service among another stack's names", async () => {
+  const { ask } = await storeServices([]);
+  const create = (labels: object) =>
+    ask(callAs('deploy', ['network:proxy']), 'createService', { spec: plain('shop_db', labels, ['db']) });
+  await assert.rejects(create({ [STACK_LABEL]: 'bank' }), { code: 'STACK_REFUSED' });
+  await assert.rejects(create({ [STANDBY_STACK_LABEL]: 'bank' }), { code: 'UNCONFINED' });
+  await create({ [STACK_LABEL]: 'shop' });
+});

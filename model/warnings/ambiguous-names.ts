@@ -1,0 +1,28 @@
+import { collect } from '../../lib/listing.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { readStackLabel } from '../labels.js';
+import { describeAmbiguousNames, findAmbiguousNames } from '../network/ambiguous-names.js';
+import { storedNetworks } from '../network/needs.js';
+import { specsAfter, type Proposal, type RuleAccess } from './proposal.js';
+
+const describeMembership = ({ labels, task_template }: ServiceSpec): string =>
+  JSON.stringify([readStackLabel(labels), storedNetworks(task_template)]);
+
+/** Names what is ambiguous because of these services, or for them. Without a plan, only if their names change. */
+export async function warnOfAmbiguousNames(proposal: Proposal, access: RuleAccess): Promise<string[]> {
+  const judged = proposal.services
+    .filter(({ spec }) => storedNetworks(spec.task_template).length > 0)
+    .filter(
+      ({ spec, before }) => proposal.forecast || !before || describeMembership(spec) !== describeMembership(before),
+    );
+  if (judged.length === 0) return [];
+  const specs = await specsAfter(proposal, access);
+  if (new Set(specs.map(({ labels }) => readStackLabel(labels))).size < 2) return [];
+  const networks = await collect((await access.cluster.listNetworks({ filters: {} }, access.call)).networks);
+  const names = new Map(networks.map(({ id, spec }) => [id, spec.name]));
+  const own = new Set(judged.map(({ spec }) => spec.name));
+  const found = findAmbiguousNames(specs, (target) => names.get(target) ?? target);
+  return describeAmbiguousNames(
+    found.filter(({ services, callers }) => [...services, ...callers].some((name) => own.has(name))),
+  );
+}
