@@ -20,6 +20,12 @@ test('passwords are hidden wherever people put them', () => {
     'DB=root:s3cr3t@tcp(db)/x',
     'REPO=https://s3cr3t@git.test',
     'DBPASS=s3cr3t',
+    ...['ENCRYPTIONKEY', 'SIGNINGKEY', 'jwtkey', 'LICENSEKEY', 'N8N_ENCRYPTIONKEYS'].map((name) => `${name}=s3cr3t`),
+    'SLACK_URL=https://hooks.slack.com/services/T0/B0/s3cr3t',
+    'ALERTS=https://discord.com/api/webhooks/1/s3cr3t',
+    'TEAMS=https://x.webhook.office.com/webhookb2/a@b/IncomingWebhook/s3cr3t/c',
+    'CHAT=https://chat.example.com/hooks/s3cr3t',
+    'NOTIFY=https://api.telegram.org/bot1:s3cr3t/sendMessage',
     'OPTS=-Ddb.password=s3cr3t',
   ];
   const commands = [
@@ -30,6 +36,7 @@ test('passwords are hidden wherever people put them', () => {
     ['redis-cli', '-a', 's3cr3t', 'ping'],
     ['curl', '-H', 'Authorization: Bearer s3cr3t'],
     ['curl', '-u', 'a:s3cr3t'],
+    ['curl', 'https://hooks.slack.com/services/T0/B0/s3cr3t', '-d', 'up'],
     ['psql', '-c', "ALTER USER shop PASSWORD 's3cr3t'"],
   ];
   const volume_options = { driver_config: { options: { o: 'username=u,password=s3cr3t' } } };
@@ -54,6 +61,10 @@ test('other settings stay readable', () => {
     env: [
       'DB_PASSWORD_FILE=/run/secrets/db',
       'KEYBOARD=de',
+      'VALKEY_HOST=cache',
+      'HOTKEYS=on',
+      'DOCS=https://slack.com/help/webhooks',
+      'SLACK_URL=https://hooks.slack.com/${stored:HOOK}',
       'AUTHOR=ana',
       'URL=http://db:80/a',
       'TOKEN=',

@@ -8,7 +8,7 @@ import { hiddenSpec } from './hiding.js';
 import { HIDDEN, maySee, type OldAndNew } from './open-keys.js';
 
 const SENSITIVE =
-  /passw|passphrase|secret|token|credential|(api|access|app|private|master)key|webhook|basicauth|((?<!by|com)pass|masterauth|cookie)$|(^|[^a-z])(pass|pwd?|keys?|salts?|dsn|auth|authorization|pepper)($|[^a-z])/i;
+  /passw|passphrase|secret|token|credential|(api|access|app|private|master|crypt(ion|o)?|cipher|sign(ing)?|jwt|hmac|session|auth|admin|licen[sc]e|ssh|gpg)key|webhook|basicauth|((?<!by|com)pass|masterauth|cookie)$|(^|[^a-z])(pass|pwd?|keys?|salts?|dsn|auth|authorization|pepper)($|[^a-z])/i;
 const HARMLESS_NAME = /[_.-](file|path|dir|method|enabled|ttl|length|seconds|minutes|days)$/i;
 const HARMLESS_VALUE = /^\\?["']?(|true|false|\$\{stored:[^}]+\}|\$\{?[A-Z_]+\}?|\(hidden( \d+)?\))\\?["']?$/;
 
@@ -24,6 +24,9 @@ const NAMED =
 /** Also Go's `user:password@tcp(host)`, and a token in the place of a user. */
 const IN_URL =
   /(:\/\/[^\s:/$]{0,200}(?:\$\{[^}]{0,500}\})?:|^"?\w+:(?=\S{1,500}@tcp\()|https?:\/\/(?=[\w-]+@))([^\s"]{1,500})(?=@)/g;
+/** Whoever has the path of a webhook can post to it: those of Slack, Discord, Teams, Mattermost and Telegram. */
+const OF_WEBHOOK =
+  /(https?:\/\/(?:hooks\.[\w.-]{1,200}\/|[\w.:-]{1,200}\/(?:api\/(?:v\d+\/)?)?(?:web)?hook(?:s|b2)?\/|api\.telegram\.org\/bot))((?:(?!, |\]$)[^\s"'\\])+)/gi;
 /** The short flags of the usual clients. */
 const OF_CLIENT =
   /((?<![\w-])(?:(?:mysql|mariadb)[\w-]{0,20}(?![\w-]).{0,200}? "?-p|(?:redis|valkey)-cli\b.{0,200}? -a,? |curl\b.{0,200}? (?:-u|--user),? ))((?:(?!, |\]$)\S)+)/g;
@@ -31,7 +34,7 @@ const OF_CLIENT =
 /** Hides the passwords in a URL, a command line or a connection string. */
 export function withoutPasswords(whole: string): string {
   const hide = (_: string, before: string, value: string): string => before + hiddenValue(value);
-  const text = whole.replace(IN_URL, hide).replace(OF_CLIENT, hide);
+  const text = whole.replace(OF_WEBHOOK, hide).replace(IN_URL, hide).replace(OF_CLIENT, hide);
   let [shown, from] = ['', 0];
   for (const { 0: before, 1: key, 2: flag, 3: sql, index } of text.matchAll(NAMED)) {
     if (index < from || !(sql ?? isPasswordName(key ?? flag ?? ''))) continue;
