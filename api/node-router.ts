@@ -29,7 +29,7 @@ import { ExecNodes } from './routing/exec-nodes.js';
 import { DestinationFinder } from './routing/find.js';
 import { confinedLoad, isImageLoad, passLoad } from './routing/image-loads.js';
 import { LIMITED_ANSWERS } from './routing/limited-answers.js';
-import { redactionOf } from './sealed-values.js';
+import { redactionOf, relayRedactedEvents } from './sealed-values.js';
 
 interface Options extends EnginesOptions {
   events: EventFeed;
@@ -77,10 +77,12 @@ export class NodeRouter {
     this.#auditor.record(asked, subject);
     const { request, call } = asked;
     const engine = this.#engines.of(tunnel ?? (other && namedNode(other)));
-    const isReader = call.caller.kind === 'local' && call.caller.isReader && request.method === 'GET';
-    const redact = isReader ? redactionOf(target.path, engine.client, call) : undefined;
+    const isLimited = holder !== undefined || (call.caller.kind === 'local' && call.caller.isReader);
+    const isLimitedRead = isLimited && request.method === 'GET';
+    const redact = isLimitedRead ? redactionOf(target.path, engine.client, call) : undefined;
     if (!tunnel) return locally(target, other && { engine, nodeStatus: () => statusOf(other) }, redact);
     const url = await this.#urlFor(destination);
+    if (isLimitedRead && target.path === '/events') return relayRedactedEvents(engine.client, { url, response, call });
     return redact
       ? translated({ engine, response, url, asked: undefined, call, redact })
       : engine.forward(request, response, url);

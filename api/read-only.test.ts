@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { connect } from 'node:net';
 import test from 'node:test';
 import { withVariableValues } from '../agent/dependencies/variables.js';
-import { makeServiceSpec } from '../proto/objects.js';
+import type { ClusterApi } from '../model/cluster-api.js';
+import { makeNode, makeServiceSpec } from '../proto/objects.js';
 import { redactedEvent } from './sealed-values.js';
-import { ask, stage } from './testing/api.js';
+import { ask, stage, tunnelEnd } from './testing/api.js';
 
 const CONTENT = { 'GET /containers/c/json': { Id: 'c' }, 'GET /images/json': [] };
 
@@ -103,4 +105,45 @@ test('the read-only socket hides the stored variables of containers', async (t) 
     redactedEvent(JSON.stringify({ Action: 'exec_start: "a" psst', Actor: { Attributes: Labels } })),
     /psst/,
   );
+});
+
+/** Returns the labels of a container whose variable K has the value "psst". */
+function createLabels(container_spec: { env?: string[]; args?: string[] }): Record<string, string> {
+  const { task_template } = makeServiceSpec({ task_template: { container_spec } });
+  return withVariableValues(task_template.container_spec, new Map([['K', 'psst']])).labels;
+}
+
+test('the read-only socket hides what a container may have made of a value in its environment or files', async (t) => {
+  for (const Labels of [createLabels({ env: ['PW=${stored:K}'] }), createLabels({}), {}]) {
+    const Health = { Status: 'unhealthy', Log: [{ ExitCode: 1, Output: 'wrong password psst' }] };
+    const engine = {
+      'GET /containers/c/json': { Id: 'c', Config: { Labels }, State: { Error: 'exec: "psst"', Health } },
+      'GET /containers/c/top': { Processes: [['1', 'httpd -f -r psst']] },
+    };
+    const { readOnlySocket } = await stage(t, { engine });
+    const read = async (path: string) => JSON.parse((await ask(readOnlySocket, `GET ${path}`)).text) as object;
+    const shown = { ...(await read('/containers/c/json')), ...(await read('/containers/c/top')) };
+    const hidden = {
+      State: { Error: '(hidden)', Health: { ...Health, Log: [{ ExitCode: 1, Output: '(hidden)' }] } },
+      Processes: [['1', 'httpd (hidden)']],
+    };
+    const open = { State: engine['GET /containers/c/json'].State, ...engine['GET /containers/c/top'] };
+    assert.deepEqual(shown, { ...shown, ...(Object.keys(Labels).length > 0 ? hidden : open) });
+  }
+});
+
+test("the read-only socket hides a health check's command in the events of another node", async (t) => {
+  let tunnel = '';
+  const containers = { dial: () => Promise.resolve(connect(tunnel)), onAuditEvent: () => () => undefined };
+  const Attributes = createLabels({ args: ['${stored:K}'] });
+  const staged = await stage(t, {
+    cluster: {
+      containers: containers as unknown as ClusterApi['containers'],
+      getNode: () => Promise.resolve(makeNode({ id: 'n2', description: { hostname: 'h2' } })),
+    },
+    engine: { 'GET /events': { Action: 'exec_create: redis-cli -a psst', Actor: { Attributes } } },
+  });
+  tunnel = await tunnelEnd(t, staged, () => true);
+  const { status, text } = await ask(staged.readOnlySocket, 'GET /node/h2/events');
+  assert.deepEqual([status, JSON.parse(text)], [200, { Action: 'exec_create: (hidden)', Actor: { Attributes } }]);
 });

@@ -1,6 +1,13 @@
-/** An engine has the stored variables of its containers in plain text. This keeps them from the read-only socket. */
-import type { EngineClient } from '../engine/client.js';
-import type { Redaction } from '../engine/proxy/translated.js';
+/**
+ * An engine has the stored variables of its containers in plain text. This keeps them from the read-only socket and
+ * from roles below `admin`. It hides whole fields by the containers' labels, since this host may not have the values.
+ */
+import type { ServerResponse } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+import { replyOf, type EngineClient } from '../engine/client.js';
+import { setHeaders } from '../engine/http/headers.js';
+import { pass, type Redaction } from '../engine/proxy/translated.js';
+import { linesOf } from '../engine/streams/lines.js';
 import { HIDDEN } from '../model/access/open-keys.js';
 import type { Call } from '../model/cluster-api.js';
 import { SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../model/labels.js';
@@ -14,6 +21,7 @@ interface Listed {
 interface Inspected {
   Path?: string;
   Args?: string[];
+  State?: { Error?: string; Health?: { Log?: { Output?: string }[] | null } | null };
   Config?: {
     Labels?: Labels;
     Env?: string[] | null;
@@ -40,13 +48,15 @@ function redactDiskUsage(body: unknown): boolean {
 
 function redactContainer(body: unknown): boolean {
   const container = body as Inspected;
-  const { Config: config } = container;
+  const { Config: config, State: state } = container;
   const keys = config?.Labels?.[SEALED_ENV_LABEL];
   if (!config || keys === undefined) return false;
   config.Env = (config.Env ?? []).map((entry) => {
     const [key] = entry.split('=', 1);
     return keys.includes(JSON.stringify(key)) ? `${key}=${HIDDEN}` : entry;
   });
+  if (state?.Error) state.Error = HIDDEN;
+  for (const check of state?.Health?.Log ?? []) check.Output &&= HIDDEN;
   if (!hasSealedCommand(config.Labels)) return true;
   Object.assign(container, { Path: HIDDEN, Args: [] });
   Object.assign(config, { Entrypoint: [HIDDEN], Cmd: [HIDDEN] });
@@ -56,11 +66,12 @@ function redactContainer(body: unknown): boolean {
 
 /** Returns the edit for the answer to a read. Undefined: that answer cannot have a stored value. */
 export function redactionOf(path: string, engine: EngineClient, call: Call): Redaction | undefined {
-  const maySeeCommands = async (id: string): Promise<boolean> => {
-    const { status, bytes } = await engine.ask('GET', `/containers/${encodeURIComponent(id)}/json`, {
-      signal: call.signal,
-    });
-    return status === 200 && !hasSealedCommand((JSON.parse(bytes.toString()) as Inspected).Config?.Labels);
+  /** A program may pass a value from its environment or its files to another one, as an argument. */
+  const findSealedPart = async (id: string): Promise<'nothing' | 'arguments' | 'all'> => {
+    const found = await engine.find<Inspected>(`/containers/${encodeURIComponent(id)}/json`, { signal: call.signal });
+    const labels = found?.Config?.Labels;
+    if (!found || hasSealedCommand(labels)) return 'all';
+    return labels?.[SEALED_ENV_LABEL] === undefined ? 'nothing' : 'arguments';
   };
   if (path === '/containers/json') return redactList;
   if (path === '/system/df') return redactDiskUsage;
@@ -73,9 +84,11 @@ export function redactionOf(path: string, engine: EngineClient, call: Call): Red
       ProcessConfig,
       ContainerID = id,
     } = body as { Processes?: string[][]; ProcessConfig?: object; ContainerID?: string };
-    if (!(Processes ?? ProcessConfig) || (await maySeeCommands(ContainerID))) return false;
-    for (const columns of Processes ?? []) columns.fill(HIDDEN, -1);
-    Object.assign(ProcessConfig ?? {}, { entrypoint: HIDDEN, arguments: [] });
+    const part = (Processes ?? ProcessConfig) ? await findSealedPart(ContainerID) : 'nothing';
+    if (part === 'nothing') return false;
+    for (const columns of Processes ?? [])
+      columns.fill(part === 'all' ? HIDDEN : (columns.at(-1) ?? '').replace(/\s[^]*/, ` ${HIDDEN}`), -1);
+    Object.assign(ProcessConfig ?? {}, { ...(part === 'all' && { entrypoint: HIDDEN }), arguments: [] });
     return true;
   };
 }
@@ -83,3 +96,19 @@ export function redactionOf(path: string, engine: EngineClient, call: Call): Red
 /** The events of a health check quote its command. */
 export const redactedEvent = (line: string): string =>
   line.includes(SEALED_COMMAND_LABEL) ? line.replace(/"(exec_\w+): (?:[^"\\]|\\.)*"/g, `"$1: ${HIDDEN}"`) : line;
+
+/** Passes on the events of another node. This host's own go through engine-events.ts. */
+export async function relayRedactedEvents(
+  engine: EngineClient,
+  { url, response, call }: { url: string; response: ServerResponse; call: Call },
+): Promise<void> {
+  const answer = await engine.open('GET', url, { signal: call.signal });
+  if (answer.statusCode !== 200) return pass({ response }, await replyOf(answer));
+  setHeaders(response, answer.rawHeaders, ['content-length']);
+  response.writeHead(200).flushHeaders();
+  const redactLines = async function* (bytes: AsyncIterable<Buffer>): AsyncGenerator<string> {
+    for await (const line of linesOf(bytes)) yield `${redactedEvent(line)}\n`;
+  };
+  // Either side may end the stream at any time. The pipeline then closes the other one.
+  await pipeline(answer, redactLines, response).catch(() => undefined);
+}
