@@ -6,7 +6,9 @@ export const STACK_IMAGE_LABEL = 'com.docker.stack.image';
 export const PRE_DEPLOY_LABEL = 'swarm-ts.stack.pre-deploy';
 /** Of a secret or config whose data has placeholders: the names of these stored variables, with commas between them. */
 export const VARIABLES_LABEL = 'swarm-ts.stack.variables';
-/** Of a container: the keys of its environment that have stored values, as a JSON list. */
+/** Marks the secret of a stored variable that is not sealed. */
+export const PLAIN_VARIABLE_LABEL = 'swarm-ts.variable.plain';
+/** Of a container with stored variables: the keys of its environment that have their values, as a JSON list. */
 export const SEALED_ENV_LABEL = 'swarm-ts.sealed.env';
 /** Marks a container whose command or health check has a stored value. */
 export const SEALED_COMMAND_LABEL = 'swarm-ts.sealed.command';

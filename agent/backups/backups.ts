@@ -5,6 +5,7 @@
  */
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import type { Redactor } from '../../model/variables/redact.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls } from '../../model/volume/calls/backup.js';
 import type { CallHandlers } from '../server/calls.js';
@@ -17,7 +18,9 @@ export class Backups {
   #handlers: Handlers | undefined;
 
   constructor(options: BackupOptions) {
-    this.#deps = { ...options, used: new Set() };
+    const loaderRedactors = new Map<string, Redactor>();
+    const findRedactor = (id: string): Redactor => loaderRedactors.get(id) ?? options.findRedactor(id);
+    this.#deps = { ...options, used: new Set(), loaderRedactors, findRedactor };
   }
 
   get calls(): Handlers {

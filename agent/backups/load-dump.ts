@@ -20,8 +20,8 @@ const LOG_LINES = 5;
 
 /** Throws BACKUP_NOT_LOADED, BACKUP_COMMAND_FAILED, the errors of the dump, and those with which a task is refused. */
 export const loadDump: Restorer = (restoring) =>
-  withLoader(restoring, { isIdle: false }, async ({ containerId, task, volumes, ready, load: command }) => {
-    const { deps } = restoring;
+  withLoader(restoring, { isIdle: false }, async ({ containerId, engine, task, volumes, ready, load: command }) => {
+    const deps = { ...restoring.deps, engine };
     const { signal } = restoring.context;
     await untilReady(deps, containerId, ready, signal);
     const load = { containerId, command, name: 'load', input: contentOf(restoring), failure: exitFailure('load') };
@@ -72,13 +72,18 @@ async function stop(deps: BackupDeps, containerId: string, task: Task, signal: A
   throw notLoaded(`its container was killed, since it did not stop within ${formatMillis(grace)}. ${advice}`);
 }
 
-async function checkRuns({ engine }: BackupDeps, containerId: string, signal: AbortSignal): Promise<void> {
+async function checkRuns(
+  { engine, findRedactor }: BackupDeps,
+  containerId: string,
+  signal: AbortSignal,
+): Promise<void> {
   const { state, exitCode, oomKilled } = await engine.inspectContainer(containerId);
   if (state === 'running') return;
   const lines: string[] = [];
   const query = { follow: false, tail: LOG_LINES, since: '', stdout: true, stderr: true };
   for await (const batch of engine.logs(containerId, query, signal))
     lines.push(...batch.map(({ data }) => data.toString().trim()));
-  const said = oomKilled ? 'it is out of memory' : cut(lines.join('; '), limits.backup_detail_bytes_max);
+  const logged = findRedactor(containerId)(lines.join('\n')).replaceAll('\n', '; ');
+  const said = oomKilled ? 'it is out of memory' : cut(logged, limits.backup_detail_bytes_max);
   throw notLoaded(`its container, which has no network, ended with exit code ${exitCode}${said && `: ${said}`}`);
 }

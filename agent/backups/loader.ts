@@ -4,7 +4,8 @@ import { newId } from '../../lib/id.js';
 import { unlessAborted } from '../../lib/within.js';
 import type { Loader } from '../../model/volume/calls/backup.js';
 import type { Task } from '../../proto/types.js';
-import type { ContainerConfig } from '../engine/engine.js';
+import type { ContainerConfig, Engine } from '../engine/engine.js';
+import { createRedactingEngine } from '../engine/redacting-engine.js';
 import { makeContainer } from '../task/create.js';
 import { Gate } from '../task/gate.js';
 import { Images } from '../task/images.js';
@@ -16,6 +17,8 @@ import { notLoaded, type Restoring } from './restorer.js';
 
 export interface RunningLoader extends Loader {
   containerId: string;
+  /** For calls about this container, which has the service's sealed values. */
+  engine: Engine;
   config: ContainerConfig;
   volumes: LoaderVolumes;
 }
@@ -31,24 +34,29 @@ export async function withLoader<Result>(
 ): Promise<Result> {
   const { loader, staging } = request;
   if (!loader) throw notLoaded('no service can load it');
-  const { engine, nodeId, used, log } = deps;
+  const { nodeId, used, loaderRedactors, log } = deps;
   const volume = loader.volume ?? request.volume;
   const task = isolatedTask(loader.task, newId(deps.random), volume);
   const name = `swarm-load-${task.id}`;
   const preparer = await preparerFor(deps, loader);
+  const redact = preparer.createRedactor(task);
+  const engine = createRedactingEngine(deps.engine, redact);
+  let containerId = '';
   used.add(name);
   try {
     const config = loaderConfig(await preparer.config(task), { name, nodeId, volume, staging });
-    const containerId = await create(deps, task, isIdle ? idleConfig(config) : config, context.signal);
+    containerId = await create({ ...deps, engine }, task, isIdle ? idleConfig(config) : config, context.signal);
+    loaderRedactors.set(containerId, redact);
     await preparer.writeProjectFiles(task, containerId);
     await engine.startContainer(containerId);
     const volumes = await loaderVolumes(deps, containerId, { task: loader.task, volume, staging });
-    return await use({ ...loader, containerId, config, volumes });
+    return await use({ ...loader, containerId, engine, config, volumes });
   } finally {
     for (const result of await Promise.allSettled([engine.removeContainer(name), preparer.release(task)]))
       if (result.status === 'rejected')
         log.warn({ name, reason: messageOf(result.reason) }, 'cannot remove what has loaded a backup');
     used.delete(name);
+    loaderRedactors.delete(containerId);
   }
 }
 

@@ -1,7 +1,8 @@
-/** Fills in the stored variables of a task. Pure. */
+/** Fills in the stored variables of a task, and takes them out of what comes back. Pure. */
 import { swarmError } from '../../lib/errors.js';
-import { SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
+import { PLAIN_VARIABLE_LABEL, SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
 import { commandWordsOf, filledIn } from '../../model/variables/placeholders.js';
+import { redactValues, type Redactor } from '../../model/variables/redact.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { DependencyStore } from './store.js';
 
@@ -35,6 +36,26 @@ export function withVariableValues(spec: ContainerSpec, values: VariableValues):
     command: command.map(fill),
     args: args.map(fill),
     healthcheck: healthcheck && { ...healthcheck, test: healthcheck.test.map(fill) },
+  };
+}
+
+const WITHHELD = '(hidden, since it may quote a stored variable that the node does not have at the moment)';
+
+/**
+ * The redactor keeps no value. The node lacks them between a restart and its first session, and after the task's end,
+ * and then the whole text is withheld.
+ */
+export function createRedactor(spec: ContainerSpec, known: Pick<DependencyStore, 'secret'>): Redactor {
+  const { variables, env, command, args, healthcheck } = spec;
+  return (text) => {
+    if (variables.length === 0 || text.trim() === '') return text;
+    if (variables.some(({ secret_id }) => !known.secret(secret_id))) return WITHHELD;
+    const plain = variables.filter(({ secret_id }) => known.secret(secret_id)?.spec.labels[PLAIN_VARIABLE_LABEL]);
+    return redactValues(text, {
+      values: variableValuesOf(spec, known),
+      plainNames: new Set(plain.map(({ name }) => name)),
+      templates: [...env, [...command, ...args].join(' '), healthcheck?.test.slice(1).join(' ') ?? ''],
+    });
   };
 }
 

@@ -51,6 +51,10 @@ export const imageMissing = (image: string, detail: string, cause?: unknown): Sw
 /** The cause of IMAGE_NOT_FOUND if the agent has stopped waiting for the registry. */
 export class RegistrySilence extends Error {}
 
+/** An engine reserves the name when it starts to create a container, but reports the container only after that. */
+const NAME_TAKEN = /^creating container failed: .*container name \S+ is already in use/;
+export const isNameTaken = (error: unknown): boolean => NAME_TAKEN.test(messageOf(error));
+
 export const isNotFound = (error: unknown): boolean => error instanceof EngineFailure && error.statusCode === 404;
 
 /**

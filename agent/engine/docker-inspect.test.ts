@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ImageInfo } from 'dockerode';
 import test from 'node:test';
-import { readCheck, readComplaint, readInfo, readPorts, readUntagged, type InfoAnswer } from './docker-inspect.js';
+import { readCheck, readInfo, readPorts, readUntagged, type InfoAnswer } from './docker-inspect.js';
 
 test('ports of a container: one bound at every address is listed once, one at single addresses once for each', () => {
   const ports = readPorts({
@@ -49,26 +49,6 @@ test('docker inspect: finds a pulled image without a tag in the listings of all 
     const images = [...listed, { Created: 1, RepoTags, RepoDigests: [old] }] as ImageInfo[];
     assert.deepEqual(readUntagged(images), [old], engine);
   }
-});
-
-test('docker inspect: a failed health check is reported with its exit code and last line', () => {
-  const failed = (ExitCode: number, Output: string) =>
-    readComplaint([
-      { ExitCode: 0, Output: 'ok' },
-      { ExitCode, Output },
-    ]);
-  assert.equal(failed(127, '/bin/sh: curl: not found\n'), 'its health check ended with 127: /bin/sh: curl: not found');
-  assert.equal(
-    failed(7, '  0     0\r  0     0\ncurl: (7) refused\n\n'),
-    'its health check ended with 7: curl: (7) refused',
-  );
-  assert.equal(failed(1, ''), 'its health check ended with 1');
-  assert.equal(
-    failed(-1, 'Health check exceeded timeout (1s)'),
-    'its health check failed: Health check exceeded timeout (1s)',
-  );
-  assert.ok(failed(1, 'x'.repeat(4096)).length < 300);
-  assert.equal(readComplaint(null), '');
 });
 
 test('docker inspect: the command of a health check is the one that the engine runs', () => {

@@ -3,7 +3,6 @@ import { imagesFolder, type EngineStorage } from '../../engine/images/folder.js'
 import type { ContainerInfo, ContainerInspectInfo, HealthConfig, ImageInfo, NetworkInspectInfo } from 'dockerode';
 import { isOfTask } from '../../engine/own-containers.js';
 import { parseTime, type Millis } from '../../lib/clock.js';
-import { cut } from '../../lib/cut.js';
 import { HUB } from '../../model/image/reference.js';
 import {
   DEFAULT_START_INTERVAL,
@@ -164,29 +163,16 @@ export function readCheck({ Shell, Healthcheck = {} }: CheckAnswer, apiMinor: nu
 
 function readFailedCheck(
   log: { Start: string; ExitCode: number; Output: string }[] | null,
-): Pick<Container, 'complaint' | 'checkedAt'> {
-  const checkedAt = parseTime(log?.at(-1)?.Start ?? '');
-  return { complaint: readComplaint(log), ...(checkedAt > 0 && { checkedAt }) };
+): Pick<Container, 'failedCheck' | 'checkedAt'> {
+  const last = log?.at(-1);
+  if (!last) return {};
+  const checkedAt = parseTime(last.Start);
+  return { failedCheck: { exitCode: last.ExitCode, output: last.Output }, ...(checkedAt > 0 && { checkedAt }) };
 }
 
 function readHealth(status: string | undefined): Container['health'] {
   return status === 'starting' || status === 'healthy' || status === 'unhealthy' ? status : 'none';
 }
-
-/**
- * Returns the last line of the output, which usually has the reason. Before it come, for example, the progress of
- * `curl` or a stack trace.
- */
-export function readComplaint(log: { ExitCode: number; Output: string }[] | null): string {
-  const last = log?.at(-1);
-  if (!last) return '';
-  const lines = last.Output.trim().split(/[\r\n]+/);
-  const said = cut(lines.at(-1) ?? '', COMPLAINT_MOST);
-  // If the engine could not complete the check, it reports -1 and the reason.
-  const how = last.ExitCode < 0 ? 'its health check failed' : `its health check ended with ${last.ExitCode}`;
-  return said === '' ? how : `${how}: ${said}`;
-}
-const COMPLAINT_MOST = 200;
 
 /**
  * Parses `{"80/tcp": [{HostIp, HostPort}, …]}`. A port that is bound at every address has an entry for IPv4 and one for

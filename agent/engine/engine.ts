@@ -77,6 +77,12 @@ export interface ContainerCheck {
   startInterval: Nanos;
 }
 
+export interface FailedCheck {
+  exitCode: number;
+  /** All that the engine has kept of it. */
+  output: string;
+}
+
 export interface ContainerPort {
   protocol: 'tcp' | 'udp' | 'sctp';
   targetPort: number;
@@ -106,7 +112,7 @@ export interface Container {
   /** Only for a running container. The engine's answer for an ended one is unreliable. */
   health: ContainerHealth;
   /** For an unhealthy container: how its last check failed. */
-  complaint?: string;
+  failedCheck?: FailedCheck;
   /** For an unhealthy container: when its last check began, by the host's clock. */
   checkedAt?: Millis;
   /** For a container whose health is `starting`. */

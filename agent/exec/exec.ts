@@ -6,7 +6,9 @@ import { sleep, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { unlessAborted } from '../../lib/within.js';
+import { CUT_MARK, keepText, type Redactor } from '../../model/variables/redact.js';
 import { engineError } from '../engine/docker-errors.js';
+import { redactEngineError } from '../engine/redacting-engine.js';
 import { ExecOutput } from './exec-output.js';
 
 /** Begins when it is read. Ends with the signal's reason when that is aborted. */
@@ -15,6 +17,8 @@ export type Source = (signal: AbortSignal) => AsyncIterable<Buffer>;
 export interface ExecDeps {
   client: EngineClient;
   clock: Clock;
+  /** Returns what removes the sealed values of a container from a text. */
+  findRedactor: (containerId: string) => Redactor;
 }
 
 export interface Exec {
@@ -26,11 +30,13 @@ export interface Exec {
   name: string;
   /** If it fails, the command is interrupted, so that it does not take a part of its input for all of it. */
   input?: Source | undefined;
-  /** Gets each line of the command's standard error. */
+  /** Gets each line of the command's standard error. Like the output, these are data, and not redacted. */
   onError?: (line: string) => void;
+  /** The first such line of its standard error explains a failure better than the last ones. */
+  isReason?: (line: string) => boolean;
   /** Ends the command, which the engine cannot do. `pid`: on the engine's host; 0 if the command has ended. */
   interrupt?: (pid: number, isRunning: () => Promise<boolean>) => Promise<void>;
-  /** Returns the error for an exit code other than 0, or undefined to accept it. `said`: the end of its errors. */
+  /** Returns the error for an exit code other than 0, or undefined to accept it. `said`: the end of its errors, redacted. */
   failure: (code: number, said: string) => Error | undefined;
 }
 
@@ -43,13 +49,26 @@ interface ExecState {
 const END_POLL_MS = 50;
 /** A longer line is passed on in parts. */
 const LINE_CHARACTERS_MAX = 64 * 1024;
+/** More than an error repeats, since a placeholder may be much shorter than its value. */
+const KEPT_CHARACTERS_MAX = 8 * limits.backup_detail_bytes_max;
 
 /** Yields the standard output. Ends without an error only if the command has taken all input, and has succeeded. */
-export async function* execute(deps: ExecDeps, exec: Exec, callers: AbortSignal): AsyncGenerator<Buffer> {
-  const { connection, state } = await start(deps, exec, callers);
+export const execute = (deps: ExecDeps, exec: Exec, signal: AbortSignal): AsyncGenerator<Buffer> =>
+  run(deps, exec, signal);
+
+/** `printed`: the standard output, if it may explain a failure. */
+async function* run(deps: ExecDeps, exec: Exec, callers: AbortSignal, printed?: Transcript): AsyncGenerator<Buffer> {
+  const redact = deps.findRedactor(exec.containerId);
+  const { connection, state } = await start(deps, exec, callers).catch((error: unknown) => {
+    throw redactEngineError(error, redact);
+  });
   const over = new AbortController();
   const signal = AbortSignal.any([callers, over.signal]);
-  const errors = new Transcript(exec.onError);
+  let reason = '';
+  const errors = new Transcript((line) => {
+    if (exec.isReason?.(line)) reason ||= line;
+    exec.onError?.(line);
+  });
   const isRunning = async (): Promise<boolean> => (await state()).Running;
   const output = new ExecOutput(connection, { clock: deps.clock, isRunning, onErrors: (data) => errors.add(data) });
   let broken: Error | undefined;
@@ -78,7 +97,8 @@ export async function* execute(deps: ExecDeps, exec: Exec, callers: AbortSignal)
     connection.destroy();
     await feeding;
   }
-  const failure = code === 0 ? undefined : exec.failure(code, errors.last);
+  const quote = (): string => redact(reason) || errors.quoteEnd(redact) || (printed?.quoteEnd(redact) ?? '');
+  const failure = code === 0 ? undefined : exec.failure(code, quote());
   if (failure) throw failure;
   const { name } = exec;
   if (!isFed)
@@ -88,12 +108,11 @@ export async function* execute(deps: ExecDeps, exec: Exec, callers: AbortSignal)
   if (output.mayBeCut) throw swarmError('EXEC_OUTPUT_DOUBTFUL', { name });
 }
 
-/** Like `execute`, but returns the end of the output. */
+/** Like `execute`, but returns the end of the output. That is data for the caller to parse, so it is not redacted. */
 export async function executeToEnd(deps: ExecDeps, exec: Exec, signal: AbortSignal): Promise<string> {
   const output = new Transcript();
-  const failure: Exec['failure'] = (code, said) => exec.failure(code, said || output.last);
-  for await (const data of execute(deps, { ...exec, failure }, signal)) output.add(data);
-  return output.last;
+  for await (const data of run(deps, exec, signal, output)) output.add(data);
+  return output.quoteEnd(keepText);
 }
 
 async function start({ client }: ExecDeps, { containerId, command, user, name, input }: Exec, signal: AbortSignal) {
@@ -152,12 +171,16 @@ class Transcript {
     this.#onLine = onLine;
   }
   /** In one line. */
-  get last(): string {
-    return this.#last.replace(/[\s\p{Cc}]+/gu, ' ').trim();
+  quoteEnd(redact: Redactor): string {
+    return redact(this.#last)
+      .slice(-limits.backup_detail_bytes_max)
+      .replace(/[\s\p{Cc}]+/gu, ' ')
+      .trim();
   }
   add(data: Buffer): void {
     const text = this.#decoder.write(data);
-    this.#last = (this.#last + text).slice(-limits.backup_detail_bytes_max);
+    this.#last += text;
+    if (this.#last.length > KEPT_CHARACTERS_MAX) this.#last = CUT_MARK + this.#last.slice(-KEPT_CHARACTERS_MAX);
     const lines = (this.#rest + text).split('\n');
     this.#rest = lines.pop() ?? '';
     for (const line of lines) this.#onLine?.(line);

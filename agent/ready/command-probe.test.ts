@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { EngineClient } from '../../engine/client.js';
 import { SimClock } from '../../lib/clock.js';
+import { keepText } from '../../model/variables/redact.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import { commandProbe } from './command-probe.js';
 
@@ -35,7 +36,10 @@ async function engine(t: TestContext) {
   const after = clock.after.bind(clock);
   clock.after = (ms, run) => (state.onHang(), after(ms, run));
   const check = makeReadyCheck({ command: ['check'], timeout: 5e9 });
-  const probe = commandProbe({ client, clock }, { check, containerId: 'c1', addresses: [] });
+  const probe = commandProbe(
+    { client, clock, findRedactor: () => keepText },
+    { check, containerId: 'c1', addresses: [] },
+  );
   return { state, close, probe: (late = new AbortController()) => probe(late.signal) };
 }
 

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
+import { keepText } from '../../model/variables/redact.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import { httpProbe } from './http-probe.js';
 
@@ -13,7 +14,7 @@ async function ask(t: TestContext, listener: RequestListener, addresses = ['127.
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const check = makeReadyCheck({ path: '/up?a=1', port, timeout: 5e9 });
-  const answer = await httpProbe({ check, containerId: 'c1', addresses })(late.signal);
+  const answer = await httpProbe({ check, containerId: 'c1', addresses }, keepText)(late.signal);
   return typeof answer === 'object' ? [answer.how.replace(`GET on port ${port} `, ''), answer.said] : answer;
 }
 

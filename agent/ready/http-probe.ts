@@ -5,11 +5,12 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import { HIDDEN } from '../../model/access/open-keys.js';
+import { CUT_MARK, type Redactor } from '../../model/variables/redact.js';
 import type { Probe, Target } from './checker.js';
 import type { ProbeResult } from './readiness.js';
 
 export const httpProbe =
-  ({ check: { path, port, timeout }, addresses }: Target): Probe =>
+  ({ check: { path, port, timeout }, addresses }: Target, redact: Redactor): Probe =>
   async (signal) => {
     // Everybody who may list tasks reads the failure, and the path may have a token in it.
     const asked = `GET on port ${port}`;
@@ -17,7 +18,7 @@ export const httpProbe =
     // A program may listen on only one of its addresses, such as that of its host name.
     for (const host of addresses) {
       try {
-        return await judge(await request({ host, port, path, signal }), asked, path);
+        return await judge(await request({ host, port, path, signal }), asked, path, redact);
       } catch (error) {
         if (signal.aborted) return { how: `${asked} got no answer within ${formatDuration(timeout)}`, said: '' };
         said = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED' ? 'connection refused' : messageOf(error);
@@ -35,16 +36,17 @@ function request(to: { host: string; port: number; path: string; signal: AbortSi
 /** Enough for the usual answer, so that the task seldom sees its client go away. */
 const BODY_BYTES_MAX = 16 * 1024;
 
-async function judge(response: IncomingMessage, asked: string, path: string): Promise<ProbeResult> {
+async function judge(response: IncomingMessage, asked: string, path: string, redact: Redactor): Promise<ProbeResult> {
   const { statusCode: status = 0, headers } = response;
   const body = await beginningOf(response);
   if (status >= 200 && status < 300) return 'passed';
   const how = `${asked} answered ${status}`;
   if (status >= 300 && status < 400) return { how, said: 'redirects are not followed' };
   const isPage = headers['content-type']?.includes('html') ?? body.trimStart().startsWith('<');
+  if (isPage) return { how, said: '' };
   // Many frameworks repeat a path that they do not know.
-  const text = path === '/' ? body : body.replaceAll(path, HIDDEN);
-  return { how, said: isPage ? '' : cut(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
+  const text = path === '/' ? redact(body) : redact(body).replaceAll(path, HIDDEN);
+  return { how, said: cut(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), limits.ready_said_bytes_max) };
 }
 
 /** Reads until the body ends or is long enough, and closes the connection. */
@@ -52,7 +54,7 @@ async function beginningOf(response: IncomingMessage): Promise<string> {
   let body = Buffer.alloc(0);
   for await (const chunk of response) {
     body = Buffer.concat([body, chunk as Buffer]);
-    if (body.length >= BODY_BYTES_MAX) break;
+    if (body.length >= BODY_BYTES_MAX) return body.subarray(0, BODY_BYTES_MAX).toString() + CUT_MARK;
   }
   return body.toString();
 }

@@ -3,8 +3,9 @@
  * The image behind a tag may change, so the node pulls it each time, as Docker does. If that fails, or if the registry
  * does not answer (images.ts), it uses the image it has. A copy from another node stands in for a digest.
  */
-import { hasCode, messageOf, SwarmError, swarmError } from '../../lib/errors.js';
+import { hasCode, SwarmError, swarmError } from '../../lib/errors.js';
 import { copyName } from '../../model/image/pulled.js';
+import { isNameTaken } from '../engine/docker-errors.js';
 import type { Container, ContainerConfig, Engine } from '../engine/engine.js';
 import { commandToSupply } from '../../model/image/built.js';
 import { loginFor } from '../../model/image/registry-login.js';
@@ -34,9 +35,6 @@ export interface Made {
 
 type Pull = Images['pull'];
 
-/** An engine reserves the name when it starts to create a container, but reports the container only after that. */
-const NAME_TAKEN = /container name \S+ is already in use/;
-
 /**
  * Returns undefined if the task was cancelled during a pull. Throws the engine's errors, IMAGE_NOT_FOUND with a
  * registry's reason, and NAME_STILL_USED while the engine is still creating the container for an earlier call whose
@@ -64,7 +62,7 @@ async function makeWith(deps: CreateDeps, config: ContainerConfig, pull: Pull): 
   } catch (error) {
     const found = hasCode(error, 'ENGINE_REFUSED') ? await madeBefore(deps.engine, config.name) : undefined;
     if (found) return { container: found, note: '', warning: '' };
-    if (NAME_TAKEN.test(messageOf(error)))
+    if (isNameTaken(error))
       throw swarmError('NAME_STILL_USED', { action: 'creating container failed' }, { cause: error });
     if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
     if (pulled instanceof SwarmError) throw pulled;

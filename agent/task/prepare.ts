@@ -4,7 +4,7 @@ import { SwarmError } from '../../lib/errors.js';
 import type { DependencyStore } from '../dependencies/store.js';
 import type { TaskFiles } from '../dependencies/folder.js';
 import { needsFiles, taskFiles } from '../dependencies/task-files.js';
-import { variableValuesOf, withVariableValues } from '../dependencies/variables.js';
+import { createRedactor, variableValuesOf, withVariableValues } from '../dependencies/variables.js';
 import { admit } from '../engine/admission.js';
 import { dockerSockets, type FileMount } from '../engine/config/mounts.js';
 import {
@@ -23,6 +23,7 @@ import type { VolumeWork } from '../volumes/work.js';
 import { checkHostname, checkMountPaths } from '../../model/service/names-and-paths.js';
 import { differsByNode, expandContainerSpec, type TemplateContext } from '../../model/template/template.js';
 import { templateContext } from '../../model/template/context.js';
+import type { Redactor } from '../../model/variables/redact.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import { checkConfined, runtimeOf, type DriverVolume } from './confine.js';
 
@@ -98,6 +99,11 @@ export class Preparer {
       ...(dockerApi !== undefined && { dockerApi }),
     };
     return containerConfig(expanded, host);
+  }
+
+  /** Returns what takes the values that `config` fills in out of a text. */
+  createRedactor(task: Task): Redactor {
+    return createRedactor(task.spec.container_spec, this.#options.store);
   }
 
   /** Whether the results of its templates are invalid, and would be for any other task in its place. */

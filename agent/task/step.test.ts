@@ -183,9 +183,9 @@ test('step: an unhealthy container is withdrawn before it is stopped', () => {
     reason_code: 'unhealthy',
   });
   assert.equal(nextStep({ ...view, isWithdrawn: true }).do, 'stop');
-  const complaint = 'its health check ended with 1';
-  const err = `dockerexec: unhealthy container: ${complaint}`;
-  assert.deepEqual(nextStep({ ...view, container: { ...unwell, complaint } }), {
+  const failedCheck = { exitCode: 1, output: '' };
+  const err = 'dockerexec: unhealthy container: its health check ended with 1';
+  assert.deepEqual(nextStep({ ...view, container: { ...unwell, failedCheck } }), {
     do: 'withdraw',
     err,
     reason_code: 'unhealthy',

@@ -14,6 +14,7 @@ import type { Container } from '../engine/engine.js';
 import type { TaskReason } from '../../model/reasons.js';
 import type { PortWait } from '../ready/port-watch.js';
 import type { Verdict } from '../ready/readiness.js';
+import { describeFailedCheck } from './failed-check.js';
 
 /** `unknown`: the container may have changed since the last inspection. */
 export type Observed = Container | 'absent' | 'unknown';
@@ -210,7 +211,7 @@ function nextOfRunning({ readiness: { isReady, why }, ports, isUnready, note, re
 
 function faultOf({ state, pid, reason, lostAddress, wasHealthy }: TaskView, container: Container): string | undefined {
   if (container.health === 'unhealthy') {
-    const fault = container.complaint ? `${UNHEALTHY}: ${container.complaint}` : UNHEALTHY;
+    const fault = container.failedCheck ? `${UNHEALTHY}: ${describeFailedCheck(container.failedCheck)}` : UNHEALTHY;
     return wasHealthy ? fault : `${fault}. It was never healthy. ${START_PERIOD_ADVICE}`;
   }
   // What the agent prepared for the first start, and what managers know about the container, is not valid after another

@@ -39,6 +39,7 @@ import { Effects, type Effect, type EffectDeps, type Runner } from './effects.js
 import { Hindrance } from './hindrance.js';
 import { OomKills } from './oom-kills.js';
 import type { Namespace, Pods, PodTask } from './pod.js';
+import { addRedaction } from './redaction.js';
 import { nextRemoval, nextStep, type Step, type TaskView } from './step.js';
 import { Wakeup } from './wakeup.js';
 
@@ -94,7 +95,8 @@ export class TaskRunner implements PodTask {
   #isHalted = false;
   #pullFailure: PullFailure | undefined;
 
-  constructor(deps: TaskDeps, { task, status, containerId, isConfirmed, isAwaited }: TaskStart) {
+  constructor(shared: TaskDeps, { task, status, containerId, isConfirmed, isAwaited }: TaskStart) {
+    const deps = addRedaction(shared, task);
     this.#deps = deps;
     this.#wakeup = new Wakeup(deps.clock);
     this.#effects = new Effects(deps, this.#forEffects(), this.#wakeup);

@@ -10,6 +10,7 @@ import { EngineClient } from '../../engine/client.js';
 import { SystemClock } from '../../lib/clock.js';
 import { createLog } from '../../lib/log.js';
 import { SystemRandom } from '../../lib/random.js';
+import { keepText } from '../../model/variables/redact.js';
 import { CALLS_PATH } from '../../model/volume/calls/calls.js';
 import { SOCKET, TASKS } from './node.js';
 
@@ -29,6 +30,7 @@ const backups = new Backups({
   ...{ nodeId, client, work, staging, allowed: [] },
   engine: new DockerEngine({ addr, clock }),
   taskFiles: new TaskFolder({ path: '/run/swarm/tasks' }),
+  findRedactor: () => keepText,
   isTasks: (id) => existsSync(`${TASKS}/${id}`),
 });
 await backups.removeLeft();

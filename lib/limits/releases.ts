@@ -26,6 +26,12 @@ export const releases = {
   stack_variables_max: 1_000,
   /** The value of a stored variable. Linux starts no program with a variable of 128 KiB. */
   variable_bytes_max: 64 * 1024,
+  /** Shorter sealed values, such as "false" or "error", are in too many messages to be replaced wherever they appear. */
+  sealed_value_length_min: 6,
+  /** A part of a sealed value is replaced from this length on. Shorter ones are often words, such as "postgres://". */
+  sealed_part_length_min: 12,
+  /** The same, for the beginning or the end of a value where a text was cut off. */
+  sealed_stub_length_min: 4,
   /** How long the removal of a stack's services waits for tasks to stop, beyond their grace period. */
   stop_wait_ms: 60_000,
   /** The name of who made a revision. A longer one is cut. */

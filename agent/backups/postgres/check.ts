@@ -1,6 +1,7 @@
 /** Tests a recovered database: starts it, reads all its tables, and runs the user's query. */
 import { swarmError } from '../../../lib/errors.js';
 import { counted } from '../../../lib/format.js';
+import { keepText } from '../../../model/variables/redact.js';
 import type { Restoring } from '../restorer.js';
 import { SERVER } from './recover-scripts.js';
 import { runScript, type Place } from './run-script.js';
@@ -68,17 +69,18 @@ export async function checkDatabase(restoring: Restoring, database: Place, query
   const [user = '', name = ''] = (await runScript(restoring, { containerId, folder: '/' }, { script: NAMES })).split(
     '\n',
   );
-  return verdictOf(await runScript(restoring, database, { script: CHECK, args: [user, name, query] }));
+  const output = await runScript(restoring, database, { script: CHECK, args: [user, name, query] });
+  return verdictOf(output, restoring.deps.findRedactor(containerId));
 }
 
 /** `output`: that of CHECK. The query's values are in no message, since the role `view` reads those. */
-export function verdictOf(output: string): string {
+export function verdictOf(output: string, redact = keepText): string {
   const [counts = '', outcome = '', line = ''] = output.split('\n');
   const [tables = 0, rows = 0] = counts.split(' ').map(Number);
   const read = `PostgreSQL has started, and has read ${counted(rows, 'row')} in ${counted(tables, 'table')}`;
   if (outcome === '') return read;
   if (outcome === 'failed')
-    throw swarmError('RESTORE_TEST_QUERY', { how: `has failed: ${line.replace(/^ERROR: +/, '')}` });
+    throw swarmError('RESTORE_TEST_QUERY', { how: `has failed: ${redact(line.replace(/^ERROR: +/, ''))}` });
   const [value = ''] = line.split('|');
   if (value === '') throw swarmError('RESTORE_TEST_QUERY', { how: 'has returned no value' });
   if (value === 'f' || Number(value) === 0)

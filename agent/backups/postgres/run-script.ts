@@ -20,17 +20,14 @@ export function runScript(
   { folder, ...place }: Place,
   { script, args = [], input, onError }: Script,
 ): Promise<string> {
-  let fatal = '';
   const exec: Exec = {
     ...place,
     command: ['sh', '-ec', `export LC_ALL=C TZ=UTC; cd "$0"; ${script}`, folder, ...args],
     name: 'recovery',
     input,
-    onError: (line) => {
-      if (isFatal(line)) fatal ||= line;
-      onError?.(line);
-    },
-    failure: (code, said) => notLoaded(`its recovery ended with exit code ${code}: ${fatal || said}`),
+    ...(onError && { onError }),
+    isReason: isFatal,
+    failure: (code, said) => notLoaded(`its recovery ended with exit code ${code}: ${said}`),
   };
   return text(execute(deps, exec, context.signal));
 }

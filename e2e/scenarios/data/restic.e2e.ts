@@ -6,6 +6,7 @@ import { EngineClient } from '../../../engine/client.js';
 import { SystemClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import type { BackupSource, Loader, Repository } from '../../../model/volume/calls/backup.js';
+import { keepText } from '../../../model/variables/redact.js';
 import { MANAGERS, repositoryAddress, repositoryFolder } from '../../../model/volume/repository.js';
 import { isEmpty } from '../../../model/volume/suspect.js';
 import { makeSecret, makeTask } from '../../../proto/objects.js';
@@ -156,7 +157,11 @@ test('restic on a node', async (t) => {
   });
 
   await t.test('the output of a command is whole even if it is read long after the command has ended', async () => {
-    const deps = { client: new EngineClient(`unix://${lab.engineSocket('h1')}`), clock: new SystemClock() };
+    const deps = {
+      client: new EngineClient(`unix://${lab.engineSocket('h1')}`),
+      clock: new SystemClock(),
+      findRedactor: () => keepText,
+    };
     const lateLength = async (bytes: number): Promise<number> => {
       const exec = {
         ...inTask(`head -c ${bytes} /dev/zero`),

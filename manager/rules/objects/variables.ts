@@ -1,16 +1,16 @@
 /** Reads and changes the stored variables of a stack. Pure. */
 import { must } from '../../../lib/assert.js';
+import { PLAIN_VARIABLE_LABEL } from '../../../model/labels.js';
 import { secretNameOf, splitVariableName, valueNameOf, type ValueName } from '../../../model/variables/names.js';
 import { makeSecret, sameMessage } from '../../../proto/objects.js';
 import type { Secret, ServiceSpec, SetManifest, StackRevision } from '../../../proto/types.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 
-const PLAIN_LABEL = 'swarm-ts.variable.plain';
 const AUTHOR_LABEL = 'swarm-ts.variable.author';
 
 export const nameOfValue = ({ spec }: Secret): ValueName => must(valueNameOf(spec.name), 'the value of a variable');
-const isPlain = ({ spec }: Secret): boolean => PLAIN_LABEL in spec.labels;
+const isPlain = ({ spec }: Secret): boolean => PLAIN_VARIABLE_LABEL in spec.labels;
 
 /** What a stack has at one time. */
 export interface StackVariables {
@@ -53,7 +53,7 @@ export function nextValue(id: string, value: VariableValue, kept: readonly Secre
   const prefix = `${value.stack}/${value.name}.v`;
   const versions = kept.filter(({ spec }) => spec.name.startsWith(prefix)).map((secret) => nameOfValue(secret).version);
   const name = secretNameOf({ ...value, version: Math.max(0, ...versions) + 1 });
-  const labels = { [AUTHOR_LABEL]: value.author, ...(value.isPlain && { [PLAIN_LABEL]: 'true' }) };
+  const labels = { [AUTHOR_LABEL]: value.author, ...(value.isPlain && { [PLAIN_VARIABLE_LABEL]: 'true' }) };
   return makeSecret({ id, spec: { name, labels, data: value.data } });
 }
 

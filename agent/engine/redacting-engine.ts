@@ -1,0 +1,52 @@
+/**
+ * The engine as the work for one container sees it: no text that it returns has a sealed value. Errors have got their
+ * codes from the engine's own words before. The lines of `logs` pass unchanged.
+ */
+import { EngineFailure } from '../../engine/client.js';
+import { SwarmError } from '../../lib/errors.js';
+import type { Redactor } from '../../model/variables/redact.js';
+import { isNameTaken } from './docker-errors.js';
+import type { Engine } from './engine.js';
+
+/** Redacts what an error quotes from the engine. The result has no cause, since logs print that too. */
+export function redactEngineError(error: unknown, redact: Redactor): unknown {
+  if (!(error instanceof SwarmError) || isNameTaken(error)) return error;
+  const { code, message, cause } = error;
+  const quotesEngine = code === 'ENGINE_REFUSED' || (code === 'ENGINE_UNREACHABLE' && cause instanceof EngineFailure);
+  if (!quotesEngine) return error;
+  // Both begin with our own words, in which a placeholder would reveal its value.
+  const start = message.indexOf(': ') + 2;
+  return new SwarmError(code, message.slice(0, start) + redact(message.slice(start)));
+}
+
+export function createRedactingEngine(engine: Engine, redact: Redactor): Engine {
+  const withText: Partial<Engine> = {
+    async createContainer(config) {
+      const { id, warnings } = await engine.createContainer(config);
+      return { id, warnings: warnings.map(redact) };
+    },
+    async inspectContainer(id) {
+      const container = await engine.inspectContainer(id);
+      const { error, failedCheck } = container;
+      return {
+        ...container,
+        error: redact(error),
+        ...(failedCheck && { failedCheck: { ...failedCheck, output: redact(failedCheck.output) } }),
+      };
+    },
+  };
+  const rethrow = (error: unknown): never => {
+    throw redactEngineError(error, redact);
+  };
+  // A proxy also covers the errors of methods that are added later.
+  return new Proxy(engine, {
+    get(_, key) {
+      const member: unknown = Reflect.get(Object.hasOwn(withText, key) ? withText : engine, key);
+      if (typeof member !== 'function') return member;
+      return (...args: unknown[]): unknown => {
+        const result: unknown = Reflect.apply(member, engine, args);
+        return result instanceof Promise ? result.catch(rethrow) : result;
+      };
+    },
+  });
+}

@@ -1,0 +1,16 @@
+import { cut } from '../../lib/cut.js';
+import type { FailedCheck } from '../engine/engine.js';
+
+const SHOWN_BYTES_MAX = 200;
+
+/**
+ * Quotes the last line of the output, which usually has the reason. Before it come, for example, the progress of `curl`
+ * or a stack trace.
+ */
+export function describeFailedCheck({ exitCode, output }: FailedCheck): string {
+  const lines = output.trim().split(/[\r\n]+/);
+  const said = cut(lines.at(-1) ?? '', SHOWN_BYTES_MAX);
+  // If the engine could not complete the check, it reports -1 and the reason.
+  const how = exitCode < 0 ? 'its health check failed' : `its health check ended with ${exitCode}`;
+  return said === '' ? how : `${how}: ${said}`;
+}

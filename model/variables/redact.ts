@@ -1,0 +1,141 @@
+/**
+ * Replaces sealed values in a text by their placeholders. It guards against accidents: a program can always print a
+ * value in a form that nobody recognizes. Pure.
+ */
+import { limits } from '../../lib/limits.js';
+import { filledIn, placeholderOf } from './placeholders.js';
+import { collapseBlanks, listDecodings } from './unquote.js';
+
+/** Returns a text that everybody may read. */
+export type Redactor = (text: string) => string;
+
+/** For a container without sealed values. */
+export const keepText: Redactor = (text) => text;
+
+/** Marks where the caller has cut a text, so that the rest of a value is recognized there. */
+export const CUT_MARK = '…';
+
+/** What is searched for. `before` and `after`: how many characters at its ends are only context, and stay. */
+interface Needle {
+  name: string;
+  text: string;
+  before: number;
+  after: number;
+}
+interface Span {
+  name: string;
+  start: number;
+  end: number;
+}
+
+/** Where an engine, a program or our own masking has left out something. A cut may split a character or an escape. */
+const CUT = /[\\\uFFFD]*(?:\.{3}|…|\*{8})\uFFFD*/g;
+const URL_PASSWORD = /:\/\/[^\s:/]*:([^\s/]+)@/g;
+/** How much of its command or variable identifies a short value. */
+const CONTEXT_LENGTH = 8;
+
+const normalize = (value: string): string => collapseBlanks(value).trim();
+const isSearchable = ({ text }: Needle): boolean => text.length >= limits.sealed_value_length_min;
+
+/** Returns the value, and the parts that programs print alone. */
+function listValueNeedles(name: string, value: string): Needle[] {
+  const passwords = Array.from(value.matchAll(URL_PASSWORD), ([, password = '']) => password);
+  const texts = new Set([value, ...value.split('\n'), ...passwords].map(normalize));
+  return Array.from(texts, (text) => ({ name, text, before: 0, after: 0 })).filter(isSearchable);
+}
+
+/**
+ * A short value such as "1" is also in texts that do not quote it, and a placeholder there would reveal it. So it is
+ * only searched for with the characters that surround it in `template`.
+ */
+function listContextNeedles(name: string, template: string, values: ReadonlyMap<string, string>): Needle[] {
+  const value = normalize(values.get(name) ?? '');
+  const pieces = template.split(placeholderOf(name));
+  const fill = (some: string[]): string =>
+    collapseBlanks(filledIn(some.join(placeholderOf(name)), (other) => values.get(other)));
+  return pieces.slice(1).flatMap((_, at) => {
+    const before = fill(pieces.slice(0, at + 1)).slice(-CONTEXT_LENGTH);
+    const afters = ['', fill(pieces.slice(at + 1)).slice(0, CONTEXT_LENGTH)];
+    const needles = afters.map((after) => ({
+      name,
+      text: before + value + after,
+      before: before.length,
+      after: after.length,
+    }));
+    return needles.find(isSearchable) ?? [];
+  });
+}
+
+function* findWhole(text: string, { name, text: needle, before, after }: Needle): Iterable<Span> {
+  for (let at = text.indexOf(needle); at >= 0; at = text.indexOf(needle, at + 1))
+    yield { name, start: at + before, end: at + needle.length - after };
+}
+
+/** Finds the long parts of values, wherever they were cut off or wrapped. */
+function* findParts(text: string, needles: readonly Needle[]): Iterable<Span> {
+  const length = limits.sealed_part_length_min;
+  const starts = new Map<string, number[]>();
+  for (let at = 0; at + length <= text.length; at++) {
+    const part = text.slice(at, at + length);
+    const known = starts.get(part);
+    if (known) known.push(at);
+    else starts.set(part, [at]);
+  }
+  for (const { name, text: value } of needles)
+    for (let at = 0; at + length <= value.length; at++) {
+      const part = value.slice(at, at + length);
+      for (const start of starts.get(part) ?? []) yield { name, start, end: start + length };
+      starts.delete(part); // a value that repeats itself would find each place many times
+    }
+}
+
+/** Finds the short beginning of a value before a cut, and its short end after one. */
+function* findBesideCuts(text: string, needles: readonly Needle[]): Iterable<Span> {
+  for (const { 0: mark, index: end } of text.matchAll(CUT)) {
+    const start = end + mark.length;
+    for (let length = limits.sealed_stub_length_min; length < limits.sealed_part_length_min; length++)
+      for (const { name, text: value } of needles) {
+        if (value.length <= length) continue;
+        if (text.endsWith(value.slice(0, length), end)) yield { name, start: end - length, end };
+        if (text.startsWith(value.slice(-length), start)) yield { name, start, end: start + length };
+      }
+  }
+}
+
+/** Spans that overlap leave no character between their placeholders. */
+function replaceSpans(text: string, spans: Span[]): string {
+  let [shown, from, lastName] = ['', 0, ''];
+  for (const { name, start, end } of spans.sort((a, b) => a.start - b.start || b.end - a.end)) {
+    if (end <= from) continue;
+    if (start >= from || name !== lastName) shown += text.slice(from, start) + placeholderOf(name);
+    [from, lastName] = [end, name];
+  }
+  return shown + text.slice(from);
+}
+
+export interface SealedValues {
+  /** All stored values of a container, by their names. */
+  values: ReadonlyMap<string, string>;
+  /** Those of them that anybody may read. */
+  plainNames: ReadonlySet<string>;
+  /** Its command lines and variables, with their placeholders. */
+  templates: readonly string[];
+}
+
+export function redactValues(text: string, { values, plainNames, templates }: SealedValues): string {
+  const sealed = [...values].filter(([name, value]) => !plainNames.has(name) && normalize(value) !== '');
+  // Of two values with the same part, the shorter one is more likely to be meant.
+  sealed.sort(([, a], [, b]) => a.length - b.length);
+  const needles = sealed.flatMap(([name, value]) => listValueNeedles(name, value));
+  const inContext = sealed
+    .filter(([, value]) => normalize(value).length < limits.sealed_value_length_min)
+    .flatMap(([name]) => templates.flatMap((template) => listContextNeedles(name, template, values)));
+  const spans = listDecodings(text).flatMap(({ text: decoded, offsets }) =>
+    [
+      ...[...needles, ...inContext].flatMap((needle) => [...findWhole(decoded, needle)]),
+      ...findParts(decoded, needles),
+      ...findBesideCuts(decoded, needles),
+    ].map(({ name, start, end }) => ({ name, start: offsets[start] ?? 0, end: offsets[end] ?? text.length })),
+  );
+  return replaceSpans(text, spans);
+}

@@ -1,0 +1,74 @@
+/** Undoes the ways in which programs quote a text, and remembers where each character came from. Pure. */
+
+export interface DecodedText {
+  text: string;
+  /** For each index of `text`, and for its end: the index in the original. */
+  offsets: readonly number[];
+}
+
+/** An engine quotes a command in an error, which a runtime quotes again, in JSON that a program may quote. */
+const QUOTING_DEPTH_MAX = 4;
+
+const HEX = '[0-9a-fA-F]';
+/** Matches one character in UTF-8, each of whose bytes is `mark` and two digits. */
+const buildCharacterPattern = (mark: string): string =>
+  `${mark}[0-7]${HEX}|${mark}[c-fC-F]${HEX}(?:${mark}[89abAB]${HEX}){1,3}`;
+
+/** Those of Go, JSON, Python and JavaScript, and a shell's single quote within single quotes. */
+const ESCAPE = new RegExp(
+  String.raw`'\\''|'"'"'|${buildCharacterPattern(String.raw`\\x`)}|\\U00(?:0${HEX}|10)${HEX}{4}|\\u${HEX}{4}|\\[^]`,
+  'g',
+);
+const PERCENT_ESCAPE = new RegExp(buildCharacterPattern('%'), 'g');
+const CONTROLS: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
+const BLANKS = /[\s\p{Cc}]+/gu;
+
+const decodeBytes = (escape: string): string => Buffer.from(escape.replace(/%|\\x/g, ''), 'hex').toString();
+
+function decodeEscape(escape: string): string {
+  if (escape.startsWith("'")) return "'";
+  const kind = escape.charAt(1);
+  if (escape.length === 2) return CONTROLS[kind] ?? kind;
+  return kind === 'x' ? decodeBytes(escape) : String.fromCodePoint(parseInt(escape.slice(2), 16));
+}
+
+function replaceMatches(
+  { text, offsets }: DecodedText,
+  pattern: RegExp,
+  decode: (match: string) => string,
+): DecodedText {
+  const result = { text: '', offsets: [] as number[] };
+  let from = 0;
+  const copyUntil = (end: number): void => {
+    result.text += text.slice(from, end);
+    for (let at = from; at < end; at++) result.offsets.push(offsets[at] ?? 0);
+  };
+  for (const { 0: match, index } of text.matchAll(pattern)) {
+    copyUntil(index);
+    const decoded = decode(match);
+    result.text += decoded;
+    for (let at = 0; at < decoded.length; at++) result.offsets.push(offsets[index] ?? 0);
+    from = index + match.length;
+  }
+  copyUntil(text.length + 1);
+  return result;
+}
+
+/** Terminals and shells change line ends and blanks, so a comparison must not depend on them. */
+export const collapseBlanks = (text: string): string => text.replace(BLANKS, ' ');
+
+/** Returns the text itself and what it may stand for, each with collapsed blanks. */
+export function listDecodings(text: string): DecodedText[] {
+  let last: DecodedText = { text, offsets: Array.from({ length: text.length + 1 }, (_, at) => at) };
+  const layers = [last];
+  while (layers.length <= QUOTING_DEPTH_MAX) {
+    const next = replaceMatches(last, ESCAPE, decodeEscape);
+    if (next.text === last.text) break;
+    layers.push((last = next));
+  }
+  return layers
+    .flatMap((layer) =>
+      layer.text.includes('%') ? [layer, replaceMatches(layer, PERCENT_ESCAPE, decodeBytes)] : layer,
+    )
+    .map((layer) => replaceMatches(layer, BLANKS, () => ' '));
+}
