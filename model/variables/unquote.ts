@@ -14,19 +14,20 @@ const HEX = '[0-9a-fA-F]';
 const buildCharacterPattern = (mark: string): string =>
   `${mark}[0-7]${HEX}|${mark}[c-fC-F]${HEX}(?:${mark}[89abAB]${HEX}){1,3}`;
 
-/** Those of Go, JSON, Python and JavaScript, and a shell's single quote within single quotes. */
+/** Those of Go, JSON, Python and JavaScript. */
 const ESCAPE = new RegExp(
-  String.raw`'\\''|'"'"'|${buildCharacterPattern(String.raw`\\x`)}|\\U00(?:0${HEX}|10)${HEX}{4}|\\u${HEX}{4}|\\[^]`,
+  String.raw`${buildCharacterPattern(String.raw`\\x`)}|\\U00(?:0${HEX}|10)${HEX}{4}|\\u${HEX}{4}|\\[^]`,
   'g',
 );
 const PERCENT_ESCAPE = new RegExp(buildCharacterPattern('%'), 'g');
+/** How shells write a single quote within single quotes. */
+const SHELL_QUOTE = /'\\''|'"'"'/g;
 const CONTROLS: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 const BLANKS = /[\s\p{Cc}]+/gu;
 
 const decodeBytes = (escape: string): string => Buffer.from(escape.replace(/%|\\x/g, ''), 'hex').toString();
 
 function decodeEscape(escape: string): string {
-  if (escape.startsWith("'")) return "'";
   const kind = escape.charAt(1);
   if (escape.length === 2) return CONTROLS[kind] ?? kind;
   return kind === 'x' ? decodeBytes(escape) : String.fromCodePoint(parseInt(escape.slice(2), 16));
@@ -66,9 +67,10 @@ export function listDecodings(text: string): DecodedText[] {
     if (next.text === last.text) break;
     layers.push((last = next));
   }
-  return layers
-    .flatMap((layer) =>
-      layer.text.includes('%') ? [layer, replaceMatches(layer, PERCENT_ESCAPE, decodeBytes)] : layer,
-    )
-    .map((layer) => replaceMatches(layer, BLANKS, () => ' '));
+  // URLs and shells leave backslashes alone, so each layer may be one of theirs.
+  const decodeOthers = (layer: DecodedText): DecodedText[] =>
+    [replaceMatches(layer, PERCENT_ESCAPE, decodeBytes), replaceMatches(layer, SHELL_QUOTE, () => "'")].filter(
+      (other) => other.text !== layer.text,
+    );
+  return [...layers, ...layers.flatMap(decodeOthers)].map((layer) => replaceMatches(layer, BLANKS, () => ' '));
 }
