@@ -89,6 +89,7 @@ const OMITTED_AT_ZERO = new Set([
   'standby',
   'promotion',
   'former_id',
+  'creator',
   'alert_delay',
   'defaults',
   'max_pause',

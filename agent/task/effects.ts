@@ -178,7 +178,7 @@ export class Effects {
     if (this.#hasAskedVolumes) return;
     this.#hasAskedVolumes = true;
     try {
-      const volumes = await this.#deps.preparer.driverVolumes(this.#runner.task());
+      const volumes = (await this.#deps.preparer.inspectVolumes(this.#runner.task())).filter((one) => one.hasDriver);
       this.#runner.onDriverVolumes(volumes.slice(0, limits.task_driver_volumes_max).map(({ name }) => name));
     } catch (error) {
       if (!(error instanceof SwarmError)) throw error;

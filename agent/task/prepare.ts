@@ -25,7 +25,7 @@ import { differsByNode, expandContainerSpec, type TemplateContext } from '../../
 import { templateContext } from '../../model/template/context.js';
 import type { Redactor } from '../../model/variables/redact.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
-import { checkConfined, runtimeOf, type DriverVolume } from './confine.js';
+import { checkConfined, runtimeOf, type InspectedVolume } from './confine.js';
 
 export interface PreparerOptions {
   nodeId: string;
@@ -157,15 +157,15 @@ export class Preparer {
     for (const [name, mark] of Object.entries(volume_marks))
       if (!expected_volumes.includes(name)) await this.#options.volumes?.mark(name, mark);
   }
-  /** Returns its volumes that have a driver or options in the engine, though their mounts may name none. */
-  async driverVolumes(task: Task): Promise<DriverVolume[]> {
+  /** Returns what the engine has under the names of its volumes. */
+  async inspectVolumes(task: Task): Promise<InspectedVolume[]> {
     const drivers = this.#options.driverOptions?.();
     const { mounts } = task.spec.container_spec;
     if (!drivers || !mounts.some(isNamedVolume)) return [];
-    const found: DriverVolume[] = [];
+    const found: InspectedVolume[] = [];
     for (const [at, mount] of this.#expanded(task).mounts.entries())
-      if (isNamedVolume(mount) && (await drivers.hasDriver(mount.source)))
-        found.push({ name: mount.source, source: mounts[at]?.source ?? '' });
+      if (isNamedVolume(mount))
+        found.push({ name: mount.source, source: mounts[at]?.source ?? '', ...(await drivers.inspect(mount.source)) });
     return found;
   }
   /** Whether the files of its secrets and configs exist, or it needs none. */
@@ -200,7 +200,7 @@ export class Preparer {
     return spec.container_spec.project_mounts.length > 0 ? this.#options.projectMounts : undefined;
   }
   async #checkConfined(task: Task): Promise<void> {
-    if (task.confinement) checkConfined(task, await this.driverVolumes(task));
+    if (task.confinement) checkConfined(task, await this.inspectVolumes(task));
   }
   async #checkVolumes({ expected_volumes, volume_marks }: Task, { mounts }: ContainerSpec): Promise<void> {
     const { volumes } = this.#options;

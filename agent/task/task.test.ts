@@ -456,10 +456,10 @@ test('task: waits while the engine is still creating the container for an earlie
 
 test('task: a look at its volumes that fails reports none, and one that hangs does not hide its end', async (t) => {
   const { clock, engine, preparer, statuses, run } = setUp();
-  const nas = [{ name: 'nas', source: 'nas' }];
+  const nas = [{ name: 'nas', source: 'nas', hasDriver: true, creator: '' }];
   const refusal = swarmError('ENGINE_REFUSED', { action: 'GET', detail: 'busy' });
   let answer = (): Promise<typeof nas> => Promise.reject(refusal);
-  t.mock.method(preparer, 'driverVolumes', () => answer());
+  t.mock.method(preparer, 'inspectVolumes', () => answer());
   const [first, second] = [run(), run({ id: 't2' })];
   await clock.advance(0);
   assert.deepEqual([statuses.last('t1')?.state, statuses.last('t1')?.driver_volumes], ['running', []]);

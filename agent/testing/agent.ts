@@ -11,7 +11,7 @@ import { TaskFolder } from '../dependencies/folder.js';
 import { DependencyStore } from '../dependencies/store.js';
 import type { Tmpfs } from '../dependencies/tmpfs.js';
 import type { FakeEngine } from './fake-engine.js';
-import { Preparer, type TaskNetworks } from '../task/prepare.js';
+import { Preparer, type PreparerOptions } from '../task/prepare.js';
 import type { Link, LogSink, SessionEvents, Transport } from '../transport.js';
 
 export function assignedTask(id: string, more: TaskInput = {}): Task {
@@ -34,9 +34,11 @@ export function assignedTask(id: string, more: TaskInput = {}): Task {
  */
 export function testPreparer(
   engine: FakeEngine,
-  options: { path?: string; allowed?: string[]; networks?: TaskNetworks; dockerApi?: string } = {},
+  options: { path?: string } & Partial<
+    Pick<PreparerOptions, 'allowed' | 'networks' | 'dockerApi' | 'driverOptions'>
+  > = {},
 ) {
-  const { path = '/nonexistent', allowed = [], networks, dockerApi } = options;
+  const { path = '/nonexistent', allowed = [], networks, dockerApi, driverOptions } = options;
   const store = new DependencyStore();
   const folder = new TaskFolder({ path, tmpfs: plainFolder });
   const preparer = new Preparer({
@@ -47,6 +49,7 @@ export function testPreparer(
     folder,
     dockerApi,
     ...(networks && { networks }),
+    ...(driverOptions && { driverOptions }),
   });
   return { store, folder, preparer };
 }

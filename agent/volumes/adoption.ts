@@ -15,6 +15,7 @@ import { opened } from '../../engine/archives/volume-root.js';
 import { isOfTask, ownKindOf } from '../../engine/own-containers.js';
 import { rfc3339, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
+import { ASIDE_STACK_LABEL, readCreator } from '../../model/access/volume-owners.js';
 import { inUse, PLACE, type VolumeEngine } from './engine.js';
 import type { Target, VolumeWork } from './work.js';
 
@@ -74,7 +75,7 @@ export class Adoption {
     { name, labels }: Target,
     signal: AbortSignal,
   ): Promise<string> {
-    const aside = old && hasFiles(old.Mountpoint) ? await this.#createAside(name, staging) : undefined;
+    const aside = old && hasFiles(old.Mountpoint) ? await this.#createAside(old, labels, staging) : undefined;
     const { Mountpoint: place } = old ?? (await this.#engine.create({ Name: name, Labels: labels }));
     try {
       if (aside) await persist(dirname(aside.Mountpoint), aside.Mountpoint);
@@ -99,7 +100,7 @@ export class Adoption {
     signal: AbortSignal,
   ): Promise<string> {
     const { name } = target;
-    const aside = old && (await this.#createAside(name, staging));
+    const aside = old && (await this.#createAside(old, target.labels, staging));
     try {
       if (aside) await this.#copyByEngine(name, aside.Name);
       signal.throwIfAborted();
@@ -131,11 +132,14 @@ export class Adoption {
   }
 
   /** Creates an empty volume with a name such as "db.old-20260131-235959", in UTC. */
-  async #createAside(name: string, staging: EngineVolume): Promise<EngineVolume> {
+  async #createAside(old: EngineVolume, labels: Target['labels'], staging: EngineVolume): Promise<EngineVolume> {
+    const name = old.Name;
     const time = rfc3339(this.#clock.now()).slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
     let free = `${name}.old-${time}`;
     for (let number = 2; await this.#engine.named(free); number++) free = `${name}.old-${time}-${number}`;
-    return this.#engine.create({ Name: free, Labels: { [REPLACED_BY_LABEL]: staging.Name } });
+    const stack = readCreator(old.Labels) || readCreator(labels);
+    const Labels = { [REPLACED_BY_LABEL]: staging.Name, ...(stack && { [ASIDE_STACK_LABEL]: stack }) };
+    return this.#engine.create({ Name: free, Labels });
   }
 }
 

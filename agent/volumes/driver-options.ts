@@ -15,6 +15,7 @@ import { TASK_LABEL } from '../../engine/labels.js';
 import { isOfTask } from '../../engine/own-containers.js';
 import { hasCode, swarmError, type SwarmError } from '../../lib/errors.js';
 import type { Random } from '../../lib/random.js';
+import { readCreator } from '../../model/access/volume-owners.js';
 import { makeMount } from '../../proto/blank.js';
 import type { Mount } from '../../proto/types.js';
 import { namesOf, type Container, type VolumeEngine } from './engine.js';
@@ -35,7 +36,7 @@ interface Blocked {
 }
 
 /** What a task needs of it. */
-export type TaskMounts = Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'hasDriver'>;
+export type TaskMounts = Pick<DriverOptions, 'mountFor' | 'beforeStart' | 'inspect'>;
 
 export class DriverOptions {
   readonly #engine: Engine;
@@ -81,10 +82,10 @@ export class DriverOptions {
       throw inUseError(mount, wanted, blocked);
   }
 
-  /** Whether the volume exists with a driver or options. Throws the engine's errors. */
-  async hasDriver(name: string): Promise<boolean> {
+  /** Returns whether the volume exists with a driver or options, and its stack or "". Throws the engine's errors. */
+  async inspect(name: string): Promise<{ hasDriver: boolean; creator: string }> {
     const volume = await this.#exclusively(name, () => this.#engine.named(name));
-    return volume !== undefined && hasDriver(volume);
+    return { hasDriver: volume !== undefined && hasDriver(volume), creator: readCreator(volume?.Labels) };
   }
 
   /** Returns undefined if the volume of this name is, or will be created, as the mount describes it. */

@@ -6,6 +6,8 @@ import test, { type TestContext } from 'node:test';
 import { SimClock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { silentLog as log } from '../../lib/log.js';
+import { readCreator } from '../../model/access/volume-owners.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { FakeEngine } from '../testing/volume-engine.js';
 import { withoutSync } from '../testing/volume-files.js';
 import { Staging } from './staging.js';
@@ -67,6 +69,12 @@ test('staging: new data takes the place of a volume with its folder, and old dat
   assert.deepEqual([await used.adopt(), used.state()], [ASIDE, { db: 'table: new', [ASIDE]: 'table: old' }]);
   await used.restart();
   assert.deepEqual(used.state(), { db: 'table: new', [ASIDE]: 'table: old' });
+});
+
+test('staging: old data that is set aside still names its stack', async (t) => {
+  const { engine, adopt } = await staged(t, { table: 'old' });
+  engine.labels.set('db', { [STACK_LABEL]: 'shop_db' });
+  assert.equal(readCreator(engine.labels.get(await adopt())), 'shop_db');
 });
 
 test('staging: a volume that a container runs on is not replaced', async (t) => {

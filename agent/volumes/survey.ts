@@ -6,6 +6,7 @@ import { isOfTask } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { readCreator } from '../../model/access/volume-owners.js';
 import type { SurveyCalls, VolumeFinding } from '../../model/volume/calls/survey.js';
 import type { CallHandlers } from '../server/calls.js';
 import { inUse } from './engine.js';
@@ -69,7 +70,8 @@ export function surveyCalls(
 const ENDED = new Set(['exited', 'dead']);
 
 async function findingOf(volume: EngineVolume, isLate: () => boolean): Promise<VolumeFinding> {
-  const known = { shared: hasDriver(volume), ...readMark(volume) };
+  const stack = readCreator(volume.Labels);
+  const known = { shared: hasDriver(volume), ...readMark(volume), ...(stack && { stack }) };
   // A folder that only the engine can reach may have any data.
   if (!isPlain(volume) || !existsSync(volume.Mountpoint)) return { ...known, empty: false, modified: 0 };
   return { ...known, ...(await scan(volume.Mountpoint, isLate)) };

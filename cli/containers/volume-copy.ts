@@ -1,6 +1,7 @@
 /** A copy of a volume, from its start to its end. cli/containers/volume.ts has the two sides. */
 import { pipeline, Transform, type Readable, type Writable } from 'node:stream';
 import { checkNewVolumeName, checkVolumeName } from '../../engine/archives/volume-name.js';
+import { relabelCopy } from '../../model/access/volume-owners.js';
 import type { Received } from '../../model/volume-copy.js';
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError, swarmError } from '../../lib/errors.js';
@@ -82,7 +83,7 @@ export class VolumeCopy {
     this.#copied.follow(() => this.#bytes);
     const archive = pipeline(opened, this.#counter(), () => undefined); // the archive's reader receives errors
     if (target) {
-      const received = await this.#write(engine, target, archive, labels);
+      const received = await this.#write(engine, target, archive, relabelCopy(labels, volume?.name ?? '', target.name));
       return [...warningsOf(target, received), ...(await noteCopy(this.#app, target, volume))];
     }
     if ('path' in to)

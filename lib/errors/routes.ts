@@ -7,6 +7,10 @@ export const routes = {
     'the route {route} belongs to service {name}. Remove it there first, or choose another path',
     'INVALID_ARGUMENT',
   ),
+  ROUTE_RESERVED: row(
+    'the route {route} is reserved for the removed stack {stack}, which a rollback can bring back for {time}. {remedy}',
+    'PERMISSION_DENIED',
+  ),
   ROUTE_PORT_IN_USE: row(
     'routes need the ports 80 and 443 of the nodes, but service {name} publishes {port}. Remove that port or service first, or in the same deploy',
     'INVALID_ARGUMENT',

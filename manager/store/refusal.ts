@@ -5,7 +5,7 @@ import type { Network, Service } from '../../proto/types.js';
 import { holderOfName, isNamedKind, tableOf, type NamedKind } from './kinds.js';
 import { claimKeys, gainsMesh, portConflict } from './ports.js';
 import { danglingReference, extensionsOf, ingressOf, userOf, type Lookup, type ReferredKind } from './references.js';
-import { routeConflict, type RouteLookup } from './routes.js';
+import { findReservedRoute, routeConflict, type RouteLookup } from './routes.js';
 import type { LoggedChange } from './transaction.js';
 import type { Kind, ObjectOf, StoreView } from './types.js';
 import { sourceOf } from '../../model/task/run.js';
@@ -119,7 +119,11 @@ class Overlay implements Lookup, RouteLookup {
     const missing = danglingReference(this, service, stored);
     if (missing) return swarmError('NOT_FOUND', { kind: missing.kind, ref: missing.id });
     if (gainsMesh(service, stored) && !ingressOf(this.networks())) return swarmError('INGRESS_MISSING', {});
-    return portConflict(service, (key) => this.byPort(key)) ?? routeConflict(service, stored, this);
+    return (
+      portConflict(service, (key) => this.byPort(key)) ??
+      routeConflict(service, stored, this) ??
+      findReservedRoute(service, stored, this.#view.stackRevisions)
+    );
   }
   #refusalOfNetwork(network: Network): SwarmError | undefined {
     const other = network.spec.ingress ? ingressOf(this.networks()) : undefined;

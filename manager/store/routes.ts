@@ -4,9 +4,12 @@
  */
 import { swarmError, type SwarmError } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
+import { coversStack } from '../../lib/stack-patterns.js';
 import { STACK_LABEL } from '../../model/labels.js';
+import type { RevisionTable } from '../../model/revision/stack-history.js';
 import { routeKey } from '../../model/route/hosts.js';
 import { PROXY_PORTS } from '../../model/route/ports.js';
+import { listForeignReservations, refuseReserved } from '../../model/route/reservations.js';
 import type { Route, Service, ServiceSpec } from '../../proto/types.js';
 import { claimKeys, restorableSpec } from './ports.js';
 
@@ -59,6 +62,22 @@ export function routeConflict(
     for (const other of lookup.byPort(key))
       if (other.id !== id) return swarmError('ROUTE_PORT_IN_USE', { port: inWords(key), name: other.spec.name });
   return portRefusal(service, stored, lookup);
+}
+
+/** Returns ROUTE_RESERVED if a confined service gains a route that would keep a removed stack from coming back. */
+export function findReservedRoute(
+  { spec, confinement }: Service,
+  stored: Service | undefined,
+  revisions: RevisionTable,
+): SwarmError | undefined {
+  if (!confinement?.stacks.length || spec.routes.length === 0) return undefined;
+  const allowed = new Set([...confinement.routes, ...(stored?.spec.routes.map(routeKey) ?? [])]);
+  const gained = new Set(spec.routes.map(routeKey).filter((key) => !allowed.has(key)));
+  if (gained.size === 0) return undefined;
+  const reserved = listForeignReservations(revisions, (stack) => coversStack(confinement.stacks, stack)).find(
+    ({ route }) => gained.has(routeKey(route)),
+  );
+  return reserved && refuseReserved(reserved, reserved.route.host);
 }
 
 function portRefusal({ id, spec }: Claimant, stored: Service | undefined, lookup: RouteLookup): SwarmError | undefined {

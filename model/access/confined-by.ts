@@ -4,7 +4,9 @@
  */
 import type { Confinement, Service, ServiceRevision, ServiceSpec } from '../../proto/types.js';
 import { isSameVersion } from '../revision/version.js';
+import { routeKey } from '../route/hosts.js';
 import { forbiddenIn } from './confinement.js';
+import { listVolumeSources } from './volume-owners.js';
 
 /** `restorable`: the service's history, if the change is a rollback. */
 export function confinementAfter(
@@ -15,14 +17,20 @@ export function confinementAfter(
   if (!stored) return null;
   const { spec, confinement } = stored;
   const former = restorable.findLast((revision) => isSameVersion(revision.spec, next))?.confinement;
-  if (former) return confinement ?? former;
+  if (former) return allowGainedRoutes(confinement ?? former, spec, next);
   if (!confinement || added(forbiddenIn(spec), forbiddenIn(next)).length > 0) return null;
-  const volumes = new Set([...confinement.volumes, ...added(volumesOf(spec), volumesOf(next))]);
-  return { ...confinement, volumes: [...volumes] };
+  const mounted = added(listVolumeSources(spec), listVolumeSources(next));
+  const extend = (sources: readonly string[]): string[] => [...new Set([...sources, ...mounted])];
+  const inherited_volumes = confinement.stacks.length > 0 ? extend(confinement.inherited_volumes) : [];
+  return allowGainedRoutes({ ...confinement, volumes: extend(confinement.volumes), inherited_volumes }, spec, next);
+}
+
+/** Reservations bind neither an administrator, nor the leader when an update fails. */
+export function allowGainedRoutes(confinement: Confinement, before: ServiceSpec, next: ServiceSpec): Confinement {
+  if (confinement.stacks.length === 0) return confinement;
+  const gained = added(before.routes.map(routeKey), next.routes.map(routeKey));
+  return { ...confinement, routes: [...new Set([...confinement.routes, ...gained])] };
 }
 
 const added = (before: readonly string[], after: readonly string[]): string[] =>
   after.filter((each) => !before.includes(each));
-
-const volumesOf = ({ task_template }: ServiceSpec): string[] =>
-  task_template.container_spec.mounts.flatMap(({ type, source }) => (type === 'volume' && source ? source : []));

@@ -27,6 +27,8 @@ export interface Use {
   name: string;
   /** If it is set, it decides which object is meant. */
   id?: string;
+  /** Of a volume: as the specification writes it, perhaps with a template. */
+  source?: string;
   /** It stands for all names that begin with `name`. */
   isPrefix?: boolean;
   /** It is not enough that the object is shared. */
@@ -240,7 +242,7 @@ function ofVolume(source: string, service: string): Finding {
     .replace(/\{\{ *\.Service\.Name *\}\}/g, () => service)
     .split(/\{\{ *\.(?:Task\.Slot|Node\.ID) *\}\}/);
   return /^\w[\w.-]*$/.test([name, ...rest].join('1'))
-    ? { kind: 'volume', name, isPrefix: rest.length > 0 }
+    ? { kind: 'volume', name, source, isPrefix: rest.length > 0 }
     : `names the volume ${source} by a template other than .Service.Name, .Task.Slot or .Node.ID`;
 }
 

@@ -201,6 +201,11 @@ export const FEATURES: readonly Feature[] = [
     level: 20,
     indicators: ['BackupPolicy.same_dump', 'BackupPolicy.load_offline'],
   },
+  {
+    name: 'the owners of volumes and routes',
+    level: 21,
+    indicators: ['Volume.creator', 'Confinement.stacks', 'Confinement.inherited_volumes', 'Confinement.routes'],
+  },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -225,6 +230,8 @@ export const OUTAGES_LEVEL = 9;
 export const FAULTS_LEVEL = 9;
 /** From this level on, a task says whether the role `deploy` has caused it, and its node checks such a task. */
 export const CONFINEMENT_LEVEL = 9;
+/** From this level on, a volume belongs to the stack that has created it, and removed stacks reserve their routes. */
+export const OWNERS_LEVEL = 21;
 /** From this level on, the store records whether workers have got the password of a backup target. */
 export const PASSWORDS_LEVEL = 9;
 /** From this level on, a node keeps the lines of its tasks, and searches them. */

@@ -21,6 +21,9 @@ function partOf(name: string): string {
   return `${words.join('-')}.${createHash('sha256').update(name).digest('hex').slice(0, 16)}`;
 }
 
+/** Whether this part of an image's name stands for a name that images do not allow. */
+export const isEscapedName = (part: string): boolean => /\.[0-9a-f]{16}$/.test(part);
+
 /** Returns the name without its tag. `service`: its key in the stack file. */
 export const builtRepository = (stack: string, service: string): string =>
   `${DOMAIN}/${partOf(stack)}/${partOf(service)}`;

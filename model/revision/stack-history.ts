@@ -46,11 +46,29 @@ export const changedBy = ({ steps, steps_done }: StackRevision): string[] =>
 /** Whether it records a removal of the stack that no rollback has undone. */
 export const isRemoval = ({ removal }: StackRevision): boolean => removal !== null && !removal.is_undone;
 
-/** Returns the names of the stacks with a history that does not end in a removal. */
-export const deployedStacks = (table: {
+export interface RevisionTable {
   values(): Iterable<StackRevision>;
   byStack(stack: string): History;
-}): string[] =>
+}
+
+export interface UndoableRemoval {
+  stack: string;
+  /** What its undo brings back. */
+  services: readonly ServiceSpec[];
+  hoursLeft: number;
+  isDeployedAgain: boolean;
+}
+
+export const listUndoableRemovals = (table: RevisionTable): UndoableRemoval[] =>
+  [...table.values()].flatMap(({ stack, removal }) => {
+    if (!removal || removal.is_undone) return [];
+    const history = table.byStack(stack);
+    const services = history.find(({ number }) => number === removal.target)?.services ?? [];
+    return { stack, services, hoursLeft: removal.hours_left, isDeployedAgain: !history.at(-1)?.removal };
+  });
+
+/** Returns the names of the stacks with a history that does not end in a removal. */
+export const deployedStacks = (table: RevisionTable): string[] =>
   [...new Set(Array.from(table.values(), ({ stack }) => stack))].filter(
     (stack) => !table.byStack(stack).at(-1)?.removal,
   );

@@ -35,3 +35,15 @@ test('a stack takes all copies of its volumes along, but none that is external o
     /stack blog .*manual stays.*theirs stays, since stack shop .*used stays, since service shop_db/,
   );
 });
+
+test('a volume without a label stays if its record has another creator', () => {
+  const found = [{ nodeId: 'n1', name: 'shop_db_data', stack: undefined }];
+  const records = [makeVolume({ name: 'shop_db_data', node_id: 'n1', creator: 'shop_db' })];
+  assert.deepEqual(
+    ownVolumes('shop', { specs: [user('shop', 'shop_db_data')], live: [], held: new Map(), found, records }),
+    {
+      copies: [],
+      kept: ['Volume shop_db_data stays, since stack shop_db has created it.'],
+    },
+  );
+});

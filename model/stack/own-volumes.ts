@@ -1,5 +1,6 @@
 /** Decides which volumes go with a stack. In doubt, a volume stays. Pure. */
 import type { ServiceSpec, Volume } from '../../proto/types.js';
+import { isNamedAfter } from '../access/volume-owners.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../labels.js';
 import { lastingName } from '../volume/names.js';
 import { firstTaskOf } from '../volume/policy.js';
@@ -40,20 +41,21 @@ export function ownVolumes(stack: string, { specs, live, found, records, held }:
   const result: OwnVolumes = { copies: [], kept: [] };
   for (const name of [...owners.keys()].filter((one) => owners.get(one) === stack).sort()) {
     const places = found.filter((one) => one.name === name);
-    const [user, creator] = [users.get(name), places.find((one) => one.stack && one.stack !== stack)?.stack];
+    const user = users.get(name);
+    const recorded = records.filter((record) => record.name === name);
+    const labelled = places.flatMap((one) => one.stack ?? []);
+    const creators = labelled.length > 0 ? labelled : recorded.flatMap((record) => record.creator || []);
+    const creator = creators.find((one) => one !== stack);
     const holder = held.get(name);
-    // The restore of a set may create a volume before its service, and so without the label.
-    const isOwn = places.some((one) => one.stack === stack) || name.startsWith(`${stack}_`);
+    // Compose or a user may have made it, without the label.
+    const isOwn = labelled.includes(stack) || isNamedAfter(name, stack);
     const why = [
       user && `service ${user} uses it`,
       holder && `a rollback of the removed stack ${holder} would use it`,
       creator && `stack ${creator} has created it`,
       !isOwn && 'no label shows that the stack has created it',
     ].find(Boolean);
-    const known = records
-      .filter((record) => record.name === name)
-      .flatMap(copiesOf)
-      .reverse();
+    const known = recorded.flatMap(copiesOf).reverse();
     const unknown = places.filter(({ nodeId }) => !known.some((copy) => copy.nodeId === nodeId && copy.name === name));
     if (places.length + known.length === 0) continue;
     if (why) result.kept.push(`Volume ${name} stays, since ${why}.`);

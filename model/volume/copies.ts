@@ -134,8 +134,11 @@ export const withFilledCopy = (volume: Volume, succession: Succession): Volume =
   decided({ ...withTrueCopy(volume, succession), has_data: true });
 
 /** Returns the volume after its data was given up. The next task starts with an empty one. */
-export const withoutTrueCopy = (volume: Volume, now: string): Volume =>
-  withTrueCopy({ ...volume, has_data: false }, { nodeId: '', leaves: stale(now), now });
+export function withoutTrueCopy(volume: Volume, now: string): Volume {
+  // When none of its data is left, the name is free for any stack.
+  const creator = volume.copies.length > 0 || volume.backup_status.last_good_at !== '' ? volume.creator : '';
+  return withTrueCopy({ ...volume, has_data: false, creator }, { nodeId: '', leaves: stale(now), now });
+}
 
 /**
  * Returns the record of a replica's copy after that was removed. It stays on its node: otherwise the tracker would make

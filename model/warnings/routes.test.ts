@@ -19,7 +19,7 @@ const answer =
   <Value>(value: Value) =>
   () =>
     Promise.resolve(value);
-const NO_ROUTES: RouteList = { routes: [], proxies: [], internal_root: '', maintenance: [] };
+const NO_ROUTES: RouteList = { routes: [], proxies: [], internal_root: '', maintenance: [], reserved: [] };
 
 const spec = (routes: string) =>
   makeServiceSpec({ name: 'web', routes: parseRoutes(routes), task_template: { networks: [{ target: 'back' }] } });

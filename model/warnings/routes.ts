@@ -3,6 +3,7 @@ import { SwarmError } from '../../lib/errors.js';
 import { plural } from '../../lib/format.js';
 import { groupBy } from '../../lib/group-by.js';
 import { collect } from '../../lib/listing.js';
+import { shellQuote } from '../../lib/shell-quote.js';
 import { someOf } from '../../lib/some-of.js';
 import type { Network, Route, ServiceSpec } from '../../proto/types.js';
 import type { ClusterAccess } from '../cluster-access.js';
@@ -23,6 +24,12 @@ type Change = Proposal['services'][number];
 
 const isRouted = (spec: ServiceSpec | null): boolean => spec?.routes.some(leadsToTasks) ?? false;
 const becomesRouted = ({ spec, before }: Change): boolean => isRouted(spec) && !isRouted(before);
+
+function listGainedRoutes({ spec, before }: Change): string[] {
+  const had = new Set(before?.routes.map(routeKey));
+  return spec.routes.map(routeKey).filter((key) => !had.has(key));
+}
+const gainsRoute = (change: Change): boolean => listGainedRoutes(change).length > 0;
 
 /** Names labels that look like the route's, but are spelt otherwise. */
 export const routeLabelWarnings = ({ name, labels }: ServiceSpec): string[] =>
@@ -91,10 +98,7 @@ export async function takenRouteWarnings(
   { services, removed = [] }: Proposal,
   { cluster, call }: ClusterAccess<'listRoutes'>,
 ): Promise<string[]> {
-  const gaining = services.filter(({ spec, before }) => {
-    const had = new Set(before?.routes.map(routeKey));
-    return spec.routes.some((route) => !had.has(routeKey(route)));
-  });
+  const gaining = services.filter(gainsRoute);
   if (gaining.length === 0) return [];
   const replaced = new Set([...removed, ...services.map(({ spec }) => spec.name)]);
   const others = (await cluster.listRoutes({}, call)).routes.filter(({ service_name }) => !replaced.has(service_name));
@@ -105,6 +109,25 @@ export async function takenRouteWarnings(
       .map(({ route, service_name }) => `${routeKey(route)} (service ${service_name})`);
     const text = `${spec.name}: services outside its stack keep a part of its requests: ${someOf(taken)}`;
     return taken.length > 0 ? [text] : [];
+  });
+}
+
+/** Only an administrator, or a holder of both stacks, gets this far with a reserved route. */
+export async function warnOfReservedRoutes(
+  { services }: Proposal,
+  { cluster, call }: ClusterAccess<'listRoutes'>,
+): Promise<string[]> {
+  const gaining = services.filter(gainsRoute);
+  if (gaining.length === 0) return [];
+  const { reserved } = await cluster.listRoutes({}, call);
+  return gaining.flatMap((change) => {
+    const { name, labels } = change.spec;
+    const gained = listGainedRoutes(change);
+    const taken = reserved.filter(({ route, stack }) => stack !== labels[STACK_LABEL] && gained.includes(route));
+    return [...groupBy(taken, ({ stack }) => stack)].map(
+      ([stack, routes]) =>
+        `${name}: it takes ${someOf([...new Set(routes.map(({ route }) => route))])} from the removed stack ${stack}, so "swarm stack rollback ${shellQuote(stack)}" is refused until it gives that up`,
+    );
   });
 }
 

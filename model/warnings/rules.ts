@@ -29,6 +29,7 @@ import {
   routeLabelWarnings,
   sharedHostWarnings,
   takenRouteWarnings,
+  warnOfReservedRoutes,
 } from './routes.js';
 import { sharedVolumeWarnings } from './shared-volumes.js';
 import { unsharedVolumeWarnings } from './unshared-volumes.js';
@@ -58,6 +59,7 @@ const RULES = {
   labels: eachService([routeLabelWarnings]),
   hosts: sharedHostWarnings,
   taken: takenRouteWarnings,
+  reserved: warnOfReservedRoutes,
   maintenance: inheritedMaintenanceWarnings,
   ingress: ingressRoomWarnings,
   unshared: unsharedVolumeWarnings,

@@ -2,10 +2,12 @@
 import { SwarmError } from '../../lib/errors.js';
 import { someOf } from '../../lib/some-of.js';
 import type { ServiceSpec } from '../../proto/types.js';
+import { isNamedAfter } from '../access/volume-owners.js';
 import { EXEC_LABEL, isExecOff } from '../labels.js';
 import { nodeName } from '../node/name.js';
 import { localVolumes } from '../service/local-volumes.js';
 import { isJob } from '../service/mode.js';
+import { mountedVolumes } from '../stack/own-volumes.js';
 import { isSharedBy } from '../volume/binding.js';
 import { runsCommands } from '../volume/methods/table.js';
 import { movedVolumeWarnings, strandedWarnings } from './moved-volumes.js';
@@ -22,6 +24,7 @@ export async function volumeWarnings(proposal: Proposal, access: RuleAccess): Pr
   const specs = services.map(({ spec }) => spec);
   const ofEach = services.flatMap(({ spec, before }) => [
     ...renamedVolumeWarnings(spec, before, facts),
+    ...warnOfOtherCreators(spec, before, facts),
     ...strandedWarnings(spec, facts),
     ...separateDataWarnings(spec, before, specs.slice(0, specs.indexOf(spec)), facts),
     ...execOffWarnings(spec, facts),
@@ -55,6 +58,17 @@ export function unchosenWarnings(specs: readonly ServiceSpec[], facts: VolumeFac
   ];
 }
 const NAMES_SHOWN = 20;
+
+/** Warns once, when a stack's own volume has the name of another's, as "shop" + "db_data" and "shop_db" + "data". */
+function warnOfOtherCreators(spec: ServiceSpec, before: ServiceSpec | null, { volumes }: VolumeFacts): string[] {
+  const had = new Set(before ? mountedVolumes(before).map(([name]) => name) : []);
+  return mountedVolumes(spec).flatMap(([name, stack]) => {
+    if (had.has(name) || !isNamedAfter(name, stack)) return [];
+    const other = volumes.find((one) => one.name === name && one.creator !== '' && one.creator !== stack);
+    if (!other) return [];
+    return `volume ${name} belongs to the stack ${other.creator}, which has created it, so both stacks get the same data. Give it another name, or declare it as external`;
+  });
+}
 
 function execOffWarnings({ volumes, labels }: ServiceSpec, { cluster }: VolumeFacts): string[] {
   if (!cluster.spec.exec_off && !isExecOff(labels)) return [];

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { createServer, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { existsSync, lstatSync, readdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { afterEach, beforeEach } from 'node:test';
 import { endWithReason } from '../../../engine/archives/volume-root.js';
 import { CODE_HEADER, swarmError } from '../../../lib/errors.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { makeService, makeServiceSpec, makeTask } from '../../../proto/objects.js';
 import { FakeSwarm } from '../../testing/fake-swarm.js';
 import { noTerminal as terminal } from '../../testing/no-terminal.js';
@@ -47,6 +48,20 @@ test('volume cp: if the new data did not get into its volume, the error names th
   answer = [500, JSON.stringify({ message }), { [CODE_HEADER]: code }];
   const { err } = await fake.swarm(['volume', 'cp', file, 'n1:db'], { terminal });
   assert.match(err, /is in the volume 4f5e\. Copy that volume to its place with "swarm volume cp"\n$/);
+});
+
+test("volume cp: a copy keeps the label of its stack, unless it gets another stack's name", async () => {
+  const labels: string[][] = [];
+  docker.removeAllListeners('request').on('request', (request: IncomingMessage, response: ServerResponse) => {
+    const { pathname, searchParams } = new URL(request.url ?? '', 'http://node');
+    if (request.method === 'PUT') labels.push(searchParams.getAll('label'));
+    if (request.method === 'PUT') response.writeHead(500).end('{}');
+    else if (pathname.endsWith('/shop_db')) response.end(JSON.stringify({ Labels: { [STACK_LABEL]: 'shop', a: 'b' } }));
+    else response.end(Buffer.alloc(1024));
+  });
+  for (const name of ['shop_saved', 'staging_db'])
+    await fake.swarm(['volume', 'cp', 'n1:shop_db', `n1:${name}`], { terminal });
+  assert.deepEqual(labels, [[`${STACK_LABEL}=shop`, 'a=b'], ['a=b']]);
 });
 
 test('volume cp: arguments that name no volume are refused before anything is copied', async () => {

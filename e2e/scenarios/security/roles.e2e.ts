@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { Lab } from '../../lab/lab.js';
 import { until } from '../../lab/run.js';
 
@@ -135,6 +136,39 @@ test('roles: swarm and the docker command get what their certificates allow, on 
     await until('it runs for an administrator', () => readdirSync(folder).includes('second'));
     for (const line of ['swarm exec blog_web id', 'swarm stack deploy -c ci.yml blog']) await ci.isRefused(line, why);
     await lab.swarm('h1', ['stack', 'rm', 'blog']);
+  });
+
+  await t.test('deploy gets no volume of a purged stack, also if the managers have no record of it', async () => {
+    const write = (name: string, volume: string, script: string): string => {
+      const app = `{ image: busybox, command: [sh, -c, '${script}; exec sleep 100000'], stop_grace_period: 0s,
+        volumes: ['${volume}:/d'], deploy: { placement: { constraints: [node.hostname==h2] } } }`;
+      writeFileSync(join(dir, name), `{ services: { app: ${app} }, volumes: { ${volume}: {} } }`);
+      return join(dir, name);
+    };
+    const deploy = (volume: string): string =>
+      `swarm stack deploy -c ${write('reader.yml', volume, 'cat /d/file')} shop`;
+    const why = /mounts the volume shop_db_\w+, which the stack shop_db has created.*--share volume:shop_db_/;
+    await lab.swarm('h1', ['stack', 'deploy', '-c', write('db.yml', 'data', 'echo private > /d/file'), 'shop_db']);
+    await lab.swarm('h1', ['stack', 'rm', '--purge', '--yes', 'shop_db']);
+    await lab.swarm('h1', ['stack', 'env', 'set', 'shop_db', 'Z=1']);
+    await ci.isRefused(deploy('db_data'), why);
+    assert.doesNotMatch(await ci.does('swarm service ls'), /shop_app/);
+
+    const unknown = `docker volume create --label ${STACK_LABEL}=shop_db shop_db_old
+      docker run --rm --network none -v shop_db_old:/d busybox sh -c 'echo private > /d/file'`;
+    await lab.must('h2', ['bash', '-ec', unknown]);
+    await ci.isRefused(deploy('db_old'), why);
+    assert.match(await ci.does('swarm service ps --no-trunc shop_app'), /Rejected .*this task, which ci has caused/);
+    for (const line of ['swarm run shop_app cat /d/file', 'swarm exec shop_app cat /d/file', 'swarm logs shop_app']) {
+      const { stdout, stderr } = await ci.run(line);
+      assert.doesNotMatch(stdout + stderr, /private/, line);
+    }
+    await ci.isRefused('swarm volume cp h2:shop_db_old -', /needs the role admin/);
+
+    const trusted = await holder('trusted', '--role', 'deploy', '--stack', 'shop', '--share', 'volume:shop_db_data');
+    await trusted.does(deploy('db_data'));
+    assert.equal(await trusted.does('swarm exec shop_app cat /d/file'), 'private');
+    await ci.does('swarm service rm shop_app');
   });
 
   await t.test('no published port takes a listener of ours', async () => {

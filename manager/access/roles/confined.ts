@@ -1,22 +1,48 @@
 /** Notes on what a holder of `deploy` writes that it is theirs, so that nodes check its tasks (agent/task/confine.ts). */
-import { CONFINEMENT_LEVEL } from '../../../model/features/table.js';
+import { coversStack } from '../../../lib/stack-patterns.js';
+import { listInheritedVolumes } from '../../../model/access/volume-owners.js';
+import { CONFINEMENT_LEVEL, OWNERS_LEVEL } from '../../../model/features/table.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { routeKey } from '../../../model/route/hosts.js';
+import { listForeignReservations } from '../../../model/route/reservations.js';
+import { sourceOf } from '../../../model/task/run.js';
 import type { Holder } from '../../../proto/rpc/caller.js';
-import type { Confinement } from '../../../proto/types.js';
+import type { Confinement, Route, Service } from '../../../proto/types.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 
 const VOLUME = 'volume:';
 
-/** It is a copy of the holder's rights, so that tasks still start after the certificate has ended. */
-export function confinementOf(view: StoreView, holder: Holder | undefined): Confinement | null {
+/**
+ * It is a copy of the holder's rights, so that tasks still start after the certificate has ended. `stored`: the service
+ * before the holder's change.
+ */
+export function confinementOf(
+  view: StoreView,
+  holder: Holder | undefined,
+  stored: Service | undefined,
+): Confinement | null {
   if (holder?.role !== 'deploy' || clusterLevel(view) < CONFINEMENT_LEVEL) return null;
   const volumes = holder.shared.flatMap((each) => (each.startsWith(VOLUME) ? each.slice(VOLUME.length) : []));
-  return { holder: holder.name, volumes };
+  const basic = { holder: holder.name, volumes, stacks: [], inherited_volumes: [], routes: [] };
+  if (clusterLevel(view) < OWNERS_LEVEL) return basic;
+  const routes = listForeignReservations(view.stackRevisions, (stack) => coversStack(holder.stacks, stack))
+    .filter(({ route }) => holder.shared.includes(`host:${route.host}`) || isServedByHolder(view, holder, route))
+    .map(({ route }) => routeKey(route));
+  return { ...basic, stacks: [...holder.stacks], inherited_volumes: listInheritedVolumes(stored), routes };
 }
 
+/** Whether one of the holder's stacks has this host and path. */
+export const isServedByHolder = (view: StoreView, { stacks }: Holder, route: Route): boolean =>
+  [...view.services.byRouteHost(route.host)].some(
+    ({ spec: { labels, routes } }) =>
+      coversStack(stacks, labels[STACK_LABEL] ?? '') && routes.some((each) => routeKey(each) === routeKey(route)),
+  );
+
 export function confined(view: StoreView, change: StoreChange, holder: Holder): StoreChange {
+  const confine = (serviceId: string): Confinement | null => confinementOf(view, holder, view.services.get(serviceId));
   if (change.kind === 'task' && change.action === 'create')
-    return { ...change, object: { ...change.object, confinement: confinementOf(view, holder) } };
+    return { ...change, object: { ...change.object, confinement: confine(sourceOf(change.object)) } };
   if (change.kind !== 'service' || change.action === 'remove') return change;
-  return { ...change, object: { ...change.object, confinement: confinementOf(view, holder) } };
+  return { ...change, object: { ...change.object, confinement: confine(change.object.id) } };
 }

@@ -9,19 +9,24 @@ import {
   type Finding,
   type Use,
 } from '../../../model/access/confinement.js';
-import { builtStackOf, grantedStackOf } from '../../../model/image/built.js';
+import { explainForeignVolume, isNamedAfter, listInheritedVolumes } from '../../../model/access/volume-owners.js';
+import { builtStackOf, grantedStackOf, isEscapedName } from '../../../model/image/built.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { lastGood } from '../../../model/revision/service-history.js';
 import { hostsOverlap, isWildcard, routeKey, servedRoutes, wildcardOf } from '../../../model/route/hosts.js';
+import { listReservations, refuseReserved, type RouteReservation } from '../../../model/route/reservations.js';
 import { secretBase } from '../../../model/route/service-routes.js';
 import { isUpdatePaused, isUpdating } from '../../../model/service/update-state.js';
 import { usesTarget } from '../../../model/stack/backup.js';
 import { BASE_LABEL, isVersionOf } from '../../../model/stack/payload-versions.js';
 import { isTerminal } from '../../../model/task/state.js';
+import { lastingName } from '../../../model/volume/names.js';
+import { firstTaskOf } from '../../../model/volume/policy.js';
 import { makeServiceSpec } from '../../../proto/objects.js';
 import type { Holder } from '../../../proto/rpc/caller.js';
 import type { NetworkSpec, Route, Service, ServiceSpec, Task, VolumePolicy } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
+import { isServedByHolder } from './confined.js';
 import { isOpenPort, isSystemPort } from './open-ports.js';
 
 export interface Named {
@@ -41,12 +46,13 @@ const wayBackOf = ({ name }: ServiceSpec): string => `the version of ${name} tha
 const givesPower = (finding: Finding): boolean =>
   typeof finding === 'string' || finding.kind !== 'port' || isSystemPort(Number(finding.name));
 
-/** Is for one moment of the store. All checks throw STACK_REFUSED or UNCONFINED. */
+/** Is for one moment of the store. All checks throw STACK_REFUSED, UNCONFINED or ROUTE_RESERVED. */
 export class OwnStacks {
   readonly #view: StoreView;
   readonly #holder: Holder;
   /** The stacks that have passed `checkUntouchedByAdmin`. */
   readonly #untouched = new Set<string>();
+  #reservations: RouteReservation[] | undefined;
   #known: ReadonlySet<string> | undefined;
 
   constructor(view: StoreView, holder: Holder) {
@@ -73,6 +79,15 @@ export class OwnStacks {
 
   checkVolume(name: string): void {
     if (!this.#mayUse({ kind: 'volume', name })) throw this.#foreign(`the volume ${name}`);
+    const isInherited = (service: Service): boolean =>
+      this.owns(service.spec) && listInheritedVolumes(service).includes(name);
+    const creator = this.#findForeignCreator(name);
+    if (creator === undefined || this.#isShared('volume', name) || [...this.#view.services.values()].some(isInherited))
+      return;
+    throw swarmError('UNCONFINED', {
+      what: 'these project files',
+      ...explainForeignVolume('a service', { name, creator }),
+    });
   }
 
   /** For what only `admin` may do. */
@@ -141,15 +156,27 @@ export class OwnStacks {
   #checkHosts(routes: readonly Route[], stored: readonly Route[], what: string): void {
     const claimOf = (route: Route): string => `${routeKey(route)} ${route.tls} ${secretBase(route)}`;
     const had = new Set(stored.map(claimOf));
-    for (const { host } of routes.filter((route) => !had.has(claimOf(route)))) {
-      const theirs = this.#isShared('host', host) ? undefined : this.#foreignHost(host);
-      if (theirs === undefined) continue;
-      throw swarmError('UNCONFINED', {
-        what,
-        why: `it has a route for ${host}, and another stack serves ${theirs}`,
-        remedy: howToShare('host', host),
-      });
+    for (const route of routes.filter((each) => !had.has(claimOf(each)) && !this.#isShared('host', each.host))) {
+      const { host } = route;
+      const theirs = this.#foreignHost(host);
+      if (theirs !== undefined)
+        throw swarmError('UNCONFINED', {
+          what,
+          why: `it has a route for ${host}, and another stack serves ${theirs}`,
+          remedy: howToShare('host', host),
+        });
+      if (!stored.some((each) => routeKey(each) === routeKey(route))) this.#checkUnreserved(route);
     }
+  }
+
+  /** The store reserves only the same paths. A longer one would take requests after the undo. */
+  #checkUnreserved(route: Route): void {
+    const all = (this.#reservations ??= listReservations(this.#view.stackRevisions));
+    const isOwn = (each: Route): boolean =>
+      isServedByHolder(this.#view, this.#holder, each) ||
+      all.some((one) => this.has(one.stack) && routeKey(one.route) === routeKey(each));
+    const reserved = all.find((one) => hostsOverlap(one.route.host, route.host) && !isOwn(one.route));
+    if (reserved && !isOwn(route)) throw refuseReserved(reserved, route.host);
   }
 
   /** Returns a host of another stack that has a name in common with this one. */
@@ -196,16 +223,54 @@ export class OwnStacks {
     const stack = grantedStackOf(this.#holder.stacks, image);
     if (stack === undefined) {
       const other = builtStackOf(image);
-      if (other?.includes('.') && this.#holder.stacks.some(isStackPattern))
+      if (other !== undefined && isEscapedName(other) && this.#holder.stacks.some(isStackPattern))
         throw this.#foreign(`the image ${image}. With a pattern, --build needs a name in lower case, such as pr-12`);
       const what = `the image ${image}. It may send images only with "stack deploy --build"`;
-      throw this.#foreign(other === undefined ? what : `the stack ${other}`);
+      // The names of the managers' own images have a dot where others have their stack.
+      throw this.#foreign(other === undefined || other.includes('.') ? what : `the stack ${other}`);
     }
     this.checkUntouchedByAdmin({ name: '', labels: { [STACK_LABEL]: stack } });
   }
 
   #checkConfined(spec: ServiceSpec, what: string, subject: string): void {
-    this.#checkFindings(findingsOfService(spec), what, subject);
+    const findings = findingsOfService(spec);
+    this.#checkFindings(findings, what, subject);
+    const inherited = listInheritedVolumes(this.#view.services.byName(spec.name));
+    for (const use of findings) {
+      if (typeof use === 'string' || use.source === undefined || inherited.includes(use.source)) continue;
+      for (const name of this.#listRecordedNames(use, spec)) {
+        const creator = this.#findForeignCreator(name);
+        if (creator === undefined) continue;
+        if (!this.#isShared('volume', name))
+          throw swarmError('UNCONFINED', { what, ...explainForeignVolume(subject, { name, creator }) });
+        if (use.isChanged)
+          throw swarmError('UNCONFINED', { what, ...this.#inWords({ ...use, name, isPrefix: false }, subject) });
+      }
+    }
+  }
+
+  /** Goes by the records and not by the slots, since the number of replicas is not validated yet. */
+  #listRecordedNames({ name: prefix, source = '', isPrefix }: Use, spec: ServiceSpec): string[] {
+    if (!isPrefix) return [prefix];
+    const isOfSlot = (name: string): boolean =>
+      lastingName(source, { ...firstTaskOf(spec), slot: parseInt(name.slice(prefix.length), 10) || 1 }) === name;
+    return Array.from(this.#view.volumes.values(), ({ name }) => name).filter(
+      (name) => name.startsWith(prefix) && isOfSlot(name),
+    );
+  }
+
+  /** It closes no stack: nodes reject such a task, and the holder must be able to mend its file. */
+  #findForeignCreator(volume: string): string | undefined {
+    // Data that a restore or a move has set aside has a name of its own.
+    return [...this.#view.volumes.values()]
+      .filter(({ name, copies }) => name === volume || copies.some((copy) => copy.name === volume))
+      .find(({ creator }) => creator !== '' && !this.has(creator))?.creator;
+  }
+
+  /** A stack with a longer name, which has come later, takes no volume away. */
+  #hasCreated(volume: string): boolean {
+    const records = [...this.#view.volumes.byName(volume)];
+    return records.length > 0 && records.every(({ creator }) => isNamedAfter(volume, creator) && this.has(creator));
   }
 
   #checkFindings(findings: readonly Finding[], what: string, subject: string): void {
@@ -242,6 +307,7 @@ export class OwnStacks {
     if (kind === 'port' && isOpenPort(this.#view, Number(name))) return true;
     if (kind === 'target') return this.#isShared(kind, name) || hasTarget(this.#view, this, name);
     if (use.isPrefix) return this.has(this.#stackByName(name)) && !this.#beginsOtherStack(name);
+    if (kind === 'volume' && this.#hasCreated(name)) return true;
     const [stored, named] = [this.#stored(use), this.#stored({ kind, name })];
     if (kind === 'network' && !stored && ID.test(name)) return true;
     // An id and a name that disagree must both be allowed. A secret that waits for its removal has lost its name.
@@ -282,7 +348,7 @@ export class OwnStacks {
     );
   }
 
-  /** "shop_test_db" belongs to the stack "shop", unless there is a stack "shop_test". */
+  /** For what has no label yet. "shop_test_db" is a name of the stack "shop", unless there is a stack "shop_test". */
   #stackByName(name: string): string | undefined {
     for (let end = name.lastIndexOf('_'); end > 0; end = name.lastIndexOf('_', end - 1))
       if (this.#knownStacks.has(name.slice(0, end))) return name.slice(0, end);

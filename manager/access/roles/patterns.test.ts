@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { checkRights } from '../../../model/access/grants.js';
 import { builtRepository } from '../../../model/image/built.js';
+import { partialName } from '../../../model/image/partial.js';
+import { copyName } from '../../../model/image/pulled.js';
 import { callAs, labelsOf, serviceOf, twoStacks } from '../../testing/roles.js';
 import { OwnStacks } from './own-stacks.js';
 
@@ -34,4 +36,11 @@ test('a pattern gives the built images of its stacks', async () => {
   const send = (stack: string) => own.checkImageName(`${builtRepository(stack, 'web')}:1`);
   send('pr-12');
   for (const stack of ['shop', 'PR-12', 'pr-*']) assert.throws(() => send(stack), { code: 'STACK_REFUSED' }, stack);
+});
+
+test("only a stack's name in upper case gets the advice to change it", async () => {
+  const own = new OwnStacks((await twoStacks()).store.view, holder);
+  assert.throws(() => own.checkImageName(`${builtRepository('PR-12', 'web')}:1`), /needs a name in lower case/);
+  for (const image of [copyName(`web@sha256:${'0'.repeat(64)}`), partialName('1')])
+    assert.throws(() => own.checkImageName(image), /It may send images only with "stack deploy --build"$/);
 });

@@ -4,6 +4,7 @@ import { parseTime, rfc3339 } from '../../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { shellQuote } from '../../../lib/shell-quote.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { futureNodeOf } from '../../../model/volume/activity.js';
 import { copyOn, split, stale, withCopy, withFilledCopy } from '../../../model/volume/copies.js';
 import { lastingName } from '../../../model/volume/names.js';
@@ -144,16 +145,16 @@ export function afterFailure(volume: Volume, message: string): Volume {
   return withStatus(next, automatic ? { restore_failure: message } : {});
 }
 
-/** Returns the labels with which a task would create the volume, such as that of its stack. */
+/** Returns the labels with which a task would create the volume, and that of the stack that it belongs to. */
 function labelsOf(view: StoreView, volume: Volume): Record<string, string> {
-  const { name } = volume;
+  const { name, creator } = volume;
   const future = boundServices(view, volume).map(({ spec }) => firstTaskOf(spec));
   const mounts = [...future, ...view.tasks.byVolume(name)].flatMap((task) =>
     task.spec.container_spec.mounts.filter(
       ({ type, source }) => type === 'volume' && lastingName(source, task) === name,
     ),
   );
-  return mounts.at(-1)?.volume_options?.labels ?? {};
+  return { ...mounts.at(-1)?.volume_options?.labels, ...(creator !== '' && { [STACK_LABEL]: creator }) };
 }
 
 /** Returns where the data is that the restore has replaced. */

@@ -1,6 +1,7 @@
 /** What the answer of one node means for the record of a volume. Pure. */
 import { parseTime, type Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import { isTerminal } from '../../../model/task/state.js';
 import { onLossOf } from '../../../model/volume/binding.js';
@@ -17,6 +18,7 @@ import {
 import { epochOf, isSameCopy } from '../../../model/volume/marks.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import { boundServices, tasksOn } from '../../rules/volumes/find.js';
 import type { StoreView } from '../../store/types.js';
 
@@ -47,8 +49,9 @@ export function withAnswer(view: StoreView, stored: Volume, { nodeId, found }: A
   const copies = stored.copies.flatMap((copy) =>
     copy.node_id === nodeId ? (checkedCopy(stored, copy, found.get(copy.name || stored.name), now) ?? []) : copy,
   );
-  const volume = { ...stored, copies };
-  const finding = found.get(volume.name);
+  const finding = found.get(stored.name);
+  const isDecisive = [nodeId, ''].includes(stored.node_id) && clusterLevel(view) >= OWNERS_LEVEL;
+  const volume = { ...stored, copies, creator: (isDecisive && finding?.stack) || stored.creator };
   if (nodeId === volume.node_id) return withOwnFinding(view, volume, finding, now);
   if (!finding || !isUnknownCopy(view, volume, nodeId, finding)) return volume;
   return withCopy(volume, { node_id: nodeId, mark: finding.mark ?? '', since: now, ...split('found') });

@@ -1,10 +1,12 @@
 /** What a node is asked about all its volumes, and what follows from its answer. Pure. */
+import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isRelocating } from '../../../model/volume/activity.js';
 import { admits } from '../../../model/volume/arbiter.js';
 import type { RequestOf } from '../../../model/volume/calls/calls.js';
 import { copyOn, isFollowed, isReturned } from '../../../model/volume/copies.js';
 import { makeVolume, sameMessage } from '../../../proto/objects.js';
 import type { Volume, VolumeCopy } from '../../../proto/types.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import { freeId, shownNode, tasksOn } from '../../rules/volumes/find.js';
 import { updated } from '../../rules/volumes/operation.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
@@ -98,10 +100,11 @@ function ownerOf(view: StoreView, records: readonly Volume[], nodeId: string, ma
 
 /** A service that is deployed again must find the data that it had, although a restored store has never heard of it. */
 function recordFor(view: StoreView, name: string, { nodeId, found }: Answer): StoreChange[] {
-  const { mark = '', empty = true } = found.get(name) ?? {};
+  const { mark = '', empty = true, stack = '' } = found.get(name) ?? {};
   const isTaken = (id: string): boolean => view.volumes.get(id) !== undefined;
   const id = isTaken(name) ? freeId(`${name}@${shownNode(view, nodeId)}`, isTaken) : name;
   if (empty || !isUnclaimed(view, makeVolume({ id, name }), nodeId)) return [];
-  const object = makeVolume({ id, name, node_id: nodeId, generation: 1, has_data: true, mark });
+  const creator = clusterLevel(view) < OWNERS_LEVEL ? '' : stack;
+  const object = makeVolume({ id, name, node_id: nodeId, generation: 1, has_data: true, mark, creator });
   return [{ action: 'create', kind: 'volume', object }];
 }

@@ -192,7 +192,7 @@ test('routes: the plan knows how many addresses the ingress network lacks', asyn
 test('routes: the list has their tasks, and why a node has no proxy', async () => {
   const { world, api, deploy } = await start();
   const list = (): Promise<RouteList> => api.listRoutes({}, callAs('view'));
-  assert.deepEqual(await list(), { routes: [], proxies: [], internal_root: '', maintenance: [] });
+  assert.deepEqual(await list(), { routes: [], proxies: [], internal_root: '', maintenance: [], reserved: [] });
   await deploy([routed('b', 'a.example:80/x'), routed('a', 'b.example:80 a.example:80')]);
   const description = { feature_level: 7, proxy: { state: 'failed', problem: 'no image' } } as const;
   await world.addNode('n2', { description });

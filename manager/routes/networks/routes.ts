@@ -7,8 +7,9 @@ import { nameAdvice } from '../../../model/dns/advice.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { nodeName } from '../../../model/node/name.js';
 import { certificateReport } from '../../../model/route/certificate-report.js';
-import { routesAt, servedRoutes } from '../../../model/route/hosts.js';
+import { routeKey, routesAt, servedRoutes } from '../../../model/route/hosts.js';
 import { hostsInMaintenance, knowsRules, needsRules } from '../../../model/route/maintenance.js';
+import { listReservations } from '../../../model/route/reservations.js';
 import { byHostAndPath } from '../../../model/route/service-routes.js';
 import { isExcluded, PROXY_LABEL, runsProxy } from '../../../model/route/settings.js';
 import { usersProblem } from '../../../model/route/users.js';
@@ -45,6 +46,7 @@ export function* listRoutes(view: StoreView, now: Millis): Steps<RouteList> {
     proxies: proxies.sort((a, b) => naturalOrder(a.node_name, b.node_name)),
     internal_root: [...view.issuers.values()].find(({ directory }) => directory === '')?.root ?? '',
     maintenance: view.cluster()?.maintenance.map((one) => ({ ...one, page: '' })) ?? [],
+    reserved: listReservations(view.stackRevisions).map(({ route, stack }) => ({ route: routeKey(route), stack })),
   };
 }
 

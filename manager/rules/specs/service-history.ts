@@ -8,6 +8,7 @@ import { isSameVersion, withLoginOf } from '../../../model/revision/version.js';
 import { wantsNoTasks } from '../../../model/service/stopped.js';
 import { makeServiceRevision, sameMessage } from '../../../proto/objects.js';
 import type { Service, ServiceRevision, ServiceSpec } from '../../../proto/types.js';
+import { findReservedRoute } from '../../store/routes.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import {
   checkNoOlderData,
@@ -35,7 +36,8 @@ export const keepsRevisions = (view: StoreView): boolean => clusterLevel(view) >
 
 /**
  * Returns the write of `next`, and that of its revision if it has a new version. They must be one transaction. Whoever
- * may change the version of a service writes it through here. `stored`: undefined for a new service. Throws OLDER_DATA.
+ * may change the version of a service writes it through here. `stored`: undefined for a new service. Throws OLDER_DATA
+ * and ROUTE_RESERVED.
  */
 export function withRevision(
   moment: Moment,
@@ -45,6 +47,8 @@ export function withRevision(
 ): StoreChange[] {
   const history = moment.view.serviceRevisions.byService(wanted.id);
   const next = withDataEpoch(moment, stored, withAuthority(moment.view, stored, wanted, origin), origin);
+  const reserved = findReservedRoute(next, stored, moment.view.stackRevisions);
+  if (reserved) throw reserved;
   const write = (object: Service): StoreChange => ({ action: stored ? 'update' : 'create', kind: 'service', object });
   const isNew = !stored || !isSameVersion(stored.spec, next.spec);
   // The tasks that show the outcome would be gone before the recorder looks.

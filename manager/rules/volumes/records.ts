@@ -1,7 +1,7 @@
 /** Keeps the records of one volume name in step with its services and tasks. Pure. */
 import { groupBy } from '../../../lib/group-by.js';
 import { limits } from '../../../lib/limits.js';
-import { PURPOSES_LEVEL } from '../../../model/features/table.js';
+import { OWNERS_LEVEL, PURPOSES_LEVEL } from '../../../model/features/table.js';
 import { isReproducible } from '../../../model/project/mounts.js';
 import { isJob } from '../../../model/service/mode.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
@@ -26,6 +26,7 @@ import type { Service, Task, Volume } from '../../../proto/types.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { clusterLevel } from '../objects/levels.js';
 import { hasCrashed } from '../tasks/restart.js';
+import { findCreator, mayMount } from './creator.js';
 import { freeId, hasStarted, hasUsed, shownNode, tasksOn } from './find.js';
 import { policyOf, stacksOf, type VolumeUser } from './policy.js';
 
@@ -315,7 +316,9 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
   const isUp = view.nodes.get(volume.node_id)?.status.state === 'ready';
   const isWritten = isUp && tasksOn(view, volume).some((task) => isWanted(task) && hasStarted(task));
   const copies = volume.copies.filter(({ node_id }) => view.nodes.get(node_id));
-  const policy = in_use ? policyOf(users, volume.name) : volume.policy;
+  const creator = volume.creator || (clusterLevel(view) < OWNERS_LEVEL ? '' : findCreator(users, volume.name));
+  const entitled = users.filter((user) => mayMount(user, { name: volume.name, creator }));
+  const policy = in_use ? policyOf(entitled, volume.name) : volume.policy;
   const isKept = volume.has_data && onLossOf({ policy }, view.cluster()) !== 'empty';
   const goesWithout = ({ service, tasks }: User): boolean => {
     const wanted = tasks.filter(isWanted);
@@ -335,7 +338,8 @@ function refreshed(view: StoreView, volume: Volume, all: readonly User[]): Volum
     has_data: volume.has_data || users.some(hasFilled),
     copies: isWritten ? copies.map(outdated) : copies,
     policy,
-    stacks: stacksOf(users, volume.name),
+    creator,
+    stacks: stacksOf(entitled, volume.name),
     purposes: clusterLevel(view) < PURPOSES_LEVEL ? volume.purposes : purposesOf(volume, users),
   };
 }

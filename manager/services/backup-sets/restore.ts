@@ -2,7 +2,9 @@
 import { millisToNanos } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { isNamedAfter } from '../../../model/access/volume-owners.js';
 import { WRITE_RECORDS_LEVEL } from '../../../model/features/table.js';
+import { OWNERS_LEVEL } from '../../../model/features/table.js';
 import { isUnderWay, lastRequested } from '../../../model/revision/stack-history.js';
 import { stopTimeOf } from '../../../model/route/drain.js';
 import { toSecond } from '../../../model/volume/spans.js';
@@ -94,6 +96,9 @@ function volumeRequests(
     const services = [...new Set([...record.services, ...source.services])].filter(
       (name) => !record.spread_services.includes(name),
     );
+    // The volume may be created before any service mounts it, and needs its label then.
+    const isOwn = clusterLevel(view) >= OWNERS_LEVEL && isNamedAfter(record.name, stack);
+    const creator = record.creator || (isOwn ? stack : '');
     const input = {
       id,
       stack,
@@ -106,7 +111,7 @@ function volumeRequests(
     return {
       action: view.volumes.get(record.id) ? 'update' : 'create',
       kind: 'volume',
-      object: withOperation(context, { ...record, services }, 'restore', input),
+      object: withOperation(context, { ...record, services, creator }, 'restore', input),
     };
   });
 }

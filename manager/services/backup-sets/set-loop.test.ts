@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { before } from 'node:test';
 import { MINUTE, rfc3339 } from '../../../lib/clock.js';
+import { STACK_LABEL } from '../../../model/labels.js';
 import { stackBackupProblems } from '../../../model/stack/backup-health.js';
 import { doubtVolumes } from '../../cluster/recovery/volumes.js';
 import { VolumeApi } from '../../data/volumes/requests.js';
@@ -121,6 +122,14 @@ test('a restore takes the place of a backup that runs, and of a node that is los
     world.cluster.volume(lost.id).copies.map(({ state }) => state),
     ['split'],
   );
+});
+
+test('a restore labels the volumes with their stack, although no mount has the label', async () => {
+  const world = await afterRelease();
+  await world.beginRestore();
+  assert.match(await world.result(), /^succeeded/);
+  const labels = world.nodes.requests('staging-adopt').map((request) => request.labels);
+  assert.deepEqual(labels, [{ [STACK_LABEL]: 'shop' }, { [STACK_LABEL]: 'shop' }]);
 });
 
 test('small volumes may become empty, but a set of emptied large ones is suspect until it is accepted', async () => {

@@ -66,10 +66,9 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   const next = (stored.at(-1)?.number ?? 0) + 1;
   const found = state ? [withFolders(moment, revisionOf(stack, next, state))] : [];
   const content = contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back');
-  const own = confinementOf(view, holder);
   const restored = history.find(({ number }) => number === restores);
   const confinements = work.changed.flatMap(({ spec: { name } }) => {
-    const confinement = own ?? restored?.confinements[name];
+    const confinement = confinementOf(view, holder, view.services.byName(name)) ?? restored?.confinements[name];
     return confinement ? [[name, confinement] as const] : [];
   });
   const drafted = revisionOf(stack, next + found.length, {

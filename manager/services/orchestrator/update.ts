@@ -5,6 +5,7 @@
  * no new version, such as one of the number of replicas, leaves the update as it is.
  */
 import { parseTime, rfc3339, type Millis } from '../../../lib/clock.js';
+import { allowGainedRoutes } from '../../../model/access/confined-by.js';
 import { servesAsMember } from '../../../model/disruption/availability.js';
 import { findQuorumGroup } from '../../../model/disruption/members.js';
 import { updateReason, type UpdateMessage } from '../../../model/reasons.js';
@@ -334,7 +335,7 @@ export function pauseOrRollBack(plan: Plan, service: Service, { culprit, because
       reason_code,
     });
     // Who has caused the failed update has caused the way back too.
-    const by = service.confinement && { confinement: service.confinement };
+    const by = service.confinement && { confinement: allowGainedRoutes(service.confinement, service.spec, next.spec) };
     plan.changes.push(...withRevision(plan, service, next, { ...by, cause: 'rolled_back', hasFailed: !isUntried }));
   } else setStatus(plan, service, { state: 'paused', message: `update paused ${because}`, reason_code });
 }

@@ -3,7 +3,7 @@ import type { Clock } from '../../../lib/clock.js';
 import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import type { Random } from '../../../lib/random.js';
-import { isRemoval } from '../../../model/revision/stack-history.js';
+import { listUndoableRemovals } from '../../../model/revision/stack-history.js';
 import { objectIdsOf, withSuccessors } from '../../../model/revision/successors.js';
 import { checkOwnNetwork } from '../../../model/stack/network-owner.js';
 import { mountedVolumes } from '../../../model/stack/own-volumes.js';
@@ -71,12 +71,10 @@ export async function recoverObjects(
 
 /** Returns `PurgeStackResponse.held_volumes`. */
 export function heldVolumes(view: StoreView, purged: string): Record<string, string> {
-  const removals = [...view.stackRevisions.values()].filter((one) => one.stack !== purged && isRemoval(one));
   return Object.fromEntries(
-    removals.flatMap(({ stack, removal }) => {
-      const target = view.stackRevisions.byStack(stack).find(({ number }) => number === removal?.target);
-      return (target?.services ?? []).flatMap(mountedVolumes).map(([name]) => [name, stack] as const);
-    }),
+    listUndoableRemovals(view.stackRevisions)
+      .filter(({ stack }) => stack !== purged)
+      .flatMap(({ stack, services }) => services.flatMap(mountedVolumes).map(([name]) => [name, stack] as const)),
   );
 }
 

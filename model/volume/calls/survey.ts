@@ -12,6 +12,8 @@ export interface VolumeFinding {
   bytes?: number;
   /** See marks.ts. "": it has none. Undefined: the node cannot tell. */
   mark?: string;
+  /** The stack in its label. Undefined: it has none, or the node is older. */
+  stack?: string;
 }
 
 export interface SurveyCalls {

@@ -45,5 +45,5 @@ export const projectMounts = ({ disk, engine }: Storage): TaskProjectMounts => (
 export const driverOptions = ({ engine }: Storage): TaskMounts => ({
   mountFor: (mount) => Promise.resolve(mount),
   beforeStart: () => Promise.resolve(),
-  hasDriver: (name) => Promise.resolve(engine.driverVolumes.has(name)),
+  inspect: (name) => Promise.resolve({ hasDriver: engine.driverVolumes.has(name), creator: '' }),
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { must } from '../../../../lib/assert.js';
-import { Features } from '../../../../model/features/features.js';
+import { Features, knownFeatures } from '../../../../model/features/features.js';
 import { makeNode, makeTask } from '../../../../proto/objects.js';
 import { NodeInfo } from '../node-info.js';
 import { featureLevel } from './features.js';
@@ -46,4 +46,9 @@ test('features filter: older nodes get no task with the template of another prog
     [11, 12].map((level) => demand('{{ year }}')?.fits(nodeAt(level))),
     [false, true],
   );
+});
+
+test('features filter: a confined task still goes to an older node, which may have its data', () => {
+  const task = makeTask({ confinement: { holder: 'ci', stacks: ['shop'] } });
+  assert.equal(featureLevel(knownFeatures)(task, networks), undefined);
 });

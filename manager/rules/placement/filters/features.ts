@@ -16,7 +16,8 @@ export const featureLevel =
   (features: Features): Filter =>
   (task) => {
     const used = [
-      ...features.above(0, 'Task', task),
+      // An older node checks what it knows of a confinement. It may have the task's data, so it must still get the task.
+      ...features.above(0, 'Task', { ...task, confinement: null }),
       ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : []),
       ...(hasForeignTemplate(task.spec.container_spec) ? [FOREIGN_TEMPLATES] : []),
     ];

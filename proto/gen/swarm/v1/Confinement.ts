@@ -4,9 +4,15 @@
 export interface ConfinementInput {
   'holder'?: (string);
   'volumes'?: (string)[];
+  'stacks'?: (string)[];
+  'inherited_volumes'?: (string)[];
+  'routes'?: (string)[];
 }
 
 export interface Confinement {
   'holder': (string);
   'volumes': (string)[];
+  'stacks': (string)[];
+  'inherited_volumes': (string)[];
+  'routes': (string)[];
 }

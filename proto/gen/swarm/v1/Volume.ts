@@ -74,6 +74,7 @@ export interface VolumeInput {
   'stacks'?: (string)[];
   'standby'?: (_swarm_v1_StandbyStatusInput | null);
   'replacement'?: (_swarm_v1_VolumeReplacementInput | null);
+  'creator'?: (string);
 }
 
 export interface Volume {
@@ -104,4 +105,5 @@ export interface Volume {
   'stacks': (string)[];
   'standby': (_swarm_v1_StandbyStatus | null);
   'replacement': (_swarm_v1_VolumeReplacement | null);
+  'creator': (string);
 }

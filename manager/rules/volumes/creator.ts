@@ -1,0 +1,32 @@
+/** Which stack a volume's record belongs to, and whose settings count for it. Pure. */
+import { isForeignVolume, isNamedAfter } from '../../../model/access/volume-owners.js';
+import { STACK_LABEL } from '../../../model/labels.js';
+import { lastingName } from '../../../model/volume/names.js';
+import type { Mount, Volume } from '../../../proto/types.js';
+import type { VolumeUser } from './policy.js';
+
+const listMounts = ({ sample }: VolumeUser, name: string): Mount[] =>
+  sample.spec.container_spec.mounts.filter(
+    ({ type, source }) => type === 'volume' && lastingName(source, sample) === name,
+  );
+
+/**
+ * Returns the stack whose file defines the volume, or "". It counts until a node reports a label, and so for good if
+ * Compose or a user has made the volume. The name must fit, or a holder could adopt a volume that is only shared.
+ */
+export function findCreator(users: readonly VolumeUser[], name: string): string {
+  const stacks = users.flatMap((user) => {
+    const stack = user.service.spec.labels[STACK_LABEL];
+    const isDefined = listMounts(user, name).some(
+      ({ volume_options }) => volume_options?.labels[STACK_LABEL] === stack,
+    );
+    return isDefined && isNamedAfter(name, stack) ? stack : [];
+  });
+  return stacks.sort((a, b) => b.length - a.length)[0] ?? '';
+}
+
+/** A service whose tasks the nodes reject must not reach the data by backups and their tests, nor delete backups. */
+export const mayMount = (user: VolumeUser, { name, creator }: Pick<Volume, 'name' | 'creator'>): boolean =>
+  !listMounts(user, name).some(({ source }) =>
+    isForeignVolume({ name, source, creator }, user.service.confinement, user.service.spec.labels),
+  );

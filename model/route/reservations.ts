@@ -1,0 +1,38 @@
+/** The routes of a removed stack stay reserved while a rollback can bring it back. Pure. */
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { counted } from '../../lib/format.js';
+import { shellQuote } from '../../lib/shell-quote.js';
+import type { Route } from '../../proto/types.js';
+import { howToShare } from '../access/confinement.js';
+import { listUndoableRemovals, type RevisionTable, type UndoableRemoval } from '../revision/stack-history.js';
+import { routeKey } from './hosts.js';
+
+export interface RouteReservation extends Omit<UndoableRemoval, 'services'> {
+  route: Route;
+}
+
+export const listReservations = (revisions: RevisionTable): RouteReservation[] =>
+  listUndoableRemovals(revisions).flatMap(({ services, ...removal }) =>
+    services.flatMap(({ routes }) => routes).map((route) => ({ ...removal, route })),
+  );
+
+/** Leaves out the reservations of own stacks, and others for the same routes: each stack may come back. */
+export function listForeignReservations(
+  revisions: RevisionTable,
+  isOwn: (stack: string) => boolean,
+): RouteReservation[] {
+  const all = listReservations(revisions);
+  const own = new Set(all.filter(({ stack }) => isOwn(stack)).map(({ route }) => routeKey(route)));
+  return all.filter(({ route }) => !own.has(routeKey(route)));
+}
+
+/** Returns ROUTE_RESERVED. `host`: that of the refused route. */
+export function refuseReserved(
+  { route, stack, hoursLeft, isDeployedAgain }: RouteReservation,
+  host: string,
+): SwarmError {
+  // A purge would also remove what runs under that name now.
+  const purge = isDeployedAgain ? '' : `, or end the reservation by "swarm stack rm --purge ${shellQuote(stack)}"`;
+  const remedy = `${howToShare('host', host)}${purge}`;
+  return swarmError('ROUTE_RESERVED', { route: routeKey(route), stack, time: counted(hoursLeft, 'hour'), remedy });
+}

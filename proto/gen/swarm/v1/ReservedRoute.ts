@@ -1,0 +1,12 @@
+// Original file: proto/route.proto
+
+
+export interface ReservedRouteInput {
+  'route'?: (string);
+  'stack'?: (string);
+}
+
+export interface ReservedRoute {
+  'route': (string);
+  'stack': (string);
+}
