@@ -51,8 +51,9 @@ export interface Io {
   readSecret(prompt: string): Promise<string>;
   /**
    * Shows `prompt` and returns the line that the user types. Returns the first line of stdin if that is not a terminal.
+   * On a terminal, returns "" as soon as `giveUp` is aborted.
    */
-  readLine(prompt: string): Promise<string>;
+  readLine(prompt: string, giveUp?: AbortSignal): Promise<string>;
   /** Calls `listener` on Ctrl-C, instead of ending the process, until cancelled. */
   onInterrupt(listener: () => void): Cancel;
   /** Like `onInterrupt`, but also for SIGTERM and SIGHUP. For commands that clean up before they end. */

@@ -45,7 +45,7 @@ function installed(version: string, program = serving(version), more: Partial<Io
   writeFileSync(join(folder, 'main.js'), program);
   return fake.io({ clock: new SystemClock(), swarmd: [process.execPath, join(folder, 'main.js')], ...more });
 }
-const start = (io: Io): Promise<void> => ensureDaemon(io, { host, stateDir, allow: ['gpus'], service: true });
+const start = (io: Io): Promise<boolean> => ensureDaemon(io, { host, stateDir, allow: ['gpus'], service: true });
 
 test('restart: without systemd, the installed version starts with the flags and variables of the old one', async () => {
   await start(installed('old', serving('old'), { env: { DOCKER_HOST: 'unix:///a=b.sock' } }));

@@ -54,16 +54,20 @@ export interface DaemonOptions extends PageFlags {
 }
 
 /**
- * Returns once a daemon answers at `host`. Starts one if needed, which keeps running when this process ends. Throws
- * DAEMON_FAILED, ROOT_NEEDED.
+ * Returns once a daemon answers at `host`. Starts one if needed, which keeps running when this process ends. Returns
+ * whether it has. Throws DAEMON_FAILED, ROOT_NEEDED.
  */
-export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<void> {
+export async function ensureDaemon(io: Io, options: DaemonOptions): Promise<boolean> {
   const path = socketPath(options.host);
-  if (await answers(path)) return warnOfIgnored(io, options);
+  if (await answers(path)) {
+    warnOfIgnored(io, options);
+    return false;
+  }
   await refuseUnfit(io, options);
   try {
     if (options.service && io.unitFolder !== undefined) await startAsService(io, io.unitFolder, options);
     else await startInBackground(io, { ...options, flags: daemonFlags(options), env: io.env });
+    return true;
   } catch (error) {
     if (process.getuid?.() === 0) throw error;
     throw swarmError('ROOT_NEEDED', { why: messageOf(error) }, { cause: error });

@@ -15,3 +15,10 @@ test('an answer may end with its input', async () => {
   const input = new PassThrough().end('y');
   assert.equal(await readLine('', input, new PassThrough()), 'y');
 });
+
+test('a question at a terminal can be given up, which is no error', async () => {
+  const giveUp = new AbortController();
+  const answer = readLine('', Object.assign(new PassThrough(), { isTTY: true }), new PassThrough(), giveUp.signal);
+  giveUp.abort();
+  assert.equal(await answer, '');
+});

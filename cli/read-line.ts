@@ -22,10 +22,10 @@ export async function readSecret(prompt: string, input: NodeJS.ReadStream, outpu
 
 /**
  * Shows `prompt`, and returns a line that the user types. Returns the first line of `input` if that is not a terminal.
- * Rejects with an AbortError on Ctrl-C.
+ * Rejects with an AbortError on Ctrl-C. On a terminal, returns "" as soon as `giveUp` is aborted.
  */
-export async function readLine(prompt: string, input: Input, output: Writable): Promise<string> {
-  if (input.isTTY) return ask(prompt, input, output);
+export async function readLine(prompt: string, input: Input, output: Writable, giveUp?: AbortSignal): Promise<string> {
+  if (input.isTTY) return ask(prompt, input, output, giveUp);
   output.write(prompt);
   let read = '';
   for await (const chunk of input.setEncoding('utf8') as AsyncIterable<string>) {
@@ -37,13 +37,17 @@ export async function readLine(prompt: string, input: Input, output: Writable): 
   return line;
 }
 
-async function ask(prompt: string, input: Input, output: Writable): Promise<string> {
+async function ask(prompt: string, input: Input, output: Writable, giveUp?: AbortSignal): Promise<string> {
   const lines = createInterface({ input, output, terminal: true });
   const stop = new AbortController();
   lines.once('SIGINT', () => stop.abort());
   lines.once('close', () => stop.abort()); // Ctrl-D
+  giveUp?.addEventListener('abort', () => stop.abort());
   try {
     return await lines.question(prompt, { signal: stop.signal });
+  } catch (error) {
+    if (giveUp?.aborted) return '';
+    throw error;
   } finally {
     lines.close();
   }

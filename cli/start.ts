@@ -98,7 +98,8 @@ const io: Io = {
   // Few commands run programs or ask questions. The others do not load the code for it.
   runHelper,
   readSecret: async (prompt) => (await import('./read-line.js')).readSecret(prompt, process.stdin, process.stderr),
-  readLine: async (prompt) => (await import('./read-line.js')).readLine(prompt, process.stdin, process.stderr),
+  readLine: async (prompt, giveUp) =>
+    (await import('./read-line.js')).readLine(prompt, process.stdin, process.stderr, giveUp),
   onInterrupt: (listener) => {
     process.once('SIGINT', listener);
     return () => void process.off('SIGINT', listener);

@@ -16,7 +16,7 @@ import type { RequestSample } from '../../proto/gen/swarm/v1/RequestSample.js';
 import { Containers } from './containers.js';
 import { ProxyFolder } from './folder.js';
 import { removeProxyFolder, type ProxyHost } from './host.js';
-import { firewallProblem, LISTENED } from './obstacles.js';
+import { findFirewallObstacle, LISTENED } from './obstacles.js';
 import type { LoadedProxy, ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
 import { Rounds } from './rounds.js';
@@ -26,6 +26,8 @@ import { Watchdog } from './watchdog.js';
 const RETRY = { first: 1_000, most: 30_000 };
 /** Firewalls change without an event. */
 const LOOK_EVERY: Millis = 60_000;
+/** A user who has opened the ports waits for the problem to end. */
+const LOOK_WHILE_BLOCKED: Millis = 10_000;
 /** The longest delay of a confirmation or a sample by a proxy that is busy or hangs. */
 const PATIENCE: Millis = 3_000;
 const HANGS = `it has not answered for ${limits.proxy_hang_ms / 1000} s, and is being replaced`;
@@ -51,7 +53,7 @@ export class Haproxy implements LoadedProxy {
   #followed = Promise.resolve();
   #wasServing = false;
   #failure = '';
-  #firewall = '';
+  #firewall: ProxyStatus['obstacle'] = null;
   #status: ProxyStatus | undefined;
   #open: readonly string[] = [];
 
@@ -138,8 +140,8 @@ export class Haproxy implements LoadedProxy {
       this.#failure = '';
       this.#backoff.reset();
       this.#tellStatus();
-      this.#firewall = await firewallProblem(this.#host.commands).catch(() => this.#firewall);
-      return LOOK_EVERY;
+      this.#firewall = await findFirewallObstacle(this.#host.commands).catch(() => this.#firewall);
+      return this.#firewall ? LOOK_WHILE_BLOCKED : LOOK_EVERY;
     } catch (error) {
       if (error !== pulling.reason) this.#failure = messageOf(error);
       return this.#backoff.next();
@@ -191,6 +193,8 @@ export class Haproxy implements LoadedProxy {
     if (this.#stop.signal.aborted || isDeepStrictEqual(status, this.#status)) return;
     if (status?.problem && status.problem !== this.#status?.problem)
       this.#host.log.warn({ problem: status.problem }, 'the proxy has a problem');
+    if (status?.obstacle && !isDeepStrictEqual(status.obstacle, this.#status?.obstacle))
+      this.#host.log.warn({ ...status.obstacle }, 'visitors cannot reach the proxy');
     this.#status = status;
     this.#events.onStatus();
   }
@@ -198,13 +202,15 @@ export class Haproxy implements LoadedProxy {
   #presentStatus(): ProxyStatus | undefined {
     const { proxy } = this.#records;
     if (!proxy) return undefined;
-    if (this.#hanging.size > 0) return { state: 'failed', problem: HANGS, image: proxy.image };
+    if (this.#hanging.size > 0)
+      return { state: 'failed', problem: HANGS, image: proxy.image, obstacle: this.#firewall };
     const { isServing, problems } = this.#steering;
-    const all = [this.#failure, this.#firewall, ...problems, ...this.#records.problems].filter((each) => each !== '');
+    const all = [this.#failure, ...problems, ...this.#records.problems].filter((each) => each !== '');
     return {
       state: isServing ? 'serving' : this.#failure === '' ? 'starting' : 'failed',
       problem: cut(all.join('; '), limits.status_text_bytes_max),
       image: (isServing && this.#containers.image) || proxy.image,
+      obstacle: this.#firewall,
     };
   }
 }

@@ -1,6 +1,7 @@
 /** The part of HAProxy's configuration that changes only with a reload. It is valid from HAProxy 2.6 on. Pure. */
 import { createHash } from 'node:crypto';
 import { limits } from '../../lib/limits.js';
+import { LISTEN_PORTS } from '../../model/route/ports.js';
 import { HEALTH_PATH } from '../../model/route/settings.js';
 import { CERTIFICATES_FILE, inside, relayFile, REQUESTS_SOCKET, routesFile, WORKER_SOCKET } from './paths.js';
 import { REPORT_BYTES_MAX, REPORT_FORMAT } from './request-line.js';
@@ -17,7 +18,6 @@ import {
 import { section, sectionsSince, sinceVersion, text } from './syntax.js';
 import { AROUND_WAITING, relayWhileHeld, WAITING_SECTIONS } from './waiting-room.js';
 
-export const PORTS = { http: 80, https: 443 } as const satisfies Record<Scheme, number>;
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
 const WORKER_USER = 99;
 
@@ -145,8 +145,8 @@ function frontend(scheme: Scheme, settings: Settings): string[] {
   const { hasIpv6, trustedNetworks, logsRequests } = settings;
   const tls = scheme === 'https' ? ` ssl crt-list ${inside(CERTIFICATES_FILE)} alpn h2,http/1.1` : '';
   return [
-    `bind 0.0.0.0:${PORTS[scheme]}${tls}`,
-    ...(hasIpv6 ? [`bind :::${PORTS[scheme]} v6only${tls}`] : []),
+    `bind 0.0.0.0:${LISTEN_PORTS[scheme]}${tls}`,
+    ...(hasIpv6 ? [`bind :::${LISTEN_PORTS[scheme]} v6only${tls}`] : []),
     'http-request set-var(txn.path) path',
     `http-request ${text(200, 'ok')} if { var(txn.path) -m str ${HEALTH_PATH} }`,
     ...(trustedNetworks.length > 0 ? behindBalancers(scheme, trustedNetworks) : forwarding(scheme)),

@@ -2,13 +2,13 @@
  * Binds our devices to firewalld's zone `trusted`. From 2.2 on, firewalld lets no other program change its table. Our
  * own table limits what comes from the tunnel and from internal networks: see its chains `decrypted` and `sealed`.
  */
+import { LISTING_COMMANDS } from '../../model/firewall/blocked-ports.js';
+import { parseZoneChain } from '../../model/firewall/firewalld.js';
 import type { FaultKind } from '../faults.js';
 import { output, type Commands } from './commands.js';
 import { BRIDGES } from './firewall.js';
 import { isOwnDevice, WIREGUARD } from '../../host/network/names-of-devices.js';
 import type { Device } from './readback.js';
-
-export const FIREWALLD_TABLE = 'firewalld';
 
 /**
  * The engine binds most bridges to its zone `docker`, which accepts all too. It misses them if firewalld starts later,
@@ -23,9 +23,13 @@ export type Zones = ReadonlyMap<string, string>;
 
 /** Reads firewalld's table, since firewall-cmd needs too much processor time for each check. Throws COMMAND_FAILED. */
 export async function readZones(commands: Commands): Promise<Zones> {
-  const rules = await output(commands, ['nft', '--terse', 'list', 'table', 'inet', FIREWALLD_TABLE]);
-  const bindings = [...rules.matchAll(/iifname "([^"]+)".* filter_IN_(?!policy_)(\S+)/g)];
-  return new Map(bindings.map(([, name = '', zone = '']) => [name.replace('*', '+'), zone]));
+  const rules = await output(commands, LISTING_COMMANDS.nft);
+  const zones = new Map<string, string>();
+  for (const [, name = '', chain = ''] of rules.matchAll(/iifname "([^"]+)".* (?:jump|goto) (\S+)/g)) {
+    const zone = parseZoneChain(chain);
+    if (zone !== undefined) zones.set(name.replace('*', '+'), zone);
+  }
+  return zones;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Keeps the host's own firewalls open for this node's networks, and reports those that refuse. */
 import type { Log } from '../../lib/log.js';
+import { FIREWALLD_TABLE } from '../../model/firewall/firewalld.js';
 import { usesTunnel } from '../../model/network/encryption.js';
 import type { FaultKind, Faults } from '../faults.js';
 import { attempt, output, type Commands } from './commands.js';
@@ -14,8 +15,8 @@ import {
   wantedRules,
   type Chain,
 } from './firewall.js';
-import { FIREWALLD_TABLE, keepTrusted, namesToTrust, readZones, refusalToTrust } from './firewalld.js';
 import { bridgeOf, WIREGUARD } from '../../host/network/names-of-devices.js';
+import { keepTrusted, namesToTrust, readZones, refusalToTrust } from './firewalld.js';
 import type { Device } from './readback.js';
 import type { Records } from './records.js';
 import { NFT_LIST } from '../../host/network/table.js';

@@ -1,5 +1,7 @@
 /** Networks on a host whose firewall or routes belong to other programs. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { limits } from '../../lib/limits.js';
 import { changesOf, node, WEB } from '../testing/network.js';
@@ -57,6 +59,18 @@ test('firewalld: our devices are bound to its trusted zone once, and released wi
     .map((verb) => `firewall-cmd --zone=trusted --${verb}-interface=wg-swarm --${verb}-interface=sw-+`)
     .flatMap((command) => [command, `${command} --permanent`]);
   assert.deepEqual(calls, expected);
+  await networks.close();
+});
+
+test('firewalld 2.5: devices that are trusted are not bound again, and are released with the last network', async (t) => {
+  const table = readFileSync(join(import.meta.dirname, '../../../model/firewall/testdata/firewalld-2.5.txt'), 'utf8');
+  const { host, networks, faults } = await nodeWith(t, (command) =>
+    command.endsWith('list table inet firewalld') ? table : ownedTable('firewalld')(command),
+  );
+  assert.deepEqual(host.ran('firewall-cmd'), []);
+  networks.update(changesOf({}), 'full');
+  await faults();
+  assert.match(host.ran('firewall-cmd')[0] ?? '', /--remove-interface=wg-swarm --remove-interface=sw-\+/);
   await networks.close();
 });
 

@@ -110,7 +110,7 @@ export async function forEach<Item>(
 const OF_SWARM = ['QUORUM_LOST', 'RAFT_NO_QUORUM', 'NO_ANSWER'] as const;
 
 /** Asks Docker's question before an action that cannot be undone. Every answer but "y" means no, and so does `--format json`. */
-export async function confirm({ io, result }: App, question: string): Promise<boolean> {
+export async function confirm({ io, result }: App, question: string, giveUp?: AbortSignal): Promise<boolean> {
   if (result.isAsked) return false;
-  return (await io.readLine(`${question} [y/N] `)).trim().toLowerCase() === 'y';
+  return (await io.readLine(`${question} [y/N] `, giveUp)).trim().toLowerCase() === 'y';
 }

@@ -8,7 +8,9 @@ import { exitCodes } from '../exit-codes.js';
 import { hostOver } from '../hosts/host.js';
 import { kitOf, ownPackage } from '../hosts/packages.js';
 import { prepare } from '../hosts/prepare/prepare.js';
+import { offerProxyPorts } from '../hosts/prepare/proxy-ports.js';
 import { planAlone } from '../hosts/prepare/survey.js';
+import { asRoot } from '../hosts/shell.js';
 import type { SshHost } from './ssh.js';
 import { swarmThere } from './swarm-there.js';
 
@@ -21,6 +23,7 @@ export async function ensureDaemonThere(app: App, ssh: SshHost, options: DaemonO
   const { io } = app;
   if (await answersThere(ssh, options.host)) return warnOfIgnored(io, options);
   if ((await ssh.run('command -v swarm')).code !== 0) await setUp(app, ssh, options.engine !== undefined, yes);
+  await offerProxyPorts(app, [{ name: ssh.address.text, shell: asRoot(ssh, ssh.address.text) }], yes);
   const flags = [
     '--state-dir',
     options.stateDir,

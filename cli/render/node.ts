@@ -90,12 +90,13 @@ export function renderNodePretty(node: Node): string {
   return asLines(lines);
 }
 
-function proxyLines({ state, image, problem }: ProxyStatus): string[] {
+function proxyLines({ state, image, problem, obstacle }: ProxyStatus): string[] {
   return [
     'Proxy:',
     ` State:			${capital(state)}`,
     ` Image:			${image}`,
     ...(problem ? [` Problem:		${problem}`] : []),
+    ...(obstacle ? [` Obstacle:		${obstacle.cause}. ${obstacle.advice}`] : []),
   ];
 }
 

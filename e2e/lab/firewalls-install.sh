@@ -12,9 +12,11 @@ for folder in /dev /proc /run/dbus; do
 done
 
 cd $root
-rmdir var/run
+for folder in bin sbin lib lib64; do [ -e $folder ] || ln -s usr/$folder $folder; done
+rm -df var/run
 ln -s /run var/run
-for file in passwd group; do cp usr/share/base-passwd/$file.master etc/$file; done
+echo root:x:0:0::/root:/bin/sh >etc/passwd
+echo root:x:0: >etc/group
 for name in ip{,6}tables{,-restore,-save}; do ln -s xtables-nft-multi usr/sbin/$name; done
 cp usr/share/ufw/iptables/*.rules usr/share/ufw/ufw.conf etc/ufw/
 cat >etc/bus.conf <<END

@@ -1,4 +1,4 @@
-/** The firewalld and ufw of Debian 13, for hosts of a lab. They see only their host's network. */
+/** The firewalld and ufw of a Debian release, for hosts of a lab. They see only their host's network. */
 import { join } from 'node:path';
 import { systemOf } from './debian.js';
 import type { Lab } from './lab.js';
@@ -6,8 +6,8 @@ import { CHECKOUT } from './programs.js';
 import { until } from './run.js';
 
 /** Throws SoftwareUnavailable. */
-export const firewallPackages = (): Promise<string> =>
-  systemOf(['firewalld', 'ufw', 'netbase', 'dash', 'coreutils', 'grep', 'sed'], 'trixie');
+export const firewallPackages = (release = 'trixie'): Promise<string> =>
+  systemOf(['firewalld', 'ufw', 'netbase', 'dash', 'coreutils', 'grep', 'sed'], release);
 
 /** Neither is active afterwards. They last until the host is switched off. */
 export async function installFirewalls(lab: Lab, host: string, packages: string): Promise<void> {

@@ -163,7 +163,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
         await until(`${image} is reported`, async () => why.test(await it.problem()));
         assert.deepEqual(
           { ...(await it.state()).status, problem: '' },
-          { state: 'serving', image: PROXY_IMAGE, problem: '' },
+          { state: 'serving', image: PROXY_IMAGE, problem: '', obstacle: null },
         );
       }
       assert.deepEqual(await it.containers(), [first]);
@@ -173,7 +173,7 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     });
     agent.destroy();
     assert.deepEqual(failures.slice(0, 5), []);
-    assert.deepEqual((await it.state()).status, { state: 'serving', image: 'proxy:next', problem: '' });
+    assert.deepEqual((await it.state()).status, { state: 'serving', image: 'proxy:next', problem: '', obstacle: null });
   });
 
   await t.test('a thousand routes are served, and change without a reload', async () => {

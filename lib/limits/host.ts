@@ -4,6 +4,8 @@ export const host = {
   hosts_at_once_max: 16,
   /** Milliseconds to wait while another program uses a host's package manager. A first boot may install many updates. */
   package_manager_wait_ms: 900_000,
+  /** Milliseconds to wait for the answer to a question that a command can do without. Some scripts have a terminal. */
+  optional_question_ms: 60_000,
   /**
    * Containers that an agent lets its engine create or start at the same time. A start costs the engine about 0.1 s of
    * CPU. With more at once, all finish no sooner, and the first ones later.

@@ -29,6 +29,7 @@ const WORDS: Record<(typeof RULES)[Group][number]['code'], string> = {
   node_unreachable: 'a node does not answer, but is not marked down yet',
   proxy_failed: 'the proxy of a node has failed',
   proxy_outdated: 'the proxy of a node serves an outdated configuration',
+  proxy_blocked: 'ufw or firewalld keeps visitors from the proxy of a node',
   disk_exhausted: 'a disk of a node is full',
   disk_full: `a node uses more than ${percent(FULL)} of a disk`,
   log_unlimited: 'the log of a task is large, and has no limit',

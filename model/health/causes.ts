@@ -186,6 +186,8 @@ class Tracer {
     }
     // What stops several proxies is nearly always one thing, such as an image that cannot be pulled.
     if (problem.rule.topic === 'proxy') return this.#firstWith(problem);
+    // Hosts that need the same command were set up alike. Any other command must not be hidden.
+    if (problem.rule.topic === 'visitors') return this.#firstWith(problem, ({ advice }) => advice === problem.advice);
     // One firewall or router breaks the paths of many nodes.
     if (problem.rule.topic === 'paths') return this.#obstacleToPathsOf(id) ?? this.#firstWith(problem);
     if (isHostFault(problem)) return this.#behindFault(problem);
@@ -244,8 +246,8 @@ class Tracer {
     return first === problem ? undefined : first;
   }
 
-  #firstWith(problem: Problem): Problem | undefined {
-    const first = this.#found.problems.find(({ rule }) => rule === problem.rule);
+  #firstWith(problem: Problem, isAlike: (other: Problem) => boolean = () => true): Problem | undefined {
+    const first = this.#found.problems.find((other) => other.rule === problem.rule && isAlike(other));
     return first === problem ? undefined : first;
   }
 

@@ -44,6 +44,15 @@ test('host faults: each is a problem while its node is up, also one that this ve
   assert.match(notes, /On h1, it hurts. Cure degraded/);
 });
 
+test('blocked proxies are one trouble for each command that opens them', async () => {
+  const blocked = (advice: string): Input => ({
+    description: { proxy: { state: 'serving', obstacle: { cause: 'it blocks TCP 80', advice } } },
+  });
+  const { rules, troubles } = await health(blocked('Run ufw'), blocked('Run firewall-cmd'), blocked('Run ufw'));
+  assert.deepEqual(rules.sort(), ['proxy_blocked', 'proxy_blocked,proxy_blocked']);
+  assert.deepEqual(troubles.map(({ advice }) => advice.replace(/\.$/, '')).sort(), ['Run firewall-cmd', 'Run ufw']);
+});
+
 test('host faults: a flush on two hosts is one trouble, with the networks that fail there', async () => {
   const { rules } = await health(faulty('engine_rules_missing'), faulty('engine_rules_missing', 'network_failed'));
   assert.deepEqual(rules, ['engine_rules_missing,engine_rules_missing,network_failed']);

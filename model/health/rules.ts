@@ -35,7 +35,7 @@ import { problemKeyOf } from './occasions.js';
 import { oomKills } from './oom-kills.js';
 import { pathBroken } from './paths.js';
 import type { Facts, Problem, Rule, Subject } from './problem.js';
-import { proxyRule } from './proxies.js';
+import { findBlockedProxy, proxyRule } from './proxies.js';
 import { isOfRehearsal } from './rehearsals.js';
 import {
   deployFailed,
@@ -84,6 +84,7 @@ const NODE_RULES = [
   { code: 'node_unreachable', topic: 'link', severity: 'warning', waits: 4, find: nodeUnreachable },
   { code: 'proxy_failed', topic: 'proxy', severity: 'critical', waits: 2, find: proxyRule('failed') },
   { code: 'proxy_outdated', topic: 'proxy', severity: 'warning', waits: 4, find: proxyRule('outdated') },
+  { code: 'proxy_blocked', topic: 'visitors', severity: 'warning', waits: 4, find: findBlockedProxy },
   { code: 'disk_exhausted', topic: 'disk', severity: 'critical', waits: 0, find: diskExhausted },
   { code: 'disk_full', topic: 'disk', severity: 'warning', waits: 20, find: diskFull },
   { code: 'log_unlimited', topic: 'disk', severity: 'warning', waits: 20, find: logUnlimited },

@@ -3,6 +3,9 @@ import type { PortConfig, Route, ServiceSpec, Task } from '../../proto/types.js'
 
 type Routed = Pick<ServiceSpec, 'routes'>;
 
+/** Where each proxy listens, with TCP. */
+export const LISTEN_PORTS = { http: 80, https: 443 } as const;
+
 /** No service may publish these while there are routes. UDP is for HTTP/3. */
 export const PROXY_PORTS: readonly string[] = ['tcp/80', 'tcp/443', 'udp/443'];
 

@@ -295,6 +295,7 @@ import type { ProjectVolumeInput as _swarm_v1_ProjectVolumeInput, ProjectVolume 
 import type { PromoteRequestInput as _swarm_v1_PromoteRequestInput, PromoteRequest as _swarm_v1_PromoteRequest } from './swarm/v1/PromoteRequest.js';
 import type { PromoteResponseInput as _swarm_v1_PromoteResponseInput, PromoteResponse as _swarm_v1_PromoteResponse } from './swarm/v1/PromoteResponse.js';
 import type { PromotionInput as _swarm_v1_PromotionInput, Promotion as _swarm_v1_Promotion } from './swarm/v1/Promotion.js';
+import type { ProxyObstacleInput as _swarm_v1_ProxyObstacleInput, ProxyObstacle as _swarm_v1_ProxyObstacle } from './swarm/v1/ProxyObstacle.js';
 import type { ProxyRecordInput as _swarm_v1_ProxyRecordInput, ProxyRecord as _swarm_v1_ProxyRecord } from './swarm/v1/ProxyRecord.js';
 import type { ProxyReportInput as _swarm_v1_ProxyReportInput, ProxyReport as _swarm_v1_ProxyReport } from './swarm/v1/ProxyReport.js';
 import type { ProxySettingsInput as _swarm_v1_ProxySettingsInput, ProxySettings as _swarm_v1_ProxySettings } from './swarm/v1/ProxySettings.js';
@@ -786,6 +787,7 @@ export interface ProtoGrpcType {
       PromoteRequest: MessageTypeDefinition<_swarm_v1_PromoteRequestInput, _swarm_v1_PromoteRequest>
       PromoteResponse: MessageTypeDefinition<_swarm_v1_PromoteResponseInput, _swarm_v1_PromoteResponse>
       Promotion: MessageTypeDefinition<_swarm_v1_PromotionInput, _swarm_v1_Promotion>
+      ProxyObstacle: MessageTypeDefinition<_swarm_v1_ProxyObstacleInput, _swarm_v1_ProxyObstacle>
       ProxyRecord: MessageTypeDefinition<_swarm_v1_ProxyRecordInput, _swarm_v1_ProxyRecord>
       ProxyReport: MessageTypeDefinition<_swarm_v1_ProxyReportInput, _swarm_v1_ProxyReport>
       ProxySettings: MessageTypeDefinition<_swarm_v1_ProxySettingsInput, _swarm_v1_ProxySettings>

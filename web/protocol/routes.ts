@@ -41,8 +41,11 @@ export interface Certificate extends Pick<CertificateReport, 'state' | 'issuer' 
 export interface ProxySummary {
   nodeId: string;
   address: string;
-  /** `outdated`: it serves an older configuration. `absent`: the node runs none, or does not answer. */
-  state: ProxyStatus['state'] | 'outdated' | 'absent';
+  /**
+   * `outdated`: it serves an older configuration. `blocked`: the host's firewall refuses visitors. `absent`: the node
+   * runs none, or does not answer.
+   */
+  state: ProxyStatus['state'] | 'outdated' | 'blocked' | 'absent';
   /** Why it is in this state. "": there is nothing to say. */
   why: string;
   image: string;

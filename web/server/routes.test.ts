@@ -46,7 +46,12 @@ test('routes: a proxy with a problem is outdated, and that of a node that is dow
   const world = await withIngress();
   await world.deploy('blog', { mounts: [], routes: [{ host: 'blog.test', port: 80 }] });
   for (const node of [...world.view.nodes.values()]) {
-    const proxy: ProxyStatus = { state: 'serving', image: 'proxy', problem: node.id === 'h2' ? 'refused' : '' };
+    const proxy: ProxyStatus = {
+      state: 'serving',
+      image: 'proxy',
+      problem: node.id === 'h2' ? 'refused' : '',
+      obstacle: null,
+    };
     const description = { ...node.description, feature_level: ROUTES_LEVEL, proxy };
     await world.change({ action: 'update', kind: 'node', object: makeNode({ ...node, description }) });
   }

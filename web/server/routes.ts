@@ -58,6 +58,6 @@ function routeSummary(report: RouteState, inMaintenance: ReadonlySet<string>): R
 
 function proxySummary({ node_id: nodeId, addr: address, status, absence }: ProxyReport): ProxySummary {
   if (!status) return { nodeId, address, state: 'absent', why: absence, image: '' };
-  const { state, problem: why, image } = status;
-  return { nodeId, address, state: reportedTrouble(status)?.kind ?? state, why, image };
+  const trouble = reportedTrouble(status);
+  return { nodeId, address, state: trouble?.kind ?? status.state, why: trouble?.why ?? '', image: status.image };
 }

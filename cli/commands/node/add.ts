@@ -12,6 +12,7 @@ import { Hosts } from '../../hosts/hosts.js';
 import { readPackage } from '../../hosts/packages.js';
 import { portsBetween } from '../../hosts/prepare/peers.js';
 import { prepare } from '../../hosts/prepare/prepare.js';
+import { offerProxyPorts } from '../../hosts/prepare/proxy-ports.js';
 import { planGrowth } from '../../hosts/prepare/survey.js';
 import { testPaths } from '../../hosts/test-paths.js';
 import { managersOf, viewOf } from '../../hosts/view.js';
@@ -30,6 +31,7 @@ interface Options extends AddressFlags {
 const HELP = `
 Each host needs Linux and a login by ssh: as root, or as a user who may use sudo without a password. If it lacks Docker
 Engine or other programs, or a firewall is active there or on a node, the command shows what it would change, and asks.
+It also offers to open ports 80 and 443, for routes, in ufw or firewalld.
 Each host gets the version that the managers run. A host that is a member stays as it is.
 At the end, each host probes its network paths to other nodes. A broken one is a warning, with the likely cause.
 The other flags are those of "swarm join". Paths in them are paths on the host.
@@ -97,6 +99,7 @@ async function add(app: App, hosts: Hosts, addresses: string[], options: Options
     install: async () => void bins.set(plan.host, await installOn(plan.host, archive)),
   }));
   await prepare(app, [...jobs, ...ofNodes], options.yes === true);
+  await offerProxyPorts(app, strangers, options.yes === true);
 
   // One by one, because raft changes its members one at a time.
   for (const host of strangers) {

@@ -94,7 +94,7 @@ export function addDaemonOptions(command: Command): Command {
 export const addYes = (command: Command): Command =>
   command.option(
     '-y, --yes',
-    'By SSH: do not ask before installing what a host lacks, and opening ports between nodes',
+    'Do not ask before opening ports 80 and 443 in ufw or firewalld. By SSH: nor before installing what a host lacks, and opening ports between nodes',
   );
 
 /** Checks a value before swarmd starts, because swarmd would refuse it. */
@@ -161,7 +161,8 @@ export async function startDaemon(app: App, command: string, flags: DaemonFlags)
     ).ensureDaemonThere(app, machine.ssh, options, flags.yes === true);
   } else {
     const files = tls?.by === 'files' && { uiCert: readablePath(io, tls.cert), uiKey: readablePath(io, tls.key) };
-    await ensureDaemon(io, { ...options, ...files });
+    if (await ensureDaemon(io, { ...options, ...files }))
+      await (await import('../../hosts/prepare/proxy-ports.js')).offerOwnProxyPorts(app, flags.yes === true);
   }
   return machine;
 }

@@ -15,9 +15,6 @@ import { createProbe, HTTP } from '../probe.js';
 const SITE = 'shop.test';
 const REMAP_USERS = `echo nobody:200000:65536 >/run/ids; mount --bind /run/ids /etc/subuid; mount --bind /run/ids /etc/subgid
   sed -i 's/^{/{"userns-remap":"nobody:nogroup",/' /run/lab/engine.json`;
-/** The rules of `ufw enable` that the proxy looks for. They drop nothing here. */
-const LIKE_UFW = `iptables -N ufw-before-input; iptables -A ufw-before-input -j ACCEPT
-  iptables -A INPUT -j ufw-before-input; iptables -P INPUT DROP`;
 
 test('proxy: it serves through what happens to its host', async (t) => {
   const image = await available(t, haproxyImage());
@@ -29,7 +26,7 @@ test('proxy: it serves through what happens to its host', async (t) => {
   await lab.kill('h2', 'engine', 'SIGTERM');
   await shell(REMAP_USERS);
   await lab.startEngine('h2');
-  await Promise.all([loadImage(lab, image), loadProbeImage(lab, ['h1']), shell(LIKE_UFW)]);
+  await Promise.all([loadImage(lab, image), loadProbeImage(lab, ['h1'])]);
   await cluster.form(2, 1);
   await cluster.waitLongForNodes();
   await lab.must('h1', ['swarm', 'network', 'rm', 'ingress'], { input: 'y\n' });
@@ -61,12 +58,6 @@ test('proxy: it serves through what happens to its host', async (t) => {
       await shell(`grep -rlsF -e '${line}' /var/lib/swarm /var/lib/docker/*/containers /run/lab/*.log || true`),
       '',
     );
-  });
-
-  await chapter('the node says that ufw blocks its ports', async () => {
-    const proxy = () => cluster.node('h2').description?.proxy;
-    await cluster.until('it says so', () => proxy()?.problem.includes('ufw allow 80,443/tcp') ?? false);
-    assert.equal(proxy()?.state, 'serving');
   });
 
   await chapter('it stays on a drained node, and serves without swarmd', async () => {

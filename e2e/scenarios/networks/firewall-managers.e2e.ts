@@ -1,10 +1,17 @@
 // Tier: rest
-/** h1 has the ufw of Debian 13, and h2 its firewalld. Only the ports that `swarm node add` opens are open. */
+/**
+ * h1 has the ufw of Debian 13, and h2 its firewalld. h3 joins last, with Debian's newest firewalld. At first, only the
+ * ports between nodes are open.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FIREWALLS } from '../../../cli/hosts/prepare/firewalls.js';
+import { HEALTH_PATH } from '../../../model/route/settings.js';
+import { haproxyImage } from '../../images/haproxy.js';
+import { loadImage } from '../../images/load.js';
 import { firewallPackages, installFirewalls, startFirewalld, stopFirewalld } from '../../lab/firewalls.js';
 import { until } from '../../lab/run.js';
+import { NEWEST } from '../../lab/software.js';
 import { answersTo, answersToTask, createWeb, untilStatus } from '../../networks/paths.js';
 import { available } from '../available.js';
 import { chapters } from '../chapters.js';
@@ -16,10 +23,12 @@ const PORTS = [
   { protocol: 'udp', first: 4789, last: 4790 },
 ] as const;
 
-test('firewall managers: encrypted traffic passes ufw and firewalld', async (t) => {
+test('firewall managers: encrypted traffic and visitors pass ufw and firewalld', async (t) => {
   const packages = await available(t, firewallPackages());
-  if (!packages) return;
-  const cluster = await Cluster.up(t, 2, 0);
+  const newest = packages && (await available(t, firewallPackages(NEWEST)));
+  const proxy = newest && (await available(t, haproxyImage()));
+  if (!packages || !newest || !proxy) return;
+  const cluster = await Cluster.up(t, 3, 0);
   const { lab } = cluster;
   const chapter = chapters(t);
   const shell = (host: string, script: string, ...args: string[]) =>
@@ -28,10 +37,11 @@ test('firewall managers: encrypted traffic passes ufw and firewalld', async (t) 
   await lab.kill('h2', 'engine', 'SIGTERM'); // it starts after firewalld, as in a boot
   await Promise.all([shell('h1', 'ufw --force enable'), startFirewalld(lab, 'h2')]);
   await lab.startEngine('h2');
-  for (const firewall of FIREWALLS) {
-    const [host, peer] = firewall.name === 'ufw' ? ['h1', 'h2'] : ['h2', 'h1'];
-    await shell(host, firewall.add, ...PORTS.map((ports) => firewall.spelled({ ...ports, from: lab.address(peer) })));
+  async function letIn(host: string, peer: string): Promise<void> {
+    for (const firewall of FIREWALLS.filter(({ name }) => (name === 'ufw') === (host === 'h1')))
+      await shell(host, firewall.add, ...PORTS.map((ports) => firewall.spelled({ ...ports, from: lab.address(peer) })));
   }
+  await Promise.all([letIn('h1', 'h2'), letIn('h2', 'h1')]);
   await cluster.form(2, 1, ['--encryption', 'required']);
   await cluster.waitLongForNodes();
   await cluster.swarm('network', 'create', '--internal', 'inner');
@@ -86,8 +96,69 @@ test('firewall managers: encrypted traffic passes ufw and firewalld', async (t) 
     await untilAllAnswer();
   });
 
+  /** Returns the schemes by which a visitor from outside gets an answer of the proxy. */
+  async function visit(host: string): Promise<string> {
+    const answers = ['http', 'https'].map((scheme) => {
+      const url = `${scheme}://${lab.address(host)}${HEALTH_PATH}`;
+      return lab.atSwitch(['curl', '-fskm', '3', '--noproxy', '*', url]).then(
+        () => scheme,
+        () => '',
+      );
+    });
+    return (await Promise.all(answers)).join(' ').trim();
+  }
+  /** Runs the command that `swarm status` prints for the host. */
+  async function followAdvice(host: string, firewall: string): Promise<void> {
+    const problem = new RegExp(
+      `node ${host} is closed to visitors \\(.*?\\) ${firewall} blocks TCP 80 and 443 .*?Run "(.*?)"`,
+      'i',
+    );
+    const [, command = ''] = problem.exec(await untilStatus(cluster, problem)) ?? [];
+    assert.match((await cluster.trySwarm('route', 'ls')).stderr, /the proxy is closed to visitors: .* blocks TCP/);
+    assert.equal(await visit(host), '');
+    await shell(host, command);
+    await until(`${host} serves visitors`, async () => (await visit(host)) === 'http https');
+  }
+
+  await chapter('status names the ports that are closed to visitors, and its commands open them', async () => {
+    await loadImage(lab, proxy);
+    await cluster.swarm('service', 'update', '--route-add', 'shop.test:80,tls=internal', 'web');
+    await followAdvice('h1', 'ufw');
+    await followAdvice('h2', 'firewalld');
+    await untilStatus(cluster, /All is well/);
+    await shell('h2', 'firewall-cmd --permanent --query-service=http --query-service=https');
+  });
+
   await chapter('a node that leaves releases its devices', async () => {
     await cluster.on('h2', 'leave');
     for (const flags of [[], ['--permanent']]) assert.equal((await trusted('--list-interfaces', ...flags)).trim(), '');
+  });
+
+  await chapter('init opens the ports with --yes, and says so', async () => {
+    await lab.kill('h2', 'swarmd', 'SIGTERM');
+    await shell('h2', 'firewall-cmd --remove-service=https');
+    const { code, stderr } = await lab.exec('h2', ['swarm', 'init', '--yes', '--advertise-addr', lab.address('h2')]);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /On this host, opened TCP 443 to everybody: firewall-cmd/);
+    await shell('h2', 'firewall-cmd --query-service=https');
+  });
+
+  await chapter('the newest firewalld: a join without --yes only warns, and the advice names the zone', async () => {
+    await installFirewalls(lab, 'h3', newest);
+    await startFirewalld(lab, 'h3');
+    await shell('h3', 'firewall-cmd --zone=dmz --change-interface=eth0');
+    await Promise.all([letIn('h1', 'h3'), letIn('h3', 'h1')]);
+    const { code, stderr } = await cluster.tryJoin('h3', await cluster.token());
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /Warning: firewalld blocks TCP 80 and 443.* firewall-cmd --zone=dmz /);
+    await followAdvice('h3', 'firewalld');
+    await cluster.until('the problem ends', () => cluster.node('h3').description?.proxy?.obstacle === null);
+  });
+
+  await chapter('the newest firewalld: a node that leaves releases its devices', async () => {
+    const list = 'firewall-cmd --zone=trusted --list-interfaces';
+    assert.match(await shell('h3', list), /wg-swarm/);
+    await cluster.on('h3', 'leave');
+    assert.equal((await shell('h3', `${list}; ${list} --permanent`)).trim(), '');
   });
 });

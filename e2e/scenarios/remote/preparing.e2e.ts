@@ -131,6 +131,12 @@ test('preparing: servers with obstacles, firewalls and software of their own bec
     );
   });
 
+  await chapter('--yes has opened the ports of routes in both firewalls', async () => {
+    assert.match(await on(h1, 'ufw show added'), /allow 80,443\/tcp/);
+    for (const flag of ['', '--permanent'])
+      assert.match(await on(h2, `firewall-cmd ${flag} --list-services`), /\bhttp https\b/);
+  });
+
   await chapter('both firewalls take the rule for a node behind NAT, and then let any address in', async () => {
     for (const [at, firewall] of FIREWALLS.entries()) {
       const server = at === 0 ? h1 : h2;

@@ -54,6 +54,7 @@ import type { Platform } from '../../../proto/gen/swarm/v1/Platform.js';
 import type { PluginDescription } from '../../../proto/gen/swarm/v1/PluginDescription.js';
 import type { PortConfig } from '../../../proto/gen/swarm/v1/PortConfig.js';
 import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
+import type { ProxyObstacle } from '../../../proto/gen/swarm/v1/ProxyObstacle.js';
 import type { ProxyStatus } from '../../../proto/gen/swarm/v1/ProxyStatus.js';
 import type { Resources } from '../../../proto/gen/swarm/v1/Resources.js';
 import type { StatusReport } from '../../../proto/gen/swarm/v1/StatusReport.js';
@@ -172,7 +173,14 @@ const description = fields<NodeDescription>({
   paths: optional(
     fields<PathStatus>({ broken: list(path, limits.network_paths_reported_max), reaches_nobody: anything }),
   ),
-  proxy: optional(fields<ProxyStatus>({ state: anything, problem: sentence, image: bytes(SENTENCE_BYTES) })),
+  proxy: optional(
+    fields<ProxyStatus>({
+      state: anything,
+      problem: sentence,
+      image: bytes(SENTENCE_BYTES),
+      obstacle: optional(fields<ProxyObstacle>({ cause: sentence, advice: sentence })),
+    }),
+  ),
 });
 
 const status = fields<TaskStatus>({

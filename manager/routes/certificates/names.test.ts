@@ -13,7 +13,10 @@ const withProxy =
   (state: 'starting' | 'serving') =>
   (node: Node): Node => ({
     ...node,
-    description: { ...must(node.description, 'a description'), proxy: { state, problem: '', image: '' } },
+    description: {
+      ...must(node.description, 'a description'),
+      proxy: { state, problem: '', image: '', obstacle: null },
+    },
   });
 
 test('names: one without an address says so, costs nothing, and is ordered soon after DNS is right', async () => {

@@ -50,7 +50,7 @@ export function* listRoutes(view: StoreView, now: Millis): Steps<RouteList> {
   };
 }
 
-const STARTING = { state: 'starting', problem: '', image: '' } as const;
+const STARTING = { state: 'starting', problem: '', image: '', obstacle: null } as const;
 
 function proxyReport(node: Node): ProxyReport {
   const absence = absenceOf(node);

@@ -50,6 +50,7 @@ const PROXIES: Record<ProxySummary['state'], Standing> = {
   starting: { tone: 'busy', word: 'Starting' },
   serving: { tone: 'good', word: 'Serving' },
   outdated: { tone: 'warn', word: 'Outdated' },
+  blocked: { tone: 'warn', word: 'Blocked' },
   failed: { tone: 'bad', word: 'Failed' },
   absent: { tone: 'idle', word: 'No proxy' },
 };

@@ -36,6 +36,7 @@ export const WORDS_OF_RULES: Record<string, string> = {
   certificate_overdue: 'Certificate overdue',
   proxy_failed: 'Proxy failed',
   proxy_outdated: 'Proxy outdated',
+  proxy_blocked: 'Proxy blocked',
   image_missing: 'Image missing',
   out_of_memory: 'Out of memory',
   oom_kills: 'OOM kills',

@@ -1,5 +1,6 @@
 // Original file: proto/route.proto
 
+import type { ProxyObstacleInput as _swarm_v1_ProxyObstacleInput, ProxyObstacle as _swarm_v1_ProxyObstacle } from '../../swarm/v1/ProxyObstacle.js';
 
 // Original file: proto/route.proto
 
@@ -23,10 +24,12 @@ export interface ProxyStatusInput {
   'state'?: (_swarm_v1_ProxyStatus_StateInput);
   'problem'?: (string);
   'image'?: (string);
+  'obstacle'?: (_swarm_v1_ProxyObstacleInput | null);
 }
 
 export interface ProxyStatus {
   'state': (_swarm_v1_ProxyStatus_State);
   'problem': (string);
   'image': (string);
+  'obstacle': (_swarm_v1_ProxyObstacle | null);
 }

@@ -1,0 +1,100 @@
+/**
+ * Offers to let visitors through the firewalls of hosts that become nodes. It is no step of their plans: a user who
+ * agrees to the engine may still want the ports closed, and no node needs them to join.
+ */
+import { SwarmError } from '../../../lib/errors.js';
+import { limits } from '../../../lib/limits.js';
+import { mapConcurrently } from '../../../lib/map-concurrently.js';
+import {
+  describeBlockedPorts,
+  findBlockedPorts,
+  formatOpenCommand,
+  LISTING_COMMANDS,
+  type BlockedPorts,
+} from '../../../model/firewall/blocked-ports.js';
+import type { App, Io } from '../../app.js';
+import { confirm } from '../../commands/shared.js';
+import { asLines } from '../../render/visible.js';
+import type { Reached } from './survey.js';
+
+interface HostBlock {
+  host: Reached;
+  blocked: BlockedPorts;
+}
+
+const COMMANDS = { ...LISTING_COMMANDS, listeners: ['ss', '-Hltn'] };
+const SURVEY = `exec 2>/dev/null
+${Object.entries(COMMANDS)
+  .map(([name, argv]) => `echo '== ${name}'; ${argv.join(' ')}`)
+  .join('\n')}
+true`;
+
+/** Returns what stays blocked. Never fails, and never waits long for an answer: the caller may be a script. */
+export async function offerProxyPorts(app: App, hosts: readonly Reached[], yes: boolean): Promise<BlockedPorts[]> {
+  const found = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlocks)).flat();
+  if (found.length === 0 || !(yes || (await askToOpen(app, found)))) return found.map(({ blocked }) => blocked);
+  return (await mapConcurrently(found, limits.hosts_at_once_max, (each) => openPorts(app.io, each))).flat();
+}
+
+/** The same for this host, with a warning about what stays blocked. That also reaches a user who has come by SSH. */
+export async function offerOwnProxyPorts(app: App, yes: boolean): Promise<void> {
+  const { io } = app;
+  const run: Reached['shell']['run'] = async (script) => {
+    const { code = 1, output } = await io.runHelper('sh', ['-c', `PATH=$PATH:/usr/sbin:/sbin; ${script}`], '');
+    return { code, stdout: output, stderr: '' };
+  };
+  for (const blocked of await offerProxyPorts(app, [{ name: 'this host', shell: { run } }], yes)) {
+    const effect = `${describeBlockedPorts(blocked)}, so visitors cannot reach routes here`;
+    io.err(asLines([`Warning: ${effect}. To let them in, run on this host: ${formatOpenCommand(blocked)}`]));
+  }
+}
+
+/** Leaves out ports that somebody has closed on purpose, and those of another program, which would become public. */
+async function findBlocks(host: Reached): Promise<HostBlock[]> {
+  const { code, stdout } = await runScript(host, SURVEY);
+  if (code !== 0) return [];
+  const sections = stdout.split(/^== /m);
+  const read = (name: keyof typeof COMMANDS): string =>
+    sections.find((section) => section.startsWith(`${name}\n`))?.slice(name.length + 1) ?? '';
+  const listings = {
+    nft: read('nft'),
+    iptables: read('iptables'),
+    addresses: read('addresses'),
+    routes: read('routes'),
+  };
+  return findBlockedPorts(listings).flatMap((blocked) => {
+    const ports = blocked.ports.filter((port) => !read('listeners').includes(`:${port} `));
+    return blocked.isDenied || ports.length === 0 ? [] : [{ host, blocked: { ...blocked, ports } }];
+  });
+}
+
+async function askToOpen(app: App, found: readonly HostBlock[]): Promise<boolean> {
+  const { io } = app;
+  if (!io.isOnTerminal || !(await io.terminal()).isTyped) return false;
+  io.err(asLines(found.map(({ host, blocked }) => `On ${host.name}, ${describeBlockedPorts(blocked)}.`)));
+  const unanswered = new AbortController();
+  const cancel = io.clock.after(limits.optional_question_ms, () => unanswered.abort());
+  const question = 'Open these ports to everybody? Only routes (websites) need them.';
+  return confirm(app, question, unanswered.signal).finally(cancel);
+}
+
+/** Returns the ports if they stay blocked. */
+async function openPorts(io: Io, { host, blocked }: HostBlock): Promise<BlockedPorts[]> {
+  const command = formatOpenCommand(blocked);
+  const { code, stdout } = await runScript(host, `exec 2>&1; ${command}`);
+  const line =
+    code === 0
+      ? `On ${host.name}, opened TCP ${blocked.ports.join(' and ')} to everybody: ${command}`
+      : `Warning: on ${host.name}, "${command}" has failed: ${stdout.trim().split('\n').at(-1) ?? ''}`;
+  io.err(asLines([line]));
+  return code === 0 ? [] : [blocked];
+}
+
+async function runScript({ shell }: Reached, script: string): Promise<{ code: number; stdout: string }> {
+  try {
+    return await shell.run(script);
+  } catch (error) {
+    if (!(error instanceof SwarmError)) throw error;
+    return { code: 1, stdout: error.message };
+  }
+}

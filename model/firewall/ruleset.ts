@@ -1,0 +1,197 @@
+/**
+ * Reads the input chains of nftables and iptables, and follows a visitor's first packet through them. The kernel's
+ * rules hold what zones, services, profiles and rich rules amount to, and listing them is cheap.
+ */
+
+export interface Packet {
+  /** The interface at which it arrives. */
+  device: string;
+  /** A TCP port of the host. */
+  port: number;
+}
+
+type Condition =
+  | { kind: 'device'; pattern: string; isNegated: boolean }
+  | { kind: 'port'; ranges: string[]; isNegated: boolean }
+  /** Only some senders meet it. */
+  | { kind: 'source' }
+  /** The first packet of a TCP connection never meets it. */
+  | { kind: 'never' }
+  | { kind: 'unknown' };
+
+type Verdict = { kind: 'accept' | 'refuse' | 'return' } | { kind: 'jump' | 'goto'; chain: string };
+
+interface Rule {
+  conditions: Condition[];
+  verdict: Verdict;
+}
+
+export interface Ruleset {
+  /** Without the rules that only log, count or mark. */
+  chains: ReadonlyMap<string, readonly Rule[]>;
+  /** The chain at which packets for the host begin. */
+  input: string;
+  acceptsByDefault: boolean;
+}
+
+export interface PacketTrace {
+  /**
+   * `port`: a rule for this port accepts it, at least from some senders. `device`: all ports are open at this device. A
+   * rule that opens all ports to some senders does not count, since it is for the nodes or an administrator.
+   */
+  acceptedFor: 'port' | 'device' | undefined;
+  /** The chains that the packet has entered, in that order. */
+  entered: string[];
+  /** Those that it has passed to their end. A rule that is appended to one of them takes effect. */
+  passed: string[];
+}
+
+/** What is certain of the rules that have led to a chain. */
+interface Path {
+  namesPort: boolean;
+  namesSource: boolean;
+  depth: number;
+}
+
+/** The kernel refuses deeper jumps. */
+const DEPTH_MAX = 16;
+
+/** Where a condition cannot be judged, a rule that accepts counts, and one that refuses does not. */
+export function tracePacket({ chains, input, acceptsByDefault }: Ruleset, packet: Packet): PacketTrace {
+  const trace: PacketTrace = { acceptedFor: undefined, entered: [], passed: [] };
+
+  /** Returns whether the packet can come back from the chain. */
+  function walk(chain: string, before: Path): boolean {
+    if (before.depth > DEPTH_MAX) return true;
+    if (!before.namesSource) trace.entered.push(chain);
+    let mayReturn = false;
+    for (const { conditions, verdict } of chains.get(chain) ?? []) {
+      if (conditions.some((condition) => excludes(condition, packet))) continue;
+      const has = (kind: Condition['kind']): boolean => conditions.some((condition) => condition.kind === kind);
+      const path = {
+        namesPort: before.namesPort || has('port'),
+        namesSource: before.namesSource || has('source'),
+        depth: before.depth + 1,
+      };
+      if (verdict.kind === 'accept' && path.namesPort) trace.acceptedFor = 'port';
+      else if (verdict.kind === 'accept' && !path.namesSource) trace.acceptedFor ??= 'device';
+      const comesBack = 'chain' in verdict ? walk(verdict.chain, path) : verdict.kind === 'return';
+      if (comesBack && verdict.kind === 'jump') continue;
+      mayReturn ||= comesBack;
+      if (!has('source') && !has('unknown')) return mayReturn;
+    }
+    if (!before.namesSource) trace.passed.push(chain);
+    return true;
+  }
+
+  if (walk(input, { namesPort: false, namesSource: false, depth: 0 }) && acceptsByDefault)
+    trace.acceptedFor ??= 'device';
+  return trace;
+}
+
+function excludes(condition: Condition, { device, port }: Packet): boolean {
+  if (condition.kind === 'device') {
+    const { pattern, isNegated } = condition;
+    return (/[*+]$/.test(pattern) ? device.startsWith(pattern.slice(0, -1)) : device === pattern) === isNegated;
+  }
+  if (condition.kind !== 'port') return condition.kind === 'never';
+  const isAmong = condition.ranges.some((range) => {
+    const [first = 0, last = first] = range.split(/[-:]/).map(Number);
+    return first <= port && port <= last;
+  });
+  return isAmong === condition.isNegated;
+}
+
+const NEVER: Condition[] = [{ kind: 'never' }];
+const UNKNOWN: Condition[] = [{ kind: 'unknown' }];
+
+/** Both programs have these matches. `value` may be a list with commas. */
+const MATCHES = {
+  device: (pattern, isNegated) => [{ kind: 'device', pattern, isNegated }],
+  port: (value, isNegated) =>
+    /^[\d,:-]+$/.test(value) ? [{ kind: 'port', ranges: value.split(','), isNegated }] : UNKNOWN,
+  source: (value, isNegated) => (isNegated ? UNKNOWN : value.endsWith('/0') ? [] : [{ kind: 'source' }]),
+  protocol: (value, isNegated) => (/\b(tcp|6)\b/.test(value) === isNegated ? NEVER : []),
+  state: (value, isNegated) => (/\bnew\b/i.test(value) === isNegated ? NEVER : []),
+  never: () => NEVER,
+  always: () => [],
+} satisfies Record<string, (value: string, isNegated: boolean) => Condition[]>;
+
+/** Each pattern has two groups: the negation, and the value. */
+type Syntax = readonly (readonly [RegExp, keyof typeof MATCHES])[];
+
+function parseConditions(text: string, syntax: Syntax): Condition[] {
+  const conditions: Condition[] = [];
+  let rest = text;
+  for (const [pattern, match] of syntax)
+    rest = rest.replace(pattern, (_, negation: string | undefined, value: string) => {
+      conditions.push(...MATCHES[match](value, Boolean(negation)));
+      return '';
+    });
+  return rest.trim() === '' ? conditions : [...conditions, ...UNKNOWN];
+}
+
+const NFT_SYNTAX: Syntax = [
+  [/\biifname (!= )?"([^"]+)"/g, 'device'],
+  [/\b(?:udp|udplite|sctp|dccp|icmp|icmpv6) (?:[ds]port|type) (!= )?(\S+)/g, 'never'],
+  [/\bct status ()(dnat)/g, 'never'],
+  [/\btcp dport (!= )?(\S+)/g, 'port'],
+  [/\b(?:ip|ip6|ether) saddr (!= )?(\S+)/g, 'source'],
+  [/\b(?:meta l4proto|ip protocol|ip6 nexthdr) (!= )?(\S+)/g, 'protocol'],
+  [/\bct state (!= )?(\S+)/g, 'state'],
+  [/\bmeta nfproto ()(ipv4)/g, 'always'],
+];
+
+/** Reads the output of `nft list table`. Returns undefined if the table filters no input. */
+export function parseNftTable(listing: string): Ruleset | undefined {
+  const chains = new Map<string, Rule[]>();
+  let base: Omit<Ruleset, 'chains'> | undefined;
+  for (const [, name = '', body = ''] of listing.matchAll(/^\s*chain (\S+) \{$([^]*?)^\s*\}$/gm)) {
+    if (/type filter hook input /.test(body)) base = { input: name, acceptsByDefault: !body.includes('policy drop;') };
+    chains.set(name, body.split('\n').flatMap(parseNftRule));
+  }
+  return base && { ...base, chains };
+}
+
+function parseNftRule(line: string): Rule[] {
+  const text = line
+    .replace(/ (?:comment|prefix) "[^"]*"/g, '')
+    .replace(/\{ (.*?) \}/g, (_, members: string) => members.replaceAll(' ', ''));
+  const [, matches = '', word, chain = ''] =
+    /^(.*?)(?:^|\s)(accept|drop|reject|return|jump|goto)(?: (\S+).*)?$/.exec(text) ?? [];
+  if (word === undefined) return [];
+  const verdict: Verdict =
+    word === 'jump' || word === 'goto'
+      ? { kind: word, chain }
+      : { kind: word === 'accept' || word === 'return' ? word : 'refuse' };
+  return [{ conditions: parseConditions(matches, NFT_SYNTAX), verdict }];
+}
+
+const IPTABLES_SYNTAX: Syntax = [
+  [/ -m ()(\S+)/g, 'always'],
+  [/( !)? -i (\S+)/g, 'device'],
+  [/( !)? --dports? (\S+)/g, 'port'],
+  [/( !)? (?:-s|--src-range|--mac-source|--match-set) (\S+)/g, 'source'],
+  [/( !)? -p (\S+)/g, 'protocol'],
+  [/( !)? --(?:ct)?state (\S+)/g, 'state'],
+  [/ --dst-type ()(BROADCAST|MULTICAST)/g, 'never'],
+  [/ --dst-type ()(LOCAL)/g, 'always'],
+];
+
+const IPTABLES_VERDICTS = new Map<string, Verdict>([
+  ['ACCEPT', { kind: 'accept' }],
+  ['DROP', { kind: 'refuse' }],
+  ['REJECT', { kind: 'refuse' }],
+  ['RETURN', { kind: 'return' }],
+]);
+
+/** Reads the output of `iptables -S`. A target such as LOG is read as a chain without rules. */
+export function parseIptables(listing: string): Ruleset {
+  const chains = new Map([...listing.matchAll(/^-[NP] (\S+)/gm)].map(([, name = '']): [string, Rule[]] => [name, []]));
+  const rules = listing.replace(/ --comment (?:"(?:\\.|[^"\\])*"|\S+)/g, '');
+  for (const [, name = '', matches = '', flag, chain = ''] of rules.matchAll(/^-A (\S+)(.*?) -([jg]) (\S+)/gm)) {
+    const verdict = IPTABLES_VERDICTS.get(chain) ?? { kind: flag === 'g' ? 'goto' : 'jump', chain };
+    chains.get(name)?.push({ conditions: parseConditions(matches, IPTABLES_SYNTAX), verdict });
+  }
+  return { chains, input: 'INPUT', acceptsByDefault: !/^-P INPUT DROP$/m.test(listing) };
+}
