@@ -8,6 +8,7 @@ import { inTime } from '../../lib/within.js';
 import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
 import type { Redactor } from '../../model/variables/redact.js';
 import type { HostPort } from '../../proto/rpc/address.js';
+import type { QueuedConnection } from '../../proto/rpc/tcp-table.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
@@ -37,6 +38,8 @@ export interface Probes {
   accepts(to: HostPort, signal: AbortSignal): Promise<boolean>;
   /** The listening TCP sockets in the network namespace of a process, as far as this host can see them. */
   listeners(pid: number): Promise<HostPort[]>;
+  /** The incoming TCP connections there that wait for their program. */
+  listQueuedConnections(pid: number): Promise<QueuedConnection[]>;
 }
 
 export interface CheckerDeps {

@@ -4,7 +4,7 @@ import type { Clock } from '../../lib/clock.js';
 import { keepText, type Redactor } from '../../model/variables/redact.js';
 import type { Engine } from '../engine/engine.js';
 import type { Probe, Probes, Target } from './checker.js';
-import { accepts, listeners } from './sockets.js';
+import { accepts, listeners, listQueuedConnections } from './sockets.js';
 
 export function hostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock: Clock): Probes {
   let client: EngineClient | undefined;
@@ -17,5 +17,5 @@ export function hostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock:
     const probe = load(target, redact);
     return async (signal) => (await probe)(signal);
   };
-  return { check, accepts, listeners };
+  return { check, accepts, listeners, listQueuedConnections };
 }

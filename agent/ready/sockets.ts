@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { HostPort } from '../../proto/rpc/address.js';
-import { listenersIn } from '../../proto/rpc/tcp-table.js';
+import { listenersIn, parseQueuedConnections, type QueuedConnection } from '../../proto/rpc/tcp-table.js';
 
 /** The engine's name server, which listens in each container. */
 const RESOLVER = '127.0.0.11';
@@ -17,7 +17,15 @@ export function accepts(to: HostPort, signal: AbortSignal): Promise<boolean> {
 }
 
 export async function listeners(pid: number): Promise<HostPort[]> {
+  return listenersIn(await readTcpTables(pid)).filter(({ host }) => host !== RESOLVER);
+}
+
+export async function listQueuedConnections(pid: number): Promise<QueuedConnection[]> {
+  return parseQueuedConnections(await readTcpTables(pid));
+}
+
+async function readTcpTables(pid: number): Promise<string> {
   // The process may have ended, and a kernel without IPv6 has only the first table.
   const tables = ['tcp', 'tcp6'].map((name) => readFile(`/proc/${pid}/net/${name}`, 'utf8').catch(() => ''));
-  return listenersIn((await Promise.all(tables)).join('\n')).filter(({ host }) => host !== RESOLVER);
+  return (await Promise.all(tables)).join('\n');
 }

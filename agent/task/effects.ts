@@ -13,7 +13,9 @@ import { isTerminal } from '../../model/task/state.js';
 import type { Task, TaskState } from '../../proto/types.js';
 import type { Container, Engine } from '../engine/engine.js';
 import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
-import { returnsWithin, type ContainerWatch, type Fact } from './container-watch.js';
+import type { Probes } from '../ready/checker.js';
+import { waitForBacklog } from './connection-backlog.js';
+import { lastSeen, returnsWithin, type ContainerWatch, type Fact } from './container-watch.js';
 import { CopyWait } from './copy-wait.js';
 import type { Made } from './create.js';
 import type { Gate } from './gate.js';
@@ -30,6 +32,7 @@ const HEALTH_POLL_PERIOD: Millis = 5_000;
 
 export interface EffectDeps extends RemovalHooks {
   engine: Engine;
+  probes: Probes;
   runtime?: RuntimeMonitor | undefined;
   preparer: Preparer;
   images: Images;
@@ -93,6 +96,8 @@ export class Effects {
         return this.#start(id);
       case 'stop': {
         if (isTerminal(runner.state())) await this.#disconnect(id);
+        const container = lastSeen(runner.watch());
+        if (container && runner.state() === 'running') await waitForBacklog(this.#deps, runner.task(), container.pid);
         const { stop_grace_period: grace } = runner.task(); // undefined: that of the container
         runner.learn({ is: 'stop-sent' });
         const wasRunning = await engine.stopContainer(id, grace === undefined ? undefined : nanosToMillis(grace));

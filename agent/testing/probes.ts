@@ -1,4 +1,5 @@
 import type { HostPort } from '../../proto/rpc/address.js';
+import type { QueuedConnection } from '../../proto/rpc/tcp-table.js';
 import type { Probes, Target } from '../ready/checker.js';
 import type { ProbeResult } from '../ready/readiness.js';
 
@@ -7,12 +8,14 @@ export class FakeProbes {
   answer: (target: Target) => ProbeResult | 'hangs' | undefined = () => 'passed';
   accepts: (to: HostPort) => boolean = () => true;
   listeners: () => HostPort[] = () => [{ host: '0.0.0.0', port: 80 }];
+  queued: QueuedConnection[] = [];
   /** One for each check so far. */
   readonly asked: Target[] = [];
 
   readonly probes: Probes = {
     accepts: (to) => Promise.resolve(this.accepts(to)),
     listeners: () => Promise.resolve(this.listeners()),
+    listQueuedConnections: () => Promise.resolve(this.queued),
     check: (target) => async (signal) => {
       this.asked.push(target);
       const answer = this.answer(target);

@@ -36,6 +36,12 @@ export const sessions = {
    */
   endpoint_settle_ms: 200,
   /**
+   * Milliseconds that a node delays a task's stop signal while a busy program reads its queued connections: in total,
+   * and without progress. A shorter grace period of the task replaces the second.
+   */
+  backlog_wait_ms_max: 60_000,
+  backlog_stall_ms: 5_000,
+  /**
    * Milliseconds that a stopping host or engine waits until its tasks are withdrawn. A leader that works answers
    * earlier, even if some node confirms nothing.
    */

@@ -10,6 +10,7 @@ import type { HostPort } from './address.js';
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 const ESTABLISHED = '01';
+const SYN_RECEIVED = '03';
 const LISTEN = '0A';
 /**
  * One retransmission may be due to a single lost packet. The kernel times them by the round trips of the connection,
@@ -61,6 +62,25 @@ export function listenersIn(table: string): HostPort[] {
     const [, local = '', , state] = line.trim().split(/\s+/, 4);
     const [host = '', port = ''] = local.split(':');
     return state === LISTEN ? { host: hostOf(host), port: parseInt(port, 16) } : [];
+  });
+}
+
+/** An incoming connection that its program has not accepted yet, or whose data it has not read. */
+export interface QueuedConnection {
+  key: string;
+  isAccepted: boolean;
+}
+
+export function parseQueuedConnections(table: string): QueuedConnection[] {
+  const sockets = table.split('\n').map((line) => {
+    const [, local = '', remote = '', state, queues = '', , , , , inode] = line.trim().split(/\s+/, 10);
+    return { key: `${local} ${remote}`, port: local.slice(-4), state, queues, inode };
+  });
+  const listening = new Set(sockets.filter(({ state }) => state === LISTEN).map(({ port }) => port));
+  return sockets.flatMap(({ key, port, state, queues, inode }) => {
+    if (!listening.has(port) || (state !== SYN_RECEIVED && state !== ESTABLISHED)) return [];
+    const isAccepted = inode !== '0'; // a socket gets its inode with its file descriptor
+    return isAccepted && queues.endsWith(':00000000') ? [] : { key, isAccepted };
   });
 }
 

@@ -2,6 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { assertEvery } from '../../../lib/testing/every.js';
+import { Load, PATIENT } from '../../load/load.js';
+import { loadProbeImage, PROBE_IMAGE } from '../../load/probe-image.js';
+import { describe } from '../../load/report.js';
 import { Cluster } from '../cluster.js';
 
 const LOOP = ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'];
@@ -42,7 +45,39 @@ test('service: an image that cannot be pulled stops no task, even if the port al
     );
     assert.equal(cluster.running(name).length, 1);
   }
+  await t.test('an update resets no connection that a busy task has not accepted yet', () => updateBusyTask(cluster));
 });
+
+/** A suspended process stands for one that gets no processor time: its kernel still completes handshakes. */
+async function updateBusyTask(cluster: Cluster): Promise<void> {
+  const { lab } = cluster;
+  await loadProbeImage(lab);
+  const check = ['--health-cmd', 'wget -q -O /dev/null http://127.0.0.1:8080/health', '--health-interval', '2s'];
+  const options = ['-p', '8090:8080', '-e', 'DRAIN_MS=0', '--update-order', 'start-first', '--update-monitor', '1s'];
+  await cluster.swarm(
+    'service',
+    'create',
+    '--name',
+    'busy',
+    ...options,
+    ...check,
+    '--health-retries',
+    '999',
+    PROBE_IMAGE,
+  );
+  const [old] = await cluster.containers('h1', 'busy');
+  const pid = (await lab.must('h1', ['docker', 'inspect', '--format', '{{.State.Pid}}', old?.id ?? ''])).trim();
+  const load = await Load.start(lab, 'h1', { ...PATIENT, url: 'http://127.0.0.1:8090/', form: 'a=1', rate: 20 });
+  await lab.must('h1', ['kill', '-STOP', pid]);
+  await load.until(({ ok }) => ok === 0);
+  // It resumes once its node has acted on the stop order, whether by a signal or by waiting.
+  const log = '/run/lab/swarmd.log';
+  const isSignalled = `grep -q '^ShdPnd:.*4000$' /proc/${pid}/status`;
+  const resume = `until ${isSignalled} || grep -q 'queued connections' ${log}; do sleep 0.2; done; kill -CONT ${pid}`;
+  await Promise.all([lab.must('h1', ['sh', '-c', resume]), cluster.swarm('service', 'update', '--force', 'busy')]);
+  const summary = await load.stop();
+  assert.equal(summary.failed, 0, describe(summary));
+}
 
 test('service: a broken version stops one task, is not used again, and makes no command hang', async (t) => {
   const cluster = await Cluster.up(t, 2);

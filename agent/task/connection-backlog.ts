@@ -1,0 +1,42 @@
+/**
+ * Delays the stop of a task until its program has taken the connections that were sent to it. The kernel completes
+ * handshakes and queues requests for a program that is busy. When the program then closes its listening socket, the
+ * kernel resets all of these, however gracefully the program ends the requests that it has seen.
+ */
+import { nanosToMillis, sleep, type Millis } from '../../lib/clock.js';
+import { limits } from '../../lib/limits.js';
+import type { Log } from '../../lib/log.js';
+import type { Task } from '../../proto/types.js';
+import type { CheckerDeps } from '../ready/checker.js';
+
+const POLL_PERIOD: Millis = 100;
+
+/**
+ * Resolves when no connection is queued, when the program makes no progress, or after the time limit. Later requests on
+ * accepted connections do not count, because their clients may never pause.
+ */
+export async function waitForBacklog(deps: CheckerDeps & { log: Log }, task: Task, pid: number): Promise<void> {
+  const { probes, clock, log } = deps;
+  // In the host's network, the sockets of all programs are in one table.
+  if (task.spec.networks.some(({ target }) => target === 'host')) return;
+  let queued = await probes.listQueuedConnections(pid);
+  if (queued.length === 0) return;
+  log.info({ task: task.id, count: queued.length }, 'waiting for a task to read its queued connections');
+  const startedAt = clock.monotonic();
+  let progressedAt = startedAt;
+  const isOverdue = (): boolean =>
+    clock.monotonic() >= Math.min(progressedAt + computeStallTimeout(task), startedAt + limits.backlog_wait_ms_max);
+  while (queued.length > 0 && !isOverdue()) {
+    await sleep(clock, POLL_PERIOD);
+    const previous = new Set(queued.map(({ key }) => key));
+    const current = await probes.listQueuedConnections(pid);
+    if (current.filter(({ key }) => previous.has(key)).length < previous.size) progressedAt = clock.monotonic();
+    queued = current.filter(({ key, isAccepted }) => previous.has(key) || !isAccepted);
+  }
+  if (queued.length > 0) log.warn({ task: task.id, count: queued.length }, 'stopping a task with queued connections');
+}
+
+function computeStallTimeout(task: Task): Millis {
+  const grace = task.stop_grace_period ?? task.spec.container_spec.stop_grace_period;
+  return Math.min(grace === undefined ? Infinity : nanosToMillis(grace), limits.backlog_stall_ms);
+}
