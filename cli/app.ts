@@ -46,9 +46,9 @@ export interface Io {
   runHelper(program: string, args: readonly string[], input: string, timeout?: Millis): Promise<HelperResult>;
   /**
    * Shows `prompt` and returns the line that the user types, without showing it. Returns all of stdin if that is not a
-   * terminal.
+   * terminal. With `isExact`, it keeps a byte-order mark, and throws USAGE rather than change or cut the input.
    */
-  readSecret(prompt: string): Promise<string>;
+  readSecret(prompt: string, options?: { isExact: boolean }): Promise<string>;
   /**
    * Shows `prompt` and returns the line that the user types. Returns the first line of stdin if that is not a terminal.
    * On a terminal, returns "" as soon as `giveUp` is aborted.

@@ -1,23 +1,55 @@
+import { isUtf8 } from 'node:buffer';
 import { createInterface } from 'node:readline/promises';
 import { text } from 'node:stream/consumers';
 import { Writable, type Readable } from 'node:stream';
+import { swarmError } from '../lib/errors.js';
+import { limits } from '../lib/limits.js';
 
 /** Standard input, or a replacement for it. */
 type Input = Readable & { isTTY?: boolean };
 
 /**
  * Shows `prompt`, and returns a line from the terminal without showing it. Returns all of `input` if that is not a
- * terminal. Rejects with an AbortError on Ctrl-C.
+ * terminal. Rejects with an AbortError on Ctrl-C. `isExact`: as in `Io`.
  */
-export async function readSecret(prompt: string, input: NodeJS.ReadStream, output: Writable): Promise<string> {
-  if (!input.isTTY) return text(input);
+export async function readSecret(
+  prompt: string,
+  input: Input,
+  output: Writable,
+  { isExact = false } = {},
+): Promise<string> {
+  if (!input.isTTY) return isExact ? readExactText(input) : text(input);
   output.write(prompt);
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   try {
-    return await ask('', input, nowhere); // readline echoes what the user types, so its output is discarded
+    const line = await ask('', input, nowhere); // readline echoes what the user types, so its output is discarded
+    if (isExact) checkTypedLine(line);
+    return line;
   } finally {
     output.write('\n');
   }
+}
+
+const NOT_UTF8 = 'the input is not valid UTF-8: convert it, or encode it as base64';
+
+async function readExactText(input: Input): Promise<string> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of input as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length > limits.text_file_bytes_max)
+      throw swarmError('USAGE', { why: `the input is larger than ${limits.text_file_bytes_max} bytes` });
+  }
+  const bytes = Buffer.concat(chunks);
+  if (!isUtf8(bytes)) throw swarmError('USAGE', { why: NOT_UTF8 });
+  return bytes.toString();
+}
+
+function checkTypedLine(line: string): void {
+  if (line.includes('\ufffd')) throw swarmError('USAGE', { why: NOT_UTF8 });
+  if (/^-----BEGIN [^-]+-----$/.test(line))
+    throw swarmError('USAGE', { why: 'the prompt reads only one line. Give the key on stdin, with "<FILE"' });
 }
 
 /**

@@ -97,9 +97,10 @@ const io: Io = {
   readStdinBytes,
   // Few commands run programs or ask questions. The others do not load the code for it.
   runHelper,
-  readSecret: async (prompt) => (await import('./read-line.js')).readSecret(prompt, process.stdin, process.stderr),
   readLine: async (prompt, giveUp) =>
     (await import('./read-line.js')).readLine(prompt, process.stdin, process.stderr, giveUp),
+  readSecret: async (prompt, options) =>
+    (await import('./read-line.js')).readSecret(prompt, process.stdin, process.stderr, options),
   onInterrupt: (listener) => {
     process.once('SIGINT', listener);
     return () => void process.off('SIGINT', listener);

@@ -1,6 +1,7 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { someOf } from '../lib/some-of.js';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
+import { describeUndecodable } from '../model/variables/values.js';
 import type { VariableList } from '../proto/gen/swarm/v1/VariableList.js';
 import { readBuilds, type ServiceBuild } from './builds.js';
 import { checkProject } from './check/check.js';
@@ -251,11 +252,12 @@ function variablesOf(input: LoadInput, folder: string, named: string | undefined
     });
   // Paths with ~ need the home folder of this machine.
   const stored = [...context.stored.of(DEFAULT_ENV_FILE)].filter(([name]) => name !== 'HOME' || !input.env[name]);
-  const known = addEnvFiles(
-    { env: { ...input.env, ...Object.fromEntries(stored) }, remarks: new Map() },
-    files,
-    context.warnings,
-  );
+  const env = { ...input.env, ...Object.fromEntries(stored) };
+  const remarks = Object.entries(env).flatMap(([name, value]) => {
+    const message = describeUndecodable(name, value);
+    return message === undefined ? [] : [[name, { message, unreadable: true }] as const];
+  });
+  const known = addEnvFiles({ env, remarks: new Map(remarks) }, files, context.warnings);
   const template = named === undefined ? undefined : interpolate(named, lookupIn(known, context.warnings));
   const ownName = template && 'text' in template ? template.text : undefined;
   const name = input.name ?? (variable(known.env, 'COMPOSE_PROJECT_NAME') || ownName || input.defaultName);

@@ -11,7 +11,7 @@ import { liveSwarm } from './live-swarm.js';
 import { withFiles } from './stack-files.js';
 
 export async function teamSwarm(t: TestContext) {
-  const { world, run } = await liveSwarm(t);
+  const { world, run, env } = await liveSwarm(t);
   await run('swarm update --defaults latest');
   const transcript: string[] = [];
   /** Returns what runs `swarm stack …` in a folder with these files, and checks the exit code. */
@@ -46,5 +46,5 @@ export async function teamSwarm(t: TestContext) {
     const files = taskFiles(spec, known, {} as TemplateContext).map(({ data }) => data.toString());
     return { id: task.id, env, args, files, image: spec.image };
   };
-  return { world, run, folder, containerOf, transcript };
+  return { world, run, env, folder, containerOf, transcript };
 }

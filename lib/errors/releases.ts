@@ -26,6 +26,10 @@ export const releases = {
     'stack {stack} has another value of {names}, on which its data may depend. Nothing was stored. {remedy}',
     'FAILED_PRECONDITION',
   ),
+  VARIABLES_TOO_LARGE: row(
+    'stored variables expand to more than {limit} characters in one setting',
+    'INVALID_ARGUMENT',
+  ),
   VARIABLE_IN_USE: row(
     'service {service} needs the stored variable {name}. Deploy a stack file without it first, or give it another value',
     'FAILED_PRECONDITION',

@@ -21,4 +21,6 @@ export const files = {
   stack_file_depth_max: 64,
   /** Variables nested in each other's defaults in a stack file. Without a limit, they could exhaust the stack. */
   interpolation_depth_max: 64,
+  /** The text that variables add to one env file, or to the files of a stack. As much as a file may have itself. */
+  expansion_characters_max: 16 * 1024 * 1024,
 } as const;

@@ -1,8 +1,11 @@
 /** A specification has a placeholder for each stored value, which only the task's node fills in. Pure. */
+import { swarmError } from '../../lib/errors.js';
+import { limits } from '../../lib/limits.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import { VARIABLES_LABEL } from '../labels.js';
+import { ExpansionBudget } from './values.js';
 
 const PLACEHOLDER = /\$\{stored:([^${}]+)\}/g;
 
@@ -11,9 +14,16 @@ export const placeholderOf = (name: string): string => `\${stored:${name}}`;
 export const placeholdersIn = (text: string): string[] =>
   Array.from(text.matchAll(PLACEHOLDER), ([, name = '']) => name);
 
-/** A placeholder without a value stays text. Values are not searched again. */
-export const filledIn = (text: string, valueOf: (name: string) => string | undefined): string =>
-  text.replace(PLACEHOLDER, (placeholder, name: string) => valueOf(name) ?? placeholder);
+/** A placeholder without a value stays text. Values are not searched again. Throws VARIABLES_TOO_LARGE. */
+export function filledIn(text: string, valueOf: (name: string) => string | undefined): string {
+  const budget = new ExpansionBudget();
+  return text.replace(PLACEHOLDER, (placeholder, name: string) => {
+    const value = valueOf(name) ?? placeholder;
+    if (!budget.spend(value.length))
+      throw swarmError('VARIABLES_TOO_LARGE', { limit: limits.expansion_characters_max });
+    return value;
+  });
+}
 
 /** The fields that may have placeholders. */
 type Texts = Pick<ContainerSpec, 'env' | 'command' | 'args'> & Partial<Pick<ContainerSpec, 'healthcheck'>>;

@@ -5,6 +5,7 @@
 import { dirname, isAbsolute, join } from 'node:path';
 import { limits } from '../../lib/limits.js';
 import { isStackPolicy } from '../schema/stack-backup.js';
+import { ExpansionBudget } from '../../model/variables/values.js';
 import { addEnvFiles, remoteFile, shownPath } from '../variables/env-files.js';
 import { Extender, type OpenServices } from './extends.js';
 import { interpolateTree } from '../variables/interpolate.js';
@@ -35,6 +36,7 @@ export class ModelReader {
   readonly #imported = new Memory<MapNode>();
   /** Variables of included files, by their env files. */
   readonly #variables = new Memory<Variables>();
+  readonly #budget = new ExpansionBudget();
   readonly #context: ReadContext;
   readonly #problems: Problems;
 
@@ -66,7 +68,9 @@ export class ModelReader {
 
   #interpolated(tree: MapNode): MapNode {
     const { problems, warnings, stored, skipInterpolation } = this.#context;
-    return skipInterpolation ? tree : interpolateTree(tree, { problems, warnings, stored, unset: this.unset });
+    return skipInterpolation
+      ? tree
+      : interpolateTree(tree, { problems, warnings, stored, unset: this.unset, budget: this.#budget });
   }
 
   /** Reads another file that `node` names. Reports a problem if that fails. */
@@ -94,11 +98,11 @@ export class ModelReader {
 
   /** An extended file has its own folder, but uses the variables of the file that names it. */
   readonly #open: OpenServices = (path, node) => {
-    const { env, remarks } = node.origin;
+    const { env } = node.origin;
     const known = this.#opened.get(env, path);
     if (known) return known;
     const file = this.#file(path, node);
-    const parsed = file ? this.parse([file], { folder: dirname(path), env, remarks }) : [];
+    const parsed = file ? this.parse([file], { ...node.origin, folder: dirname(path) }) : [];
     const [first, ...others] = parsed.map(({ tree }) => this.#interpolated(tree));
     const tree = first && others.reduce(mergeFiles, first);
     const services = tree?.entries.get('services')?.value;

@@ -3,6 +3,7 @@
  * comment may follow them. Unless they are in single quotes, they may contain variables from the environment and from
  * earlier lines.
  */
+import { describeUndecodable, EXPANSION_EXCEEDED, ExpansionBudget } from '../../model/variables/values.js';
 import type { EnvFile } from './env-file.js';
 import { interpolate } from './interpolate.js';
 import { variable, type Environment } from '../origin.js';
@@ -14,13 +15,12 @@ const blank = /(?:[ \t\r\n]+|#[^\n]*)*/y;
 
 /**
  * Variables in values are looked up in `env` first, then in this file, then in `earlier` files. A NAME alone takes its
- * value from `env`. The other lines are read even if one line cannot be.
+ * value from `env`. The other lines are read even if one line cannot be, unless it exceeds the limit.
  */
 export function parseDotenv(text: string, env: Environment, earlier: ReadonlyMap<string, string> = new Map()): EnvFile {
   const file: EnvFile = { variables: new Map(), errors: [], warnings: [] };
   const source = new Source(text);
-  const lookup = (name: string): string | undefined =>
-    variable(env, name) ?? file.variables.get(name) ?? earlier.get(name);
+  const budget = new ExpansionBudget();
 
   for (source.take(blank); !source.ended; source.take(blank)) {
     const line = source.line;
@@ -29,13 +29,30 @@ export function parseDotenv(text: string, env: Environment, earlier: ReadonlyMap
       file.errors.push({ line, message: `"${source.takeLine()}" is not NAME=value` });
       continue;
     }
-    if (sign === '') {
-      const inherited = variable(env, name);
-      if (inherited !== undefined) file.variables.set(name, inherited);
+    let undecodable: string | undefined;
+    const lookup = (other: string): string | undefined => {
+      const own = file.variables.get(other);
+      const found = variable(env, other) ?? own ?? earlier.get(other);
+      if (found !== own) undecodable ??= describeUndecodable(other, found);
+      return found;
+    };
+    if (sign === '' && variable(env, name) === undefined) continue;
+    const value = sign === '' ? { literal: lookup(name) ?? '' } : readValue(source);
+    const result =
+      'literal' in value
+        ? { text: value.literal, unset: [] }
+        : 'error' in value
+          ? value
+          : interpolate(value.template, lookup, budget);
+    if (budget.isExceeded) {
+      file.errors.push({ line, name, message: `${name}: ${EXPANSION_EXCEEDED}`, cause: 'limit' });
+      break;
+    }
+    if (undecodable !== undefined) {
+      file.errors.push({ line, name, message: undecodable, cause: 'encoding' });
+      file.variables.delete(name);
       continue;
     }
-    const value = readValue(source);
-    const result = 'literal' in value ? { text: value.literal, unset: [] } : interpolateValue(value, lookup);
     if ('error' in result) {
       file.errors.push({ line, name, message: `${name}: ${result.error}` });
       file.variables.delete(name);
@@ -65,13 +82,6 @@ function readValue(source: Source): Value {
   if (inside === undefined) return { error: `the closing ${quote} is missing` };
   if (behind !== '' && !behind.startsWith('#')) return { error: `"${behind}" stands behind the closing quote` };
   return quote === "'" ? { literal: inside.replaceAll("\\'", "'") } : { template: unescape(inside) };
-}
-
-function interpolateValue(
-  value: { template: string } | { error: string },
-  lookup: (name: string) => string | undefined,
-) {
-  return 'error' in value ? value : interpolate(value.template, lookup);
 }
 
 /** The text of a file, and how far it has been read. Each character is examined a few times at most. */

@@ -1,3 +1,4 @@
+import { describeUndecodable } from '../../model/variables/values.js';
 import { variable, type Environment } from '../origin.js';
 
 /** A mistake in an env file. Lines count from 1. */
@@ -6,6 +7,8 @@ export interface EnvFileError {
   message: string;
   /** The variable whose value cannot be read. */
   name?: string;
+  /** `limit`: the rest of the file is not read. With either cause, the message quotes nothing of the file. */
+  cause?: 'limit' | 'encoding';
 }
 
 /** One item of a service's `env_file`. */
@@ -26,7 +29,7 @@ export interface EnvFile {
   /** Problems of lines that are left out. */
   errors: EnvFileError[];
   /** Problems of lines whose values contain variables without a value. */
-  warnings: (Required<EnvFileError> & { unset: string[] })[];
+  warnings: (EnvFileError & { name: string; unset: string[] })[];
 }
 
 /**
@@ -45,7 +48,9 @@ export function parseEnvFile(text: string, env: Environment): EnvFile {
     if (name === '' || /[ \t]/.test(name)) file.errors.push({ line: index + 1, message: failure });
     else {
       const value = equals === -1 ? variable(env, name) : line.slice(equals + 1);
-      if (value !== undefined) file.variables.set(name, value);
+      const message = equals === -1 ? describeUndecodable(name, value) : undefined;
+      if (message !== undefined) file.errors.push({ line: index + 1, name, message, cause: 'encoding' });
+      else if (value !== undefined) file.variables.set(name, value);
     }
   }
   return file;

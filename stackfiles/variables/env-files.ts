@@ -1,5 +1,6 @@
 /** Env files whose variables stack files may refer to. */
 import { join, relative } from 'node:path';
+import { swarmError } from '../../lib/errors.js';
 import { plural } from '../../lib/format.js';
 import { parseDotenv } from './dotenv.js';
 import type { Remark, Variables } from '../origin.js';
@@ -11,13 +12,15 @@ const LINES_NAMED = 5;
 /**
  * Returns `base` with the variables of the files. A variable of `base` takes precedence over the files, and a later
  * file over an earlier one. A mistake in these files stops a stack only if the stack refers to that variable. Returns
- * `base` itself if the files add nothing.
+ * `base` itself if the files add nothing. Throws FILE_UNREADABLE for a file that cannot be read to its end.
  */
 export function addEnvFiles(base: Variables, files: readonly StackFile[], warnings: Set<string>): Variables {
   const found = new Map<string, string>();
   const remarks = new Map<string, Remark>();
   for (const { name: path, text } of files) {
     const { variables, errors, warnings: doubts } = parseDotenv(text, base.env, found);
+    const excess = errors.find(({ cause }) => cause === 'limit');
+    if (excess) throw swarmError('FILE_UNREADABLE', { path, detail: `line ${excess.line}: ${excess.message}` });
     for (const [name, value] of variables) {
       found.set(name, value);
       remarks.delete(name);

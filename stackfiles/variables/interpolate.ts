@@ -5,6 +5,7 @@
  * Docker reference: Compose file, "Interpolation".
  */
 import { limits } from '../../lib/limits.js';
+import { EXPANSION_EXCEEDED, ExpansionBudget } from '../../model/variables/values.js';
 import { lookupIn, type Lookup } from '../origin.js';
 import { withValues, type ScalarNode, type StackNode } from '../yaml/parse.js';
 import type { Position, Problems } from '../problems.js';
@@ -32,10 +33,11 @@ const hashAt = /\$(?:\d[a-z]?|apr1|argon2(?:id|i|d))\$(?:[./\w=,+-]|\$(?![{$]))*
 /**
  * Replaces the variables of `text`. `unset` lists names without a value or a default, which are replaced by nothing.
  */
-export function interpolate(text: string, lookup: Lookup): Interpolation {
+export function interpolate(text: string, lookup: Lookup, budget = new ExpansionBudget()): Interpolation {
   const unset: string[] = [];
   try {
-    return { text: new Template({ text, closed: closedBraces(text) }, lookup, unset, 0).words(0, '').value, unset };
+    const source = { text, closed: closedBraces(text), budget };
+    return { text: new Template(source, lookup, unset, 0).words(0, '').value, unset };
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     return { error: error.message, at: text.slice(0, error.offset).split('$').length - 1 };
@@ -45,6 +47,7 @@ export function interpolate(text: string, lookup: Lookup): Interpolation {
 interface Source {
   text: string;
   closed: ReadonlySet<number>;
+  budget: ExpansionBudget;
 }
 
 /** Returns the indexes of the opening braces that have a closing one. */
@@ -148,6 +151,7 @@ class Template {
   #find(dollar: number, name: string): string | undefined {
     const value = this.#lookup(name);
     if (typeof value === 'object') throw new Refusal(dollar, value.error);
+    if (!this.#source.budget.spend(value?.length ?? 0)) throw new Refusal(dollar, EXPANSION_EXCEEDED);
     return value;
   }
 
@@ -167,6 +171,7 @@ export interface InterpolationContext {
   /** Names without a value or a default, each with its first use. */
   unset: Map<string, Position>;
   stored: StoredVariables;
+  budget: ExpansionBudget;
 }
 
 /** Replaces the variables in all texts of the tree with those of their origin. Like Docker, leaves keys unchanged. */
@@ -178,13 +183,19 @@ export function interpolateTree(node: StackNode, context: InterpolationContext, 
 }
 
 function interpolateScalar(node: ScalarNode, text: string, context: InterpolationContext, keys: Keys): ScalarNode {
-  const result = interpolate(text, lookupIn(node.origin, context.warnings));
+  const { budget } = context;
+  // One problem names the limit.
+  if (budget.isExceeded) return { ...node, refused: true };
+  const result = interpolate(text, lookupIn(node.origin, context.warnings), budget);
   if ('error' in result) {
     context.problems.add('VARIABLE', node.dollars[result.at] ?? node.at, `${node.path}: ${result.error}`);
     return { ...node, refused: true };
   }
   for (const name of result.unset) if (!context.unset.has(name)) context.unset.set(name, node.at);
-  return { ...node, value: context.stored.textAt(keys, result.text), interpolated: true, template: text };
+  const value = context.stored.textAt(keys, result.text);
+  if (!budget.spend(value.length - result.text.length))
+    context.problems.add('VARIABLE', node.at, `${node.path}: ${EXPANSION_EXCEEDED}`);
+  return { ...node, value, interpolated: true, template: text };
 }
 
 /** Returns all variables that a text names, also in words that are not used. */

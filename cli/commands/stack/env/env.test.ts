@@ -56,7 +56,7 @@ test('a change needs no checkout, restarts only its users, and is undone by a ro
   await ci('deploy shop');
   const db = containerOf('shop_db');
   const odd = `$a $$ \${stored:TAG} "b" 'c' {{.Task.ID}} #\n$& ü`;
-  await folder({}, { readSecret: () => Promise.resolve(`${odd}\n`) })('env set shop SESSION_KEY');
+  await folder({}, { readSecret: () => Promise.resolve(odd) })('env set shop SESSION_KEY');
   assert.equal(containerOf('shop_web').env.at(-1), `SESSION_KEY=${odd}`);
   assert.match(await anywhere('history shop'), /Set SESSION_KEY/);
   assert.match(await anywhere('rollback shop'), /stored\.SESSION_KEY: version 2 -> version 1/);

@@ -69,8 +69,8 @@ function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Op
   const { variables, errors, warnings } = raw ? parseEnvFile(text, {}) : parseDotenv(text, {}, ofShell);
   const problems = [
     ...errors.map(
-      ({ line, name }) =>
-        `${path}:${line}: ${name === undefined ? 'this is not NAME=value' : `the value of ${name} cannot be read. Check its quotes and its "$"`}`,
+      ({ line, name, message, cause }) =>
+        `${path}:${line}: ${cause ? message : name === undefined ? 'this is not NAME=value' : `the value of ${name} cannot be read. Check its quotes and its "$"`}`,
     ),
     ...warnings.map(
       ({ line, name }) =>

@@ -1,11 +1,11 @@
 import { Option } from 'commander';
 import { swarmError } from '../../../../lib/errors.js';
 import { checkStackName } from '../../../../model/stack/name.js';
-import { parseVariableName } from '../../../../model/variables/names.js';
 import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
 import type { Io } from '../../../app.js';
 import type { AddCommand } from '../../shared.js';
 import type { FileOptions } from '../load.js';
+import { parseAssignment } from './assignment.js';
 import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
 import { addCheckoutOption, fittedTo, readCheckout } from './checkout.js';
 
@@ -23,10 +23,12 @@ export const addCommand: AddCommand = (command, app) => {
     `
 Restarts the services that use the variables, as a new revision. That needs no checkout and no build.
 A variable of another env_file than .env has that path in its name, such as db.env:PASSWORD.
+Several lines on stdin are stored byte for byte. A single line loses its line break and byte-order mark.
 
 Examples:
   swarm stack env set shop LOG_LEVEL=debug
   swarm stack env set shop STRIPE_KEY               # asks, so that the shell's history lacks it
+  swarm stack env set shop DEPLOY_KEY <id_ed25519
   swarm stack env set --generate shop DB_PASSWORD
   swarm stack env set --plain shop DOMAIN=shop.example.com`,
   );
@@ -53,17 +55,20 @@ async function settingsOf(
   const visibility = plain ? 'plain' : sealed ? 'sealed' : 'as_before';
   return Promise.all(
     words.map(async (word) => {
-      const [, written = '', given] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
-      const name = parseVariableName(written);
+      const { name, value: given } = parseAssignment(word);
       const value = given ?? (generate ? '' : await readValue(io, name));
       return { name, value, generate: generate && given === undefined, visibility };
     }),
   );
 }
 
-/** `echo` and editors end a value with a line break. No input is more likely a failed command than an empty value. */
+/**
+ * `echo` and editors end a password with a line break, which a key of several lines needs. No input is more likely a
+ * failed command than an empty value.
+ */
 async function readValue(io: Io, name: string): Promise<string> {
-  const value = (await io.readSecret(`Value of ${name}: `)).replace(/\r?\n$/, '');
+  const input = await io.readSecret(`Value of ${name}: `, { isExact: true });
+  const value = /^\ufeff?([^\n]*?)(?:\r?\n)?$/.exec(input)?.[1] ?? input;
   if (value === '') throw swarmError('USAGE', { why: `${name} got no value. For an empty one, write ${name}=` });
   return value;
 }

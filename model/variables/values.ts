@@ -1,0 +1,25 @@
+/** What the value of a variable may be. Pure. */
+import { limits } from '../../lib/limits.js';
+
+/**
+ * Returns why a value from the command line or the shell cannot be used. Node.js has replaced each of its bytes that is
+ * not UTF-8 by U+FFFD, so the original is lost.
+ */
+export const describeUndecodable = (name: string, value: string | undefined): string | undefined =>
+  value?.includes('\ufffd') ? `the value of ${name} is not valid UTF-8: convert it, or encode it as base64` : undefined;
+
+export const EXPANSION_EXCEEDED = `variables expand to more than ${limits.expansion_characters_max} characters`;
+
+/** Counts the text that variables add. A few lines in which each value doubles the one before stand for terabytes. */
+export class ExpansionBudget {
+  #left: number = limits.expansion_characters_max;
+
+  get isExceeded(): boolean {
+    return this.#left < 0;
+  }
+  /** Returns whether the text fits. */
+  spend(characters: number): boolean {
+    this.#left -= Math.max(0, characters);
+    return !this.isExceeded;
+  }
+}
