@@ -1,5 +1,4 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { someOf } from '../lib/some-of.js';
 import { DEFAULT_ENV_FILE } from '../model/variables/names.js';
 import { describeUndecodable } from '../model/variables/values.js';
 import type { VariableList } from '../proto/gen/swarm/v1/VariableList.js';
@@ -9,6 +8,7 @@ import { interpolate } from './variables/interpolate.js';
 import { settle } from './combine/merge.js';
 import { checkContents } from './convert/objects.js';
 import { addEnvFiles, shownPath } from './variables/env-files.js';
+import { findLocalValues, type LocalValue } from './variables/local-values.js';
 import { ModelReader, type ParsedFile } from './combine/tree.js';
 import { lookupIn, variable, type Environment, type Origin, type Variables } from './origin.js';
 import { NO_VARIABLES, StoredVariables } from './variables/stored.js';
@@ -75,6 +75,8 @@ export interface LoadedStack {
   name?: string;
   /** Warnings for the user, each a line or a paragraph: variables without a value, keys without effect. */
   warnings: string[];
+  /** What this machine has in the place of stored variables. Only `loadWithStored` looks for it. */
+  localValues?: LocalValue[];
 }
 
 /** All that was found. With problems, the project is incomplete. */
@@ -95,7 +97,7 @@ export const loadStack = (input: LoadInput): LoadedStack => accepted(examineStac
 /** The same with the stack's stored variables. The name of the stack may be in its files, so they are read twice. */
 export async function loadWithStored(
   input: LoadInput,
-  storedOf: (stack: string) => Promise<VariableList>,
+  storedOf: (stack: string, input: LoadInput) => Promise<VariableList>,
 ): Promise<LoadedStack> {
   const alone = examineStack(input);
   const {
@@ -106,14 +108,10 @@ export async function loadWithStored(
   const dependsOnVariables =
     source.usedVariables.size > 0 || problems.some(({ code }) => code === 'VARIABLE' || code === 'ENV_FILE');
   if (name === undefined || (problems.length > 0 && !dependsOnVariables)) return accepted(alone);
-  const stored = await storedOf(name);
+  const stored = await storedOf(name, input);
   if (stored.variables.length === 0) return accepted(alone);
   const loaded = loadStack({ ...input, name, stored, readData: (path) => source.readData(path) });
-  const overridden = stored.variables
-    .map((one) => one.name)
-    .filter((one) => source.usedVariables.has(one) && variable(alone.env, one) !== undefined);
-  const note = `Using the cluster's values, and not this machine's, for ${someOf(overridden, 5)}. "swarm stack env set" changes them.`;
-  return overridden.length === 0 ? loaded : { ...loaded, warnings: [note, ...loaded.warnings] };
+  return { ...loaded, localValues: findLocalValues(input, loaded.project) };
 }
 
 function accepted({ project, builds, name, problems, unset, warnings: others }: ExaminedStack): LoadedStack {
@@ -155,7 +153,7 @@ export function examineStack(input: LoadInput): ExaminedStack {
   const merged = reader.read(parsed);
   const written = merged && settle(merged);
   const whole = written && withOwnKeysAtHome(written, problems);
-  const active = whole && withProfiles(whole, activeProfiles(input, origin.env, context));
+  const active = whole && withProfiles(whole, activeProfiles(input, origin, context));
   const tree = active && context.stored.checked(active, { problems, toBuild: input.toBuild === true });
   // If parts of the files could not be read, missing definitions are not reported.
   const isWhole = problems.areOnly('VARIABLE', 'DUPLICATE_KEY', 'ENV_FILE');
@@ -277,8 +275,13 @@ function nameOf(files: readonly ParsedFile[]): string | undefined {
  * As in docker compose, $COMPOSE_PROFILES applies if the command line names no profile. If neither does, the profile ''
  * is active. Files use it for services that run by default, but not once a profile is chosen.
  */
-function activeProfiles({ profiles = [] }: LoadInput, env: Environment, { stored }: ReadContext): ReadonlySet<string> {
+function activeProfiles(
+  { profiles = [] }: LoadInput,
+  { env, used }: Variables,
+  { stored }: ReadContext,
+): ReadonlySet<string> {
   if (profiles.length > 0) return new Set(profiles);
+  if (stored.get('COMPOSE_PROFILES')) used?.add('COMPOSE_PROFILES');
   return new Set(
     stored
       .withPlainValues(variable(env, 'COMPOSE_PROFILES') ?? '')

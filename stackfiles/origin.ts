@@ -1,3 +1,5 @@
+import { placeholdersIn } from '../model/variables/placeholders.js';
+
 /** Values of variables, by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -37,10 +39,12 @@ export type Lookup = (name: string) => string | undefined | { error: string };
  */
 export function lookupIn({ env, remarks, used }: Variables, warnings: Set<string>): Lookup {
   return (name) => {
-    used?.add(name);
+    const value = variable(env, name);
+    // A line of an env file may have built the value from stored ones.
+    for (const one of [name, ...placeholdersIn(value ?? '')]) used?.add(one);
     const remark = remarks.get(name);
     if (remark?.unreadable) return { error: remark.message };
     if (remark) warnings.add(remark.message);
-    return variable(env, name);
+    return value;
   };
 }

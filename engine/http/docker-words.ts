@@ -32,7 +32,7 @@ const shared: Readonly<Record<string, string>> = {
   'service update': `${ofServices} depends-on-add depends-on-rm timeout ignore-quorum`,
   'stack config': 'env-file format profile',
   'stack deploy':
-    'accept-older-data build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within show-passwords timeout verbose',
+    'accept-older-data build convert-folders dry-run editable env-file format message profile rollback-on-failure rollback-within set-env show-passwords timeout verbose',
   'stack ls': '',
   'stack ps': '',
   'stack rm': 'purge volumes yes',

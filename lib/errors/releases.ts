@@ -30,6 +30,10 @@ export const releases = {
     'stored variables expand to more than {limit} characters in one setting',
     'INVALID_ARGUMENT',
   ),
+  VARIABLE_CONFLICT: row(
+    'stack {stack} has stored variables that the shell sets to other values:{values}\nTo deploy and store the values of the shell, add "{flags}". To keep the stored values, run "unset {names}". To take them from the shell at each deploy, remove them with "swarm stack env rm"',
+    'FAILED_PRECONDITION',
+  ),
   VARIABLE_IN_USE: row(
     'service {service} needs the stored variable {name}. Deploy a stack file without it first, or give it another value',
     'FAILED_PRECONDITION',

@@ -2,10 +2,10 @@
 import { STACK_LABEL } from '../../model/labels.js';
 import { claimedHosts } from '../../model/route/hosts.js';
 import { volumeNamesOf } from '../../model/volume/names.js';
-import type { Node, Service, Task, Volume } from '../../proto/types.js';
+import type { Node, Secret, Service, Task, Volume } from '../../proto/types.js';
 import { claimKeys } from './ports.js';
 import { namedIds } from './references.js';
-import type { StoreView, Table } from './types.js';
+import type { StoreChange, StoreView, Table } from './types.js';
 
 class DraftTable<T extends { id: string }, Stored extends Table<T>> implements Table<T> {
   protected readonly stored: Stored;
@@ -90,6 +90,21 @@ class Volumes extends DraftTable<Volume, StoreView['volumes']> {
   byName(name: string): Volume[] {
     return this.select(this.stored.byName(name), (volume) => volume.name === name);
   }
+}
+
+class Secrets extends DraftTable<Secret, StoreView['secrets']> {
+  byName(name: string): Secret | undefined {
+    const stored = this.stored.byName(name);
+    return this.select(stored ? [stored] : [], ({ spec }) => spec.name === name)[0];
+  }
+}
+
+/** Returns the view as it is after those of the changes that create secrets. */
+export function withCreatedSecrets(view: StoreView, changes: readonly StoreChange[]): StoreView {
+  if (changes.length === 0) return view;
+  const secrets = new Secrets(view.secrets);
+  for (const { action, kind, object } of changes) if (kind === 'secret' && action === 'create') secrets.put(object);
+  return { ...view, secrets, cluster: () => view.cluster() };
 }
 
 /** Services, tasks, volumes and nodes can be changed. Later commits show through, except in the changed objects. */

@@ -110,6 +110,7 @@ export class DeployWorld extends World {
       lost_folders: [],
       sources: null,
       convert_folders: [],
+      set_variables: [],
       ...more,
     };
   }

@@ -18,6 +18,12 @@ export interface Feature {
   readonly mayBeDropped?: true;
 }
 
+export const SET_ENV: Feature = {
+  name: '--set-env',
+  level: 21,
+  indicators: ['DeployStackRequest.set_variables', 'StackRevision.deployed_values'],
+};
+
 /** Level 1 is the first that nodes report. Its specifications and kinds of object are those of level 0. */
 export const FEATURES: readonly Feature[] = [
   { name: 'the records of volumes', level: 2, indicators: ['Change.volume'] },
@@ -206,6 +212,7 @@ export const FEATURES: readonly Feature[] = [
     level: 21,
     indicators: ['Volume.creator', 'Confinement.stacks', 'Confinement.inherited_volumes', 'Confinement.routes'],
   },
+  SET_ENV,
 ];
 
 /** From this level on, the store knows where the data of volumes is. */

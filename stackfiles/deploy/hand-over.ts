@@ -33,7 +33,7 @@ const TRIES_MAX = 12;
  */
 export async function handOver(
   context: Context<'deployStack'>,
-  { plan, sources, history: { revisions } }: Planned,
+  { plan, sources, settings = [], history: { revisions } }: Planned,
   operations: readonly ServiceOperation[],
   { rollbackOnFailure = false, rollbackWithin = 0, message = '', timeout = 0, ...consent }: DeployOptions,
 ): Promise<{ revision: StackRevision | null; isOwn: boolean }> {
@@ -59,6 +59,7 @@ export async function handOver(
     lost_folders: plan.lostFolders ?? [],
     convert_folders: [...(plan.converted ?? [])],
     sources: sources ?? null,
+    set_variables: settings,
     name: message,
     timeout,
     ...encodeConsent(consent),

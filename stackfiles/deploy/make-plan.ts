@@ -7,6 +7,7 @@ import { isImageOf } from '../../model/image/reference.js';
 import type { DeploySources } from '../../proto/gen/swarm/v1/DeploySources.js';
 import { isMigrationService } from '../../model/service/migration.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
+import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
 import type { Config, Service, Task } from '../../proto/types.js';
 import { STACK_IMAGE_LABEL, STACK_LABEL } from '../convert/convert.js';
 import { secretsToMatch } from '../plan/objects.js';
@@ -17,11 +18,13 @@ import type { ResolvedImages } from '../plan/services.js';
 import type { LocalFileset } from '../project-files/reader.js';
 import type { ProjectFiles } from '../project-files/resolve.js';
 import type { StackSpecs } from '../stack-specs.js';
+import type { LocalValue } from '../variables/local-values.js';
 import { otherClusterWarnings, withFeasibleBackups } from './backups.js';
 import type { Context, Report } from './context.js';
 import { withSwarmDefaults } from './defaults.js';
 import { withFileChanges } from './filesets.js';
 import { readHistory, readRevisionNeeds, type History } from './history.js';
+import { checkLocalValues } from './local-values.js';
 import { checkNothingBlanked, withPresentValues } from './variables.js';
 
 /**
@@ -41,6 +44,9 @@ export interface DeployRequest {
   credentials: Credentials;
   /** Those of the project that `wanted` mounts. */
   files?: Omit<ProjectFiles, 'convert'>;
+  /** Variables to store together with the revision. `wanted` was read with their values. */
+  settings?: VariableSetting[];
+  localValues?: readonly LocalValue[] | undefined;
   /** For the revision. */
   sources?: DeploySources;
   /** The caller's own, which the plan shows first. */
@@ -59,14 +65,17 @@ export interface Planned {
   filesets?: readonly LocalFileset[];
   /** Undefined: the plan was not made from files. */
   sources?: DeploySources | undefined;
+  /** A plan is printed, so it has only their names. */
+  settings?: VariableSetting[];
 }
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
-  const { stack, prune, credentials } = request;
+  const { stack, prune, credentials, settings = [] } = request;
+  const ofMachine = await checkLocalValues(context, request);
   const feasible = await withFeasibleBackups(context, request.wanted);
   const completed = await withSwarmDefaults(context, feasible, request.files?.filesets);
   const history = await readHistory(context, stack);
-  const { wanted, warnings: ofValues } = await withPresentValues(context, stack, completed);
+  const { wanted, warnings: ofValues } = await withPresentValues(context, stack, completed, settings);
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
   const configs = await withData(context, listedConfigs, request);
   const hasPayloads = secrets.length + configs.length > 0;
@@ -95,10 +104,11 @@ export async function makePlan(context: Context, request: DeployRequest, report:
   const { converted = [] } = request.files ?? {};
   const operations = plan(input);
   const ofGaps = await checkNothingBlanked(context, operations, wanted, history);
-  const warnings = [...(request.warnings ?? []), ...ofBackups, ...ofValues, ...ofGaps];
+  const warnings = [...(request.warnings ?? []), ...ofMachine, ...ofBackups, ...ofValues, ...ofGaps];
   const planned = {
     ...operations,
     ...(warnings.length > 0 && { warnings }),
+    ...(settings.length > 0 && { setVariables: settings.map(({ name }) => name) }),
     ...(converted.length > 0 && { converted }),
   };
   return {
@@ -108,6 +118,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
     credentials,
     filesets: request.files?.filesets ?? [],
     sources: request.sources,
+    settings,
   };
 }
 

@@ -3,6 +3,7 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import { hasDefault } from '../../model/defaults.js';
 import { sourcesOf } from '../../model/revision/sources.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
+import type { VariableSetting } from '../../proto/gen/swarm/v1/VariableSetting.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import { referenceTo } from '../convert/variables.js';
 import { lossesOf } from '../plan/blanked.js';
@@ -26,15 +27,22 @@ export async function readStoredVariables(
   }
 }
 
+/** Returns the variables as a deploy with these settings leaves them. Changes nothing. */
+export const previewSettings = (context: Context, stack: string, set: VariableSetting[]): Promise<VariableList> =>
+  set.length > 0
+    ? context.cluster.setStackVariables({ stack, set, dry_run: true }, context.call)
+    : readStoredVariables(context, stack);
+
 /** A colleague may have set a variable since the files were read, such as during a build. Throws NOT_FOUND. */
 export async function withPresentValues(
   context: Context,
   stack: string,
   wanted: StackSpecs,
+  settings: VariableSetting[],
 ): Promise<{ wanted: StackSpecs; warnings: string[] }> {
   if (!wanted.services.some(({ task_template }) => task_template?.container_spec?.variables?.length))
     return { wanted, warnings: [] };
-  const { variables: stored } = await readStoredVariables(context, stack);
+  const { variables: stored } = await previewSettings(context, stack, settings);
   const services = wanted.services.map(({ task_template: task, ...spec }) => {
     const variables = (task?.container_spec?.variables ?? []).map(({ name = '', in_files = false }) => {
       const variable = stored.find((one) => one.name === name);

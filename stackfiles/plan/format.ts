@@ -38,7 +38,7 @@ export interface Detail {
 /** Renders the whole plan for people: its operations in order, with every setting that changes. */
 export function renderPlan(plan: Plan, outlook: Outlook, detail: Detail = {}): string {
   const { services, warnings, notes = [], downtimes = [] } = outlook;
-  const { stack, operations, restores, orphans } = plan;
+  const { stack, operations, restores, orphans, setVariables } = plan;
   const counts = Object.entries(DONE).flatMap(([action, words]) => {
     const count = operations.filter((operation) => operation.action === action).length;
     return count > 0 ? [`${count} ${words}`] : [];
@@ -50,6 +50,7 @@ export function renderPlan(plan: Plan, outlook: Outlook, detail: Detail = {}): s
     ...operations.flatMap((operation) => describe(withoutStackKeys(operation), detail, effectLines(operation))),
     ...stackKeyLines(operations, detail),
     ...(orphans ? [`Note: ${describeOrphans(orphans)}`] : []),
+    ...(setVariables ? [`Note: the deploy stores ${setVariables.join(', ')}`] : []),
     ...notes.map((note) => `Note: ${note}`),
     ...downtimes.map(describeDowntime),
     ...warnings.map((warning) => `Warning: ${warning}`),
@@ -111,7 +112,7 @@ function summary(all: readonly Difference[]): string {
 }
 
 /** Returns the same as JSON, for programs. */
-export function planJson({ stack, restores, operations, orphans }: Plan, outlook: Outlook): object {
+export function planJson({ stack, restores, operations, orphans, setVariables }: Plan, outlook: Outlook): object {
   const { services, warnings, downtimes = [] } = outlook;
   return {
     stack,
@@ -121,6 +122,7 @@ export function planJson({ stack, restores, operations, orphans }: Plan, outlook
       return { action, kind, name, id, changes, ...extras(operation, services) };
     }),
     ...(orphans && { orphans }),
+    ...(setVariables && { set: setVariables }),
     ...encodeDowntimes(downtimes),
     warnings,
   };

@@ -30,6 +30,8 @@ export interface Plan {
   converted?: readonly ConvertedFolder[];
   /** The names of the stack's services that the files lack, and that keep running. */
   orphans?: string[];
+  /** The names of the variables that are stored together with the revision. */
+  setVariables?: string[];
   /** About the plan as a whole. */
   warnings?: string[];
 }

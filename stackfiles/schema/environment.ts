@@ -1,4 +1,5 @@
 /** Variables and labels of a service that come from files, and from the environment of the user who deploys. */
+import { placeholdersIn } from '../../model/variables/placeholders.js';
 import { parseDotenv } from '../variables/dotenv.js';
 import { parseEnvFile, type EnvFile, type EnvFileUse } from '../variables/env-file.js';
 import { lookupIn, type Environment } from '../origin.js';
@@ -208,6 +209,7 @@ function readVariables(
   const { variables, errors, warnings } = parse(content, { ...own, ...node.origin.env }, earlier);
   for (const { line, message } of errors) context.problems.add('ENV_FILE', { file: path, line, column: 1 }, message);
   for (const { line, message } of warnings) warnAt({ file: path, line }, context, message);
+  for (const name of [...variables.values()].flatMap(placeholdersIn)) node.origin.used?.add(name);
   for (const warning of warnings) unset.set(warning.name, warning.unset.join(' or '));
   return variables;
 }

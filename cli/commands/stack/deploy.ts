@@ -56,6 +56,7 @@ services pause for the end of the copy, and the originals stay. A return to them
 Examples:
   swarm stack deploy --build shop
   swarm stack deploy -c shop.yml shop
+  swarm stack deploy --set-env TAG=1.4.2 shop
   swarm stack deploy -c shop.yml -c shop.prod.yml --prune shop
   swarm stack deploy -c shop.yml --rollback-on-failure --timeout 5m shop
   swarm stack deploy -c shop.yml --rollback-within 10m -m "New basket" shop

@@ -5,7 +5,6 @@ import { limits } from '../../../lib/limits.js';
 import { suggestion } from '../../../lib/suggestion.js';
 import { isMissingFile } from '../../../lib/files.js';
 import { checkStackName, stackNameOfFolder } from '../../../model/stack/name.js';
-import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import type { Service } from '../../../proto/types.js';
 import { loadStack, loadWithStored, type LoadedStack, type LoadInput } from '../../../stackfiles/load.js';
 import { variable } from '../../../stackfiles/origin.js';
@@ -94,7 +93,7 @@ export async function inputOf(
   return { input, workingDir, found: { ...found, envFile } };
 }
 
-type ReadOptions = FileOptions & { storedOf?: (stack: string) => Promise<VariableList> };
+type ReadOptions = FileOptions & { storedOf?: Parameters<typeof loadWithStored>[1] };
 
 /** Loads the stack files of the command line, and prints their warnings on stderr. */
 export async function readStack(
@@ -147,13 +146,15 @@ export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
   options: ReadOptions & { build?: boolean; isRemote: boolean },
-): Promise<Pick<LoadedStack, 'project' | 'builds'> & { stack: string; workingDir: string; found: Found }> {
+): Promise<
+  Pick<LoadedStack, 'project' | 'builds' | 'localValues'> & { stack: string; workingDir: string; found: Found }
+> {
   if (operand !== undefined && /\.ya?ml$/i.test(operand))
     throw swarmError('USAGE', {
       why: `"${operand}" is in the place of the stack's name: write "-c ${operand} NAME"`,
     });
   if (operand !== undefined) checkStackName(operand);
-  const { project, builds, name, workingDir, found } = await readStack(io, options, {
+  const { name, ...loaded } = await readStack(io, options, {
     toDeploy: true,
     toBuild: options.build === true,
     isRemote: options.isRemote,
@@ -161,10 +162,10 @@ export async function loadToDeploy(
   });
   if (name === undefined) {
     throw swarmError('USAGE', {
-      why: `the stack has no name, and the folder ${workingDir} gives no valid one: give a name after the options, or "name: NAME" in its file`,
+      why: `the stack has no name, and the folder ${loaded.workingDir} gives no valid one: give a name after the options, or "name: NAME" in its file`,
     });
   }
-  return { stack: checkStackName(name), project, builds, workingDir, found };
+  return { ...loaded, stack: checkStackName(name) };
 }
 
 /** Returns a suggestion of a stack with a similar name, for the end of a message that a stack is empty. */

@@ -12,6 +12,7 @@ export interface PlanOptions extends FileOptions, PlanFormat {
   editable?: string[];
   prune?: boolean;
   resolveImage?: (typeof RESOLVE)[number];
+  setEnv?: string[];
   withRegistryAuth?: boolean;
 }
 
@@ -35,6 +36,11 @@ export function addPlanOptions(command: Command, says: Says): Command {
       '--resolve-image <string>',
       'Query the registry to resolve image digest and supported platforms ("always", "changed", "never") (default "always")',
     ).argParser(oneOf('--resolve-image', RESOLVE)),
+  );
+  command.option(
+    '--set-env <name[=value]>',
+    "Deploy a variable with this value, or with the shell's, and store it with the revision",
+    collect,
   );
   command.addOption(new Option('--build', says.build));
   command.option('--convert-folders', "Turn the project's folders on a host into volumes, with their data");

@@ -2,7 +2,8 @@ import { withBuiltImages, type NamedBuild } from '../../../stackfiles/builds.js'
 import { checkPlan } from '../../../stackfiles/deploy/deploy.js';
 import type { DeployOptions } from '../../../stackfiles/deploy/hand-over.js';
 import { makePlan, type Credentials, type DeployRequest } from '../../../stackfiles/deploy/make-plan.js';
-import { readStoredVariables } from '../../../stackfiles/deploy/variables.js';
+import { previewSettings } from '../../../stackfiles/deploy/variables.js';
+import type { LoadInput } from '../../../stackfiles/load.js';
 import { resolveProjectFiles } from '../../../stackfiles/project-files/resolve.js';
 import type { App, Io } from '../../app.js';
 import { contextOf } from '../../cluster-client.js';
@@ -10,6 +11,7 @@ import { projectReader } from '../../project/reader.js';
 import { registryAuth } from '../../registry-auth.js';
 import { loadToDeploy } from './load.js';
 import type { PlanOptions } from './options.js';
+import { checkSettingsUsed, fitSettings, parseSetEnv } from './set-env.js';
 import { loadWithTarget } from './target.js';
 
 /**
@@ -23,10 +25,18 @@ export async function readRequest(
 ): Promise<DeployRequest & { workingDir: string }> {
   const { io } = app;
   const isRemote = !app.endpoint.isLocal;
-  const { stack, project, builds, workingDir, sources, warnings } = await loadWithTarget(app, options, (io) =>
-    loadToDeploy(io, operand, { ...options, isRemote, storedOf: (name) => readStoredVariables(contextOf(app), name) }),
-  );
   const context = contextOf(app);
+  let settings = parseSetEnv(options.setEnv ?? [], io.env);
+  const storedOf = async (name: string, input: LoadInput) => {
+    settings = await fitSettings(app, name, input, settings);
+    return previewSettings(context, name, settings);
+  };
+  const { stack, project, builds, localValues, workingDir, sources, warnings } = await loadWithTarget(
+    app,
+    options,
+    (io) => loadToDeploy(io, operand, { ...options, isRemote, storedOf }),
+  );
+  checkSettingsUsed(settings, project);
   const { convertFolders, editable } = options;
   const reader = projectReader(io, workingDir);
   const files = await resolveProjectFiles(context, { stack, project, isRemote, reader, convertFolders, editable });
@@ -36,6 +46,8 @@ export async function readRequest(
     workingDir,
     wanted: files.convert(withBuiltImages(project, images)),
     files,
+    settings,
+    localValues,
     sources,
     warnings,
     prune: options.prune === true,

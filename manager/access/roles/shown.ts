@@ -61,7 +61,7 @@ export const SHOWN: { readonly [Name in CallsOf<'view' | 'deploy'>]: Row<AnswerO
   listStackVariables: (list, own) => ({
     ...list,
     variables: list.variables.map((one) =>
-      own.has(valueNameOf(one.secret_name)?.stack) ? one : { ...one, value: one.value && HIDDEN },
+      own.has(valueNameOf(one.secret_name)?.stack) ? one : { ...one, value: one.value && HIDDEN, import_digest: '' },
     ),
   }),
   setStackVariables: asItIs,

@@ -8,6 +8,7 @@ import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 
 const AUTHOR_LABEL = 'swarm-ts.variable.author';
+const IMPORT_LABEL = 'swarm-ts.variable.import';
 
 export const nameOfValue = ({ spec }: Secret): ValueName => must(valueNameOf(spec.name), 'the value of a variable');
 const isPlain = ({ spec }: Secret): boolean => PLAIN_VARIABLE_LABEL in spec.labels;
@@ -36,6 +37,8 @@ export interface VariableValue {
   data: Buffer;
   isPlain: boolean;
   author: string;
+  /** As in `StoredVariable`. */
+  importDigest: string;
 }
 
 export const contentOfValue = (secret: Secret): VariableValue => ({
@@ -43,6 +46,7 @@ export const contentOfValue = (secret: Secret): VariableValue => ({
   data: secret.spec.data,
   isPlain: isPlain(secret),
   author: secret.spec.labels[AUTHOR_LABEL] ?? '',
+  importDigest: secret.spec.labels[IMPORT_LABEL] ?? '',
 });
 
 export const hasValue = (secret: Secret, value: VariableValue): boolean =>
@@ -53,7 +57,11 @@ export function nextValue(id: string, value: VariableValue, kept: readonly Secre
   const prefix = `${value.stack}/${value.name}.v`;
   const versions = kept.filter(({ spec }) => spec.name.startsWith(prefix)).map((secret) => nameOfValue(secret).version);
   const name = secretNameOf({ ...value, version: Math.max(0, ...versions) + 1 });
-  const labels = { [AUTHOR_LABEL]: value.author, ...(value.isPlain && { [PLAIN_VARIABLE_LABEL]: 'true' }) };
+  const labels = {
+    [AUTHOR_LABEL]: value.author,
+    ...(value.isPlain && { [PLAIN_VARIABLE_LABEL]: 'true' }),
+    ...(value.importDigest !== '' && { [IMPORT_LABEL]: value.importDigest }),
+  };
   return makeSecret({ id, spec: { name, labels, data: value.data } });
 }
 
@@ -84,19 +92,30 @@ export function variablesRemoval(view: StoreView, stack: string): StoreChange[] 
 export const valueIdsOf = ({ task_template }: Pick<ServiceSpec, 'task_template'>): string[] =>
   task_template.container_spec.variables.map(({ secret_id }) => secret_id);
 
+/** Returns the values that the revision has, or that a return from it to an earlier one needs. */
+export const listNeededValueIds = ({ services, deployed_values }: StackRevision): string[] => [
+  ...services.flatMap(valueIdsOf),
+  ...deployed_values.flatMap(({ secret_id, former_secret_id }) => [secret_id, former_secret_id]),
+];
+
 /**
  * A rollback makes its values the present ones, or the next deploy would undo it. A staged value stays: no revision has
  * it, so it would be lost.
  */
 export function variablesRollback(
   view: StoreView,
-  { stack, cause, services, steps_done }: StackRevision,
+  { stack, cause, services, deployed_values, steps_done }: StackRevision,
 ): StoreChange[] {
   if (cause !== 'rolled_back' || steps_done > 0) return [];
   const { values, importedFiles } = storedVariablesOf(view, stack);
-  const deployed = new Set(
-    view.stackRevisions.byStack(stack).flatMap((revision) => revision.services.flatMap(valueIdsOf)),
-  );
+  const deployed = new Set(view.stackRevisions.byStack(stack).flatMap(listNeededValueIds));
+  const next = new Map(values);
+  for (const { name, secret_id } of deployed_values) {
+    const [present, secret] = [values.get(name), view.secrets.get(secret_id)];
+    if (present && !deployed.has(present.id)) continue;
+    if (secret) next.set(name, secret);
+    else if (secret_id === '') next.delete(name);
+  }
   const wanted = services.flatMap(valueIdsOf);
   // A service that the stack file no longer has may still have an older value than the others.
   const oldestFirst = wanted
@@ -112,7 +131,7 @@ export function variablesRollback(
     // No service refers to an empty value.
     return !present?.spec.data.length || deployed.has(present.id);
   });
-  return variablesWrite(view, stack, { values: new Map([...values, ...restored]), importedFiles });
+  return variablesWrite(view, stack, { values: new Map([...next, ...restored]), importedFiles });
 }
 
 /** The values of a backup set fit its data. Variables that the set lacks stay. */

@@ -205,6 +205,7 @@ function deployOf(moment: Moment, stack: string, { id, set, services, author }: 
       lost_folders: [],
       sources: null,
       convert_folders: [],
+      set_variables: [],
       // The request has had the consent, and the data has been replaced since.
       accept_older_data: clusterLevel(moment.view) >= WRITE_RECORDS_LEVEL,
     },

@@ -11,7 +11,7 @@ import { valueNameOf } from '../../../model/variables/names.js';
 import { stackActivityOf } from '../../../model/volume/activity.js';
 import type { Secret, TaskSpec } from '../../../proto/types.js';
 import { KeyedLoop } from '../../loops/keyed-loop.js';
-import { keptValuesOf, valueIdsOf } from '../../rules/objects/variables.js';
+import { keptValuesOf, listNeededValueIds, valueIdsOf } from '../../rules/objects/variables.js';
 import type { StoreView } from '../../store/kinds.js';
 import { fitTransaction } from '../../store/transaction.js';
 import type { Watches } from '../../store/watches.js';
@@ -35,7 +35,7 @@ export class ValueRemover extends KeyedLoop {
     // One transaction may not have had room for all.
     secret: ({ action, object }) => action === 'remove' && this.#enqueueOwner(object.spec.name),
     stack_revision: ({ action, object }) =>
-      action === 'remove' && object.services.forEach(({ task_template }) => this.#enqueueUsed(task_template)),
+      action === 'remove' && listNeededValueIds(object).length > 0 && this.enqueue(object.stack),
     service_revision: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec.task_template),
     service: ({ action, object }) => action === 'remove' && this.#enqueueUsed(object.spec.task_template),
     removed_object: ({ action, object }) =>
@@ -57,7 +57,6 @@ function unusedValues(view: StoreView, stack: string): Secret[] {
   if (stackActivityOf(view.stackBackups.get(stack))) return [];
   const services = [...view.services.byStack(stack)];
   const specs = [
-    ...view.stackRevisions.byStack(stack).flatMap((revision) => revision.services),
     ...view.removedObjects.byStack(stack).flatMap(({ service }) => service?.spec ?? []),
     ...services.flatMap(({ id }) => view.serviceRevisions.byService(id).map(({ spec }) => spec)),
     ...services.flatMap(({ id }) =>
@@ -66,6 +65,10 @@ function unusedValues(view: StoreView, stack: string): Secret[] {
         .map(({ spec }) => ({ task_template: spec })),
     ),
   ];
-  const used = new Set([...(view.variableSets.get(stack)?.secret_ids ?? []), ...specs.flatMap(valueIdsOf)]);
+  const used = new Set([
+    ...(view.variableSets.get(stack)?.secret_ids ?? []),
+    ...view.stackRevisions.byStack(stack).flatMap(listNeededValueIds),
+    ...specs.flatMap(valueIdsOf),
+  ]);
   return keptValuesOf(view, stack).filter(({ id }) => !used.has(id) && [...view.services.byPayload(id)].length === 0);
 }

@@ -26,6 +26,7 @@ import type { Moment } from '../../rules/tasks/plan.js';
 import { withStoredIds } from '../../rules/validate/against-stored.js';
 import { atLeastZero, invalid, ofService } from '../../rules/validate/problem.js';
 import { checkSites } from '../../rules/validate/routes.js';
+import { withCreatedSecrets } from '../../store/draft.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { checkConversion } from './conversion.js';
 import { changedFolders, withFolders } from './folders.js';
@@ -37,6 +38,7 @@ import { checkObjectsExist, loginsFor } from './rollback.js';
 import { awaitedByRoutes } from './route-moves.js';
 import { loginOf, servicesOf } from './stack.js';
 import { isChange } from './steps.js';
+import { findRestoredValues, recordDeployedValues, withUpdatedReferences, type VariableUpdate } from './variables.js';
 
 export interface Acceptance {
   /** Empty if the request needs no revision. */
@@ -52,15 +54,22 @@ interface Asker {
 }
 
 /** Throws DEPLOY_OVERTAKEN, OLDER_DATA, STACK_TOO_LARGE, OUT_OF_DATE, and the refusals of specifications. */
-export function accept(moment: Moment, request: DeployStackRequest, { author, holder }: Asker): Acceptance {
-  const { view } = moment;
+export function accept(
+  before: Moment,
+  request: DeployStackRequest,
+  { author, holder }: Asker,
+  update?: VariableUpdate,
+): Acceptance {
+  const valueChanges = update?.changes ?? [];
+  const view = withCreatedSecrets(before.view, valueChanges);
+  const moment = { ...before, view };
   const { stack, id, restores, rollback_on_failure, rollback_within, timeout, convert_folders: folders } = request;
   const stored = view.stackRevisions.byStack(stack);
   const forgotten = forgottenOf(view, stored);
   const history = stored.filter((revision) => !forgotten.includes(revision));
   checkRequest(request, history);
   const live = servicesOf(view, stack);
-  const work = workOf(view, request, live);
+  const work = workOf(view, request, live, update);
   checkSites(view, { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services }, moment.now);
   const state = foundState(moment, sinceRemoval(history), live);
   const next = (stored.at(-1)?.number ?? 0) + 1;
@@ -78,6 +87,9 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
     name: clusterLevel(view) < FAULTS_LEVEL ? '' : nameOf(request, history),
     sources:
       clusterLevel(view) < SOURCES_LEVEL ? null : boundedSources(request.sources ?? sourcesOf(history, restored)),
+    deployed_values: restored
+      ? findRestoredValues(history, restored)
+      : recordDeployedValues(view, request, content.services, update),
     request_id: id,
     accept_older_data: request.accept_older_data ?? false,
     restores,
@@ -92,7 +104,7 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   });
   const plain = withFolders(moment, drafted, { target: restored, lost: request.lost_folders });
   const last = history.at(-1);
-  if (!isNeeded(moment, plain, last)) return { changes: [], asked: plain };
+  if (valueChanges.length === 0 && !isNeeded(moment, plain, last)) return { changes: [], asked: plain };
   checkObjectsExist(moment, plain);
   checkConversion(view, plain);
   if (!plain.accept_older_data)
@@ -110,10 +122,13 @@ export function accept(moment: Moment, request: DeployStackRequest, { author, ho
   });
   [...found, asked].forEach(checkStackSize);
   const message = `revision ${asked.number} has taken over`;
-  const before =
+  const superseded =
     last && isUnderWay(last) ? [write('update', ended(moment, last, { state: 'superseded', message }))] : [];
   const created = [...found, asked].map((one) => write('create', one));
-  return { changes: [...forgotten.map((one) => write('remove', one)), ...before, ...created], asked };
+  return {
+    changes: [...forgotten.map((one) => write('remove', one)), ...superseded, ...valueChanges, ...created],
+    asked,
+  };
 }
 
 function checkRequest(request: DeployStackRequest, history: readonly StackRevision[]): void {
@@ -135,6 +150,7 @@ function checkRequest(request: DeployStackRequest, history: readonly StackRevisi
   if (restores === 0) return;
   if (!history.some(({ number }) => number === restores))
     throw invalid('restores', restores, 'a revision that is kept');
+  if (request.set_variables.length > 0) throw invalid('restores', restores, '0, since set_variables is set');
   if (request.rollback_on_failure) throw invalid('rollback_on_failure', 'true', 'false: a rollback is not rolled back');
 }
 
@@ -143,12 +159,14 @@ function nameOf({ name, restores }: DeployStackRequest, history: readonly StackR
   return cut(text.replace(/[\p{Cc}\s]+/gu, ' ').trim(), limits.release_name_bytes_max);
 }
 
-function workOf(view: StoreView, request: DeployStackRequest, live: readonly Service[]): Work {
+function workOf(view: StoreView, request: DeployStackRequest, live: readonly Service[], update?: VariableUpdate): Work {
   const byName = new Map(live.map((service) => [service.spec.name, service]));
   const removed = request.remove_services.flatMap((name) => byName.get(name) ?? []);
   for (const { spec } of removed) byName.delete(spec.name);
   const changed = request.services.map(({ spec: input, version, keeps_replicas, forces, run_skipped }) => {
-    const read = ofService(input?.name ?? '', () => withStoredIds(view, readSpec(input)));
+    const read = ofService(input?.name ?? '', () =>
+      withStoredIds(view, withUpdatedReferences(readSpec(input), update)),
+    );
     if (read.labels[STACK_LABEL] !== request.stack) {
       throw invalid(
         `label ${STACK_LABEL} of service ${read.name}`,

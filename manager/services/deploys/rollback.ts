@@ -15,6 +15,7 @@ import { withFolders } from './folders.js';
 import { contentOf, ended, revisionOf } from './revision.js';
 import { loginOf, serviceOf, servicesOf } from './stack.js';
 import { isChange, specOf } from './steps.js';
+import { findRestoredValues } from './variables.js';
 
 /** `failed`: the last revision of its stack, still with its logins. A rollback that is impossible has ended at once. */
 export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision {
@@ -37,6 +38,7 @@ export function rollbackOf(moment: Moment, failed: StackRevision): StackRevision
     cause: 'rolled_back',
     restores: target?.number ?? 0,
     name: target?.name ?? '',
+    deployed_values: findRestoredValues(history, target),
   });
   try {
     checkNoOlderData(

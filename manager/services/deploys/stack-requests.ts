@@ -15,6 +15,7 @@ import type { Store, StoreView } from '../../store/types.js';
 import { accept } from './request.js';
 import type { Step } from './revision.js';
 import { changesOf, isChange } from './steps.js';
+import { planVariableUpdate } from './variables.js';
 
 /** Serves the users' requests for stacks. It stores revisions, and manager/services/deploys carries them out. */
 export class StackApi {
@@ -41,7 +42,8 @@ export class StackApi {
     await this.#store.update((view) => {
       if (own()) return [];
       checkStackAdmits(view.stackBackups.get(request.stack), 'deploy');
-      const { changes, asked } = accept({ view, now: this.#clock.now() }, request, { author, holder });
+      const update = planVariableUpdate(view, request, { random: this.#random, author });
+      const { changes, asked } = accept({ view, now: this.#clock.now() }, request, { author, holder }, update);
       needless = changes.length === 0 ? asked : undefined;
       return changes;
     });

@@ -4,6 +4,7 @@ import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { STANDBY_STACK_LABEL } from '../../../model/labels.js';
+import { valueIdsOf } from '../../rules/objects/variables.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { localCall } from '../../testing/timeline.js';
 import { ValueRemover } from '../cleanup/value-remover.js';
@@ -69,4 +70,28 @@ test('variables: an earlier value is deleted once no revision has it', async (t)
   assert.deepEqual(kept(), ['first', 'second']);
   for (let round = 0; round < limits.revisions_kept; round++) await world.deploy([user(await set(`later ${round}`))]);
   assert.ok(!kept().includes('first') && kept().includes('later 0'), kept().join());
+});
+
+test('variables: a deploy stores its values with its revision or not at all, also for the role deploy', async () => {
+  const world = await DeployWorld.start();
+  const api = world.api();
+  const holder = { name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] };
+  const ci = { ...localCall(), caller: { kind: 'user', holder } } as never;
+  const { set: set_variables } = request('shop', { KEY: 'new' });
+  const { variables } = await api.setStackVariables({ stack: 'shop', set: set_variables, dry_run: true }, ci);
+  const asked = world.request([user(variables)], { set_variables });
+  const lacking = shop('shop_db', 'db:1', { task_template: { networks: [{ target: 'gone' }] } });
+  await assert.rejects(api.deployStack(world.request([user(variables), lacking], { set_variables }), localCall()));
+  await assert.rejects(api.deployStack({ ...asked, stack: 'bank', services: [] }, ci), { code: 'STACK_REFUSED' });
+  assert.equal(world.store.view.secrets.size, 0);
+
+  const commits: string[][] = [];
+  world.store.watch(({ changes }) => commits.push(changes.map(({ kind }) => kind)));
+  await api.deployStack(asked, ci);
+  await api.deployStack(asked, ci);
+  assert.deepEqual(commits[0]?.sort(), ['secret', 'stack_revision', 'variable_set']);
+  assert.deepEqual(
+    world.revisions.flatMap(({ services }) => services.flatMap(valueIdsOf)),
+    [...world.store.view.secrets.values()].map(({ id }) => id),
+  );
 });

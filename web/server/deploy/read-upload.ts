@@ -10,6 +10,7 @@ import { examineStack, unsetWarning, type ExaminedStack } from '../../../stackfi
 import { formatProblem, type Position, type StackFile } from '../../../stackfiles/problems.js';
 import type { StackSpecs } from '../../../stackfiles/stack-specs.js';
 import { parseEnvFile } from '../../../stackfiles/variables/env-file.js';
+import { findLocalValues, type LocalValue } from '../../../stackfiles/variables/local-values.js';
 import type { Checked, Remark, Upload } from '../../protocol/deploy.js';
 import { located, UploadedFiles, withOwnPaths } from './uploaded-files.js';
 
@@ -18,7 +19,7 @@ export type UploadToRead = Upload & { stored?: VariableList };
 export interface Reading {
   checked: Checked;
   /** Set if the stack can be deployed. */
-  ready?: { specs: StackSpecs; env: Map<string, string> };
+  ready?: { specs: StackSpecs; env: Map<string, string>; localValues: LocalValue[] };
 }
 
 const REMARKS_MAX = 100;
@@ -56,10 +57,17 @@ export function readUpload(upload: UploadToRead): Reading {
     used,
     wanted: wanted.filter(({ path }) => path.length <= limits.page_path_max).slice(0, limits.page_upload_files_max),
   };
-  return specs && !why ? { checked, ready: { specs, env } } : { checked };
+  if (!examined || !specs || why) return { checked };
+  const localValues = findLocalValues({ ...accessFiles(files), env: Object.fromEntries(env) }, examined.project);
+  return { checked, ready: { specs, env, localValues } };
 }
 
 const error = (text: string): Remark => ({ severity: 'error', text });
+
+const accessFiles = (files: UploadedFiles) => ({
+  readFile: (path: string) => files.text(path),
+  fileExists: (path: string) => files.has(path),
+});
 
 function examine(
   { name, stored }: UploadToRead,
@@ -71,9 +79,8 @@ function examine(
     files: texts,
     workingDir: dirname(located(texts[0]?.name ?? '')),
     env: Object.fromEntries(env),
-    readFile: (path) => files.text(path),
+    ...accessFiles(files),
     readData: (path) => files.bytes(path),
-    fileExists: (path) => files.has(path),
     ...(name !== '' && problemOfName(name) === '' && { name }),
     ...(stored && { stored }),
     toDeploy: true,

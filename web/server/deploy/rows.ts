@@ -76,7 +76,14 @@ async function prepare(asked: Deployment, context: Context): Promise<{ plan: Pla
   const warnings: string[] = [];
   const planned = await makePlan(
     context,
-    { stack, wanted: ready.specs, prune: asked.prune, resolveImage: 'always', credentials: () => Promise.resolve('') },
+    {
+      stack,
+      wanted: ready.specs,
+      localValues: ready.localValues,
+      prune: asked.prune,
+      resolveImage: 'always',
+      credentials: () => Promise.resolve(''),
+    },
     (progress) => warnings.push(...linesOf(progress).map(({ text }) => text)),
   );
   const plan = await stackPlanOf(context, planned, commandOf(asked, stack, ready.env));

@@ -36,7 +36,7 @@ test('after an import, CI and a laptop with another .env plan no change, and not
   assert.doesNotMatch(ofCi, /was deployed with/);
   const ofBob = await folder({ ...SHOP, '.env': 'DB_PASSWORD=dev\nLOG=debug\n' })('plan shop');
   assert.match(ofBob, NO_CHANGE);
-  assert.match(ofBob, /variables from the cluster\n.*not this machine's, for DB_PASSWORD/);
+  assert.match(ofBob, /variables from the cluster\n.*\.env differs from the stored variables in DB_PASSWORD, LOG/s);
   assert.match(await ana('env ls shop'), /DB_PASSWORD +\(sealed\) +1 .* ana +db, web\n.*\nTAG +1 /);
   await ana('diff shop 1');
   for (const line of [

@@ -3,6 +3,7 @@
 import type { DeployedServiceInput as _swarm_v1_DeployedServiceInput, DeployedService as _swarm_v1_DeployedService } from '../../swarm/v1/DeployedService.js';
 import type { ConvertedFolderInput as _swarm_v1_ConvertedFolderInput, ConvertedFolder as _swarm_v1_ConvertedFolder } from '../../swarm/v1/ConvertedFolder.js';
 import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
+import type { VariableSettingInput as _swarm_v1_VariableSettingInput, VariableSetting as _swarm_v1_VariableSetting } from '../../swarm/v1/VariableSetting.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface DeployStackRequestInput {
@@ -20,6 +21,7 @@ export interface DeployStackRequestInput {
   'convert_folders'?: (_swarm_v1_ConvertedFolderInput)[];
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
   'accept_older_data'?: (boolean);
+  'set_variables'?: (_swarm_v1_VariableSettingInput)[];
   '_accept_older_data'?: "accept_older_data";
 }
 
@@ -38,4 +40,5 @@ export interface DeployStackRequest {
   'convert_folders': (_swarm_v1_ConvertedFolder)[];
   'sources': (_swarm_v1_DeploySources | null);
   'accept_older_data'?: (boolean);
+  'set_variables': (_swarm_v1_VariableSetting)[];
 }

@@ -7,6 +7,7 @@ import type { FolderVersionInput as _swarm_v1_FolderVersionInput, FolderVersion 
 import type { FolderConversionInput as _swarm_v1_FolderConversionInput, FolderConversion as _swarm_v1_FolderConversion } from '../../swarm/v1/FolderConversion.js';
 import type { StackRemovalInput as _swarm_v1_StackRemovalInput, StackRemoval as _swarm_v1_StackRemoval } from '../../swarm/v1/StackRemoval.js';
 import type { DeploySourcesInput as _swarm_v1_DeploySourcesInput, DeploySources as _swarm_v1_DeploySources } from '../../swarm/v1/DeploySources.js';
+import type { DeployedValueInput as _swarm_v1_DeployedValueInput, DeployedValue as _swarm_v1_DeployedValue } from '../../swarm/v1/DeployedValue.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface _swarm_v1_StackRevision_AnswersInput {
@@ -160,6 +161,7 @@ export interface StackRevisionInput {
   'removal'?: (_swarm_v1_StackRemovalInput | null);
   'sources'?: (_swarm_v1_DeploySourcesInput | null);
   'accept_older_data'?: (boolean);
+  'deployed_values'?: (_swarm_v1_DeployedValueInput)[];
 }
 
 export interface StackRevision {
@@ -198,4 +200,5 @@ export interface StackRevision {
   'removal': (_swarm_v1_StackRemoval | null);
   'sources': (_swarm_v1_DeploySources | null);
   'accept_older_data': (boolean);
+  'deployed_values': (_swarm_v1_DeployedValue)[];
 }

@@ -28,6 +28,7 @@ export interface StoredVariableInput {
   'value'?: (string);
   'set_at'?: (string);
   'author'?: (string);
+  'import_digest'?: (string);
 }
 
 export interface StoredVariable {
@@ -39,4 +40,5 @@ export interface StoredVariable {
   'value': (string);
   'set_at': (string);
   'author': (string);
+  'import_digest': (string);
 }

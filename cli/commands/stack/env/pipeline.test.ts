@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { teamSwarm } from '../../../testing/checkout.js';
+
+const PLANTED = 'pl4nted';
+const SHOP = {
+  'compose.yaml': 'services: {web: {image: "web:${TAG}", environment: {KEY: "${KEY}", LOG: "${LOG:-info}"}}}',
+};
+const DOTENV = `TAG=latest\nKEY=${PLANTED}\nUNUSED=1\n`;
+const QUIET = /^Target: [^\n]*\nStack shop: \d+ unchanged\n(= .*\n)*$/;
+
+/** A stack that runs with the imported `.env`. */
+async function importedShop(t: TestContext, files: Record<string, string> = SHOP, dotenv = DOTENV) {
+  const team = await teamSwarm(t);
+  const ana = team.folder({ ...files, '.env': dotenv });
+  await ana('env import shop');
+  await ana('deploy shop');
+  const shell = (variables: Record<string, string> = {}, more: Record<string, string> = {}) =>
+    team.folder({ ...files, ...more }, { env: { ...team.env, ...variables } });
+  const storedTag = async () => /^TAG +(\S+)/m.exec(await ana('env ls shop'))?.[1];
+  return { ...team, ana, shell, storedTag, image: () => team.containerOf('shop_web').image };
+}
+
+test('a tag from the shell is refused after an import, and --set-env deploys it', async (t) => {
+  const { run, world, shell, storedTag, image } = await importedShop(t);
+  const ci = shell({ TAG: 'abc123' });
+  for (const line of ['deploy shop', 'plan shop'])
+    assert.match(await ci(line, 1), /TAG: "abc123" in the shell, but "latest".*--set-env TAG.*unset TAG/s);
+  assert.match(await ci('deploy --format json shop', 1), /"code":"VARIABLE_CONFLICT"/);
+  assert.match(await shell({ TAG: 'latest', UNUSED: '2' })('plan shop'), QUIET);
+  for (const line of ['plan --set-env TAG shop', 'deploy --dry-run --set-env TAG shop'])
+    assert.match(await ci(line), /web:latest -> web:abc123.*stores TAG/s);
+  assert.deepEqual([image(), await storedTag()], ['web:latest', 'latest']);
+
+  await ci('deploy --set-env TAG shop');
+  assert.deepEqual([image(), await storedTag(), world.revisions.length], ['web:abc123', 'abc123', 2]);
+  await ci('deploy --set-env TAG shop');
+  assert.equal(world.revisions.length, 2);
+  assert.match(await shell()('plan shop'), QUIET);
+
+  await run('swarm update --defaults 0.21');
+  assert.match(await shell({ TAG: 'next' })('deploy shop'), /Warning: .*TAG: "next" in the shell.*--set-env TAG/s);
+  assert.equal(image(), 'web:abc123');
+});
+
+test('a refused deploy stores nothing of --set-env', async (t) => {
+  const { shell, world } = await importedShop(t);
+  const state = () => [[...world.store.view.secrets.values()].length, world.store.view.variableSets.get('shop')];
+  const before = state();
+  assert.match(await shell()('deploy --set-env "TAG=no tag" --set-env KEY=new shop', 1), /image/);
+  assert.match(await shell()('deploy --set-env TGA=2 shop', 1), /do not use TGA/);
+  assert.match(await shell()('deploy --set-env TAG shop', 1), /TAG is not set/);
+  assert.match(await shell({ TAG: '' })('deploy --set-env TAG shop', 1), /TAG is empty/);
+  assert.match(await shell()('deploy --set-env KEY=gr\ufffdn shop', 1), /not valid UTF-8/);
+  assert.deepEqual(state(), before);
+});
+
+test('a rollback takes back the values of --set-env, so that the next deploy does not undo it', async (t) => {
+  const { ana, shell, storedTag, image, containerOf } = await importedShop(t);
+  const ci = shell();
+  await ci('deploy --rollback-on-failure --set-env TAG=bad --set-env KEY=new --set-env LOG=debug shop', 1);
+  assert.deepEqual([image(), await storedTag()], ['web:latest', 'latest']);
+  assert.doesNotMatch(await ana('env ls shop'), /LOG/);
+  assert.doesNotMatch(await ci('plan shop'), / -> /);
+
+  await ci('deploy --set-env TAG=2 --set-env KEY=new shop');
+  assert.deepEqual(containerOf('shop_web').env, ['KEY=new', 'LOG=info']);
+  await ci('deploy --set-env TAG=bad shop', 1);
+  assert.equal(await storedTag(), 'bad');
+  await ci('rollback shop');
+  assert.deepEqual([image(), await storedTag()], ['web:2', '2']);
+  await ci('rollback shop 1');
+  assert.deepEqual([image(), await storedTag()], ['web:latest', 'latest']);
+  assert.match(await ci('plan shop'), QUIET);
+
+  await ci('env set shop TAG=staged');
+  await ci('rollback shop 4');
+  assert.deepEqual([image(), await storedTag()], ['web:2', 'staged']);
+});
+
+test('--set-env gives a new stack its variables, sealed where they can be', async (t) => {
+  const { folder, containerOf } = await teamSwarm(t);
+  await folder(SHOP)(`deploy --set-env TAG=1 --set-env KEY=${PLANTED} shop`);
+  assert.deepEqual(containerOf('shop_web').env, [`KEY=${PLANTED}`, 'LOG=info']);
+  assert.match(await folder({})('env ls shop'), /KEY +\(sealed\).*\nTAG +1 /);
+});
+
+test('a sealed variable from the shell is compared too, and no message has it', async (t) => {
+  const { shell, containerOf, transcript } = await importedShop(t);
+  assert.match(await shell({ KEY: PLANTED })('plan shop'), QUIET);
+  const ci = shell({ KEY: `${PLANTED}-2` });
+  assert.match(await ci('deploy shop', 1), /KEY: another value in the shell/);
+  await ci('deploy --set-env KEY shop');
+  assert.equal(containerOf('shop_web').env[0], `KEY=${PLANTED}-2`);
+  assert.doesNotMatch(transcript.join(''), new RegExp(PLANTED));
+});
+
+test('the shell counts wherever Compose would have used it', async (t) => {
+  const web = (keys: string) => ({ 'compose.yaml': `services: {web: {image: "web:1", ${keys}}}` });
+  const { shell } = await importedShop(
+    t,
+    { 'compose.yaml': 'services: {web: {image: "web:${TAG}"}}' },
+    'TAG=1\nCOMPOSE_PROFILES=a',
+  );
+  const base = { 'base.yaml': 'services: {base: {image: "web:${TAG}"}}' };
+  for (const files of [
+    web('environment: [TAG]'),
+    { ...web('extends: {file: base.yaml, service: base}'), ...base },
+    { 'compose.yaml': 'include: [base.yaml]', ...base },
+    { ...web('env_file: [{path: web.env}]'), 'web.env': 'RELEASE=v${TAG}' },
+    { ...web('env_file: web.env'), 'web.env': 'TAG' },
+  ])
+    assert.match(await shell({ TAG: '2' }, files)('plan shop', 1), /TAG: /);
+  const derived = { ...web('command: "${RELEASE}"'), 'ci.env': 'RELEASE=v${TAG}' };
+  assert.match(await shell({ TAG: '2' }, derived)('plan --env-file ci.env shop', 1), /TAG: /);
+  assert.match(await shell({ COMPOSE_PROFILES: 'b' })('plan shop', 1), /COMPOSE_PROFILES: "b"/);
+  await shell({ TAG: '2' }, web('env_file: .env'))('plan shop');
+});
+
+test('a value that an imported .env builds from the shell counts as that of the shell', async (t) => {
+  const dotenv = 'TAG=1\nIMAGE=web:${TAG}';
+  const { shell, ana } = await importedShop(t, { 'compose.yaml': 'services: {web: {image: "${IMAGE}"}}' }, dotenv);
+  assert.match(await ana('plan shop'), QUIET);
+  assert.match(
+    await shell({ TAG: '2' }, { '.env': dotenv })('plan shop', 1),
+    /IMAGE: "web:2" in the shell.*\.env builds it/,
+  );
+});
+
+test('variables that every login sets refuse no deploy', async (t) => {
+  const files = { 'compose.yaml': 'services: {web: {image: "web:1", environment: [USER, HOSTNAME, PWD, URL]}}' };
+  const dotenv = 'USER=shop\nHOSTNAME=shop.example.com\nPWD=x\nURL=db://${USER}';
+  const { shell } = await importedShop(t, files, dotenv);
+  const text = await shell({ USER: 'ana', HOSTNAME: 'laptop', PWD: '/home/ana' }, { '.env': dotenv })('deploy shop');
+  assert.match(text, /Warning: .*HOSTNAME, PWD,? (and )?USER/);
+  assert.doesNotMatch(text, /URL/);
+});
+
+test('an imported file causes a warning only when it has changed', async (t) => {
+  const { ana, shell } = await importedShop(t);
+  const planWith = (dotenv: string) => shell({}, { '.env': dotenv })('plan shop');
+  assert.match(await ana('plan shop'), QUIET);
+  assert.match(await planWith(`# a comment\n${DOTENV}UNUSED=2`), QUIET);
+  for (const line of ['TAG=2', 'KEY=dev', 'LOG=debug'])
+    assert.match(await planWith(DOTENV + line), new RegExp(`Warning: \\.env .*${line.slice(0, 3)}\\b`));
+
+  await ana('deploy --set-env TAG=2 shop');
+  await ana('deploy --set-env TAG=3 shop');
+  await ana('env set shop KEY=rotated');
+  assert.match(await ana('plan shop'), QUIET);
+  assert.match(await planWith(`${DOTENV}TAG=4`), /Warning: \.env .*TAG/);
+});
+
+test("a service's env_file that was imported raw is compared as it is written", async (t) => {
+  const { folder } = await teamSwarm(t);
+  const files = { 'compose.yaml': 'services: {web: {image: "web:1", env_file: web.env}}', 'web.env': 'A="quoted"' };
+  await folder(files)('env import --raw shop web.env');
+  await folder(files)('deploy shop');
+  assert.match(await folder(files)('plan shop'), QUIET);
+  assert.match(await folder({ ...files, 'web.env': 'A=b' })('plan shop'), /Warning: web\.env .*A\b/);
+});

@@ -1,0 +1,55 @@
+/** The flag --set-env of plans and deploys. */
+import { swarmError } from '../../../lib/errors.js';
+import { nameSuggestion } from '../../../lib/suggestion.js';
+import { SET_ENV } from '../../../model/features/table.js';
+import { checkLevel } from '../../../model/route/available.js';
+import { splitVariableName } from '../../../model/variables/names.js';
+import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
+import type { LoadInput } from '../../../stackfiles/load.js';
+import { variable, type Environment } from '../../../stackfiles/origin.js';
+import type { Project } from '../../../stackfiles/project.js';
+import type { App } from '../../app.js';
+import { parseAssignment } from './env/assignment.js';
+import { fittedTo } from './env/checkout.js';
+
+/** An empty variable of a pipeline is more likely a failed step than a value. Throws USAGE. */
+export function parseSetEnv(words: readonly string[], env: Environment): VariableSetting[] {
+  const settings = words.map((word): VariableSetting => {
+    const { name, value: given } = parseAssignment(word);
+    const inherited = variable(env, name);
+    if (given === undefined && !inherited)
+      throw swarmError('USAGE', {
+        why: `${name} is ${inherited === undefined ? 'not set' : 'empty'} in the shell. Write --set-env ${name}=VALUE`,
+      });
+    const { value = '' } = parseAssignment(`${name}=${given ?? inherited}`);
+    return { name, value, generate: false, visibility: 'as_before' };
+  });
+  return [...new Map(settings.map((setting) => [setting.name, setting])).values()];
+}
+
+/** Decides as `env set` does which variables are plain. Throws FEATURE_UNAVAILABLE. */
+export async function fitSettings(
+  app: App,
+  stack: string,
+  input: LoadInput,
+  set: VariableSetting[],
+): Promise<VariableSetting[]> {
+  if (set.length === 0) return set;
+  // An older manager would deploy the specifications, and drop the values.
+  checkLevel(await app.cluster.getCluster({}), SET_ENV);
+  // The content of a secret may be a pipe, which the deploy has yet to read.
+  const files = { ...input, name: stack, toDeploy: false };
+  return (await fittedTo(app, files, { stack, set, remove: [], imported_file: '' })).set;
+}
+
+/** With a misspelt name, the deploy would succeed with the old value. Throws USAGE. */
+export function checkSettingsUsed(settings: readonly VariableSetting[], { source }: Project): void {
+  const envFiles = new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files));
+  for (const { name } of settings)
+    if (!source.usedVariables.has(name) && !envFiles.has(splitVariableName(name).file))
+      throw swarmError(
+        'USAGE',
+        { why: `the stack files do not use ${name}. To store it anyway, use "swarm stack env set"` },
+        { suggestion: nameSuggestion(name, [...source.usedVariables]) },
+      );
+}

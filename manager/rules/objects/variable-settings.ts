@@ -1,0 +1,92 @@
+/** Checks the values that a user gives to a stack's variables, and computes what the stack has afterwards. Pure. */
+import { swarmError } from '../../../lib/errors.js';
+import { newId } from '../../../lib/id.js';
+import { limits } from '../../../lib/limits.js';
+import type { Random } from '../../../lib/random.js';
+import { digestValue, SEALED_IMPORT } from '../../../model/variables/imported.js';
+import { parseVariableName, splitVariableName } from '../../../model/variables/names.js';
+import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
+import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
+import type { StoreView } from '../../store/kinds.js';
+import type { StoreChange } from '../../store/types.js';
+import { checkCount } from '../validate/problem.js';
+import {
+  contentOfValue,
+  hasValue,
+  keptValuesOf,
+  nextValue,
+  storedVariablesOf,
+  variablesWrite,
+  type StackVariables,
+  type VariableValue,
+} from './variables.js';
+
+/** Letters and digits need no quoting in a URL, in SQL or in a shell. */
+const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
+/** Django wants 50 characters for its key, Phoenix wants 64, and bcrypt reads 72 at most. */
+const PASSWORD_LENGTH = 64;
+
+/** Returns them with their names in normal form. Throws INVALID_FIELD and LIMIT_REACHED. */
+export function parseSettings(set: readonly VariableSetting[]): VariableSetting[] {
+  checkCount('stored variables', set, limits.stack_variables_max);
+  const limit = limits.variable_bytes_max;
+  for (const { name, value } of set) {
+    if (Buffer.byteLength(value) > limit)
+      throw swarmError('LIMIT_REACHED', { what: `the size of ${name} in bytes`, limit });
+    if (value.includes('\0'))
+      throw swarmError('INVALID_FIELD', {
+        field: 'variable',
+        value: name,
+        expected: 'a value without a NUL character',
+      });
+  }
+  return set.map((setting) => ({ ...setting, name: parseVariableName(setting.name) }));
+}
+
+/** Throws LIMIT_REACHED. */
+export function applySettings(
+  view: StoreView,
+  { stack, set, remove, imported_file }: Omit<SetStackVariablesRequest, 'dry_run'>,
+  { random, author }: { random: Random; author: string },
+): StackVariables {
+  const before = storedVariablesOf(view, stack);
+  const kept = keptValuesOf(view, stack);
+  const values = new Map([...before.values].filter(([name]) => !remove.includes(name)));
+  for (const { name, value: text, generate, visibility } of set) {
+    const secret = values.get(name);
+    const present = secret && contentOfValue(secret);
+    if (generate && present?.data.length) continue;
+    const isPlain = visibility === 'plain' || (visibility === 'as_before' && !generate && present?.isPlain === true);
+    const data = Buffer.from(generate ? newPassword(random) : text);
+    const replacesImport =
+      present && imported_file === '' && before.importedFiles.includes(splitVariableName(name).file);
+    const value = {
+      stack,
+      name,
+      data,
+      isPlain,
+      author,
+      importDigest: replacesImport ? digestImport(present, isPlain) : '',
+    };
+    if (!secret || !hasValue(secret, value)) values.set(name, nextValue(newId(random), value, kept));
+  }
+  checkCount('stored variables', [...values], limits.stack_variables_max);
+  return { values, importedFiles: [...before.importedFiles, imported_file].filter(Boolean) };
+}
+
+/** A digest of a sealed value would let its readers try passwords. */
+function digestImport({ isPlain, importDigest, data }: VariableValue, staysPlain: boolean): string {
+  return isPlain && staysPlain ? importDigest || digestValue(data) : SEALED_IMPORT;
+}
+
+/** Returns the writes that give a stack these variables, with the values that are new. */
+export function storeVariables(view: StoreView, stack: string, next: StackVariables): StoreChange[] {
+  const added = [...next.values.values()].filter(({ id }) => !view.secrets.get(id));
+  return [
+    ...added.map((object) => ({ action: 'create', kind: 'secret', object }) as const),
+    ...variablesWrite(view, stack, next),
+  ];
+}
+
+const newPassword = (random: Random): string =>
+  Array.from({ length: PASSWORD_LENGTH }, () => ALPHABET.charAt(random.int(ALPHABET.length))).join('');

@@ -1,0 +1,80 @@
+/** The variables that a deploy sets. They are stored in the transaction of its revision, or not at all. Pure. */
+import type { Random } from '../../../lib/random.js';
+import { checkStackName } from '../../../model/stack/name.js';
+import type { DeployedValue } from '../../../proto/gen/swarm/v1/DeployedValue.js';
+import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
+import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
+import { applySettings, parseSettings, storeVariables } from '../../rules/objects/variable-settings.js';
+import { storedVariablesOf, valueIdsOf, type StackVariables } from '../../rules/objects/variables.js';
+import type { StoreChange, StoreView } from '../../store/types.js';
+
+type History = readonly StackRevision[];
+
+export interface VariableUpdate {
+  /** The names of the variables that the deploy sets. */
+  names: readonly string[];
+  /** All that the stack has afterwards. */
+  values: StackVariables['values'];
+  changes: StoreChange[];
+}
+
+/** Undefined: the request sets none. Throws INVALID_FIELD and LIMIT_REACHED. */
+export function planVariableUpdate(
+  view: StoreView,
+  { stack, set_variables }: DeployStackRequest,
+  writer: { random: Random; author: string },
+): VariableUpdate | undefined {
+  if (set_variables.length === 0) return undefined;
+  const set = parseSettings(set_variables);
+  const next = applySettings(view, { stack: checkStackName(stack), set, remove: [], imported_file: '' }, writer);
+  return { names: set.map(({ name }) => name), values: next.values, changes: storeVariables(view, stack, next) };
+}
+
+/** The plan was made before the new values had ids. */
+export function withUpdatedReferences(spec: ServiceSpec, update: VariableUpdate | undefined): ServiceSpec {
+  if (!update) return spec;
+  const { container_spec: container } = spec.task_template;
+  const variables = container.variables.map((reference) => {
+    const secret = update.names.includes(reference.name) ? update.values.get(reference.name) : undefined;
+    return secret ? { ...reference, secret_id: secret.id, secret_name: secret.spec.name } : reference;
+  });
+  return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, variables } } };
+}
+
+const findLastValues = (history: History): DeployedValue[] =>
+  history.findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
+
+/** Returns `deployed_values` for a rollback. Without a target, it returns to the time before the stack. */
+export function findRestoredValues(history: History, target: StackRevision | undefined): DeployedValue[] {
+  const earlier = findLastValues(history.filter(({ number }) => number <= (target?.number ?? 0)));
+  return findLastValues(history).map((value) => ({
+    ...value,
+    secret_id: earlier.find(({ name }) => name === value.name)?.secret_id ?? value.former_secret_id,
+  }));
+}
+
+/** Returns `deployed_values` for a deploy. `services`: all that the stack has afterwards. */
+export function recordDeployedValues(
+  view: StoreView,
+  { stack, sources }: DeployStackRequest,
+  services: readonly ServiceSpec[],
+  update: VariableUpdate | undefined,
+): DeployedValue[] {
+  const history = view.stackRevisions.byStack(stack);
+  const known = new Map(findLastValues(history).map((value) => [value.name, value]));
+  if (known.size === 0 && !update) return [];
+  const { values: before } = storedVariablesOf(view, stack);
+  const { names = [], values = before } = update ?? {};
+  const referenced = new Set(services.flatMap(valueIdsOf));
+  return [...new Set([...known.keys(), ...names])].map((name) => {
+    const [last, present] = [known.get(name), values.get(name)];
+    // Without stack files, a new value cannot reach a key such as `image`.
+    const isStaged = !sources && !names.includes(name) && present?.spec.data.length && !referenced.has(present.id);
+    const needsFormer = history.some(({ deployed_values }) => !deployed_values.some((one) => one.name === name));
+    return {
+      name,
+      secret_id: (isStaged ? last?.secret_id : present?.id) ?? '',
+      former_secret_id: needsFormer ? (last?.former_secret_id ?? before.get(name)?.id ?? '') : '',
+    };
+  });
+}
