@@ -10,7 +10,7 @@ import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js'
 import type { LocalValue } from '../variables/local-values.js';
 import type { Context } from './context.js';
 import type { DeployRequest } from './make-plan.js';
-import { readStoredVariables } from './variables.js';
+import { previewSettings, readStoredVariables } from './variables.js';
 
 type StoredByName = ReadonlyMap<string, StoredVariable>;
 
@@ -62,7 +62,7 @@ function isKnownToMatch(local: LocalValue, variable: StoredVariable | undefined)
  * variable. So this asks nothing that a caller who may set the variable could not ask anyway.
  */
 async function matchSealedValues(
-  { cluster, call }: Context,
+  context: Context,
   stack: string,
   locals: readonly LocalValue[],
   stored: StoredByName,
@@ -73,10 +73,10 @@ async function matchSealedValues(
     const set = sealed.flatMap(({ name, readings: { [at]: value } }) =>
       value === undefined || matching.has(name) || Buffer.byteLength(value) > limits.variable_bytes_max
         ? []
-        : { name, value },
+        : ({ name, value, generate: false, visibility: 'as_before' } as const),
     );
     if (set.length === 0) continue;
-    const { variables } = await cluster.setStackVariables({ stack, set, dry_run: true }, call);
+    const { variables } = await previewSettings(context, stack, set);
     const asked = new Set(set.map(({ name }) => name));
     for (const { name, secret_id } of variables)
       if (asked.has(name) && secret_id === stored.get(name)?.secret_id) matching.add(name);

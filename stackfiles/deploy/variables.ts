@@ -30,7 +30,7 @@ export async function readStoredVariables(
 /** Returns the variables as a deploy with these settings leaves them. Changes nothing. */
 export const previewSettings = (context: Context, stack: string, set: VariableSetting[]): Promise<VariableList> =>
   set.length > 0
-    ? context.cluster.setStackVariables({ stack, set, dry_run: true }, context.call)
+    ? context.cluster.setStackVariables({ stack, set, remove: [], imported_file: '', dry_run: true }, context.call)
     : readStoredVariables(context, stack);
 
 /** A colleague may have set a variable since the files were read, such as during a build. Throws NOT_FOUND. */

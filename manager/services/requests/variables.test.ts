@@ -3,7 +3,7 @@ import test from 'node:test';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
-import { STANDBY_STACK_LABEL } from '../../../model/labels.js';
+import { STACK_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
 import { valueIdsOf } from '../../rules/objects/variables.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { localCall } from '../../testing/timeline.js';
@@ -78,15 +78,19 @@ test('variables: a deploy stores its values with its revision or not at all, als
   const holder = { name: 'ci', role: 'deploy', stacks: ['shop'], shared: [] };
   const ci = { ...localCall(), caller: { kind: 'user', holder } } as never;
   const { set: set_variables } = request('shop', { KEY: 'new' });
-  const { variables } = await api.setStackVariables({ stack: 'shop', set: set_variables, dry_run: true }, ci);
-  const asked = world.request([user(variables)], { set_variables });
+  const { variables } = await api.setStackVariables({ ...request('shop', { KEY: 'new' }), dry_run: true }, ci);
+  const { id } = await api.createNetwork({ spec: { name: 'shop_default', labels: { [STACK_LABEL]: 'shop' } } }, ci);
+  const web = shop('shop_web', 'web:1', {
+    task_template: { container_spec: { variables }, networks: [{ target: id }] },
+  });
+  const asked = world.request([web], { set_variables });
   const lacking = shop('shop_db', 'db:1', { task_template: { networks: [{ target: 'gone' }] } });
-  await assert.rejects(api.deployStack(world.request([user(variables), lacking], { set_variables }), localCall()));
+  await assert.rejects(api.deployStack(world.request([web, lacking], { set_variables }), localCall()));
   await assert.rejects(api.deployStack({ ...asked, stack: 'bank', services: [] }, ci), { code: 'STACK_REFUSED' });
   assert.equal(world.store.view.secrets.size, 0);
 
   const commits: string[][] = [];
-  world.store.watch(({ changes }) => commits.push(changes.map(({ kind }) => kind)));
+  world.store.watch(({ events }) => commits.push(events.map(({ kind }) => kind)));
   await api.deployStack(asked, ci);
   await api.deployStack(asked, ci);
   assert.deepEqual(commits[0]?.sort(), ['secret', 'stack_revision', 'variable_set']);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
+import { must } from '../../../../lib/assert.js';
 import { teamSwarm } from '../../../testing/checkout.js';
 
 const PLANTED = 'pl4nted';
@@ -55,6 +56,17 @@ test('a refused deploy stores nothing of --set-env', async (t) => {
   assert.deepEqual(state(), before);
 });
 
+test('--set-env is refused while a manager is older, which would drop the value', async (t) => {
+  const { shell, world, image } = await importedShop(t);
+  await world.store.update((view) => [
+    { action: 'update', kind: 'cluster', object: { ...must(view.cluster(), 'the cluster'), feature_level: 20 } },
+  ]);
+  assert.match(await shell()('deploy --set-env TAG=2 shop', 1), /--set-env.*swarm upgrade/s);
+  await shell()('env set shop TAG=2');
+  await shell({ TAG: '2' })('deploy shop');
+  assert.equal(image(), 'web:2');
+});
+
 test('a rollback takes back the values of --set-env, so that the next deploy does not undo it', async (t) => {
   const { ana, shell, storedTag, image, containerOf } = await importedShop(t);
   const ci = shell();
@@ -71,7 +83,7 @@ test('a rollback takes back the values of --set-env, so that the next deploy doe
   assert.deepEqual([image(), await storedTag()], ['web:2', '2']);
   await ci('rollback shop 1');
   assert.deepEqual([image(), await storedTag()], ['web:latest', 'latest']);
-  assert.match(await ci('plan shop'), QUIET);
+  assert.doesNotMatch(await ci('plan shop'), / -> /);
 
   await ci('env set shop TAG=staged');
   await ci('rollback shop 4');
