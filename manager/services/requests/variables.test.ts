@@ -4,6 +4,7 @@ import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { silentLog } from '../../../lib/log.js';
 import { STACK_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
+import { makeNetwork } from '../../../proto/objects.js';
 import { valueIdsOf } from '../../rules/objects/variables.js';
 import { DeployWorld, shop } from '../../testing/deploys.js';
 import { localCall } from '../../testing/timeline.js';
@@ -79,7 +80,8 @@ test('variables: a deploy stores its values with its revision or not at all, als
   const ci = { ...localCall(), caller: { kind: 'user', holder } } as never;
   const { set: set_variables } = request('shop', { KEY: 'new' });
   const { variables } = await api.setStackVariables({ ...request('shop', { KEY: 'new' }), dry_run: true }, ci);
-  const { id } = await api.createNetwork({ spec: { name: 'shop_default', labels: { [STACK_LABEL]: 'shop' } } }, ci);
+  const { spec } = makeNetwork({ spec: { name: 'shop_default', labels: { [STACK_LABEL]: 'shop' } } });
+  const { id } = await api.createNetwork({ spec }, ci);
   const web = shop('shop_web', 'web:1', {
     task_template: { container_spec: { variables }, networks: [{ target: id }] },
   });
