@@ -145,8 +145,11 @@ test('firewall managers: encrypted traffic and visitors pass ufw and firewalld',
 
   await chapter('the newest firewalld: a join without --yes only warns, and the advice names the zone', async () => {
     await installFirewalls(lab, 'h3', newest);
+    await lab.kill('h3', 'engine', 'SIGTERM');
     await startFirewalld(lab, 'h3');
-    await shell('h3', 'firewall-cmd --zone=dmz --change-interface=eth0');
+    const bind = 'firewall-cmd --zone=dmz --change-interface=eth0';
+    await shell('h3', `${bind}; ${bind} --permanent`); // the engine reloads firewalld when it creates its zone
+    await lab.startEngine('h3');
     await Promise.all([letIn('h1', 'h3'), letIn('h3', 'h1')]);
     const { code, stderr } = await cluster.tryJoin('h3', await cluster.token());
     assert.equal(code, 0, stderr);
