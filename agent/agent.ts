@@ -268,11 +268,11 @@ export class Agent {
     const talk: NetworkTalk = new NetworkTalk({ networks, proxy, clock, send });
     const withdrawal = new Withdrawal({ worker, reporter, send, clock, log });
     const samples = new SampleOutbox(sessions, clock);
-    await this.#tidy('this host cannot have overlay networks', () => networks.open());
     const { signal } = this.#stop;
     let isUp = false;
     const look = this.#options.shortcomings;
     const shortcomings = look && new Shortcomings({ look, onChange: () => this.#describe(), clock, log });
+    await this.#tidy('this host cannot have overlay networks', () => networks.open());
     this.#describe = () => {
       if (!isUp) return;
       const { tlsInfo, notice = '', faults = [] } = owner?.describe() ?? {};

@@ -3,6 +3,8 @@
  * Each change is a write to the store, so a fault counts only when a later check has confirmed it.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { Packaging } from '../host/distributions.js';
+import { adviseOptionalPart, OPTIONAL_PARTS, type OptionalPartName } from '../host/network/optional-parts.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import type { Fault, FaultCode } from '../model/node/faults.js';
@@ -82,4 +84,11 @@ export const retried = (code: FaultCode, text: string): FaultKind => ({
   code,
   text,
   advice: 'Remove the cause on that host. The node keeps trying',
+});
+
+/** Describes the lack of a part that networks work without. It causes no alert. */
+export const degraded = (part: OptionalPartName, packaging: Packaging | undefined): FaultKind => ({
+  code: 'degraded',
+  text: OPTIONAL_PARTS[part].loss,
+  advice: adviseOptionalPart(part, packaging),
 });

@@ -119,8 +119,13 @@ const io: Io = {
   version: BUILD,
   ...(existsSync('/run/systemd/system') ? { unitFolder: '/etc/systemd/system' } : {}), // sd_booted(3)
   checkHost: async (engine, stateDir) => {
-    const [{ checkHost }, { hostView }] = await Promise.all([import('../host/check.js'), import('../host/view.js')]);
-    return checkHost(hostView(runHelper, engine), stateDir);
+    const [{ checkHost }, { checkNetworks }, { hostView }] = await Promise.all([
+      import('../host/check.js'),
+      import('../host/check-networks.js'),
+      import('../host/view.js'),
+    ]);
+    const view = hostView(runHelper, engine);
+    return (await Promise.all([checkHost(view, stateDir), checkNetworks(view)])).flat();
   },
   swarmd: [process.execPath, ...DAEMON_FLAGS, join(import.meta.dirname, '../node/main.js')],
   trialManager: [process.execPath, join(import.meta.dirname, '../node/trial.js')],

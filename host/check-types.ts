@@ -1,4 +1,5 @@
 /** What the checks of a host look at, and what they report. */
+import type { Packaging } from './distributions.js';
 
 export interface Finding {
   /** What was checked, such as "engine". */
@@ -23,6 +24,8 @@ export interface NodeFacts {
 /** What the checks can see of the host. */
 export interface HostView {
   node: NodeFacts;
+  /** Undefined for a distribution that we do not know. */
+  packaging: Packaging | undefined;
   /** Runs a system program to its end. `code` is undefined if no program has that name. */
   run(program: string, args: readonly string[], input?: string): Promise<{ code: number | undefined; output: string }>;
   /** Sends a GET request to the engine's API. */

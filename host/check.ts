@@ -1,10 +1,12 @@
-/** Checks whether this host has what a node needs. Changes nothing. */
+/** Checks whether this host has what a node needs, apart from check-networks.ts. Changes nothing. */
 import { messageOf } from '../lib/errors.js';
 import { imagesFolder, type EngineStorage } from '../engine/images/folder.js';
 import { limits } from '../lib/limits.js';
 import { shellQuote } from '../lib/shell-quote.js';
 import { setKeyCommand } from '../lib/wireguard.js';
 import type { Finding, HostView, NodeFacts } from './check-types.js';
+import { adviseTool, type Tool } from './distributions.js';
+import { isForbidden } from './network/trial.js';
 import { ADVISED_NODES } from './nodejs-version.js';
 import { isOurRuntime } from './runtime-file.js';
 import { checkSelinux } from './selinux.js';
@@ -39,14 +41,12 @@ const ENGINE_SETTINGS = '/etc/docker/daemon.json';
 export async function checkHost(view: HostView, stateDir: string): Promise<Finding[]> {
   const engine = await checkEngine(view);
   const rest = await Promise.all([
-    checkProgram(view, 'nft', ['--version'], 'networks, virtual addresses and published ports', 'nftables'),
-    checkProgram(view, 'ip', ['-Version'], 'networks', 'iproute2'),
-    checkProgram(view, 'sysctl', ['--version'], 'networks', 'procps'),
-    checkProgram(view, 'iptables', ['--version'], 'the firewall rules of the engine and of swarmd', 'iptables'),
-    checkProgram(view, 'conntrack', ['--version'], 'redirecting connections when tasks move', 'conntrack'),
-    checkVxlan(view),
+    checkProgram(view, 'nft', ['--version'], 'networks, virtual addresses and published ports'),
+    checkProgram(view, 'ip', ['-Version'], 'networks'),
+    checkProgram(view, 'sysctl', ['--version'], 'networks'),
+    checkProgram(view, 'iptables', ['--version'], 'the firewall rules of the engine and of swarmd'),
+    checkProgram(view, 'conntrack', ['--version'], 'redirecting connections when tasks move'),
     checkWireguard(view),
-    checkBridgeFilter(view),
     checkClock(view),
   ]);
   const node = [checkNode(view.node), ...(await checkSelinux(view))];
@@ -77,7 +77,6 @@ export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Findi
 function unchecked(subject: string): Finding {
   return { subject, level: 'unknown', found: 'not permitted here: run "swarm check" as root, on the host itself' };
 }
-const isForbidden = (output: string): boolean => /not permitted|permission denied|EACCES/i.test(output);
 
 async function checkEngine(view: HostView): Promise<Finding[]> {
   const subject = 'engine';
@@ -186,29 +185,12 @@ async function networksOf(view: HostView, driver: string): Promise<EngineNetwork
   return ((await view.askEngine(`/networks?filters=${filters}`)) ?? []) as EngineNetwork[];
 }
 
-async function checkProgram(
-  view: HostView,
-  program: string,
-  args: readonly string[],
-  purpose: string,
-  debian: string,
-): Promise<Finding> {
+async function checkProgram(view: HostView, program: Tool, args: readonly string[], purpose: string): Promise<Finding> {
   const { code, output } = await view.run(program, args);
   const [line = ''] = output.trim().split('\n');
   if (code === 0) return { subject: program, level: 'good', found: line };
   const found = `cannot be run, but is needed for ${purpose}`;
-  return { subject: program, level: 'poor', found, fix: `apt-get install ${debian}` };
-}
-
-/** Creates a device in a new network namespace. The device disappears with the namespace. */
-async function checkVxlan(view: HostView): Promise<Finding> {
-  const subject = 'vxlan';
-  const make = ['ip', 'link', 'add', 'swarm-check', 'type', 'vxlan', 'id', '1', 'dstport', '4789'];
-  const { code, output } = await view.run('unshare', ['--net', ...make]);
-  if (code === 0) return { subject, level: 'good', found: 'the kernel supports it' };
-  if (isForbidden(output)) return unchecked(subject);
-  const found = `the kernel cannot create a VXLAN device, which overlay networks need: ${output.trim()}`;
-  return { subject, level: 'poor', found, fix: 'modprobe vxlan' };
+  return { subject: program, level: 'poor', found, fix: adviseTool(view.packaging, program) };
 }
 
 /** A swarm can run without WireGuard, so a host without it passes. One whose WireGuard takes no key does not. */
@@ -223,11 +205,12 @@ async function checkWireguard(view: HostView): Promise<Finding> {
     };
   };
   if ((await view.run('wg', ['--version'])).code !== 0)
-    return unable('the program wg is missing', 'apt-get install wireguard-tools');
+    return unable('the program wg is missing', adviseTool(view.packaging, 'wg'));
   const inKernel = await tryKey(view, KERNEL_DEVICE);
   if (!inKernel.hasDevice && isForbidden(inKernel.output)) return unchecked(subject);
   const { hasDevice, hasKey, output } = inKernel.hasDevice ? inKernel : await tryKey(view, GO_DEVICE);
-  if (!hasDevice) return unable(`the kernel does not support it: ${inKernel.output}`, 'apt-get install wireguard-go');
+  if (!hasDevice)
+    return unable(`the kernel does not support it: ${inKernel.output}`, adviseTool(view.packaging, 'wireguard-go'));
   if (!hasKey) {
     const fix = 'let wg read its standard input. "journalctl --grep wg" shows whether AppArmor or SELinux refuses that';
     return unable(`wg cannot set a key and read it back: ${output || 'it prints nothing'}`, fix, 'poor');
@@ -261,17 +244,6 @@ async function tryKey(view: HostView, { namespaces, create }: TrialDevice) {
   const { code, output } = await view.run('unshare', args, `${TRIAL_KEY}\n`);
   const hasKey = code === 0 && output.startsWith(TRIAL_KEY);
   return { hasDevice: code === 0 || code === KEY_FAILED, hasKey, output: output.trim().replace(/\s+/g, ' ') };
-}
-
-async function checkBridgeFilter(view: HostView): Promise<Finding> {
-  const subject = 'br_netfilter';
-  if (view.read('/proc/sys/net/bridge/bridge-nf-call-iptables') !== undefined) {
-    return { subject, level: 'good', found: 'loaded' };
-  }
-  const { code } = await view.run('modprobe', ['--dry-run', 'br_netfilter']);
-  if (code === 0) return { subject, level: 'good', found: 'available, and loaded when needed' };
-  const found = 'the kernel does not have this module, which virtual addresses need';
-  return { subject, level: 'poor', found, fix: 'modprobe br_netfilter' };
 }
 
 async function checkClock(view: HostView): Promise<Finding> {

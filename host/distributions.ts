@@ -1,15 +1,25 @@
-/** How each family of distributions gets Docker Engine, and the tools that swarmd runs. */
+/** How each family of distributions gets Docker Engine, and the tools and kernel modules that swarmd needs. */
+import { existsSync, readFileSync } from 'node:fs';
+import { trySystemCall } from '../lib/system-errors.js';
 
 /** A node runs without these, so a release that lacks their packages is no obstacle. */
 export const ENCRYPTION_TOOLS = ['wg', 'wireguard-go'] as const;
 export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'tc', 'sysctl', ...ENCRYPTION_TOOLS] as const;
 export type Tool = (typeof TOOLS)[number];
 
-/** Its scripts get the names of packages as arguments. */
-export interface PackageManager {
-  name: string;
+/** What advice needs to know of a distribution. */
+export interface Packaging {
+  /** The command with which a person installs packages. */
+  command: string;
   /** The package of each tool. */
   tools: Record<Tool, string>;
+  /** The package of the modules that do not come with the kernel. It has a version for each kernel. */
+  modules?: string;
+}
+
+/** Its scripts get the names of packages as arguments. */
+export interface PackageManager extends Packaging {
+  name: string;
   /** The package of libatomic.so.1. */
   libatomic: string;
   /** Fetches the lists of packages. */
@@ -32,6 +42,8 @@ export interface EnginePackages {
 export interface Family {
   /** Unset: the user installs what is missing. */
   manager?: PackageManager;
+  /** For a family whose package manager we do not drive. */
+  packaging?: Packaging;
   /** Unset: the distribution has no engine, or we do not drive its package manager. */
   engine?: EnginePackages;
   /** How to install the engine by hand. */
@@ -45,6 +57,7 @@ const WIREGUARD = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
 
 const APT: PackageManager = {
   name: 'apt',
+  command: 'apt-get install',
   tools: {
     nft: 'nftables',
     conntrack: 'conntrack',
@@ -66,6 +79,8 @@ apt-get install -qq --fix-broken --no-remove --no-install-recommends -o Dpkg::Us
 
 const DNF: PackageManager = {
   name: 'dnf',
+  command: 'dnf install',
+  modules: 'kernel-modules-extra',
   tools: {
     nft: 'nftables',
     conntrack: 'conntrack-tools',
@@ -82,6 +97,11 @@ const DNF: PackageManager = {
   // Version 4 waits by itself.
   busy: /Failed to obtain rpm transaction lock.*/,
 };
+
+const UPSTREAM_NAMES = { ...APT.tools, conntrack: 'conntrack-tools', sysctl: 'procps-ng' };
+const ZYPPER: Packaging = { command: 'zypper install', tools: { ...UPSTREAM_NAMES, sysctl: 'procps' } };
+const PACMAN: Packaging = { command: 'pacman -S', tools: UPSTREAM_NAMES };
+const APK: Packaging = { command: 'apk add', tools: UPSTREAM_NAMES };
 
 export const START_ENGINE = 'systemctl enable --now docker';
 export const fromDocker = (page = ''): string => `see https://docs.docker.com/engine/install/${page}`;
@@ -106,9 +126,9 @@ const FAMILIES = new Map<string, Family>([
   ['amzn', { manager: DNF, engine: { main: 'docker', extras: [] }, advice: 'run "dnf install docker"' }],
   ['rhel', RHEL],
   ['ol', RHEL], // Oracle Linux names only Fedora as its relative
-  ['suse', { advice: `run "zypper install docker && ${START_ENGINE}"` }],
-  ['arch', { advice: `run "pacman -S docker && ${START_ENGINE}"` }],
-  ['alpine', { advice: 'run "apk add docker && rc-update add docker && service docker start"' }],
+  ['suse', { packaging: ZYPPER, advice: `run "zypper install docker && ${START_ENGINE}"` }],
+  ['arch', { packaging: PACMAN, advice: `run "pacman -S docker && ${START_ENGINE}"` }],
+  ['alpine', { packaging: APK, advice: 'run "apk add docker && rc-update add docker && service docker start"' }],
 ]);
 
 /**
@@ -122,3 +142,36 @@ export function familyOf(ids: readonly string[], programs: ReadonlySet<string>):
 
 /** The programs that `familyOf` looks for. */
 export const PACKAGE_MANAGERS = [APT.name, DNF.name];
+
+/** `osRelease`: the text of os-release(5). Returns undefined for a distribution that we do not know. */
+export function findPackaging(osRelease: string, programs: ReadonlySet<string>): Packaging | undefined {
+  const readWords = (name: string): string[] =>
+    new RegExp(`^${name}=(.*)`, 'm')
+      .exec(osRelease.toUpperCase())?.[1]
+      ?.toLowerCase()
+      .match(/[\w.-]+/g) ?? [];
+  const family = familyOf([...readWords('ID'), ...readWords('ID_LIKE')], programs);
+  return family.manager ?? family.packaging;
+}
+
+/** The same for this host. */
+export function readPackaging(): Packaging | undefined {
+  const osRelease = trySystemCall(
+    () => readFileSync('/etc/os-release', 'utf8'),
+    () => '',
+  );
+  return findPackaging(osRelease, new Set(PACKAGE_MANAGERS.filter((name) => existsSync(`/usr/bin/${name}`))));
+}
+
+/** Returns the command that installs a tool, or words if the distribution is unknown. */
+export const adviseTool = (packaging: Packaging | undefined, tool: Tool): string =>
+  packaging ? `${packaging.command} ${packaging.tools[tool]}` : `install the package that has ${tool}`;
+
+/**
+ * Returns how to get a part of the kernel that modprobe does not find. Without the version, dnf would take the modules
+ * of the newest kernel. Elsewhere, an upgrade may have removed those of the running one.
+ */
+export const adviseModules = (packaging: Packaging | undefined): string =>
+  packaging?.modules === undefined
+    ? 'reboot if the kernel was upgraded, or else install a kernel that has it'
+    : `${packaging.command} ${packaging.modules}-$(uname -r), or if that version is gone, install ${packaging.modules} and reboot`;

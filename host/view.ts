@@ -4,6 +4,7 @@ import { freeBytes, isReadOnly } from '../lib/disk.js';
 import { EngineClient } from '../engine/client.js';
 import type { runHelper as run } from './run-program.js';
 import type { HostView } from './check.js';
+import { readPackaging } from './distributions.js';
 
 const ENGINE_MS = 5_000;
 /** Folders of administration programs. Not every user has them in PATH. */
@@ -17,6 +18,7 @@ export function hostView(runHelper: typeof run, engine: string): HostView {
       path: process.execPath,
       hasSharedOpenssl: process.config.variables.node_shared_openssl,
     },
+    packaging: readPackaging(),
     run: async (program, args, input = '') => {
       const { code, output } = await runHelper('/usr/bin/env', [PATH, program, ...args], input);
       return { code: code === NOT_FOUND ? undefined : code, output };

@@ -22,6 +22,7 @@ const SINCE = {
   called_start_first: '0.21',
   slots_are_members: '0.21',
   shell_conflicts_refused: '0.22',
+  networks_need_bridge_filter: '0.22',
 } satisfies Record<string, Version>;
 
 export const defaultsOf = ({ spec }: Pick<Cluster, 'spec'>): string => spec.defaults || DEFAULTS_VERSIONS[0];

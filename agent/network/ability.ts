@@ -1,27 +1,37 @@
 /**
- * Checks whether tasks in overlay networks can start on this host. Administrators may remove a necessary program, or
- * install it, at any time. Without it, managers place these tasks on other nodes.
+ * Checks whether tasks in overlay networks can start on this host. Administrators may remove a necessary program or
+ * module, or install it, at any time. Without it, managers place these tasks on other nodes.
  */
+import { adviseModules, adviseTool, type Tool } from '../../host/distributions.js';
+import {
+  adviseOnRefusal,
+  buildTrialScript,
+  ESSENTIAL_PARTS,
+  readTrial,
+  REFUSALS,
+  TRIAL_COMMAND,
+} from '../../host/network/trial.js';
+import { BRIDGE_FILTER_MISSING, type Fault } from '../../model/node/faults.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import { pause } from '../pause.js';
 import type { Applier } from './apply.js';
-import { runs, type Commands } from './commands.js';
+import { attempt, runs, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
 import type { Wireguard } from './wireguard.js';
 
 const PERIOD: Millis = 30_000;
 
 interface Program {
-  argv: readonly [string, string];
-  /** Debian package of the program. Set if networks do not work without it. */
-  needs?: string;
+  argv: readonly [Tool, string];
+  /** Set if networks do not work without it. */
+  isEssential?: true;
 }
 const PROGRAMS: readonly Program[] = [
-  { argv: ['nft', '--version'], needs: 'nftables' },
-  { argv: ['ip', '-Version'], needs: 'iproute2' },
-  { argv: ['sysctl', '--version'], needs: 'procps' },
+  { argv: ['nft', '--version'], isEssential: true },
+  { argv: ['ip', '-Version'], isEssential: true },
+  { argv: ['sysctl', '--version'], isEssential: true },
   { argv: ['iptables', '--version'] },
   { argv: ['conntrack', '--version'] },
 ];
@@ -29,7 +39,7 @@ const PROGRAMS: readonly Program[] = [
 export interface AbilityOptions {
   commands: Commands;
   wireguard: Pick<Wireguard, 'lookAgain' | 'problem' | 'publicKey'>;
-  applier: Pick<Applier, 'refusal' | 'retryRefused'>;
+  applier: Pick<Applier, 'refusal' | 'forgetRefusal' | 'isWorking' | 'hasFailed'>;
   /** Called when a result has changed, but not for the first one. */
   onChange: () => void;
   clock: Clock;
@@ -43,6 +53,10 @@ export class Ability {
   readonly #ofNetworks: Complaint;
   readonly #ofEncrypted: Complaint;
   readonly #looks = new SingleFlight(() => this.#look());
+  /** What the last trial has refused; "" for nothing. */
+  #trialProblem = '';
+  /** Why br_netfilter cannot be loaded; "" once it is loaded. Undefined: not known yet. */
+  #bridgeFilterError: string | undefined;
   #known: string | undefined;
 
   constructor(options: AbilityOptions) {
@@ -53,10 +67,40 @@ export class Ability {
 
   /** Why no task in an overlay network can start here; "" if tasks can. */
   get problem(): string {
-    const missing = [...this.#missing].flatMap(({ argv: [name], needs }) =>
-      needs === undefined ? [] : [`${name} does not run: install ${needs}`],
+    const { commands, applier } = this.#options;
+    const missing = [...this.#missing].flatMap(({ argv: [name], isEssential }) =>
+      isEssential ? [`${name} does not run: ${adviseTool(commands.packaging, name)}`] : [],
     );
-    return missing.join('; ') || this.#options.applier.refusal;
+    // A network that works counts for more than a trial.
+    return missing.join('; ') || (applier.isWorking ? '' : this.#trialProblem) || applier.refusal;
+  }
+  /**
+   * The managers decide whether a node without br_netfilter gets tasks. Those that use no virtual address work there,
+   * so it is no `problem`.
+   */
+  get faults(): Fault[] {
+    if (!this.#bridgeFilterError) return [];
+    const text = 'virtual addresses do not work there, because the kernel lacks the module br_netfilter';
+    const advice = `To fix it: ${adviseModules(this.#options.commands.packaging)}`;
+    return [{ code: BRIDGE_FILTER_MISSING, text, detail: this.#bridgeFilterError, advice }];
+  }
+
+  /** Tries the rules and devices of a network in a scratch namespace. Only a refusal counts against the host. */
+  async tryNetworks(): Promise<void> {
+    const { commands, applier } = this.#options;
+    await attempt([], async () => {
+      const { stdout } = await commands.run(TRIAL_COMMAND, buildTrialScript(ESSENTIAL_PARTS));
+      const refusals = ESSENTIAL_PARTS.flatMap((part) => {
+        const { verdict, detail } = readTrial(stdout, part);
+        return verdict === 'refused' ? [`${REFUSALS[part]}: ${detail}`] : [];
+      });
+      this.#trialProblem =
+        refusals.length > 0
+          ? `${refusals.join('; ')} (to fix it: ${adviseOnRefusal(refusals.join(), commands.packaging)})`
+          : '';
+      applier.forgetRefusal();
+    });
+    this.tell();
   }
 
   look(): Promise<void> {
@@ -69,14 +113,28 @@ export class Ability {
       if (isThere === true) this.#missing.delete(program);
       else if (isThere === false) this.#missing.add(program);
     };
-    await Promise.all([...PROGRAMS.map(look), applier.retryRefused(), wireguard.lookAgain()]);
+    await Promise.all([...PROGRAMS.map(look), this.#loadBridgeFilter(), wireguard.lookAgain()]);
+    if (applier.isWorking) this.#trialProblem = '';
+    else if (this.#trialProblem !== '' || applier.hasFailed) await this.tryNetworks();
     this.tell();
+  }
+  async #loadBridgeFilter(): Promise<void> {
+    if (this.#bridgeFilterError === '') return;
+    const { commands } = this.#options;
+    await attempt([], async () => {
+      const isLoaded = (await commands.run(['sysctl', '-n', 'net.bridge.bridge-nf-call-iptables'])).code === 0;
+      if (!isLoaded && (await runs(commands, ['sysctl', '--version'])) !== true) return;
+      const loading = isLoaded ? undefined : await commands.run(['modprobe', 'br_netfilter']);
+      this.#bridgeFilterError = loading?.code ? loading.stderr.trim() || `exit code ${loading.code}` : '';
+    });
   }
   /** Call it when `wireguard` or `applier` may have a new result. Reports changes. */
   tell(): void {
-    const { wireguard, applier, onChange } = this.#options;
+    const { wireguard, onChange } = this.#options;
     const missing = [...this.#missing].map(({ argv: [name] }) => name);
-    const now = [...missing, applier.refusal, wireguard.publicKey, wireguard.problem].join('\n');
+    const now = [...missing, this.problem, this.#bridgeFilterError ?? '', wireguard.publicKey, wireguard.problem].join(
+      '\n',
+    );
     if (now === this.#known) return;
     const isFirst = this.#known === undefined;
     this.#known = now;

@@ -203,7 +203,7 @@ test('networks: a host that lacks something when swarmd starts still gets its ne
   const { host, clock, open } = node(t);
   host.failNext.set('modprobe', 'Module br_netfilter not found');
   host.refuse = (line) => (line.startsWith('sysctl -n') ? 'No such file or directory' : undefined);
-  const networks = await open({ lacks: true });
+  const networks = await open();
   networks.update(changesOf(WEB), 'full');
   await networks.settled();
   host.devices.delete('vx-1001');

@@ -11,9 +11,9 @@ import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.j
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { EngineNetwork } from '../engine/engine.js';
 import { canonicalSubnet, overlaps, subnetOf } from '../../lib/ip.js';
-import { retried, type Faults } from '../faults.js';
+import { degraded, retried, type Faults } from '../faults.js';
 import { Claims } from './claims.js';
-import { attempt, output, type Commands } from './commands.js';
+import { attempt, runs, type Commands } from './commands.js';
 import { Forgetting, StaleFlows } from './conntrack.js';
 import type { Devices, DevicesState } from './devices.js';
 import { findDiversions } from './diversions.js';
@@ -28,7 +28,6 @@ import { line } from '../../host/network/line.js';
 import { bridgeOf, isOwnDevice, vniOf, vxlanOf } from '../../host/network/names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { entry, partOf, type Part } from './program.js';
-import { trialText } from '../../host/network/table.js';
 import type { Device } from './readback.js';
 import { addressKey, before, kindOf, nothingDirty, type Dirty, type Records } from './records.js';
 import { clampPart, underlayOf } from './mtu.js';
@@ -132,12 +131,17 @@ export class Applier {
   get refusal(): string {
     return this.#refusal ?? '';
   }
-  /** Tries again whether the host accepts our table. If there are networks, the runs find out. */
-  async retryRefused(): Promise<void> {
-    if (this.refusal === '' || this.#options.records.networks.size > 0) return;
-    const errors: string[] = [];
-    await attempt(errors, async () => void (await output(this.#options.commands, ['nft', '-f', '-'], trialText())));
-    this.#refusal = errors[0] ?? '';
+  /** Call it when a trial has judged the host anew. If there are networks, the runs find out. */
+  forgetRefusal(): void {
+    if (this.refusal !== '' && this.#options.records.networks.size === 0) this.#refusal = '';
+  }
+  /** Whether the kernel has our table and the devices of a network. */
+  get isWorking(): boolean {
+    return this.#options.kernel.hasTable && this.#present().length > 0;
+  }
+  /** Whether the last attempt at the table or at a network has failed. */
+  get hasFailed(): boolean {
+    return this.refusal !== '' || this.#failures.size > 0;
   }
   isThere(vni: number): boolean {
     return this.#devices.some(({ name, master, isUp }) => name === vxlanOf(vni) && master === bridgeOf(vni) && isUp);
@@ -201,6 +205,7 @@ export class Applier {
     await attempt(errors, () => this.#staleFlows.forget(this.#devices, { isForGood }));
     void this.#endConnections(ended);
     this.#options.faults.noteError(ENTRIES_FAIL, records.networks.size > 0 ? errors.join('; ') : '');
+    this.#options.faults.noteError(degraded('timeouts', this.#options.commands.packaging), kernel.timeoutsRefusal);
     return errors;
   }
   /** Updates the firewall and the name servers. Call it after the run that got `devices`. */
@@ -344,18 +349,7 @@ function insidePart(networks: readonly EngineNetwork[], records: Records): Part 
   return part;
 }
 
-/**
- * Makes bridged packets pass the rules for IP, and warns if conntrack is missing. Throws COMMAND_FAILED if this host
- * cannot have networks.
- */
-export async function prepareHost(commands: Commands, log: Log): Promise<void> {
-  const version = commands.run(['conntrack', '--version']);
-  const hasConntrack = await version.then(
-    ({ code }) => code === 0,
-    () => false,
-  );
-  if (!hasConntrack)
+export async function warnWithoutConntrack(commands: Commands, log: Log): Promise<void> {
+  if ((await runs(commands, ['conntrack', '--version'])) !== true)
     log.warn('cannot run conntrack: UDP flows and silent connections to ended tasks stay until they time out');
-  const { code } = await commands.run(['sysctl', '-n', 'net.bridge.bridge-nf-call-iptables']);
-  if (code !== 0) await output(commands, ['modprobe', 'br_netfilter']);
 }

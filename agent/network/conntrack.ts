@@ -91,7 +91,7 @@ export class StaleFlows {
 /**
  * Removes stale flows among those that `conntrack -L` lists with the options `listed`. Calls `isStale` again before
  * each removal. Returns how many were left because of the limit. If `conntrack` does not run, all stay until the kernel
- * forgets them; `prepareHost` has logged that.
+ * forgets them; `warnWithoutConntrack` has logged that.
  */
 async function forget(
   commands: Commands,

@@ -8,7 +8,7 @@
  * rule may need a device, or a match that nft cannot translate, such as an ICMP code.
  */
 import { attempt, output, outputIfAny, type Commands } from './commands.js';
-import { FALLBACK_TABLE } from './dns/fallback.js';
+import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
 import { NAME_SERVER_PORT, REDIRECTED_QUERY } from '../../host/network/dns-rules.js';
 import { WIREGUARD } from '../../host/network/names-of-devices.js';
 import { answerOf } from './readback.js';

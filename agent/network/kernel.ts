@@ -11,7 +11,7 @@ import { bridgeOf, isOwnDevice, isVxlan, vniOf } from '../../host/network/names-
 import type { Part } from './program.js';
 import { addressEntries, forwardEntries, neighbourEntries, readTable, type Device } from './readback.js';
 import { RESETS_REMOVAL } from '../../host/network/resets-table.js';
-import { NFT_LIST, TABLE, tableText } from '../../host/network/table.js';
+import { NFT_LIST, TABLE, tableText, TIMEOUTS_PROBE } from '../../host/network/table.js';
 
 export interface KernelRead {
   entries: Part;
@@ -28,6 +28,7 @@ export class Kernel {
   #have: Part | undefined;
   /** The table without its elements, as the kernel listed it after it was created. */
   #structure: string | undefined;
+  #timeoutsRefusal = '';
 
   constructor(options: { commands: Commands; log: Log }) {
     this.#commands = options.commands;
@@ -64,12 +65,7 @@ export class Kernel {
     const have = isWhole ? found.entries : new Map([...found.entries].filter(([key]) => !isOfTable(key)));
     this.#have = have;
     const changes = changesBetween(have, ofDevices(want, devices));
-    const batches = toBatches(changes);
-    // A new table is created with its elements in one transaction: without them, every connection would be refused.
-    if (!isWhole) batches.nft.unshift(tableText());
-    await this.#carryOut(changes, batches, async () => {
-      if (!isWhole) this.#structure = (await this.#readTable())?.structure;
-    });
+    await this.#carryOut(changes, toBatches(changes), { isNewTable: !isWhole });
     return foreign;
   }
 
@@ -103,12 +99,30 @@ export class Kernel {
     return this.#structure !== undefined;
   }
 
+  /** Why our table has no `ct timeout`; "" if it has, or there is no table. */
+  get timeoutsRefusal(): string {
+    return this.hasTable ? this.#timeoutsRefusal : '';
+  }
+
   async remove(): Promise<void> {
     this.#have = undefined;
     this.#structure = undefined;
     await output(this.#commands, ['nft', '-f', '-'], `table ${TABLE}\ndelete table ${TABLE}\n${RESETS_REMOVAL}`);
   }
 
+  /** A new table is created with its elements in one transaction: without them, every connection would be refused. */
+  async #createTable(elements: readonly string[]): Promise<void> {
+    const failure = await failureOf(this.#load([tableText(), ...elements]));
+    // nft's error does not tell a missing feature from other failures, some of which pass.
+    const refusal = failure && (await failureOf(output(this.#commands, TIMEOUTS_PROBE.argv, TIMEOUTS_PROBE.input)));
+    if (failure && !refusal) throw failure;
+    if (refusal) await this.#load([tableText({ hasTimeouts: false }), ...elements]);
+    this.#timeoutsRefusal = refusal?.message ?? '';
+    this.#structure = (await this.#readTable())?.structure;
+  }
+  #load(lines: readonly string[]): Promise<string> {
+    return output(this.#commands, ['nft', '-f', '-'], lines.join('\n') + '\n');
+  }
   async #readTable() {
     const { code, stdout, stderr } = await this.#commands.run([...NFT_LIST, 'table', ...TABLE.split(' ')]);
     if (code === 0) return readTable(stdout);
@@ -120,19 +134,15 @@ export class Kernel {
    * Runs the commands for the changes, and remembers the changes. A failed addition concerns only its own network, so
    * the others continue, and the error is thrown at the end. After a failure, the present entries are unknown.
    */
-  async #carryOut(
-    changes: readonly EntryChange[],
-    batches: Batches,
-    whenDone = () => Promise.resolve(),
-  ): Promise<void> {
+  async #carryOut(changes: readonly EntryChange[], batches: Batches, { isNewTable = false } = {}): Promise<void> {
     const { ipAdd, bridgeAdd, nft, bridgeRemove, ipRemove, refused } = batches;
     if (refused.size > 0)
       this.#log.error({ entries: [...refused].map(shown) }, 'skipped entries that cannot be written');
     const have = this.#have;
     this.#have = undefined;
     const added = await Promise.all([this.#batch('ip', ipAdd), this.#batch('bridge', bridgeAdd)]);
-    if (nft.length > 0) await output(this.#commands, ['nft', '-f', '-'], nft.join('\n') + '\n');
-    await whenDone();
+    if (isNewTable) await this.#createTable(nft);
+    else if (nft.length > 0) await this.#load(nft);
     const removed = [await this.#batch('bridge', bridgeRemove), await this.#batch('ip', ipRemove)];
     // The entry may have been removed with its device, which is no failure. If it still exists, the next check finds
     // it.

@@ -15,7 +15,9 @@
  * routes by our bridges. Networks work without all this, except over narrow paths. So a failure is only reported.
  */
 import type { Log } from '../../lib/log.js';
-import type { FaultKind, Faults } from '../faults.js';
+import { buildErrorFilterLines, buildErrorPairLines, TOO_BIG } from '../../host/network/device-lines.js';
+import { OPTIONAL_PARTS } from '../../host/network/optional-parts.js';
+import { degraded, type Faults } from '../faults.js';
 import { attempt, output, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
 import { line } from '../../host/network/line.js';
@@ -25,20 +27,7 @@ import { type Device } from './readback.js';
 
 /** Versions before 0.18.0 had rules there in place of the filters. */
 const FORMER_TABLE = 'netdev swarm';
-const TOO_BIG = [
-  // A header without options, no later fragment, ICMP, type 3 with code 4.
-  'protocol ip prio 1 u32 match u8 0x45 0xff at 0 match u16 0 0x1fff at 6 match u8 1 0xff at 9 match u16 0x0304 0xffff at 20',
-  // ICMPv6, type 2.
-  'protocol ipv6 prio 2 u32 match u8 58 0xff at 6 match u8 2 0xff at 40',
-];
 const TC = ['tc', '-force', '-batch', '-'];
-const MISSING: FaultKind = {
-  code: 'degraded',
-  text: 'large requests may hang where the path to another node is narrow',
-  advice: 'The host needs the program tc, and the modules sch_ingress, cls_u32 and act_mirred',
-};
-/** The largest that a veth pair accepts. A bridge follows its smallest port, so this one never matters. */
-const PORT_MTU = 65_535;
 
 const vnisOf = (devices: readonly Device[]): number[] =>
   devices.flatMap(({ name, master }) => {
@@ -50,15 +39,7 @@ function pairLines(vni: number, devices: ReadonlyMap<string, Device>): string[] 
   const [port, inlet, bridge] = [errorPortOf(vni), errorInletOf(vni), bridgeOf(vni)];
   const found = devices.get(port);
   if (found?.master === bridge && found.isUp && !found.learning && devices.get(inlet)?.isUp) return [];
-  return [
-    ...(found ? [] : [line`link add ${port} mtu ${PORT_MTU} type veth peer name ${inlet} mtu ${PORT_MTU}`]),
-    ...[port, inlet].map((name) => line`link set dev ${name} addrgenmode none`),
-    line`link set dev ${port} master ${bridge}`,
-    line`link set dev ${port} type bridge_slave learning off flood off`,
-    // The network's broadcasts leave by the inlet. The host must not answer them there: see also the chain `guard`.
-    line`link set dev ${inlet} arp off up`,
-    line`link set dev ${port} up`,
-  ];
+  return buildErrorPairLines(vni, { exists: found !== undefined });
 }
 
 function routeLines({ subnet, device, source, mtu }: Route, devices: ReadonlyMap<string, Device>): string[] {
@@ -71,13 +52,8 @@ function routeLines({ subnet, device, source, mtu }: Route, devices: ReadonlyMap
 
 /** `listing`: the output of `tc filter show`. A filter whose inlet was deleted names no device there. */
 function filterLines(vni: number, listing: string): string[] {
-  const [device, inlet] = [vxlanOf(vni), errorInletOf(vni)];
-  if (listing.split(`to device ${inlet})`).length - 1 === TOO_BIG.length) return [];
-  return [
-    `qdisc replace dev ${device} ingress`,
-    `filter delete dev ${device} ingress`,
-    ...TOO_BIG.map((match) => `filter add dev ${device} ingress ${match} action mirred egress redirect dev ${inlet}`),
-  ];
+  if (listing.split(`to device ${errorInletOf(vni)})`).length - 1 === TOO_BIG.length) return [];
+  return buildErrorFilterLines(vni);
 }
 
 export class MtuErrors {
@@ -89,7 +65,7 @@ export class MtuErrors {
   constructor({ commands, faults, log }: { commands: Commands; faults: Faults; log: Log }) {
     this.#commands = commands;
     this.#faults = faults;
-    this.#complaint = new Complaint(log, MISSING.text);
+    this.#complaint = new Complaint(log, OPTIONAL_PARTS.tc.loss);
   }
 
   /** Creates or repairs what the VXLAN devices among `devices` need. */
@@ -105,7 +81,7 @@ export class MtuErrors {
     await attempt(errors, () => this.#keepFilters(vnis));
     await attempt(errors, () => this.#removeFormerTable());
     this.#complaint.about(errors.join('; '));
-    this.#faults.noteError(MISSING, errors.join('; '));
+    this.#faults.noteError(degraded('tc', this.#commands.packaging), errors.join('; '));
   }
 
   async #keepFilters(vnis: readonly number[]): Promise<void> {

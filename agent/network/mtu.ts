@@ -6,6 +6,7 @@
  * to what fits the tunnel. Other large packets enter the tunnel whole, and the encrypted packet is fragmented.
  */
 import { NETWORK_LABEL } from '../../engine/labels.js';
+import { MTU_LEAST_OF_IPV6 } from '../../host/network/device-lines.js';
 import { addressPart } from '../../lib/ip.js';
 import { isEncrypted, usesTunnel } from '../../model/network/encryption.js';
 import { NETWORK_OPTIONS } from '../../model/network/options.js';
@@ -22,7 +23,6 @@ export const WIREGUARD_BYTES = { ipv4: 60, ipv6: 80 };
 /** WireGuard pads packets to a multiple of this. */
 const PADDING = 16;
 export const MTU_DEFAULT = 1500;
-export const MTU_LEAST_OF_IPV6 = 1280; // RFC 8200, section 5
 
 /** The device by which the host's packets leave. */
 export interface Underlay {

@@ -27,7 +27,7 @@ import type { Engine, EngineNetwork, NetworkEvent } from '../engine/engine.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import { Faults } from '../faults.js';
 import { Ability } from './ability.js';
-import { Applier, prepareHost } from './apply.js';
+import { Applier, warnWithoutConntrack } from './apply.js';
 import { Attached } from './attached.js';
 import type { Commands } from './commands.js';
 import { Complaint } from './complaint.js';
@@ -227,17 +227,20 @@ export class Networks {
     });
   }
 
-  /**
-   * Reads the record on disk, and begins to put it in force. Throws COMMAND_FAILED if this host cannot have networks at
-   * all, and STATE_DAMAGED.
-   */
+  /** Reads the record on disk, and begins to put it in force. Throws STATE_DAMAGED. */
   async open(): Promise<void> {
     const { commands, log, random } = this.#options;
     // Continue after any failure: managers send all records again, and missing programs may be installed later.
     // The node describes itself next. Without its key there, the other nodes would close its tunnel and cut off its
     // tasks.
-    const begun = await Promise.allSettled([prepareHost(commands, log), this.#readStore(), this.#ability.look()]);
-    await this.hostSubnets.look();
+    const begun = await Promise.allSettled([
+      warnWithoutConntrack(commands, log),
+      this.#readStore(),
+      this.#ability.look(),
+    ]);
+    // Stored networks show the same as a trial, which would delay the session after a crash.
+    const trial = this.#records.networks.size === 0 ? this.#ability.tryNetworks() : undefined;
+    await Promise.all([trial, this.hostSubnets.look()]);
     this.#watching = [
       this.hostSubnets.watch(this.#stop.signal),
       this.#watchEngine(new Backoff({ ...RETRY, random })),
@@ -272,7 +275,7 @@ export class Networks {
     return { networks: this.#ability.problem || this.#tunnels.problem, encryption: this.#wireguard.problem };
   }
   get faults(): readonly NodeFault[] {
-    return this.#faults.lasting;
+    return [...this.#ability.faults, ...this.#faults.lasting];
   }
 
   update(told: NetworkChanges, kind: 'full' | 'increment'): void {

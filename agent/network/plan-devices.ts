@@ -24,6 +24,7 @@ import {
   subnetOf,
   type Block,
 } from '../../lib/ip.js';
+import { buildBridgeFilterLine, buildVxlanLines, MTU_LEAST_OF_IPV6 } from '../../host/network/device-lines.js';
 import { line, refusal } from '../../host/network/line.js';
 import {
   bridgeOf,
@@ -35,7 +36,7 @@ import {
   WIREGUARD,
 } from '../../host/network/names-of-devices.js';
 import { answerOf, type Device } from './readback.js';
-import { carriedMtu, MTU_DEFAULT, MTU_LEAST_OF_IPV6, mtuOf, underlayOf, VXLAN_BYTES } from './mtu.js';
+import { carriedMtu, MTU_DEFAULT, mtuOf, underlayOf, VXLAN_BYTES } from './mtu.js';
 
 export interface Route {
   /** Such as "10.1.0.0/16". */
@@ -314,7 +315,7 @@ function bridgeLines({ vni, ipam, ingress, node_address }: NodeNetwork, bridge: 
   return [
     ...(bridge?.isUp === false ? [line`link set dev ${name} up`] : []),
     ...lost.map(({ subnet, gateway }) => line`address replace ${gateway}/${subnet.replace(/^.*\//, '')} dev ${name}`),
-    ...(bridge?.callsIptables ? [] : [line`link set dev ${name} type bridge nf_call_iptables 1 nf_call_ip6tables 1`]),
+    ...(bridge?.callsIptables ? [] : [buildBridgeFilterLine(vni)]),
     ...(mac === undefined || bridge?.mac === mac ? [] : [line`link set dev ${name} address ${mac}`]),
   ];
 }
@@ -357,17 +358,7 @@ function endLines(
   const bridge = bridgeOf(vni);
   const isPort = found?.master === bridge && found.isUp && !found.learning && found.mtu === mtu;
   if (isPort && !isNewBridge) return [];
-  const by = link === '' ? '' : line` dev ${link}`;
-  const added = `${line`link add ${name} type vxlan id ${vni} dstport ${port} local ${local}`}${by} nolearning proxy`;
-  return [
-    ...(found ? [] : [added]),
-    // With a smaller MTU, the device has no IPv6, and the kernel accepts no settings for its addresses.
-    mtu < MTU_LEAST_OF_IPV6
-      ? line`link set dev ${name} mtu ${mtu} master ${bridge}`
-      : line`link set dev ${name} mtu ${mtu} addrgenmode none master ${bridge}`,
-    line`link set dev ${name} type bridge_slave learning off`,
-    line`link set dev ${name} up`,
-  ];
+  return buildVxlanLines({ vni, port, name, local, link, mtu }, { exists: found !== undefined });
 }
 
 /**

@@ -2,7 +2,6 @@
  * Shared by the tests of this folder: small records, and a host in memory. Its ip, bridge, nft and iptables do what the
  * real ones do with our input, and fail where those fail.
  */
-import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +20,7 @@ import type { AttachedContainer } from '../../proto/types.js';
 import type { Commands, Outcome } from '../network/commands.js';
 import { NameTable } from '../network/dns/names.js';
 import { Networks } from '../network/networks.js';
-import { FALLBACK_TABLE } from '../network/dns/fallback.js';
+import { FALLBACK_TABLE } from '../../host/network/fallback-table.js';
 import { BRIDGE_OPTION, ERROR_INLETS, WIREGUARD } from '../../host/network/names-of-devices.js';
 import { FakeFilters } from './fake-mtu-errors.js';
 import { FakeTable } from './fake-table.js';
@@ -29,7 +28,7 @@ import { FakeTunnel } from './fake-tunnel.js';
 import type { PathHost } from '../network/paths/paths.js';
 import type { Device } from '../network/readback.js';
 import { RESETS_REMOVAL } from '../../host/network/resets-table.js';
-import { trialText } from '../../host/network/table.js';
+import { findPackaging } from '../../host/distributions.js';
 import { nothingDirty, Records } from '../network/records.js';
 
 const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
@@ -94,8 +93,7 @@ export function node(t: TestContext) {
   /** Number of calls of `onRepaired`. */
   const repairs = { count: 0 };
   const names = { table: new NameTable(new Records(), 'self') };
-  /** Opens the networks. `lacks`: the host cannot have networks, and `open` must throw. */
-  const open = async ({ lacks = false, ...paths }: { lacks?: boolean } & PathHost = {}): Promise<Networks> => {
+  const open = async (paths: PathHost = {}): Promise<Networks> => {
     const networks: Networks = new Networks({
       nodeId: 'self',
       engine,
@@ -120,8 +118,7 @@ export function node(t: TestContext) {
         close: () => Promise.resolve(listening.clear()),
       },
     });
-    if (lacks) await assert.rejects(networks.open(), { code: 'COMMAND_FAILED' });
-    else await networks.open();
+    await networks.open();
     return networks;
   };
   /** Starts a container in one of the engine's networks. Returns its id. */
@@ -158,6 +155,9 @@ export const WEB: NetworkChangesInput = {
 };
 /** A host with only the parts that networks need. */
 export class FakeHost implements Commands {
+  packaging = findPackaging('ID=debian', new Set(['apt']));
+  /** What the trial of networks prints. */
+  trial = '@end rules 0\n@end devices 0\n';
   readonly table = new FakeTable();
   /** Text of the table of agent/network/dns/fallback.ts, if it exists. */
   fallback: string | undefined;
@@ -254,9 +254,9 @@ export class FakeHost implements Commands {
     }
     if (line === `nft list table ${FALLBACK_TABLE}`)
       return this.fallback === undefined ? outcome('Error: No such file or directory') : said(this.fallback);
+    if (argv[0] === 'unshare') return said(this.trial);
     if (argv[0] === 'tc') return this.filters.run(input);
-    if (line === 'nft -f -')
-      return outcome(input === trialText() ? '' : this.table.load(input.replace(RESETS_REMOVAL, '')));
+    if (line === 'nft -f -') return outcome(this.table.load(input.replace(RESETS_REMOVAL, '')));
     if (line === 'nft -j -s -n list chains') return said('{"nftables":[]}');
     if (line.startsWith('nft -j -s -n list')) {
       return this.table.exists ? said(this.table.json()) : outcome('Error: No such file or directory');

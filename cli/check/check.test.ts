@@ -16,6 +16,7 @@ import { runHelper } from '../../host/run-program.js';
 import { renderFindings } from '../render/findings.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 import { checkHost, checkNode, isProblem, type HostView } from '../../host/check.js';
+import { findPackaging } from '../../host/distributions.js';
 import { ADVISED_NODES, isSupportedNodejs, OLDEST_NODE } from '../../host/nodejs-version.js';
 import { checkPeers, reachOver, type Reach } from './peers.js';
 import { hostView } from '../../host/view.js';
@@ -31,12 +32,12 @@ function host(more: Partial<HostView> & { info?: object; api?: string } = {}): H
     '/version': { ApiVersion: more.api ?? '1.51' },
   };
   const files: Record<string, string> = {
-    '/proc/sys/net/bridge/bridge-nf-call-iptables': '1',
     '/proc/net/route': 'Iface\tDestination\tGateway\tFlags\neth0\t00000000\t0100000A\t0003',
     '/sys/class/net/eth0/mtu': '1500',
   };
   return {
     node: NODE,
+    packaging: findPackaging('ID=debian', new Set(['apt'])),
     run: (program, args, input = '') => {
       if (program === 'unshare') return Promise.resolve({ code: 0, output: input }); // wg shows the key that it got
       const output = program === 'timedatectl' ? 'yes' : args.includes('--list-rules') ? '-N DOCKER' : `${program} v1`;
@@ -163,7 +164,7 @@ test('check: without root, it says what it did not check, and how to', async () 
       assert.match(found, /run "swarm check" as root/);
       return [subject];
     });
-  assert.deepEqual(await unchecked(host({ run: barred })), ['engine: rules', 'vxlan', 'wireguard']);
+  assert.deepEqual(await unchecked(host({ run: barred })), ['engine: rules', 'wireguard']);
   const askEngine = () => Promise.reject(new Error('connect EACCES /var/run/docker.sock'));
   assert.deepEqual(await unchecked(host({ askEngine })), ['engine']);
 });
@@ -194,7 +195,6 @@ test('check: each missing part is reported with the command that fixes it', asyn
   assert.match((await wireguard(host({ run: missing('wg') })))?.fix ?? '', /install wireguard-tools/);
   assert.match((await wireguard(host({ run: missing('unshare') })))?.fix ?? '', /install wireguard-go/);
   assert.equal((await wireguard(host()))?.fix, undefined);
-  assert.deepEqual(await troubles(host({ run: missing('unshare') })), ['vxlan poor modprobe vxlan']);
   const gone = () => Promise.reject(new Error('connect ENOENT'));
   assert.deepEqual(await troubles(host({ askEngine: gone })), ['engine poor systemctl start docker']);
   const flushed: HostView['run'] = (program, args, input) =>
@@ -217,6 +217,24 @@ test('check: each missing part is reported with the command that fixes it', asyn
   ]);
   assert.deepEqual(await troubles(host({ isReadOnly: (folder) => folder === '/state' })), ['disk: state bad ']);
   assert.deepEqual(await troubles(host({ api: '1.40' })), ['engine bad ']);
+});
+
+test("check: advice names the distribution's own package manager and packages", async () => {
+  const run: HostView['run'] = (program, args, input) =>
+    ['ip', 'conntrack'].includes(program)
+      ? Promise.resolve({ code: undefined, output: '' })
+      : host().run(program, args, input);
+  const advise = async (osRelease: string, programs = ['apt', 'dnf']) =>
+    (await troubles(host({ run, packaging: findPackaging(osRelease, new Set(programs)) })))
+      .join()
+      .replace(/\w+ poor /g, '');
+  const rocky = 'NAME="Rocky Linux"\nVERSION_ID="10.0"\nID="rocky"\nID_LIKE="rhel centos fedora"\n';
+  for (const text of [rocky, rocky.replaceAll('\n', '\r\n'), "ID='Fedora'"])
+    assert.equal(await advise(text), 'dnf install iproute,dnf install conntrack-tools');
+  assert.equal(await advise('ID=raspbian\nID_LIKE=debian'), 'apt-get install iproute2,apt-get install conntrack');
+  assert.equal(await advise('ID=alpine'), 'apk add iproute2,apk add conntrack-tools');
+  const unknown = 'install the package that has ip,install the package that has conntrack';
+  assert.deepEqual([await advise(''), await advise('ID=fedora\nVARIANT_ID=coreos', [])], [unknown, unknown]);
 });
 
 test('check: an engine that uses nftables needs its rules and IP forwarding', async () => {

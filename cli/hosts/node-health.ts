@@ -39,7 +39,10 @@ export function problemAfterRestart(build: string, status: LocalStatus, node: No
   if (node.description?.swarm_version !== build) return 'it has not reported to the managers';
   for (const kind of ['network_problem', 'encryption_problem'] as const) {
     const problem = node.description[kind];
-    if (problem !== '' && !before.description?.[kind]) return `its networks do not work: ${problem}`;
+    // Before 0.22.0, only a shortcoming said that the kernel has no VXLAN.
+    const wasKnown =
+      before.description?.[kind] || before.description?.shortcomings.some((line) => line.startsWith('vxlan:'));
+    if (problem !== '' && !wasKnown) return `its networks do not work: ${problem}`;
   }
   return undefined;
 }

@@ -202,19 +202,30 @@ export function chainRules(name: string): string[] {
 export const isOwnChain = (name: string): boolean =>
   CHOOSING.test(name) || CLAMPING.test(name) || /^from_[0-9a-f]+$/.test(name);
 
+const BRIEF_POLICY = Object.entries(BRIEF_SECONDS).map(([state, count]) => `${state} : ${String(count)}`);
+const BRIEF_OBJECT = `ct timeout ${BRIEF} {\n    protocol tcp;\n    l3proto ip;\n    policy = { ${BRIEF_POLICY.join(', ')} }\n  }`;
+const BRIEF_RULE = `oifname @bridges meta l4proto tcp ct timeout set "${BRIEF}"`;
+
+/** Shows whether the kernel has CONFIG_NF_CONNTRACK_TIMEOUT, and changes nothing. */
+export const TIMEOUTS_PROBE = {
+  argv: ['nft', '--check', '-f', '-'],
+  input: `table ${TABLE}_trial {\n  ${BRIEF_OBJECT}\n}\n`,
+};
+
 /** Returns commands that create the table without elements. They replace an existing one in the same transaction. */
-export function tableText(): string {
+export function tableText({ hasTimeouts = true } = {}): string {
   const sets = Object.entries(SETS).map(
     ([name, { declared, isMap }]) => `${isMap ? 'map' : 'set'} ${name} { ${declared} }`,
   );
-  const seconds = Object.entries(BRIEF_SECONDS)
-    .map(([state, count]) => `${state} : ${String(count)}`)
-    .join(', ');
-  const brief = `ct timeout ${BRIEF} {\n    protocol tcp;\n    l3proto ip;\n    policy = { ${seconds} }\n  }`;
+  const isKept = (rule: string): boolean => hasTimeouts || rule !== BRIEF_RULE;
   const chains = Object.entries(CHAINS).map(
-    ([name, rules]) => `chain ${name} {\n${rules.map((rule) => `    ${rule}\n`).join('')}  }`,
+    ([name, rules]) =>
+      `chain ${name} {\n${rules
+        .filter(isKept)
+        .map((rule) => `    ${rule}\n`)
+        .join('')}  }`,
   );
-  return `table ${TABLE}\ndelete table ${TABLE}\ntable ${TABLE} {\n${[...sets, brief, ...chains].map((line) => `  ${line}\n`).join('')}}\n`;
+  return `table ${TABLE}\ndelete table ${TABLE}\ntable ${TABLE} {\n${[...sets, ...(hasTimeouts ? [BRIEF_OBJECT] : []), ...chains].map((line) => `  ${line}\n`).join('')}}\n`;
 }
 
 const CHAINS: Record<string, string[]> = {
@@ -288,7 +299,7 @@ const CHAINS: Record<string, string[]> = {
   // Before the engine's own masquerading. The addresses inside this host may exist on other nodes too.
   post: [
     'type nat hook postrouting priority 99',
-    `oifname @bridges meta l4proto tcp ct timeout set "${BRIEF}"`,
+    BRIEF_RULE,
     'oifname @ingress ct status dnat ip saddr 127.0.0.0/8 snat ip to oifname map @node_addresses',
     'oifname @ingress ct status dnat ip saddr @inside snat ip to oifname map @node_addresses',
     'ip saddr . ip daddr @self masquerade',
@@ -394,10 +405,3 @@ const CHAINS: Record<string, string[]> = {
   ],
   refuse: ['meta l4proto tcp reject with tcp reset', 'meta l4proto { udp, sctp } reject'],
 };
-
-/**
- * Creates the same table without elements under another name, and deletes it in the same transaction. This shows
- * whether the kernel accepts it.
- */
-export const trialText = (): string => `${tableText().replaceAll(TABLE, TRIAL)}delete table ${TRIAL}\n`;
-const TRIAL = `${TABLE}_trial`;

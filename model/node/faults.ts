@@ -15,8 +15,11 @@ export const FAULT_CODES = [
 ] as const;
 export type FaultCode = (typeof FAULT_CODES)[number];
 
+/** A kind of `network_failed` that the scheduler reads. Managers before 0.22.0 show it as `host_check_failed`. */
+export const BRIDGE_FILTER_MISSING = 'bridge_filter_missing';
+
 export interface Fault extends NodeFault {
-  code: FaultCode;
+  code: FaultCode | typeof BRIDGE_FILTER_MISSING;
 }
 
 export const RUN_CHECK = 'Run "swarm check" on that host';
@@ -32,8 +35,13 @@ export function hasRuntimeFault({ description }: Node): boolean {
   return description?.faults.some(({ code }) => code === 'runtime_unavailable') ?? false;
 }
 
+export const findBridgeFilterFault = ({ description }: Node): NodeFault | undefined =>
+  description?.faults.find(({ code }) => code === BRIDGE_FILTER_MISSING);
+
 const knownCodeOf = ({ code }: NodeFault): FaultCode =>
-  FAULT_CODES.find((known) => known === code) ?? 'host_check_failed';
+  code === BRIDGE_FILTER_MISSING
+    ? 'network_failed'
+    : (FAULT_CODES.find((known) => known === code) ?? 'host_check_failed');
 
 /** These have fields of their own, which the scheduler reads. */
 function inabilitiesOf({ network_problem, encryption_problem, wireguard_key }: NodeDescription): Fault[] {

@@ -7,54 +7,12 @@
  * The rules have a table of their own. `dup` does not exist in the family `inet`, and networks must also work with a
  * kernel that lacks `dup` or `socket`.
  */
-import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
-import type { FaultKind, Faults } from '../../faults.js';
+import { degraded, type Faults } from '../../faults.js';
 import { attempt, output, outputIfAny, type Commands } from '../commands.js';
 import { Complaint } from '../complaint.js';
-import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
-
-export const FALLBACK_TABLE = 'ip swarm_names';
-
-/** The flags of a DNS message follow the header of UDP and the id. Their first bit marks a reply. */
-const FLAGS = '@th,80,16';
-const IS_REPLY = '@th,80,1 1';
-const SERVFAIL = '0x8182';
-
-const REMOVAL = `table ${FALLBACK_TABLE}\ndelete table ${FALLBACK_TABLE}\n`;
-
-/**
- * Runs after the chain `input` of ../table.ts, which decides who may ask. `socket` matches only if a socket would
- * receive the packet. The first query that a gateway misses starts its wait, so a crash is covered too. After the wait,
- * the query itself becomes the reply, and `dup` sends it. UDP over IPv4 needs no checksum.
- */
-export const FALLBACK_TEXT = `${REMOVAL}table ${FALLBACK_TABLE} {
-  set missed { type ipv4_addr; flags dynamic; }
-  set awaited { type ipv4_addr; flags dynamic, timeout; timeout ${limits.name_server_wait_ms / 1000}s; }
-  chain input {
-    type filter hook input priority -5
-    iifname "sw-*" udp dport ${NAME_SERVER_PORT} ct status dnat jump query
-    iifname "sw-*" tcp dport ${NAME_SERVER_PORT} tcp flags & (syn | ack) == syn ct status dnat jump query
-  }
-  chain query {
-    socket transparent 0 return
-    ip daddr != @missed add @awaited { ip daddr } add @missed { ip daddr }
-    ip daddr @awaited drop
-    meta l4proto tcp return
-    ${IS_REPLY} drop
-    ip daddr set ct original ip saddr ip saddr set ct original ip daddr
-    udp dport set udp sport udp sport set 53
-    ${FLAGS} set ${SERVFAIL} udp checksum set 0
-    dup to ip daddr drop
-  }
-}
-`;
-
-const MISSING: FaultKind = {
-  code: 'degraded',
-  text: 'lookups of containers may fail while swarmd restarts',
-  advice: 'The kernel needs the modules nft_socket and nft_dup_ipv4',
-};
+import { FALLBACK_REMOVAL, FALLBACK_TABLE, FALLBACK_TEXT } from '../../../host/network/fallback-table.js';
+import { OPTIONAL_PARTS } from '../../../host/network/optional-parts.js';
 
 export class Fallback {
   readonly #faults: Faults;
@@ -69,7 +27,7 @@ export class Fallback {
   constructor({ commands, faults, log }: { commands: Commands; faults: Faults; log: Log }) {
     this.#faults = faults;
     this.#commands = commands;
-    this.#refused = new Complaint(log, MISSING.text);
+    this.#refused = new Complaint(log, OPTIONAL_PARTS.names.loss);
   }
 
   /**
@@ -81,7 +39,7 @@ export class Fallback {
     await attempt(errors, () => (gateways.length > 0 ? this.#create(gateways) : this.#remove()));
     this.#isRefused = errors.length > 0;
     this.#refused.about(errors.join());
-    this.#faults.noteError(MISSING, errors.join());
+    this.#faults.noteError(degraded('names', this.#commands.packaging), errors.join());
   }
 
   async #create(gateways: readonly string[]): Promise<void> {
@@ -93,7 +51,8 @@ export class Fallback {
     this.#created = await this.#list();
   }
   async #remove(): Promise<void> {
-    if (this.#mayExist && (await this.#list()) !== undefined) await output(this.#commands, ['nft', '-f', '-'], REMOVAL);
+    if (this.#mayExist && (await this.#list()) !== undefined)
+      await output(this.#commands, ['nft', '-f', '-'], FALLBACK_REMOVAL);
     this.#mayExist = false;
   }
   /** Undefined: there is no such table. */

@@ -5,15 +5,9 @@ import type { NetworkPeer } from '../../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NodeNetwork } from '../../../proto/gen/swarm/v1/NodeNetwork.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { NAME_SERVER_PORT } from '../../../host/network/dns-rules.js';
+import { MTU_LEAST_OF_IPV6 } from '../../../host/network/device-lines.js';
 import { bridgeOf, vxlanOf, WIREGUARD } from '../../../host/network/names-of-devices.js';
-import {
-  MTU_LEAST_OF_IPV6,
-  underlayOf,
-  unfragmentedInTunnel,
-  VXLAN_BYTES,
-  WIREGUARD_BYTES,
-  type Underlay,
-} from '../mtu.js';
+import { underlayOf, unfragmentedInTunnel, VXLAN_BYTES, WIREGUARD_BYTES, type Underlay } from '../mtu.js';
 import type { Device } from '../readback.js';
 import type { Records } from '../records.js';
 import type { Probe } from './probe.js';

@@ -18,6 +18,8 @@ export interface Facts {
   engine: EngineState;
   missingTools: Tool[];
   lacksLibatomic: boolean;
+  /** The release of the running kernel, if it lacks a module that networks or the engine need. */
+  incompleteKernel: string | undefined;
   /** Packages whose installation has begun and not ended. */
   unfinished: string[];
   /** The active one, with the lines of its `list`. */
@@ -27,6 +29,9 @@ export interface Facts {
   /** The address from which the host reaches the manager. */
   source: string | undefined;
 }
+
+/** The last two are for the rules of iptables. */
+const MODULES = ['br_netfilter', 'vxlan', 'nft_compat', 'xt_conntrack'];
 
 const OF_FIREWALLS = FIREWALLS.map(
   ({ name, isActive, list }) => `if ${isActive}; then echo firewall=${name}; ${list} | sed 's/^/rule=/'; fi`,
@@ -42,6 +47,9 @@ echo "system=$(uname -s)"
 [ -d /run/systemd/system ] && echo systemd=yes
 for program in ${[...TOOLS, ...PACKAGE_MANAGERS, 'docker'].join(' ')}; do command -v $program >/dev/null && echo program=$program; done
 { [ -d /sys/module/wireguard ] || modprobe --dry-run wireguard; } && echo wireguard=kernel
+command -v modprobe >/dev/null && for module in ${MODULES.join(' ')}; do
+  [ -d /sys/module/$module ] || modprobe --dry-run $module || echo "incomplete=$(uname -r)"
+done
 libraries=$(PATH=$PATH:/sbin ldconfig -p) && case $libraries in *libatomic.so.1*) ;; *) echo libatomic=missing ;; esac
 [ -e /snap/bin/docker ] && echo snap=yes
 echo "dockerd=$(dockerd --version)"
@@ -73,6 +81,7 @@ export function factsOf(output: string): Facts {
     engine: engineOf(one, programs.has('docker')),
     missingTools: TOOLS.filter((tool) => !programs.has(tool) && (tool !== 'wireguard-go' || one('wireguard') === '')),
     lacksLibatomic: one('libatomic') === 'missing',
+    incompleteKernel: all('incomplete')[0],
     unfinished: all('unfinished'),
     firewall: firewall && { kind: firewall, rules: all('rule') },
     addresses: all('address')

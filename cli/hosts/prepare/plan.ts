@@ -10,7 +10,8 @@ import { authenticatedAmong } from './peers.js';
 export const OLDEST_ENGINE = '20.10';
 
 export type Step =
-  | { kind: 'install'; manager: PackageManager; engine: EnginePackages | undefined; tools: string[] }
+  /** `modules`: the package of the running kernel's modules, with its version. */
+  | { kind: 'install'; manager: PackageManager; engine: EnginePackages | undefined; tools: string[]; modules: string[] }
   | { kind: 'start' }
   | { kind: 'open'; firewall: Firewall; rules: Rule[] }
   /** `words`: which Node.js, and from where. */
@@ -80,7 +81,7 @@ export const tooOld = (engine: string): string =>
 
 /** Without a package manager that we know, swarmd names the missing tools. */
 function installing(
-  { family: { manager }, missingTools, unfinished }: Facts,
+  { family: { manager }, missingTools, unfinished, incompleteKernel }: Facts,
   engine: EnginePackages | undefined,
   needsLibatomic: boolean,
 ): Step[] {
@@ -89,7 +90,8 @@ function installing(
   const packages = [...new Set(Object.values(manager.tools))];
   const tools = packages.filter((name) => missing.includes(name) || unfinished.includes(name));
   if (needsLibatomic) tools.push(manager.libatomic);
-  return engine || tools.length > 0 ? [{ kind: 'install', manager, engine, tools }] : [];
+  const modules = manager.modules && incompleteKernel ? [`${manager.modules}-${incompleteKernel}`] : [];
+  return engine || tools.length + modules.length > 0 ? [{ kind: 'install', manager, engine, tools, modules }] : [];
 }
 
 /** All that a node needs when others join. */
@@ -109,9 +111,9 @@ export const isNeeded = (step: Step): boolean => step.kind === 'start' || step.k
 export function inWords(step: Step): string {
   switch (step.kind) {
     case 'install': {
-      const { manager, engine, tools } = step;
+      const { manager, engine, tools, modules } = step;
       const extras = engine?.extras.length ? ` (and ${engine.extras.join(', ')}, where it has them)` : '';
-      return `Install with ${manager.name}: ${[...(engine ? [engine.main] : []), ...tools].join(', ')}${extras}`;
+      return `Install with ${manager.name}: ${[...(engine ? [engine.main] : []), ...tools, ...modules].join(', ')}${extras}`;
     }
     case 'start':
       return `Start Docker Engine: ${START_ENGINE}`;

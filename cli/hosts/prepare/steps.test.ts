@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { TOOLS } from '../../../host/distributions.js';
 import { SimClock } from '../../../lib/clock.js';
 import { factsOf } from './facts.js';
 import { planFor } from './plan.js';
@@ -9,14 +10,14 @@ const BARE = factsOf('system=Linux\nids=debian\nsystemd=yes\nprogram=apt');
 const OPTIONS = { hasOwnEngine: false, runtime: undefined, peers: { addresses: [], ports: [] } };
 
 /** `answers`: the exit code and output of each script that contains a word. Returns the scripts that have run. */
-async function install(answers: Record<string, [number, string]>, ran: string[] = []): Promise<string[]> {
+async function install(answers: Record<string, [number, string]>, ran: string[] = [], facts = BARE): Promise<string[]> {
   const clock = new SimClock();
   const run = (_: string, { args = [] }: { args?: readonly string[] } = {}) => {
     ran.push(args.join(' '));
     const [code, stdout] = Object.entries(answers).find(([word]) => args[0]?.includes(word))?.[1] ?? [0, ''];
     return Promise.resolve({ code, stdout, stderr: '' });
   };
-  const [step] = planFor(BARE, OPTIONS).steps;
+  const [step] = planFor(facts, OPTIONS).steps;
   assert.ok(step);
   const done = carryOut({ host: { name: 'h1', shell: { run } }, clock, say: () => undefined }, step);
   await Promise.all([done, clock.advance(3_600_000)]);
@@ -48,4 +49,18 @@ test('the wait for a package manager ends', async () => {
     install({ 'apt-get install': [1, 'E: Could not get lock /var/lib/dpkg/lock. It is held by process 7 (apt)'] }),
     /apt is still in use after 15 minutes: .*process 7/,
   );
+});
+
+test("Red Hat's family gets the modules of the running kernel, if a module is missing and dnf has them", async () => {
+  const kernel = '6.12.0-55.12.1.el10_0.x86_64';
+  const survey = (ids: string, more: string) => {
+    const programs = ['dnf', 'apt', 'docker', ...TOOLS].map((name) => `program=${name}\n`).join('');
+    return factsOf(`system=Linux\nids=${ids}\nengine=29.1.3\n${programs}${more}`);
+  };
+  const rocky = survey('rocky rhel centos fedora', `incomplete=${kernel}`);
+  const ran = await install({ repoquery: [0, 'kernel-modules-extra 6.12.0\n'] }, [], rocky);
+  assert.equal(ran.at(-1), `dnf -q -y install "$@" kernel-modules-extra-${kernel}`);
+  assert.doesNotMatch((await install({}, [], rocky)).join(), /-y install/);
+  for (const facts of [survey('rocky rhel', ''), survey('debian', `incomplete=${kernel}`)])
+    assert.deepEqual(planFor(facts, OPTIONS).steps, []);
 });

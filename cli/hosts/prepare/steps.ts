@@ -54,13 +54,15 @@ export async function carryOut(site: Site, step: Step): Promise<void> {
   }
 }
 
-async function install(site: Site, { manager, engine, tools }: Step & { kind: 'install' }): Promise<void> {
+async function install(site: Site, { manager, engine, tools, modules }: Step & { kind: 'install' }): Promise<void> {
   // One broken source fails the refresh, while the others may have all that we need.
   const refreshed = await whenFree(site, manager, 'fetching the lists of packages', manager.refresh);
   const optional = ENCRYPTION_TOOLS.map((tool) => manager.tools[tool]).filter((name) => tools.includes(name));
-  const asked = [...(engine ? [engine.main, ...engine.extras] : []), ...optional];
+  const asked = [...(engine ? [engine.main, ...engine.extras] : []), ...optional, ...modules];
   const offered = versionsIn(asked.length > 0 ? (await run(site, manager.offered, asked)).output : '');
   const packages = tools.filter((name) => offered.has(name) || !optional.includes(name));
+  // Repositories drop old kernels, and one unknown package would fail all. The check of the host then says what to do.
+  if (manager.modules && offered.has(manager.modules)) packages.push(...modules);
   if (engine) {
     const version = offered.get(engine.main);
     if (version !== undefined && isOlder(version, OLDEST_ENGINE))

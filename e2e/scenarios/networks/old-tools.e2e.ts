@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { toBatches } from '../../../agent/network/batches.js';
-import { FALLBACK_TEXT } from '../../../agent/network/dns/fallback.js';
+import { FALLBACK_TEXT } from '../../../host/network/fallback-table.js';
 import { entry } from '../../../agent/network/program.js';
 import { resetsText, TICKLE_FLAGS } from '../../../host/network/resets-table.js';
 import { tableText } from '../../../host/network/table.js';

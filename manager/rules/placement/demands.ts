@@ -9,7 +9,14 @@ import { featureLevel } from './filters/features.js';
 import type { Demand, Filter, Networks } from './filters/filter.js';
 import { hostPaths } from './filters/host-paths.js';
 import { images } from './filters/images.js';
-import { encryption, extensions, freeSubnets, networking, requiredEncryption } from './filters/networks.js';
+import {
+  encryption,
+  extensions,
+  freeSubnets,
+  networking,
+  requireBridgeFilter,
+  requiredEncryption,
+} from './filters/networks.js';
 import { maxReplicas, ports } from './filters/occupancy.js';
 import { optIns } from './filters/opt-ins.js';
 import { ownerNode } from './filters/owner-node.js';
@@ -63,6 +70,7 @@ export class Demands {
       getDirectoryTerms(task, view),
       ofPod,
       requiredEncryption(task, view.cluster()),
+      requireBridgeFilter(task, view.cluster()),
     ]);
   }
   /** `networks`: the stored ones. Not needed for tasks without networks. `more`: demands that depend on other tasks. */

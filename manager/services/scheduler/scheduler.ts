@@ -69,7 +69,7 @@ export class Scheduler implements LeaderLoop {
   }
 
   #note(commit: Commit): void {
-    if (commit.reset || commit.events.some(changesEncryption)) this.#isOutdated = true;
+    if (commit.reset || commit.events.some(changesDemands)) this.#isOutdated = true;
     this.#events.push(...commit.events);
     this.#wake();
   }
@@ -157,7 +157,7 @@ function isCurrent({ from, node, volumes = [] }: Decision, view: StoreView, writ
 }
 
 /** That changes the demands of all waiting tasks. */
-const changesEncryption = (event: StoreEvent): boolean =>
+const changesDemands = (event: StoreEvent): boolean =>
   event.kind === 'cluster' &&
   event.action === 'update' &&
-  event.old.spec.network_encryption !== event.object.spec.network_encryption;
+  (['network_encryption', 'defaults'] as const).some((key) => event.old.spec[key] !== event.object.spec[key]);

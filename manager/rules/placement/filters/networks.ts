@@ -1,8 +1,10 @@
 import { formatBlock, parseBlock } from '../../../../lib/ip.js';
+import { hasDefault } from '../../../../model/defaults.js';
 import { EXTENSIONS_LEVEL } from '../../../../model/features/table.js';
 import { canEncrypt, encryptionOf, encryptionStateOf } from '../../../../model/network/encryption.js';
 import { obstacleOn, routeInWords } from '../../../../model/network/host-subnets.js';
 import { isEncrypted, isInMesh, needsAddresses, storedNetworks } from '../../../../model/network/needs.js';
+import { findBridgeFilterFault } from '../../../../model/node/faults.js';
 import type { Cluster, Task } from '../../../../proto/types.js';
 import { ingressOf } from '../../../store/references.js';
 import { nodeLevel } from '../../objects/levels.js';
@@ -14,6 +16,16 @@ const networked: Demand = {
   fits: ({ node }) => !node.description?.network_problem,
   refusals: ({ node }) => [`no task in an overlay network can start on it: ${node.description?.network_problem ?? ''}`],
   explain: (count) => `cannot use overlay networks on ${nodes(count)}`,
+};
+
+const filtersBridges: Demand = {
+  key: 'br_netfilter',
+  isOfNode: true,
+  fits: ({ node }) => !findBridgeFilterFault(node),
+  refusals: ({ node }) => [
+    `its kernel lacks the module br_netfilter, which virtual addresses need. ${findBridgeFilterFault(node)?.advice ?? ''}`,
+  ],
+  explain: (count) => `kernel module br_netfilter missing on ${nodes(count)}`,
 };
 
 const encrypts: Demand = {
@@ -46,6 +58,10 @@ const knowsExtensions: Demand = {
  * it.
  */
 export const networking: Filter = (task) => (needsAddresses(task) ? networked : undefined);
+
+/** If the task is in an overlay network, it can use virtual addresses. Older swarms may have tasks that need none. */
+export const requireBridgeFilter = (task: Task, cluster: Cluster | undefined): Demand | undefined =>
+  cluster && hasDefault(cluster, 'networks_need_bridge_filter') && needsAddresses(task) ? filtersBridges : undefined;
 
 /** If a network of the task must be encrypted, the node can encrypt overlay traffic. It is never sent unencrypted. */
 export const encryption: Filter = (task, networks) => {

@@ -1,0 +1,74 @@
+/** Checks whether this host can run overlay networks. swarmd does not need this, since its agent reports the same. */
+import type { Finding, HostView } from './check-types.js';
+import { adviseModules, adviseTool } from './distributions.js';
+import { adviseKernel, OPTIONAL_PARTS, type OptionalPartName } from './network/optional-parts.js';
+import {
+  adviseOnRefusal,
+  buildTrialScript,
+  ESSENTIAL_PARTS,
+  isForbidden,
+  readTrial,
+  REFUSALS,
+  TRIAL_COMMAND,
+  type EssentialPartName,
+  type TrialResult,
+} from './network/trial.js';
+
+const ESSENTIALS: Record<EssentialPartName, { subject: string; what: string }> = {
+  rules: { subject: 'nftables', what: 'the rules of overlay networks' },
+  devices: { subject: 'vxlan', what: 'the devices of overlay networks' },
+};
+/** `after`: if that part fails, this one says nothing new. */
+const OPTIONALS: readonly { part: OptionalPartName; subject: string; after: EssentialPartName }[] = [
+  { part: 'timeouts', subject: 'nftables: timeouts', after: 'rules' },
+  { part: 'names', subject: 'nftables: names', after: 'rules' },
+  { part: 'resets', subject: 'nftables: resets', after: 'rules' },
+  { part: 'tc', subject: 'tc', after: 'devices' },
+];
+
+export async function checkNetworks(view: HostView): Promise<Finding[]> {
+  const [program, ...args] = TRIAL_COMMAND;
+  const script = buildTrialScript([...ESSENTIAL_PARTS, ...OPTIONALS.map(({ part }) => part)]);
+  const { output } = await view.run(program, args, script);
+  const tried = OPTIONALS.filter(({ after }) => readTrial(output, after).verdict === 'works');
+  return [
+    ...ESSENTIAL_PARTS.map((part) => judgeEssential(view, part, readTrial(output, part))),
+    ...tried.flatMap(({ part, subject }) => judgeOptional(view, part, subject, readTrial(output, part))),
+    await checkBridgeFilter(view),
+  ];
+}
+
+function judgeEssential({ packaging }: HostView, part: EssentialPartName, { verdict, detail }: TrialResult): Finding {
+  const { subject, what } = ESSENTIALS[part];
+  if (verdict === 'works') return { subject, level: 'good', found: `the kernel accepts ${what}` };
+  if (verdict === 'refused')
+    return { subject, level: 'poor', found: `${REFUSALS[part]}: ${detail}`, fix: adviseOnRefusal(detail, packaging) };
+  const why = isForbidden(detail) && verdict === 'untried' ? 'run "swarm check" as root, on the host itself' : detail;
+  return { subject, level: 'unknown', found: `cannot try ${what}: ${why}` };
+}
+
+/** A host without an optional part passes. */
+function judgeOptional(
+  { packaging }: HostView,
+  part: OptionalPartName,
+  subject: string,
+  { verdict, detail }: TrialResult,
+): Finding[] {
+  if (verdict === 'works') return [];
+  if (verdict === 'untried') return [{ subject, level: 'unknown', found: `cannot try it: ${detail}` }];
+  const { loss, tool } = OPTIONAL_PARTS[part];
+  const fix = verdict === 'no program' && tool ? adviseTool(packaging, tool) : adviseKernel(part, packaging);
+  return [{ subject, level: 'good', found: `networks work without it, but ${loss}`, fix }];
+}
+
+/** The kernel does not load this module on demand, and accepts a bridge's settings without it. */
+async function checkBridgeFilter(view: HostView): Promise<Finding> {
+  const subject = 'br_netfilter';
+  if (view.read('/proc/sys/net/bridge/bridge-nf-call-iptables') !== undefined) {
+    return { subject, level: 'good', found: 'loaded' };
+  }
+  const { code } = await view.run('modprobe', ['--dry-run', 'br_netfilter']);
+  if (code === 0) return { subject, level: 'good', found: 'available, and loaded when needed' };
+  const found = 'the kernel does not have this module, which virtual addresses need';
+  return { subject, level: 'poor', found, fix: adviseModules(view.packaging) };
+}

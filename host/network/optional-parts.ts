@@ -1,0 +1,51 @@
+/** The parts that networks work without. Only a trial or a real failure says that one is missing. Pure. */
+import { adviseModules, adviseTool, type Packaging, type Tool } from '../distributions.js';
+
+interface OptionalPart {
+  /** What happens without it. */
+  loss: string;
+  /** What it needs of the kernel. */
+  kernel: string;
+  /** Set if that is an option of the kernel's build, which no package of modules adds. */
+  isBuiltIn?: true;
+  tool?: Tool;
+}
+
+const PARTS = {
+  timeouts: {
+    loss: 'some new connections may hang or break when a task ends or its node fails',
+    kernel: 'the option CONFIG_NF_CONNTRACK_TIMEOUT',
+    isBuiltIn: true,
+  },
+  names: {
+    loss: 'lookups of containers may fail while swarmd restarts',
+    kernel: 'the modules nft_socket and nft_dup_ipv4',
+  },
+  resets: {
+    loss: 'silent connections to ended tasks stay until they time out',
+    kernel: 'chains of the type "route" in nftables',
+    isBuiltIn: true,
+  },
+  tc: {
+    loss: 'large requests may hang where the path to another node is narrow',
+    kernel: 'the modules sch_ingress, cls_u32 and act_mirred',
+    tool: 'tc',
+  },
+} satisfies Record<string, OptionalPart>;
+export type OptionalPartName = keyof typeof PARTS;
+export const OPTIONAL_PARTS: Record<OptionalPartName, OptionalPart> = PARTS;
+
+/** Returns how to get what a part needs of the kernel. */
+export function adviseKernel(name: OptionalPartName, packaging: Packaging | undefined): string {
+  const { kernel, isBuiltIn } = OPTIONAL_PARTS[name];
+  return isBuiltIn || packaging?.modules === undefined
+    ? `use a kernel with ${kernel}`
+    : `for ${kernel}, ${adviseModules(packaging)}`;
+}
+
+/** The same for all that it needs, as a sentence. */
+export function adviseOptionalPart(name: OptionalPartName, packaging: Packaging | undefined): string {
+  const { tool } = OPTIONAL_PARTS[name];
+  const forTool = tool ? `If ${tool} is missing: ${adviseTool(packaging, tool)}. Otherwise` : 'To fix it';
+  return `${forTool}: ${adviseKernel(name, packaging)}`;
+}
