@@ -35,4 +35,7 @@ test('networks: the oldest supported nft accepts our tables, also from a saved r
   );
   await lab.must('h1', ['sh', '-c', 'cat | nft -f -'], { input }); // nft reads files and pipes, but not sockets
   await lab.must('h1', ['sh', '-c', 'nft list ruleset >/run/saved && unshare --net nft -f /run/saved']);
+  const { stdout } = await lab.exec('h1', ['swarm', 'check']);
+  assert.match(stdout, /^nftables +ok[^]*^vxlan +ok/m);
+  assert.doesNotMatch(stdout, /without it/);
 });

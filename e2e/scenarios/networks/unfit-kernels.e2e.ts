@@ -51,7 +51,7 @@ test('unfit kernels: a node does without what is optional, and gets no networked
     const visit = ['curl', '-fsS', '--max-time', '2', '--noproxy', '*', `http://${cluster.address('h1')}:8080/`];
     await until('the published port answers', async () => (await lab.exec('h2', visit)).code === 0);
     const [container] = await cluster.containers('h1', 'web');
-    assert.match(await shell('h1', `docker exec ${container?.id} wget -qO- -T 20 http://web/`), /\w/);
+    assert.match(await shell('h1', `docker exec ${container?.id} timeout 20 wget -qO- http://web/`), /\w/);
     assert.doesNotMatch(await shell('h1', 'nft list table inet swarm'), /ct timeout/);
     const states = cluster.tasks('web').map(({ status }) => status.state);
     assert.deepEqual(states.sort(), ['pending', 'pending', 'running']);
