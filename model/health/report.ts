@@ -7,7 +7,7 @@ import type { Trouble as Reported } from '../../proto/gen/swarm/v1/Trouble.js';
 import type { AlertChannel, Silence } from '../../proto/types.js';
 import { MONITORING_LEVEL } from '../features/table.js';
 import { STACK_LABEL } from '../labels.js';
-import { describeAmbiguousNames, findAmbiguousNames } from '../network/ambiguous-names.js';
+import { describeNameConflicts } from '../network/ambiguous-names.js';
 import { isJob } from '../service/mode.js';
 import { dataOfStacks, noBackupNotes } from '../stack/backup-coverage.js';
 import { anonymousVolumeNotes } from './anonymous-volumes.js';
@@ -55,7 +55,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
             ...recentOutage(facts),
             ...anonymousVolumeNotes(facts),
             ...noBackupNotes(dataOfStacks(specs, view.volumes.values())),
-            ...describeAmbiguousNames(findAmbiguousNames(specs, (id) => view.networks.get(id)?.spec.name ?? id)),
+            ...describeNameConflicts(specs, (id) => view.networks.get(id)?.spec.name ?? id),
             ...lostRevisionNotes(facts),
             ...encryptionNotes(view.cluster(), [...view.nodes.values()]),
             ...degradationNotes([...view.nodes.values()]),

@@ -5,10 +5,11 @@ import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
 import { isReceiver } from '../volume/archive.js';
 import { isStandby } from '../volume/standby.js';
+import { describeHostnameConflict, findHostnameConflicts } from './hostname-conflicts.js';
 import { storedNetworks } from './needs.js';
 import { searchOwnStackFirst } from './short-names.js';
 
-export interface AmbiguousName {
+interface AmbiguousName {
   name: string;
   /** Where the callers find it. Like the other lists, these are sorted names. */
   networks: string[];
@@ -26,11 +27,24 @@ interface NameClaim {
   stack: string;
 }
 
-/** `nameNetwork`: returns the name of the network that a specification refers to. */
-export function findAmbiguousNames(
+/**
+ * Returns the warnings about the names of all services. `nameNetwork`: returns the name of the network that a
+ * specification refers to. With `only`: just those in which one of these services has a part.
+ */
+export function describeNameConflicts(
   specs: readonly ServiceSpec[],
   nameNetwork: (target: string) => string,
-): AmbiguousName[] {
+  only?: ReadonlySet<string>,
+): string[] {
+  const isWanted = ({ services, callers }: Pick<AmbiguousName, 'services' | 'callers'>): boolean =>
+    !only || [...services, ...callers].some((name) => only.has(name));
+  return [
+    ...findHostnameConflicts(specs, nameNetwork).filter(isWanted).map(describeHostnameConflict),
+    ...describeAmbiguousNames(findAmbiguousNames(specs, nameNetwork).filter(isWanted)),
+  ];
+}
+
+function findAmbiguousNames(specs: readonly ServiceSpec[], nameNetwork: (target: string) => string): AmbiguousName[] {
   // The swarm's own helpers call only full names.
   const members = specs
     .filter(({ labels }) => !isReceiver(labels) && !isStandby(labels))
@@ -83,7 +97,7 @@ const spansStacks = (claims: readonly NameClaim[]): boolean => claims.some(({ st
 const sortUnique = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 
 /** Returns one text for each network, or set of networks. */
-export function describeAmbiguousNames(all: readonly AmbiguousName[]): string[] {
+function describeAmbiguousNames(all: readonly AmbiguousName[]): string[] {
   return [...groupBy(all, ({ networks }) => networks.join(', '))].map(([networks, group]) => {
     const place = `network${networks.includes(',') ? 's' : ''} ${networks}`;
     const names = sortUnique(group.map(({ name, services }) => `"${name}" (${someOf(services, 3)})`));

@@ -73,6 +73,28 @@ test('ambiguous names: aliases count in any case, across the networks of a calle
   assert.match((await warn([plain('db')])).join(), /"db" \(db, shop_db\) is ambiguous for blue, green\./);
 });
 
+test("hostnames: one that the engine would answer instead of a stack's own service is named", async () => {
+  const slotted = `${PROXY}, hostname: "es{{ .Task.Slot }}"`;
+  const { warn } = await storeServices(convertSharing('shop', { app: PROXY, db: PROXY, es: slotted }));
+  const preview = async (services: Record<string, string>) => (await warn(convertSharing('pr-1', services))).join('\n');
+  assert.equal(
+    await preview({ db: `${PROXY}, hostname: DB` }),
+    'the hostname "db" of pr-1_db can take the calls that shop_app, shop_db, shop_es mean for a service of their own stack, since the engine of a node resolves hostnames first. Remove or change that hostname',
+  );
+  assert.match(await preview({ es: slotted }), /^the hostname "es\{\{\.Task\.Slot\}\}" of pr-1_es, shop_es /);
+  for (const keys of [
+    'hostname: db',
+    `${PROXY}, hostname: mail.example.com`,
+    `${PROXY}, hostname: "{{.Service.Name}}"`,
+  ])
+    assert.equal(await preview({ db: keys }), '', keys);
+
+  const route = (host: string) => `x-route: "${host}:80"`;
+  const site = convertSharing('site', { web: route('a.test'), api: '' });
+  const other = convertSharing('pr-1', { api: `${route('b.test')}, hostname: api` });
+  assert.match((await warn([...site, ...other])).join(), /"api" of pr-1_api can take the calls that site_web means/);
+});
+
 test("names: the role deploy cannot put its service among another stack's names", async () => {
   const { ask } = await storeServices([]);
   const create = (labels: object) =>

@@ -1,12 +1,19 @@
 import { collect } from '../../lib/listing.js';
 import type { ServiceSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
-import { describeAmbiguousNames, findAmbiguousNames } from '../network/ambiguous-names.js';
-import { storedNetworks } from '../network/needs.js';
+import { describeNameConflicts } from '../network/ambiguous-names.js';
+import { storedNetworks, usesMesh } from '../network/needs.js';
 import { specsAfter, type Proposal, type RuleAccess } from './proposal.js';
 
-const describeMembership = ({ labels, task_template }: ServiceSpec): string =>
-  JSON.stringify([readStackLabel(labels), storedNetworks(task_template)]);
+function describeMembership(spec: ServiceSpec): string {
+  const { labels, task_template: template } = spec;
+  return JSON.stringify([
+    readStackLabel(labels),
+    storedNetworks(template),
+    usesMesh(spec),
+    template.container_spec.hostname,
+  ]);
+}
 
 /** Names what is ambiguous because of these services, or for them. Without a plan, only if their names change. */
 export async function warnOfAmbiguousNames(proposal: Proposal, access: RuleAccess): Promise<string[]> {
@@ -21,8 +28,5 @@ export async function warnOfAmbiguousNames(proposal: Proposal, access: RuleAcces
   const networks = await collect((await access.cluster.listNetworks({ filters: {} }, access.call)).networks);
   const names = new Map(networks.map(({ id, spec }) => [id, spec.name]));
   const own = new Set(judged.map(({ spec }) => spec.name));
-  const found = findAmbiguousNames(specs, (target) => names.get(target) ?? target);
-  return describeAmbiguousNames(
-    found.filter(({ services, callers }) => [...services, ...callers].some((name) => own.has(name))),
-  );
+  return describeNameConflicts(specs, (target) => names.get(target) ?? target, own);
 }

@@ -1,0 +1,75 @@
+/**
+ * Finds hostnames that get around the rule of short-names.ts. An engine answers for the hostnames of its own containers
+ * before it asks our name server, in the ingress network too, and has no setting against that. Pure.
+ */
+import { groupBy } from '../../lib/group-by.js';
+import { someOf } from '../../lib/some-of.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import { readStackLabel } from '../labels.js';
+import { storedNetworks, usesMesh } from './needs.js';
+
+export interface HostnameConflict {
+  hostname: string;
+  /** The services with that hostname. Like the callers, they are sorted. */
+  services: string[];
+  /** The services of other stacks that may reach them when they mean one of their own. */
+  callers: string[];
+}
+
+/** No network has this name. */
+const MESH = '';
+
+/** Returns "" for a template whose results differ from stack to stack, or are no names of tasks. */
+function readHostname({ task_template }: ServiceSpec): string {
+  const hostname = task_template.container_spec.hostname.toLowerCase().replace(/\s/g, '');
+  return hostname.replaceAll('{{.task.slot}}', '').includes('{{') ? '' : hostname;
+}
+
+/** `nameNetwork`: returns the name of the network that a specification refers to. */
+export function findHostnameConflicts(
+  specs: readonly ServiceSpec[],
+  nameNetwork: (target: string) => string,
+): HostnameConflict[] {
+  const hostnames = new Set(specs.map(readHostname).filter(Boolean));
+  if (hostnames.size === 0) return [];
+  const members = specs.map((spec) => {
+    const attached = storedNetworks(spec.task_template);
+    const hostname = readHostname(spec);
+    const lasting = hostname.includes('{{') ? [hostname] : [];
+    const networks = attached.map(({ target }) => nameNetwork(target));
+    const names = attached.flatMap(({ target, aliases }) =>
+      [spec.name, ...aliases, ...lasting].map((name) => ({ name: name.toLowerCase(), network: nameNetwork(target) })),
+    );
+    return {
+      ...{ service: spec.name, stack: readStackLabel(spec.labels), hostname },
+      networks: usesMesh(spec) ? [...networks, MESH] : networks,
+      names: names.filter(({ name }) => hostnames.has(name)),
+    };
+  });
+  const byHostname = groupBy(members, ({ hostname }) => hostname);
+  const found = new Map<string, { services: Set<string>; callers: Set<string> }>();
+  for (const [stack, own] of groupBy(members, (member) => member.stack)) {
+    const names = stack === '' ? [] : own.flatMap((member) => member.names);
+    for (const { service, networks, hostname } of own) {
+      for (const name of new Set(names.filter(({ network }) => networks.includes(network)).map((each) => each.name))) {
+        // A container has its own hostname in /etc/hosts.
+        if (name === hostname && !name.includes('{{')) continue;
+        for (const other of byHostname.get(name) ?? []) {
+          if (other.stack === stack || !other.networks.some((network) => networks.includes(network))) continue;
+          const conflict = found.get(name) ?? { services: new Set<string>(), callers: new Set<string>() };
+          conflict.services.add(other.service);
+          conflict.callers.add(service);
+          found.set(name, conflict);
+        }
+      }
+    }
+  }
+  return [...found].map(([hostname, { services, callers }]) => ({
+    hostname: hostname.replaceAll('{{.task.slot}}', '{{.Task.Slot}}'),
+    services: [...services].sort(),
+    callers: [...callers].sort(),
+  }));
+}
+
+export const describeHostnameConflict = ({ hostname, services, callers }: HostnameConflict): string =>
+  `the hostname "${hostname}" of ${someOf(services, 3)} can take the calls that ${someOf(callers, 3)} mean${callers.length > 1 ? '' : 's'} for a service of ${callers.length > 1 ? 'their' : 'its'} own stack, since the engine of a node resolves hostnames first. Remove or change that hostname`;
