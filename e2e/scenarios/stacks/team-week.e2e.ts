@@ -18,13 +18,29 @@ import { teamWithApp } from './team.js';
 
 const PLANTED = 'pl4nted';
 const KEY = `${PLANTED} $HOME "quoted" {{.Task.ID}}\n#second line`;
-const [SHOP, STAGING] = ['shop.example.com', 'staging.example.com'];
+const [SHOP, STAGING, PREVIEW] = ['shop.example.com', 'staging.example.com', 'pr-7.preview.example.com'];
 const DOTENV = `DOMAIN=${SHOP}\nDB_PASSWORD=${PLANTED}\nSESSION_KEY='${KEY}'\n`;
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
 const guide = readFileSync(join(CHECKOUT, 'docs/guides/staging.md'), 'utf8');
 const commandsOf = (heading: string): string =>
   must(/```sh\n([^]*?)```/.exec(guide.slice(guide.indexOf(`## ${heading}`)))?.[1], heading);
+
+/** Prints the different notes that 20 new connections to `web`, and 20 to `db`, find. */
+const CALLS = `
+  const { Client } = require('module').createRequire('/app/main.mjs')('pg');
+  (async () => {
+    const found = new Set();
+    for (let call = 0; call < 20; call++) {
+      const page = await fetch('http://web:8080/', { headers: { connection: 'close' } });
+      found.add('web ' + (await page.json()).notes);
+      const client = new Client(process.env.DATABASE_URL);
+      await client.connect();
+      found.add('db ' + (await client.query('SELECT text FROM notes')).rows.map((row) => row.text));
+      await client.end();
+    }
+    console.log([...found].join());
+  })()`;
 
 const skip = process.env['CI'] !== 'true' && (browserProblem() ?? false);
 
@@ -65,6 +81,29 @@ test("a team's week: only one laptop has the .env", { skip }, async (t) => {
       ),
       /DB_PASSWORD/,
     );
+  });
+
+  await chapter("the guide's preview shares a network with production, and each reaches its own services", async () => {
+    // Production's database is private, and the preview's is in the shared network.
+    const override = `${must(/```yaml\n([^]*?)```/.exec(guide)?.[1], 'staging.yaml')}services: { db: { networks: [default, proxy] } }`;
+    const told = await ci(`NUMBER=7; echo '${override}' >staging.yaml
+      ${commandsOf('A preview for each pull request')}rm staging.yaml`);
+    assert.doesNotMatch(told + (await ana('swarm status || true')), /ambiguous|hostname/);
+    await untilServed(PREVIEW);
+    await visit(PREVIEW, 'draft');
+    assert.equal(await ana(`swarm exec shop_web node -e "${CALLS}"`), 'web real,db real\n');
+
+    assert.match(await ci(`swarm run --entrypoint node pr-7_web --eval "${CALLS}"`), /^web draft,db draft$/m);
+
+    const edge = `{ services: { nginx: { image: notes, pull_policy: never, networks: [proxy], deploy: { replicas: 0 } } }, networks: { proxy: { external: true } } }`;
+    const ambiguous = /n network proxy, the name "web" \(pr-7_web, shop_web\) is ambiguous for edge_nginx/;
+    assert.match(
+      await ana(`mkdir ../edge; cd ../edge; echo '${edge}' >compose.yaml; swarm stack deploy edge`),
+      ambiguous,
+    );
+    assert.match(await ci('swarm status || true'), ambiguous);
+    assert.match(await ci('swarm stack plan'), ambiguous);
+    await ana('swarm network verify; swarm stack rm edge; swarm stack rm --volumes pr-7');
   });
 
   await chapter('a changed variable restarts only its user, and a rollback restores it', async () => {

@@ -23,6 +23,7 @@ services:
   web:
     <<: *app
     env_file: .env
+    networks: [default, proxy]
     environment:
       DATABASE_URL: postgres://shop:\${DB_PASSWORD}@db/shop
       BANNER: \${BANNER:-none}
@@ -39,7 +40,8 @@ services:
     environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: '\${DB_PASSWORD}' }
     volumes: ['db:/var/lib/postgresql/data']
     healthcheck: { test: pg_isready -h 127.0.0.1 -U shop, interval: 3s, start_period: 5m }
-volumes: { db: {} }`;
+volumes: { db: {} }
+networks: { proxy: { external: true } }`;
 
 export interface Page {
   notes: string[];
@@ -69,6 +71,7 @@ export async function teamWithApp(t: TestContext) {
   await cluster.form(2, 1, ['--availability', 'drain']);
   for (const image of images) await loadImage(lab, image, ['h2']);
   await loadImage(lab, images[2], ['h1']);
+  await cluster.swarm('network', 'create', 'proxy');
   const root = dirname(folder(t)('compose.yaml', COMPOSE));
   const transcript: string[] = [];
 
@@ -85,7 +88,7 @@ export async function teamWithApp(t: TestContext) {
     };
   };
   const ana = await member('ana', '--role', 'admin');
-  const ci = await member('ci', '--role', 'deploy', '--stack', 'shop,staging,pr-*');
+  const ci = await member('ci', '--role', 'deploy', '--stack', 'shop,staging,pr-*', '--share', 'network:proxy');
   await ana(`git init -q; git config user.name ana; git config user.email ana@example.com
     mv ../compose.yaml .; echo .env >.gitignore; mkdir schema; echo 'CREATE TABLE notes (text text)' >schema/migrations.sql
     git add .; git commit -qm 'First release'`);
