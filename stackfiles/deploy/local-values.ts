@@ -9,7 +9,6 @@ import { mayBeImportedValue } from '../../model/variables/imported.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { LocalValue } from '../variables/local-values.js';
 import type { Context } from './context.js';
-import type { DeployRequest } from './make-plan.js';
 import { previewSettings, readStoredVariables } from './variables.js';
 
 type StoredByName = ReadonlyMap<string, StoredVariable>;
@@ -17,7 +16,9 @@ type StoredByName = ReadonlyMap<string, StoredVariable>;
 /** Returns warnings. Throws VARIABLE_CONFLICT, unless the swarm has earlier defaults. */
 export async function checkLocalValues(
   context: Context,
-  { stack, localValues = [], settings = [] }: DeployRequest,
+  stack: string,
+  localValues: readonly LocalValue[],
+  settings: readonly { name: string }[],
 ): Promise<string[]> {
   const ignored = localValues.filter(({ name }) => !settings.some((setting) => setting.name === name));
   if (ignored.length === 0) return [];

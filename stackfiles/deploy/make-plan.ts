@@ -71,7 +71,7 @@ export interface Planned {
 
 export async function makePlan(context: Context, request: DeployRequest, report: Report): Promise<Planned> {
   const { stack, prune, credentials, settings = [] } = request;
-  const ofMachine = await checkLocalValues(context, request);
+  const ofMachine = await checkLocalValues(context, stack, request.localValues ?? [], settings);
   const feasible = await withFeasibleBackups(context, request.wanted);
   const completed = await withSwarmDefaults(context, feasible, request.files?.filesets);
   const history = await readHistory(context, stack);

@@ -1,7 +1,6 @@
 /** Finds the values that this machine has for a stack, and that a deploy ignores in favour of the stored ones. */
 import { join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE, variableName } from '../../model/variables/names.js';
-import type { LoadInput } from '../load.js';
 import { variable, type Environment } from '../origin.js';
 import type { Project } from '../project.js';
 import { parseDotenv } from './dotenv.js';
@@ -20,7 +19,13 @@ export type LocalValue = { name: string; readings: string[] } & (
 const LOGIN_VARIABLE =
   /^(USER|USERNAME|LOGNAME|NAME|HOST|HOSTNAME|HOME|PWD|OLDPWD|PATH|SHELL|SHLVL|TERM|LANG|LANGUAGE|LC_\w+|TMPDIR|MAIL|EDITOR|PAGER|DISPLAY|CI)$/;
 
-type Input = Pick<LoadInput, 'env' | 'envFiles' | 'readFile' | 'fileExists'>;
+/** As in `LoadInput`. */
+interface Input {
+  env: Environment;
+  envFiles?: readonly string[];
+  readFile: (path: string) => string;
+  fileExists?: (path: string) => boolean;
+}
 
 /** `readings`: an env file may have been imported with or without --raw, so a line can stand for two values. */
 export function findLocalValues(input: Input, { source }: Project): LocalValue[] {

@@ -4,7 +4,7 @@ import { checkStackName } from '../../../model/stack/name.js';
 import type { DeployedValue } from '../../../proto/gen/swarm/v1/DeployedValue.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { ServiceSpec, StackRevision } from '../../../proto/types.js';
-import { applySettings, parseSettings, storeVariables } from '../../rules/objects/variable-settings.js';
+import { applySettings, parseSettings, storeVariables } from '../../rules/validate/variable-settings.js';
 import { storedVariablesOf, valueIdsOf, type StackVariables } from '../../rules/objects/variables.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 

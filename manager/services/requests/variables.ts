@@ -8,7 +8,7 @@ import { shapeOf } from '../../../model/variables/placeholders.js';
 import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
-import { applySettings, parseSettings, storeVariables } from '../../rules/objects/variable-settings.js';
+import { applySettings, parseSettings, storeVariables } from '../../rules/validate/variable-settings.js';
 import { contentOfValue, storedVariablesOf, type StackVariables } from '../../rules/objects/variables.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { Store } from '../../store/types.js';

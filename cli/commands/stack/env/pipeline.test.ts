@@ -26,7 +26,7 @@ test('a tag from the shell is refused after an import, and --set-env deploys it'
   const { run, world, shell, storedTag, image } = await importedShop(t);
   const ci = shell({ TAG: 'abc123' });
   for (const line of ['deploy shop', 'plan shop'])
-    assert.match(await ci(line, 1), /TAG: "abc123" in the shell, but "latest".*--set-env TAG.*unset TAG/s);
+    assert.match(await ci(line, 1), /--set-env TAG.*unset TAG.*TAG: "abc123" in the shell, but "latest"/s);
   assert.match(await ci('deploy --format json shop', 1), /"code":"VARIABLE_CONFLICT"/);
   assert.match(await shell({ TAG: 'latest', UNUSED: '2' })('plan shop'), QUIET);
   for (const line of ['plan --set-env TAG shop', 'deploy --dry-run --set-env TAG shop'])
@@ -40,7 +40,7 @@ test('a tag from the shell is refused after an import, and --set-env deploys it'
   assert.match(await shell()('plan shop'), QUIET);
 
   await run('swarm update --defaults 0.21');
-  assert.match(await shell({ TAG: 'next' })('deploy shop'), /Warning: .*TAG: "next" in the shell.*--set-env TAG/s);
+  assert.match(await shell({ TAG: 'next' })('deploy shop'), /Warning: .*--set-env TAG.*TAG: "next" in the shell/s);
   assert.equal(image(), 'web:abc123');
 });
 

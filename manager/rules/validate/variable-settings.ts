@@ -9,7 +9,7 @@ import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetSt
 import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSetting.js';
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
-import { checkCount } from '../validate/problem.js';
+import { checkCount } from './problem.js';
 import {
   contentOfValue,
   hasValue,
@@ -19,7 +19,7 @@ import {
   variablesWrite,
   type StackVariables,
   type VariableValue,
-} from './variables.js';
+} from '../objects/variables.js';
 
 /** Letters and digits need no quoting in a URL, in SQL or in a shell. */
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
