@@ -22,3 +22,18 @@ test('registry refusals: the errors of Engine 20.10 and 28, with and without con
   for (const error of ['No such image: a:429: manifest unknown', 'dial tcp 10.0.0.1:4290: connect: permission denied'])
     assert.deepEqual(kindOf(error), [false, false], error);
 });
+
+test('registry refusals: the containerd store passes on the message of a token service without its code', () => {
+  const kindOf = (message: string) => [isRateLimited, wantsLogin].map((is) => is(`error from registry: ${message}`));
+  for (const message of [
+    'denied',
+    'denied\ndenied',
+    'access forbidden',
+    'Your authorization token has expired. Reauthenticate and try again.',
+    'access to the requested resource is not authorized',
+  ])
+    assert.deepEqual(kindOf(message), [false, true], message);
+  assert.deepEqual(kindOf('Rate exceeded'), [true, false]);
+  assert.deepEqual(kindOf('You have reached your unauthenticated pull rate limit.'), [true, false]);
+  assert.equal(wantsLogin('No such image: denied:1: manifest unknown'), false);
+});

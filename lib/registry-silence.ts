@@ -3,6 +3,9 @@ const UNANSWERED =
   /dial tcp|no such host|server misbehaving|i\/o timeout|connection refused|Client\.Timeout|TLS handshake timeout|network is unreachable|\bEOF\b/;
 /** End of an engine's error if a proxy answers in place of a registry that is down, such as ": 502 Bad Gateway". */
 const GATEWAY = /: 50[234] [A-Z][\w -]*$/;
+/** The registry's own error, as the containerd store words it. */
+const UNAVAILABLE = /error from registry: .*unavailable/i;
 
 /** Whether an engine's error says that a registry did not answer, and not that it refused. */
-export const hasNoAnswer = (error: string): boolean => UNANSWERED.test(error) || GATEWAY.test(error);
+export const hasNoAnswer = (error: string): boolean =>
+  [UNANSWERED, GATEWAY, UNAVAILABLE].some((words) => words.test(error));

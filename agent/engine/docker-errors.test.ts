@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { EngineFailure } from '../../engine/client.js';
+import { hasNoAnswer } from '../../lib/registry-silence.js';
 import { engineError, imageMissing } from './docker-errors.js';
 
 test('pulls that fail for the same reason have the same error, whatever port was used', () => {
@@ -37,4 +38,15 @@ test('an engine whose containerd restarts is unreachable, and has not refused th
   assert.equal(codeOf(503, `Unavailable: connection error: desc = "${refused}"`), 'ENGINE_UNREACHABLE');
   assert.equal(codeOf(500, `connection error: desc = "${refused}": unavailable`), 'ENGINE_UNREACHABLE');
   assert.equal(codeOf(500, 'error while mounting volume: the server is unavailable'), 'ENGINE_REFUSED');
+});
+
+test('docker errors: a registry that is unavailable is not taken for the engine, and counts as giving no answer', () => {
+  for (const [status, message] of [
+    [500, 'error from registry: unavailable'],
+    [500, 'error from registry: unavailable\nunavailable'],
+    [503, 'error from registry: The service is temporarily unavailable.'],
+  ] as const) {
+    const error = engineError(new EngineFailure(status, message), { addr: 'a', action: 'pulling image failed' });
+    assert.deepEqual([error.code, hasNoAnswer(error.message)], ['ENGINE_REFUSED', true], message);
+  }
 });

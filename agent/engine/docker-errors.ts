@@ -36,10 +36,11 @@ export function engineError(error: unknown, { addr, action, container, image }: 
 
 /**
  * Whether the engine is starting or stopping, or its containerd is, as during an upgrade. Old engines then answer 500,
- * and the message ends with the kind of error.
+ * and the message ends with the kind of error. The containerd store reports an unavailable registry in the same ways.
  */
 const isAway = ({ statusCode, message }: EngineFailure): boolean =>
-  statusCode === 503 || (statusCode === 500 && /: unavailable$/.test(message));
+  !message.includes('error from registry: ') &&
+  (statusCode === 503 || (statusCode === 500 && /: unavailable$/.test(message)));
 
 /**
  * Creates the error from the engine's message about the registry. Removes the engine's own port, which differs for each

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { buildFor, buildsOf, checkLoaded, exportQuery } from './answers.js';
+import { buildFor, buildsOf, checkLoaded, exportQuery, isIncomplete } from './answers.js';
 
 /** Returns the platform that the host would run, of an image with these. */
 function chosen(host: string, ...platforms: string[]): string | undefined {
@@ -34,6 +34,13 @@ test('engine image: attestations, and builds that the engine has not pulled, do 
     buildsOf({ Manifests }).map(({ platform }) => platform.architecture),
     ['amd64'],
   );
+});
+
+test('engine image: an image whose only whole manifest is an attestation is incomplete', () => {
+  const image = (Available: boolean) => ({
+    Manifests: [{ Available, ImageData: { Platform: { os: 'linux', architecture: 'amd64' } } }, { Available: true }],
+  });
+  assert.deepEqual([image(false), image(true), {}].map(isIncomplete), [true, false, false]);
 });
 
 test('engine image: a native build comes before an emulated one, and a host that does not say may have an emulator', () => {

@@ -67,9 +67,12 @@ export function buildsOf(image: InspectedImage): Build[] {
   return listed.length > 0 ? listed : [{ platform: shown, isDefault: true, isPacked: isIncomplete(image) }];
 }
 
-/** Whether the engine has the image's name, but not all of its layers. Only one with containerd accepts that. */
+/**
+ * Whether the engine has the image's name, but not all of its layers. Only one with containerd accepts that. A manifest
+ * without `ImageData` is an attestation.
+ */
 export const isIncomplete = ({ Manifests }: InspectedImage): boolean =>
-  Manifests?.length ? !Manifests.some(({ Available }) => Available) : false;
+  Manifests?.length ? !Manifests.some(({ Available, ImageData }) => Available && ImageData) : false;
 
 /** The answer may come from a worker, which can send anything. */
 function platformOf({ os, architecture, variant }: Partial<Record<keyof ImagePlatform, unknown>>): ImagePlatform {
