@@ -12,7 +12,7 @@ export type AnyContainer =
   | { name: string; labels: Readonly<Record<string, string>> }
   | { Names: readonly string[] | null; Labels: Readonly<Record<string, string>> | null };
 
-/** Shows the engine's options for logs. */
+/** Shows the engine's options for logs and ulimits. */
 export const LOG_PROBE = 'swarm-log-probe';
 
 const HELPERS = {

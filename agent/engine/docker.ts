@@ -36,7 +36,8 @@ import {
   type VersionAnswer,
 } from './docker-inspect.js';
 import type { EngineInfoCache } from './info-cache.js';
-import { LogLimit } from './log-limit.js';
+import { DefaultLimits } from './default-limits.js';
+import { OpenFilesCeiling } from './open-files.js';
 import { jsonLines } from '../../engine/streams/lines.js';
 import { limits } from '../../lib/limits.js';
 import type {
@@ -84,7 +85,7 @@ export class DockerEngine implements Engine {
    */
   readonly #reconnecting: EngineClient;
   readonly #version: VersionChoice;
-  readonly #logLimit: LogLimit;
+  readonly #defaultLimits: DefaultLimits;
   readonly #pullSilence: Millis;
   readonly #clock: Clock;
   readonly #infoCache: EngineInfoCache | undefined;
@@ -111,7 +112,8 @@ export class DockerEngine implements Engine {
     this.#looking = new EngineClient(options.addr, { guard, version, timeout: look });
     this.#acting = new EngineClient(options.addr, { guard, version, timeout: act });
     this.#reconnecting = new EngineClient(options.addr, { guard, version, timeout: look, keepAlive: false });
-    this.#logLimit = new LogLimit(this.#acting);
+    const ceiling = options.addr.startsWith('unix:') ? new OpenFilesCeiling() : undefined;
+    this.#defaultLimits = new DefaultLimits(this.#acting, ceiling);
     this.#pullSilence = pull;
   }
 
@@ -192,7 +194,7 @@ export class DockerEngine implements Engine {
 
   async createContainer(config: ContainerConfig): Promise<Created> {
     const context = { action: 'creating container failed', image: config.Image };
-    const { name, ...body } = await this.#call(context, () => this.#logLimit.apply(config));
+    const { name, ...body } = await this.#call(context, () => this.#defaultLimits.apply(config));
     const create = () =>
       this.#acting.post<{ Id: string; Warnings?: string[] | null }>('/containers/create', { query: { name }, body });
     const { Id, Warnings } = await this.#call(context, create);
@@ -462,7 +464,7 @@ export class DockerEngine implements Engine {
     const known = engineError(error, { addr: this.addr, ...context });
     if (known.code !== 'ENGINE_UNREACHABLE') return known;
     this.#version.forget();
-    this.#logLimit.forget();
+    this.#defaultLimits.forget();
     return known;
   }
   /** If the engine refuses a request about a registry's image, the cause is the image. */

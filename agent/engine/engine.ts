@@ -247,7 +247,7 @@ export interface Engine {
    * reason, such as a broken disk.
    */
   removeImage(image: string): Promise<boolean>;
-  /** Pulls nothing, but throws IMAGE_NOT_FOUND if the image is not on this node. Limits its log (log-limit.ts). */
+  /** Pulls nothing, but throws IMAGE_NOT_FOUND if the image is not on this node. See default-limits.ts. */
   createContainer(config: ContainerConfig): Promise<Created>;
   /** Unpacks a tar archive at the root of the container's file system. */
   unpackInto(id: string, archive: Buffer): Promise<void>;

@@ -167,9 +167,9 @@ export async function startDaemon(host: RunningHost, name: string, argv: readonl
   await must(inHost(host, ['bash', join(SCRIPTS, 'background.sh'), name, ...argv]));
 }
 
-export async function startEngine(host: RunningHost): Promise<void> {
+export async function startEngine(host: RunningHost, launcher: readonly string[] = []): Promise<void> {
   const flags = ['--config-file', '/run/lab/engine.json', '-H', 'unix:///run/docker.sock'];
-  await startDaemon(host, 'engine', ['dockerd', ...flags]);
+  await startDaemon(host, 'engine', [...launcher, 'dockerd', ...flags]);
   try {
     await until('the engine answers', () => answers(engineSocket(host.init)), { everyMs: 50 });
   } catch (error) {

@@ -243,8 +243,8 @@ export class Lab {
     });
   }
 
-  async startEngine(host: string): Promise<void> {
-    await hosts.startEngine(this.#on(host));
+  async startEngine(host: string, launcher?: readonly string[]): Promise<void> {
+    await hosts.startEngine(this.#on(host), launcher);
   }
 
   /**

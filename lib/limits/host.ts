@@ -42,6 +42,12 @@ export const host = {
    */
   container_log_file_mb: 20,
   container_log_files: 5,
+  /**
+   * The soft and hard limit of open files, unless a service or the engine sets one. Engines pass on that of containerd:
+   * 1,024, this number, or a billion. With less, a service that has this number might break. With a billion, programs
+   * that close or allocate for every possible descriptor hang, or run out of memory.
+   */
+  container_open_files: 1_048_576,
   /** `node clear-logs` leaves the newest file of a running task's log up to this size: a bit more than one of ours. */
   log_part_kept_bytes: 25e6,
   /** Lines of the daemon's own log that wait while the disk is full. Later lines are dropped. */

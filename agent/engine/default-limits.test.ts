@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { EngineFailure, type CallOptions } from '../../engine/client.js';
 import type { LogConfig } from '../../engine/log-files.js';
-import { limitedLog, LogLimit } from './log-limit.js';
+import { DefaultLimits, limitedLog } from './default-limits.js';
 
 const json = (Config: Record<string, string> = {}): LogConfig => ({ Type: 'json-file', Config });
 const LIMIT = { 'max-size': '20m', 'max-file': '5' };
@@ -30,7 +30,7 @@ test('log limit: the size and the driver of a service or an engine are not overr
 
 test('log limit: the engine is asked once for each of its starts, and a missing image fails only its own task', async () => {
   const state = { LogConfig: json(), probes: 0, isThere: true };
-  const limit = new LogLimit({
+  const limit = new DefaultLimits({
     post: <Answer>(_: string, { body }: CallOptions = {}) => {
       if (JSON.stringify(body).includes('missing')) return Promise.reject(new EngineFailure(404, 'No such image'));
       if (state.isThere) return Promise.reject(new EngineFailure(409, 'the name is in use'));
@@ -50,4 +50,16 @@ test('log limit: the engine is asked once for each of its starts, and a missing 
   state.LogConfig = json({ 'max-size': '1g' });
   limit.forget();
   assert.deepEqual(await logOf('web'), { Type: '', Config: {} });
+});
+
+test('open files: a container gets a million, or as many as its engine can grant', async () => {
+  const applyBelow = async (ceiling: number | undefined): Promise<unknown> => {
+    const answer = <Answer>() => Promise.resolve({ HostConfig: { Ulimits: null } } as Answer);
+    const engine = { post: answer, get: answer, delete: answer };
+    const defaults = new DefaultLimits(engine, { read: () => ceiling, forget: () => undefined });
+    return (await defaults.apply({ name: 'a', Image: 'web', Labels: {} })).HostConfig?.Ulimits;
+  };
+  assert.deepEqual(await applyBelow(1_073_741_816), [{ Name: 'nofile', Soft: 1_048_576, Hard: 1_048_576 }]);
+  assert.deepEqual(await applyBelow(524_288), [{ Name: 'nofile', Soft: 524_288, Hard: 524_288 }]);
+  assert.equal(await applyBelow(undefined), undefined);
 });

@@ -1,16 +1,18 @@
 /**
- * Gives the log of each new container a size limit, unless its service or the engine has one.
+ * Gives each new container limits for the size of its log and for its open files, unless its service or the engine has
+ * them.
  *
- * An engine does not report the `log-opts` of its configuration, and options in a request would override them. But it
- * writes them into each container. So a container that never starts shows them.
+ * An engine does not report the `log-opts` and `default-ulimits` of its configuration, and options in a request would
+ * override them. But it shows them in each container. So a container that never starts reveals them.
  */
-import type { ContainerInspectInfo } from 'dockerode';
+import type { ContainerInspectInfo, HostConfig } from 'dockerode';
 import type { EngineClient } from '../../engine/client.js';
 import { isUnlimited, JSON_FILE, type LogConfig } from '../../engine/log-files.js';
 import { LOG_PROBE } from '../../engine/own-containers.js';
 import { limits } from '../../lib/limits.js';
 import { isNotFound } from './docker-errors.js';
 import type { ContainerConfig } from './engine.js';
+import type { OpenFilesCeiling } from './open-files.js';
 
 /** Returns what to ask for. An engine adds its own options only to containers that have its own driver. */
 export function limitedLog(asked: LogConfig, ofEngine: LogConfig): LogConfig {
@@ -21,28 +23,50 @@ export function limitedLog(asked: LogConfig, ofEngine: LogConfig): LogConfig {
   return { Type, Config: { ...asked.Config, 'max-size': `${limits.container_log_file_mb}m`, 'max-file': files } };
 }
 
-export class LogLimit {
-  readonly #engine: Pick<EngineClient, 'get' | 'post' | 'delete'>;
-  #ofEngine: Promise<LogConfig> | undefined;
+const limitsOpenFiles = ({ Ulimits }: HostConfig): boolean => Ulimits?.some(({ Name }) => Name === 'nofile') ?? false;
 
-  constructor(engine: Pick<EngineClient, 'get' | 'post' | 'delete'>) {
+export class DefaultLimits {
+  readonly #engine: Pick<EngineClient, 'get' | 'post' | 'delete'>;
+  readonly #ceiling: Pick<OpenFilesCeiling, 'read' | 'forget'> | undefined;
+  #ofEngine: Promise<HostConfig> | undefined;
+
+  /** `ceiling`: undefined for an engine on another host. */
+  constructor(
+    engine: Pick<EngineClient, 'get' | 'post' | 'delete'>,
+    ceiling?: Pick<OpenFilesCeiling, 'read' | 'forget'>,
+  ) {
     this.#engine = engine;
+    this.#ceiling = ceiling;
   }
 
   /** Fails as the creation of the container would, such as for a missing image. */
   async apply(config: ContainerConfig): Promise<ContainerConfig> {
-    const asked: LogConfig = config.HostConfig?.LogConfig ?? { Type: '' };
-    if (!isUnlimited({ ...asked, Type: asked.Type || JSON_FILE })) return config;
-    const { Type, Config } = limitedLog(asked, await this.#defaults(config.Image));
-    return { ...config, HostConfig: { ...config.HostConfig, LogConfig: { Type, Config: Config ?? {} } } };
+    return this.#limitOpenFiles(await this.#limitLog(config));
   }
 
   /** Call it when the engine may have restarted. Only then do its options change. */
   forget(): void {
     this.#ofEngine = undefined;
+    this.#ceiling?.forget();
   }
 
-  async #defaults(image: string): Promise<LogConfig> {
+  async #limitLog(config: ContainerConfig): Promise<ContainerConfig> {
+    const asked: LogConfig = config.HostConfig?.LogConfig ?? { Type: '' };
+    if (!isUnlimited({ ...asked, Type: asked.Type || JSON_FILE })) return config;
+    const { Type, Config } = limitedLog(asked, (await this.#defaults(config.Image)).LogConfig ?? { Type: '' });
+    return { ...config, HostConfig: { ...config.HostConfig, LogConfig: { Type, Config: Config ?? {} } } };
+  }
+
+  async #limitOpenFiles(config: ContainerConfig): Promise<ContainerConfig> {
+    const asked = config.HostConfig ?? {};
+    const ceiling = limitsOpenFiles(asked) ? undefined : this.#ceiling?.read();
+    if (ceiling === undefined || limitsOpenFiles(await this.#defaults(config.Image))) return config;
+    const count = Math.min(limits.container_open_files, ceiling);
+    const Ulimits = [...(asked.Ulimits ?? []), { Name: 'nofile', Soft: count, Hard: count }];
+    return { ...config, HostConfig: { ...asked, Ulimits } };
+  }
+
+  async #defaults(image: string): Promise<HostConfig> {
     while (this.#ofEngine) {
       // The failure of another caller may be due to its image.
       const [probe] = await Promise.allSettled([this.#ofEngine]);
@@ -55,13 +79,13 @@ export class LogLimit {
     return this.#ofEngine;
   }
 
-  async #probe(Image: string): Promise<LogConfig> {
+  async #probe(Image: string): Promise<HostConfig> {
     await this.#removeProbe(); // of a daemon that has crashed
     const body = { Image, Cmd: ['none'], HostConfig: { NetworkMode: 'none' } };
     await this.#engine.post('/containers/create', { query: { name: LOG_PROBE }, body });
     const { HostConfig } = await this.#engine.get<ContainerInspectInfo>(`/containers/${LOG_PROBE}/json`);
     await this.#removeProbe();
-    return HostConfig.LogConfig ?? { Type: '' };
+    return HostConfig;
   }
 
   async #removeProbe(): Promise<void> {
