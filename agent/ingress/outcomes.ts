@@ -5,7 +5,7 @@
  * on both. The tables are never cleared, so no request falls between a reading and a clearing.
  */
 import type { DisruptionCounts } from '../../model/route/calls.js';
-import { section } from './syntax.js';
+import { commonSection } from './syntax.js';
 
 /** Both are by the names of backends. */
 const [TOTALS, UNANSWERED] = ['outcomes', 'unanswered'];
@@ -15,8 +15,8 @@ const [SERVED_AFTER_HOLD, VISITOR_ERRORS, TASK_ERRORS] = [0, 1, 2];
 const ANSWERED = '/answered';
 
 export const OUTCOME_TABLES = [
-  section(`backend ${TOTALS}`, ['stick-table type string len 160 size 100k store gpc(3)']),
-  section(`backend ${UNANSWERED}`, ['stick-table type string len 176 size 10k expire 1s store conn_cur']),
+  commonSection(`backend ${TOTALS}`, ['stick-table type string len 160 size 100k store gpc(3)']),
+  commonSection(`backend ${UNANSWERED}`, ['stick-table type string len 176 size 10k expire 1s store conn_cur']),
 ];
 export const SHOW_OUTCOMES = [TOTALS, UNANSWERED].map((table) => `show table ${table}`);
 

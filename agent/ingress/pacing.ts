@@ -7,13 +7,13 @@
  */
 import type { Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
-import { section } from './syntax.js';
+import { commonSection } from './syntax.js';
 
 const TABLE = 'pacing';
 /** Its counters. */
 const [DRAWN, ANSWERED] = [0, 1];
 
-export const PACING_TABLE = section(`backend ${TABLE}`, [
+export const PACING_TABLE = commonSection(`backend ${TABLE}`, [
   `stick-table type string len 192 size 10k expire ${2 * limits.route_release_ms}ms store gpc(2)`,
 ]);
 

@@ -15,7 +15,7 @@ import {
   type Scheme,
   type Settings,
 } from './setup.js';
-import { section, sectionsSince, sinceVersion, text } from './syntax.js';
+import { commonSection, section, sectionsSince, sinceVersion, text } from './syntax.js';
 import { AROUND_WAITING, relayWhileHeld, WAITING_SECTIONS } from './waiting-room.js';
 
 /** The user `haproxy` of the official image. It needs no entry in /etc/passwd. */
@@ -32,16 +32,16 @@ export function settingsFile(settings: Settings): SettingsFile {
     ...(settings.logsRequests ? [section('ring requests', RING)] : []),
     section('defaults common', DEFAULTS),
     ...SCHEMES.flatMap((scheme) => [
-      section(`frontend ${scheme}`, frontend(scheme, settings)),
-      section(`backend to_newest_${scheme}`, toNewest(scheme)),
-      section(`frontend from_old_${scheme}`, fromOld(scheme, settings)),
+      commonSection(`frontend ${scheme}`, frontend(scheme, settings)),
+      commonSection(`backend to_newest_${scheme}`, toNewest(scheme)),
+      commonSection(`frontend from_old_${scheme}`, fromOld(scheme, settings)),
     ]),
-    ...ANSWERS.map((kind) => section(`backend ${kind}`, ANSWER_RULES[kind])),
+    ...ANSWERS.map((kind) => commonSection(`backend ${kind}`, ANSWER_RULES[kind])),
     sectionsSince('3.0', [
-      section(`backend ${STREAMS}`, ['stick-table type string len 256 size 100k expire 1s store conn_cur']),
+      commonSection(`backend ${STREAMS}`, ['stick-table type string len 256 size 100k expire 1s store conn_cur']),
     ]),
     WAITING_SECTIONS,
-    section('defaults services from common', forServices(settings)),
+    commonSection('defaults services', forServices(settings)),
   ].join('');
   const digest = createHash('sha256').update(GLOBAL.join()).update(rest).digest('hex').slice(0, 16);
   return { text: section('global', [`description ${digest}`, ...GLOBAL]) + rest, digest };

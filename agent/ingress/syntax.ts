@@ -3,6 +3,12 @@
 export const section = (head: string, lines: readonly string[]): string =>
   `${head}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 
+/**
+ * A section of the settings file that inherits `defaults common`. HAProxy warns if some sections name their defaults
+ * while others only follow them.
+ */
+export const commonSection = (head: string, lines: readonly string[]): string => section(`${head} from common`, lines);
+
 /** Older versions skip these lines. */
 export const sinceVersion = (version: string, lines: readonly string[]): string[] => [
   `.if version_atleast(${version})`,

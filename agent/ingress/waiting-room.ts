@@ -11,7 +11,7 @@ import { countOutcomes, OUTCOME_TABLES, TRACK_UNANSWERED } from './outcomes.js';
 import { pacingRules, PACING_TABLE } from './pacing.js';
 import { HOLDS_FILE, inside, relayFile, WAITING_SOCKET } from './paths.js';
 import { HANDED_OVER, SCHEMES, UNAVAILABLE, type FixedResponse, type Scheme } from './setup.js';
-import { section, sectionsSince, sinceVersion, text } from './syntax.js';
+import { commonSection, sectionsSince, sinceVersion, text } from './syntax.js';
 
 /** The name of that server. */
 export const WAITING_ROOM = 'waiting_room';
@@ -138,9 +138,9 @@ export const relayWhileHeld = (scheme: Scheme, backend: string): string[] =>
   ]);
 
 export const WAITING_SECTIONS = sectionsSince(VERSION, [
-  section(`frontend ${FRONTEND_NAME}`, FRONTEND),
-  section('backend to_newest_room', TO_NEWEST),
-  ...SCHEMES.map((scheme) => section(`backend abort_on_close_${scheme}`, abortOnClose(scheme))),
+  commonSection(`frontend ${FRONTEND_NAME}`, FRONTEND),
+  commonSection('backend to_newest_room', TO_NEWEST),
+  ...SCHEMES.map((scheme) => commonSection(`backend abort_on_close_${scheme}`, abortOnClose(scheme))),
   PACING_TABLE,
   ...OUTCOME_TABLES,
 ]);

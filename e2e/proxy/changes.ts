@@ -60,6 +60,11 @@ export async function changeTests(t: TestContext, it: ProxyStage): Promise<void>
     agent.destroy();
   });
 
+  await t.test('HAProxy has found no fault with its configuration, at its start or at a reload', async () => {
+    const [container] = await it.containers();
+    assert.doesNotMatch(await it.shell(`docker logs ${container} 2>&1`), /\[(WARNING|ALERT)\].*(config|parsing)/);
+  });
+
   await t.test('no command for a worker that has ended waits for its time limit', async () => {
     assert.doesNotMatch((await it.askMaster('@!99999 show info', 100)).join(), /no answer for/);
   });
