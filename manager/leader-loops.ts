@@ -37,11 +37,13 @@ import { ImageDistributor } from './services/images/distributor.js';
 import { imageEngines } from './services/images/engines.js';
 import type { Images } from './services/images/images.js';
 import { RevisionCopier } from './services/images/revision-copier.js';
-import { pullEngines } from './services/pulls/engines.js';
+import type { PullEngines } from './services/pulls/engines.js';
+import { ProxyImageRelay } from './services/pulls/proxy-relay.js';
 import { PullRecorder } from './services/pulls/recorder.js';
 import { PullRelay } from './services/pulls/relay.js';
-import { ImageSources } from './services/pulls/sources.js';
+import type { ImageSources } from './services/pulls/sources.js';
 import { SpareImages } from './services/pulls/spares.js';
+import { SystemImageKeeper } from './services/pulls/system-images.js';
 import type { LeaderLoop } from './store/types.js';
 import { volumeLoops } from './volume-loops.js';
 
@@ -53,6 +55,7 @@ interface Parts {
   term: LeaderTerm;
   callNode: CallNode;
   images: Images;
+  pulls: { engines: PullEngines; sources: ImageSources };
   filesets: Filesets;
   contact: Contact;
   seen: Sightings;
@@ -62,18 +65,13 @@ interface Parts {
 /** All loops of the leader, in the order in which they start. */
 export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[] {
   const { transport, registry, advertiseAddr, clock, log } = options;
-  const { foundation, agents, asLeader, term, callNode, images, filesets, contact, seen, backup } = parts;
+  const { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup } = parts;
   const { raft, store, addressOf } = foundation;
   const { dispatcher, recentUse, dial, lines } = agents;
   const { nodeId } = transport.identity.current;
   const cpuUse = new CpuUse({ recent: recentUse, view: store.view, dial, clock, log });
   const engines = imageEngines(images.cache, (load) => agents.visits.noteLoad(load));
-  const pulls = {
-    ...asLeader,
-    callNode,
-    engines: pullEngines(images.cache.supply, (load) => agents.visits.noteLoad(load)),
-  };
-  const sources = new ImageSources(pulls);
+  const { sources } = pulls;
   const pullOrCopy = sources.pullOrCopy.bind(sources);
   return [
     recentUse,
@@ -89,8 +87,10 @@ export function leaderLoops(options: ManagerOptions, parts: Parts): LeaderLoop[]
     new RevisionCopier({ ...asLeader, engines, measured: recentUse }),
     new ImageCleaner({ ...asLeader, callNode }),
     new PullRecorder({ ...asLeader, registry: images.registry }),
-    new SpareImages({ ...pulls, sources }),
+    new SpareImages({ ...asLeader, ...pulls, callNode }),
     new PullRelay({ ...asLeader, sources }),
+    new SystemImageKeeper({ ...asLeader, ...pulls, registry: images.registry }),
+    new ProxyImageRelay({ ...asLeader, sources }),
     new HostPathSurveyor({ ...asLeader, callNode }),
     ...volumeLoops({ ...asLeader, callNode, pullOrCopy, dial, lines, measured: recentUse, own: { nodeId, backup } }),
     new BackupSetLoop({ ...asLeader, callNode, cache: images.cache, filesets, nodeId }),

@@ -60,6 +60,9 @@ import type { ManagerOptions, Standing } from './options.js';
 import { checkReadable } from './rules/objects/levels.js';
 import { Images } from './services/images/images.js';
 import { LayerUploads } from './services/images/uploads.js';
+import { pullEngines } from './services/pulls/engines.js';
+import { supplyResticImage } from './services/pulls/restic-image.js';
+import { ImageSources } from './services/pulls/sources.js';
 import { patientProposer } from './store/proposer.js';
 
 /** Time that running calls get to finish when the manager stops. */
@@ -135,14 +138,18 @@ export class Manager {
     const agents = serveAgents(options, foundation, asLeader);
     const { dispatcher, recentUse, questions, dial, lines, visits } = agents;
     const pacer = new Pacer(clock);
-    const callNode = guardingPasswords(store, options.callNode ?? nodeCalls({ dial, view, clock, pacer }));
+    const calls = options.callNode ?? nodeCalls({ dial, view, clock, pacer });
     const contact = new Contact({ openDb: (onLost) => disk.history('contact', onLost), group: raft, clock, onFatal });
     const seen = new Sightings();
     const backup = (): Promise<Pieces> => this.backup();
     const { nodeId } = identity.current;
-    const images = new Images({ disk, registry, store, dial, callNode, pacer, nodeId, clock, random, log, onFatal });
+    const reach = { dial, callNode: calls, pacer };
+    const images = new Images({ ...reach, disk, registry, store, nodeId, clock, random, log, onFatal });
+    const engines = pullEngines(images.cache.supply, (load) => visits.noteLoad(load));
+    const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: calls }) };
+    const callNode = guardingPasswords(store, supplyResticImage(view, pulls.sources, calls));
     const filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
-    const parts = { foundation, agents, asLeader, term, callNode, images, filesets, contact, seen, backup };
+    const parts = { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup };
     const loops = leaderLoops(options, parts);
     this.#images = images;
     this.#filesets = filesets;

@@ -139,6 +139,7 @@ const NEVER_SHOWN = new Set([
   'host_reachable',
   'presence',
   'lost_images',
+  'system_images',
   'unsurveyed_nodes',
   'last_outage',
   'log_purges',

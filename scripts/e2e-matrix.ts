@@ -30,6 +30,8 @@ const MATRIX: { software: Software; scenarios: readonly string[] }[] = [
       'images.e2e',
       'layer-protocol',
       'uploads.e2e',
+      'open-files',
+      'system-images',
     ],
   },
   {

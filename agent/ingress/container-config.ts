@@ -1,16 +1,16 @@
 /** The request that creates a container of the proxy. Of the image, it needs only a program `haproxy` in PATH. Pure. */
 import type { ContainerConfig } from '../engine/engine.js';
-import { containerName, IMAGE_LABEL, OWNER_LABEL, type ProxyHost } from './host.js';
+import { containerName, IMAGE_LABEL, OWNER_LABEL, PIN_LABEL, type ProxyContainer, type ProxyHost } from './host.js';
 import { BACKENDS_FILE, inside, masterFile, MOUNTED_AT, SETTINGS_FILE, sharedFolder, WORKER_SOCKET } from './paths.js';
 
 export function proxyConfig(
   { nodeId, proxyDir }: Pick<ProxyHost, 'nodeId' | 'proxyDir'>,
-  { number, image }: { number: number; image: string },
+  { number, image, pin }: Omit<ProxyContainer, 'id'>,
 ): ContainerConfig {
   return {
     name: containerName(nodeId, number),
     Image: image,
-    Labels: { [OWNER_LABEL]: nodeId, [IMAGE_LABEL]: image },
+    Labels: { [OWNER_LABEL]: nodeId, [IMAGE_LABEL]: image, [PIN_LABEL]: pin },
     Entrypoint: ['haproxy'],
     Cmd: [
       ...['-W', '-db', '-f', inside(SETTINGS_FILE), '-f', inside(BACKENDS_FILE)],

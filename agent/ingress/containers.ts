@@ -5,14 +5,15 @@
  * wanted, or it hangs.
  */
 import { sleep, type Millis } from '../../lib/clock.js';
-import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
+import { messageOf, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { resolvesWithin, unlessAborted } from '../../lib/within.js';
 import { Images } from '../task/images.js';
 import { readFailure } from './answers.js';
 import { proxyConfig } from './container-config.js';
+import { createProxyContainer } from './create-container.js';
 import type { ProxyFolder } from './folder.js';
-import { proxyContainers, type ProxyContainer, type ProxyHost } from './host.js';
+import { proxyContainers, type ProxyContainer, type ProxyHost, type ProxyImage } from './host.js';
 import { assertPortsFree } from './obstacles.js';
 
 const STARTED_POLL: Millis = 50;
@@ -52,28 +53,31 @@ export class Containers {
   }
 
   /** `pulling`: ends the wait for an image. `stop`: ends all waits. */
-  async serve(image: string, signals: { pulling: AbortSignal; stop: AbortSignal }): Promise<void> {
+  async serve(wanted: ProxyImage, signals: { pulling: AbortSignal; stop: AbortSignal }): Promise<void> {
     const all = await proxyContainers(this.#host);
     let serving = await this.#keepOne(all, signals.stop);
     this.#image = serving?.image ?? '';
-    if (serving?.image === image) return;
+    if (serving?.image === wanted.image) return;
     if (!serving) await assertPortsFree(this.#host.commands);
     await this.#processes.prepare();
     let number = all[0]?.number ?? 0;
-    const launch = async (chosen: string): Promise<ProxyContainer> => {
-      const container = await this.#create({ number: ++number, image: chosen }, signals.pulling);
+    const launch = async ({ image, pin }: ProxyImage): Promise<ProxyContainer> => {
+      const container = await this.#create({ number: ++number, image, pin }, signals.pulling);
       await this.#start(container, signals.stop);
-      this.#image = chosen;
+      this.#image = image;
       return container;
     };
     // After a reboot, the image that served before comes first. The wanted one may never arrive.
-    const former = all.at(-1)?.image ?? image;
-    if (!serving && former !== image)
+    const former = all.at(-1) ?? wanted;
+    if (!serving && former.image !== wanted.image)
       serving = await launch(former).catch((error: unknown) => {
-        this.#host.log.warn({ image: former, err: messageOf(error) }, 'cannot start the proxy with its former image');
+        this.#host.log.warn(
+          { image: former.image, err: messageOf(error) },
+          'cannot start the proxy with its former image',
+        );
         return undefined;
       });
-    await launch(image);
+    await launch(wanted);
     if (serving) await this.#retire(serving, limits.proxy_old_worker_ms);
   }
 
@@ -106,11 +110,7 @@ export class Containers {
     const { engine } = this.#host;
     const config = proxyConfig(this.#host, wanted);
     await this.#folder.removeSocket(wanted.number); // of a container that somebody else has removed
-    const { id } = await engine.createContainer(config).catch(async (error: unknown) => {
-      if (!hasCode(error, 'IMAGE_NOT_FOUND')) throw error;
-      await unlessAborted(this.#images.pull(wanted.image, ''), pulling);
-      return engine.createContainer(config);
-    });
+    const { id } = await createProxyContainer({ engine, images: this.#images, signal: pulling }, config, wanted.pin);
     return { ...wanted, id };
   }
 

@@ -135,7 +135,10 @@ export class Haproxy implements LoadedProxy {
     this.#watchdog.watch();
     try {
       if (!proxy) return await this.#removeAll();
-      await this.#containers.serve(proxy.image, { pulling, stop: this.#stop.signal });
+      await this.#containers.serve(
+        { image: proxy.image, pin: proxy.pinned_image },
+        { pulling, stop: this.#stop.signal },
+      );
       this.#watchdog.watch();
       this.#failure = '';
       this.#backoff.reset();

@@ -24,12 +24,19 @@ export interface ProxyHost {
 /** Its value is the node's id. */
 export const OWNER_LABEL = 'swarm-ts.proxy.node';
 export const IMAGE_LABEL = 'swarm-ts.proxy.image';
+export const PIN_LABEL = 'swarm-ts.proxy.pin';
 
-export interface ProxyContainer {
+export interface ProxyImage {
+  /** As the settings name it. Only another name replaces a container. */
+  image: string;
+  /** See `ProxyRecord.pinned_image`. */
+  pin: string;
+}
+
+export interface ProxyContainer extends ProxyImage {
   id: string;
   /** Each container gets a higher one than those that exist. */
   number: number;
-  image: string;
 }
 
 export const containerName = (nodeId: string, number: number): string => `swarm-proxy.${number}.${nodeId}`;
@@ -43,7 +50,8 @@ export async function proxyContainers({
     .filter((container) => ownKindOf(container) === 'proxy')
     .flatMap(({ id, name, labels }) => {
       const number = Number(name.split('.')[1]);
-      return name === containerName(nodeId, number) ? [{ id, number, image: labels[IMAGE_LABEL] ?? '' }] : [];
+      const [image, pin] = [labels[IMAGE_LABEL] ?? '', labels[PIN_LABEL] ?? ''];
+      return name === containerName(nodeId, number) ? [{ id, number, image, pin }] : [];
     })
     .sort((a, b) => b.number - a.number);
 }

@@ -213,6 +213,7 @@ export const FEATURES: readonly Feature[] = [
     indicators: ['Volume.creator', 'Confinement.stacks', 'Confinement.inherited_volumes', 'Confinement.routes'],
   },
   SET_ENV,
+  { name: 'the pins of system images', level: 21, indicators: ['Cluster.system_images'] },
 ];
 
 /** From this level on, the store knows where the data of volumes is. */
@@ -305,5 +306,7 @@ export const REPLACEMENTS_LEVEL = 20;
 export const HOST_REACHABLE_LEVEL = 19;
 /** From this level on, a specification says whether its user has written an update order. */
 export const UNSET_ORDER_LEVEL = 20;
+/** From this level on, the images of HAProxy and restic are pinned, and a proxy can start from a copy. */
+export const SYSTEM_IMAGES_LEVEL = 21;
 /** From this level on, a task says for which member of a clustered store its stop waits. */
 export const QUORUM_LEVEL = 20;

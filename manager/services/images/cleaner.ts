@@ -39,6 +39,7 @@ export function neededBuilds(view: StoreView): string[] {
   for (const { spec, status } of view.tasks.values()) if (!isTerminal(status.state)) images.add(imageOf(spec));
   for (const { pulled_images } of view.services.values())
     for (const { name } of pulled_images) images.add(copyName(name));
+  for (const { pin } of view.cluster()?.system_images ?? []) images.add(copyName(pin));
   return [...images].filter((image) => builtStackOf(image) !== undefined);
 }
 

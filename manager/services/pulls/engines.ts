@@ -16,6 +16,8 @@ import { stackOf, type LayerSupply, type StoredImage } from '../images/supply.js
 /** What a node says of an image that it has pulled, or has a copy of. */
 export interface ImageOnNode {
   nodeId: string;
+  /** Its own, or that of the copy. */
+  name: string;
   imageId: string;
   /** False: the engine keeps images in containerd, where the id is the digest of a manifest. */
   isIdOfConfig: boolean;
@@ -67,10 +69,12 @@ export function pullEngines(supply: LayerSupply, onCopied: TaskContainers['noteL
   return {
     find: (nodeId, image, signal) =>
       supply.on(nodeId, signal, async (node) => {
-        const found = (await node.inspect(image)) ?? (await node.inspect(copyName(image)));
+        const own = await node.inspect(image);
+        const found = own ?? (digestOf(image) === '' ? undefined : await node.inspect(copyName(image)));
         if (!found?.Id || isIncomplete(found)) return undefined;
         return {
           nodeId,
+          name: own ? image : copyName(image),
           imageId: found.Id,
           isIdOfConfig: found.Id !== digestOf(image) && !found.Manifests?.length,
           builds: buildsOf(found),

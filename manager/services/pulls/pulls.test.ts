@@ -62,7 +62,7 @@ async function setUp(t: TestContext, full: string[] = []) {
     find: (nodeId, image) => {
       const imageId = image === IMAGE && held.get(nodeId);
       return Promise.resolve(
-        imageId ? { nodeId, imageId, isIdOfConfig: true, builds, layers: [], bytes: 1 } : undefined,
+        imageId ? { nodeId, name: image, imageId, isIdOfConfig: true, builds, layers: [], bytes: 1 } : undefined,
       );
     },
     configsOf: ({ imageId }) => Promise.resolve([imageId]),

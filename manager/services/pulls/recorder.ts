@@ -6,6 +6,7 @@
  * - Writes: `Service.pulled_images`.
  */
 import { delayAfter } from '../../../lib/backoff.js';
+import type { Millis } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { isRateLimited, wantsLogin } from '../../../lib/registry-refusal.js';
 import { unlessAborted } from '../../../lib/within.js';
@@ -67,14 +68,19 @@ export class PullRecorder extends KeyedLoop<LoopOptions & { registry: Registry }
     await store.update((view) => recording(view, id, { name: canonicalName(image), platforms, configs: [] }));
   }
 
-  /** A refusal lasts, and registries lock accounts after many wrong logins. A new login is tried at once. */
+  /** A new login is tried at once. */
   #retry(id: string, reason: string): void {
     const failures = (this.#failures.get(id) ?? 0) + 1;
     this.#failures.set(id, failures);
-    const isRefusal = wantsLogin(reason) || isRateLimited(reason);
-    const first = isRefusal ? limits.registry_pause_ms_first : limits.image_retry_ms_first;
-    this.enqueueAfter(id, delayAfter(failures, first, limits.registry_pause_ms_max));
+    this.enqueueAfter(id, delayAfterLookup(failures, reason));
   }
+}
+
+/** A refusal lasts, and registries lock accounts after many wrong logins. */
+export function delayAfterLookup(failures: number, reason: string): Millis {
+  const isRefusal = wantsLogin(reason) || isRateLimited(reason);
+  const first = isRefusal ? limits.registry_pause_ms_first : limits.image_retry_ms_first;
+  return delayAfter(failures, first, limits.registry_pause_ms_max);
 }
 
 /** Returns the record of a service of the same stack or with the same login, such as the primary of a standby. */

@@ -1,4 +1,4 @@
-/** Brings the image of a service to a node, from its registry or from another node. */
+/** Brings an image to a node, from its registry or from another node. */
 import { buildFor, hostOf } from '../../../engine/images/answers.js';
 import type { Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
@@ -7,11 +7,11 @@ import { inTime } from '../../../lib/within.js';
 import { PULLS_LEVEL } from '../../../model/features/table.js';
 import { pullRecordOf } from '../../../model/image/pulled.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
-import type { Node, Service, Task, TaskSpec } from '../../../proto/types.js';
+import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
+import type { Node, Service, Task } from '../../../proto/types.js';
 import type { CallNode } from '../../access/tunnels/node-calls.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { nodeLevel } from '../../rules/objects/levels.js';
-import { pullRecordFor } from '../../rules/tasks/pulled-image.js';
 import type { StoreView } from '../../store/kinds.js';
 import { isTrusted } from '../images/decide.js';
 import type { ImageOnNode, PullEngines } from './engines.js';
@@ -28,11 +28,31 @@ const FAILED_COPIES_MAX = 3;
 /** A version of a service. */
 type Version = Pick<Task, 'service_id' | 'spec' | 'run'>;
 
+interface WantedImage {
+  /** With its digest. */
+  image: string;
+  login: string;
+  /** See `PulledImage.configs`. */
+  configs: readonly string[];
+  /** Undefined for a system image. */
+  service?: Service;
+}
+
+function describeVersion(view: StoreView, { service_id, run, spec }: Version): WantedImage | undefined {
+  const service = view.services.get(run?.service_id ?? service_id);
+  const record = pullRecordOf(service, spec);
+  return (
+    service && record && { image: spec.container_spec.image, login: loginOf(spec), configs: record.configs, service }
+  );
+}
+
+const describeSystemImage = ({ pin, configs }: SystemImage): WantedImage => ({ image: pin, login: '', configs });
+
 /** Returns the nodes that answer: first the managers, then those with tasks of the service, then those that fit it. */
-export function likelyHolders(view: StoreView, service: Service): Node[] {
-  const withTasks = new Set(Array.from(view.tasks.byService(service.id), ({ node_id }) => node_id));
+export function likelyHolders(view: StoreView, service: Service | undefined): Node[] {
+  const withTasks = new Set(Array.from(service ? view.tasks.byService(service.id) : [], ({ node_id }) => node_id));
   const rank = (node: Node): number =>
-    isTrusted(node) ? 0 : withTasks.has(node.id) ? 1 : fitsPlacement(node, service) ? 2 : 3;
+    isTrusted(node) ? 0 : withTasks.has(node.id) ? 1 : service && fitsPlacement(node, service) ? 2 : 3;
   return [...view.nodes.values()]
     .filter(({ status, description }) => status.state === 'ready' && description?.tunnels)
     .map((node) => ({ node, rank: rank(node) }))
@@ -49,7 +69,7 @@ export class ImageSources {
     this.#options = options;
   }
 
-  find(nodeId: string, { container_spec: { image } }: TaskSpec, signal: AbortSignal): Promise<ImageOnNode | undefined> {
+  find(nodeId: string, image: string, signal: AbortSignal): Promise<ImageOnNode | undefined> {
     return this.#attempt({ step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal }, (limited) =>
       this.#options.engines.find(nodeId, image, limited),
     );
@@ -57,34 +77,54 @@ export class ImageSources {
 
   /** Returns whether the node has the image afterwards. Does nothing for a service without a record. */
   async pullOrCopy(version: Version, nodeId: string, signal: AbortSignal): Promise<boolean> {
-    const { store, callNode } = this.#options;
-    if (!pullRecordFor(store.view, version)) return false;
-    if (await this.find(nodeId, version.spec, signal)) return true;
-    const { image } = version.spec.container_spec;
-    const request = { image, login: loginOf(version.spec), neverPull: false };
-    await this.#attempt({ step: 'pull', image, nodeId, ms: limits.image_copy_ms, signal }, (limited) =>
-      callNode(nodeId, 'image-prepare', request, { signal: limited }),
-    );
-    return this.copy(version, nodeId, signal);
+    const wanted = describeVersion(this.#options.store.view, version);
+    if (!wanted) return false;
+    return (await this.find(nodeId, wanted.image, signal)) !== undefined || this.#fetch(wanted, nodeId, signal);
   }
 
   /** The same without a pull. */
   async copy(version: Version, to: string, signal: AbortSignal): Promise<boolean> {
+    const wanted = describeVersion(this.#options.store.view, version);
+    return wanted !== undefined && this.#copy(wanted, to, signal);
+  }
+
+  /** Returns what the node has afterwards. */
+  async pullOrCopySystemImage(
+    pinned: SystemImage,
+    nodeId: string,
+    signal: AbortSignal,
+  ): Promise<ImageOnNode | undefined> {
+    const wanted = describeSystemImage(pinned);
+    const find = () => this.find(nodeId, wanted.image, signal);
+    return (await find()) ?? ((await this.#fetch(wanted, nodeId, signal)) ? find() : undefined);
+  }
+
+  copySystemImage(pinned: SystemImage, to: string, signal: AbortSignal): Promise<boolean> {
+    return this.#copy(describeSystemImage(pinned), to, signal);
+  }
+
+  async #fetch(wanted: WantedImage, nodeId: string, signal: AbortSignal): Promise<boolean> {
+    const { image, login } = wanted;
+    await this.#attempt({ step: 'pull', image, nodeId, ms: limits.image_copy_ms, signal }, (limited) =>
+      this.#options.callNode(nodeId, 'image-prepare', { image, login, neverPull: false }, { signal: limited }),
+    );
+    return this.#copy(wanted, nodeId, signal);
+  }
+
+  async #copy({ image, configs, service }: WantedImage, to: string, signal: AbortSignal): Promise<boolean> {
     const { store, engines } = this.#options;
     const { view } = store;
-    const { image } = version.spec.container_spec;
-    const [service, target] = [view.services.get(version.run?.service_id ?? version.service_id), view.nodes.get(to)];
-    const record = pullRecordOf(service, version.spec);
+    const target = view.nodes.get(to);
     // An older node would not look for the copy.
-    if (!service || !record || !target || nodeLevel(target) < PULLS_LEVEL) return false;
-    if (await this.find(to, version.spec, signal)) return true;
+    if (!target || nodeLevel(target) < PULLS_LEVEL) return false;
+    if (await this.find(to, image, signal)) return true;
     let failures = 0;
     for (const node of likelyHolders(view, service)) {
-      if (node.id === to || (!isTrusted(node) && record.configs.length === 0)) continue;
-      const from = await this.find(node.id, version.spec, signal);
+      if (node.id === to || (!isTrusted(node) && configs.length === 0)) continue;
+      const from = await this.find(node.id, image, signal);
       const choice = from && buildFor(from.builds, hostOf(target.description));
       if (!from || !choice || choice.runs === 'perhaps') continue;
-      const accepted = isTrusted(node) ? 'any' : record.configs;
+      const accepted = isTrusted(node) ? 'any' : configs;
       const isCopied = await this.#attempt(
         { step: 'copy', image, nodeId: node.id, ms: limits.image_copy_ms, signal },
         (limited) => engines.copy({ image, from, build: choice.build, accepted, to }, limited).then(() => true),
@@ -110,7 +150,7 @@ export class ImageSources {
       return await inTime(clock, { ms, signal }, work);
     } catch (error) {
       signal.throwIfAborted();
-      log.info({ image, node: nodeId, reason: messageOf(error) }, `cannot ${step} the image of a service`);
+      log.info({ image, node: nodeId, reason: messageOf(error) }, `cannot ${step} an image`);
       return undefined;
     }
   }

@@ -115,7 +115,7 @@ export class SpareImages extends KeyedLoop<Options> {
     if (nodes.every(isTrusted)) return true;
     const withTasks = new Set(Array.from(store.view.tasks.byService(service.id), ({ node_id }) => node_id));
     for (const { id } of nodes.filter((node) => isTrusted(node) && withTasks.has(node.id))) {
-      const holding = await sources.find(id, service.spec.task_template, signal);
+      const holding = await sources.find(id, service.spec.task_template.container_spec.image, signal);
       if (!holding) continue;
       this.#settled.add(service.id);
       return this.#learn(service, holding, signal);
@@ -130,7 +130,7 @@ export class SpareImages extends KeyedLoop<Options> {
     const holdings = new Map<Node, ImageOnNode>();
     let isLearned = true;
     const ask = async (node: Node): Promise<void> => {
-      const holding = await sources.find(node.id, spec, signal);
+      const holding = await sources.find(node.id, spec.container_spec.image, signal);
       if (holding) holdings.set(node, holding);
       if (holding && isTrusted(node)) isLearned = await this.#learn(service, holding, signal);
     };

@@ -1,5 +1,6 @@
 /** Derives the records for the nodes' proxies (proto/route.proto) from stored objects. Pure. */
 import { millisToNanos } from '../../../../lib/clock.js';
+import { findSystemImage } from '../../../../model/image/system-images.js';
 import { STACK_LABEL } from '../../../../model/labels.js';
 import { drainOf } from '../../../../model/route/drain.js';
 import { formerSite, siteInSecret } from '../../../../model/route/former-certificate.js';
@@ -19,9 +20,11 @@ import { isServing, PROXY, withoutPrefix, type ProjectedRecord } from './records
 
 export function proxyRecord(view: StoreView): ProjectedRecord {
   const cluster = view.cluster();
+  const image = proxyImageOf(cluster);
   const value = {
     key: 'proxy',
-    image: proxyImageOf(cluster),
+    image,
+    pinned_image: findSystemImage(cluster, image)?.pin ?? '',
     trusted_networks: cluster?.spec.proxy?.trusted_networks ?? [],
     acme_thumbprint: acmeAccountOf(cluster, view.issuers.values())?.thumbprint ?? '',
     maintenance: cluster?.maintenance ?? [],

@@ -7,6 +7,7 @@ import type { ApiCaInput as _swarm_v1_ApiCaInput, ApiCa as _swarm_v1_ApiCa } fro
 import type { DowntimeInput as _swarm_v1_DowntimeInput, Downtime as _swarm_v1_Downtime } from '../../swarm/v1/Downtime.js';
 import type { LogPurgeInput as _swarm_v1_LogPurgeInput, LogPurge as _swarm_v1_LogPurge } from '../../swarm/v1/LogPurge.js';
 import type { MaintenanceInput as _swarm_v1_MaintenanceInput, Maintenance as _swarm_v1_Maintenance } from '../../swarm/v1/Maintenance.js';
+import type { SystemImageInput as _swarm_v1_SystemImageInput, SystemImage as _swarm_v1_SystemImage } from '../../swarm/v1/SystemImage.js';
 
 export interface ClusterInput {
   'id'?: (string);
@@ -29,6 +30,7 @@ export interface ClusterInput {
   'maintenance'?: (_swarm_v1_MaintenanceInput)[];
   'tests_paths'?: (boolean);
   'lost_images'?: (string)[];
+  'system_images'?: (_swarm_v1_SystemImageInput)[];
 }
 
 export interface Cluster {
@@ -52,4 +54,5 @@ export interface Cluster {
   'maintenance': (_swarm_v1_Maintenance)[];
   'tests_paths': (boolean);
   'lost_images': (string)[];
+  'system_images': (_swarm_v1_SystemImage)[];
 }

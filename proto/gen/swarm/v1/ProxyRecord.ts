@@ -8,6 +8,7 @@ export interface ProxyRecordInput {
   'trusted_networks'?: (string)[];
   'acme_thumbprint'?: (string);
   'maintenance'?: (_swarm_v1_MaintenanceInput)[];
+  'pinned_image'?: (string);
 }
 
 export interface ProxyRecord {
@@ -16,4 +17,5 @@ export interface ProxyRecord {
   'trusted_networks': (string)[];
   'acme_thumbprint': (string);
   'maintenance': (_swarm_v1_Maintenance)[];
+  'pinned_image': (string);
 }

@@ -1,0 +1,56 @@
+// Tier: rest
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { haproxyImage } from '../../images/haproxy.js';
+import { resticImage } from '../../images/restic.js';
+import { Registry } from '../../lab/registry.js';
+import { until } from '../../lab/run.js';
+import { containerdOn } from '../../lab/software.js';
+import { Curl } from '../../routes/curl.js';
+import { available } from '../available.js';
+import { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+
+const SERVE = 'echo hello >/data/index.html; exec httpd -f -p 8080 -h /data';
+
+test('system images: a node that joins while the registry is down gets its proxy, and backs up', async (t) => {
+  const images = await available(t, Promise.all([haproxyImage('haproxy:lab'), resticImage()]));
+  if (!images) return;
+  const cluster = await Cluster.up(t, 3, 1, 1, containerdOn('h1', 'h2'));
+  const { lab } = cluster;
+  const write = folder(t);
+  const registry = await Registry.start(lab, 'h1', { login: false });
+  const pins = await registry.add(images);
+  const [proxy = '', restic = ''] = images.map(({ name }) => `${registry.addr}/${name}`);
+  const has = async (host: string, image: string) =>
+    (await lab.exec(host, ['docker', 'image', 'inspect', image])).code === 0;
+  const listProxies = () => lab.must('h1', ['docker', 'ps', '--all', '--quiet', '--filter', 'name=swarm-proxy']);
+  const deploy = (stack: string, host: string, more: object) => {
+    const web = {
+      image: 'busybox',
+      command: ['sh', '-c', SERVE],
+      volumes: ['data:/data'],
+      deploy: { 'x-route': `${stack}.test:8080,tls=none`, placement: { constraints: [`node.hostname==${host}`] } },
+    };
+    const file = write(`${stack}.yml`, JSON.stringify({ services: { web }, volumes: { data: more } }));
+    return cluster.swarm('stack', 'deploy', '-c', file, '--resolve-image', 'never', stack);
+  };
+
+  await Promise.all(lab.hosts.map(({ name }) => lab.must(name, ['mkdir', '/run/lab/vault'])));
+  await cluster.swarm('update', '--proxy-image', proxy);
+  const access = ['--image', restic, '--password-file', write('password', 'a password for the vault')];
+  await cluster.swarm('volume', 'target', 'create', ...access, 'vault', '/run/lab/vault');
+  await deploy('shop', 'h1', {});
+  await new Curl(cluster, 'h1', 'h1').until(200, 'http://shop.test/');
+  const first = await listProxies();
+  for (const pin of pins) await until(`h1 has ${pin}`, () => has('h1', pin));
+  await registry.stop();
+
+  const token = await cluster.token();
+  await Promise.all(['h2', 'h3'].map((host) => lab.startSwarmd(host).then(() => cluster.join(host, token))));
+  for (const host of ['h2', 'h3']) await new Curl(cluster, 'h1', host).until(200, 'http://shop.test/');
+  await deploy('blog', 'h2', { 'x-backup': { to: 'vault', schedule: '0 3 1 1 *', method: 'stop' } });
+  assert.match(await cluster.swarm('volume', 'backup', 'blog_data'), /stored the backup/);
+  assert.deepEqual([await has('h2', proxy), await has('h2', restic)], [false, false], 'a copy takes no tag');
+  assert.equal(await listProxies(), first);
+});
