@@ -9,8 +9,8 @@ import { Cluster } from '../cluster.js';
 const REPORT = ['busybox', 'sh', '-c', 'echo $(ulimit -Sn) $(ulimit -Hn) >/limit; exec sleep 100000'];
 
 test('open files: tasks get one limit, unless their service or their engine sets another', async (t) => {
-  // The runc of Debian 12 raises each soft limit by itself.
-  const runc = await available(t, programOf('runc', 'trixie'));
+  // The runc of Debian 12 raises each soft limit by itself, and that of Debian 13 needs a newer C library.
+  const runc = await available(t, programOf('runc', 'bullseye'));
   if (!runc) return;
   const configured = { 'default-ulimits': { nofile: { Name: 'nofile', Soft: 3000, Hard: 4000 } } };
   const cluster = await Cluster.up(t, 3, 0, 1, { h3: configured });
@@ -25,7 +25,17 @@ test('open files: tasks get one limit, unless their service or their engine sets
   );
   await cluster.form(3, 1);
   const measure = async (name: string, ...flags: string[]): Promise<string[]> => {
-    await cluster.swarm('service', 'create', '--name', name, '--mode', 'global', ...flags, ...REPORT);
+    await cluster.swarm(
+      'service',
+      'create',
+      '--name',
+      name,
+      '--mode',
+      'global',
+      '--no-resolve-image',
+      ...flags,
+      ...REPORT,
+    );
     return Promise.all(
       lab.hosts.map(async ({ name: host }) => {
         const [container] = await cluster.containers(host, name);
