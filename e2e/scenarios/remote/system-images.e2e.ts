@@ -1,5 +1,7 @@
 // Tier: rest
 import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { haproxyImage } from '../../images/haproxy.js';
 import { resticImage } from '../../images/restic.js';
@@ -36,10 +38,12 @@ test('system images: a node that joins while the registry is down gets its proxy
     return cluster.swarm('stack', 'deploy', '-c', file, '--resolve-image', 'never', stack);
   };
 
-  await Promise.all(lab.hosts.map(({ name }) => lab.must(name, ['mkdir', '/run/lab/vault'])));
+  const password = write('password', 'a password for the vault');
+  const vault = join(dirname(password), 'vault');
+  mkdirSync(vault);
   await cluster.swarm('update', '--proxy-image', proxy);
-  const access = ['--image', restic, '--password-file', write('password', 'a password for the vault')];
-  await cluster.swarm('volume', 'target', 'create', ...access, 'vault', '/run/lab/vault');
+  const access = ['--image', restic, '--password-file', password];
+  await cluster.swarm('volume', 'target', 'create', ...access, 'vault', vault);
   await deploy('shop', 'h1', {});
   await new Curl(cluster, 'h1', 'h1').until(200, 'http://shop.test/');
   const first = await listProxies();
