@@ -20,6 +20,7 @@ const CONSTANT = /^[A-Z][A-Z\d_]+$/;
 const FOREIGN = new Set([
   // The engine
   '/: unavailable$/',
+  "'error from registry: '",
   '/removal of container .* is already in progress/i',
   '/endpoint .* already exists in network/i',
   '/is not connected to/',

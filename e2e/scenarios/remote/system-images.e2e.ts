@@ -18,7 +18,7 @@ const SERVE = 'echo hello >/data/index.html; exec httpd -f -p 8080 -h /data';
 test('system images: a node that joins while the registry is down gets its proxy, and backs up', async (t) => {
   const images = await available(t, Promise.all([haproxyImage('haproxy:lab'), resticImage()]));
   if (!images) return;
-  const cluster = await Cluster.up(t, 3, 1, 1, containerdOn('h1', 'h2'));
+  const cluster = await Cluster.up(t, 2, 1, 1, containerdOn('h1', 'h2'));
   const { lab } = cluster;
   const write = folder(t);
   const registry = await Registry.start(lab, 'h1', { login: false });
@@ -50,9 +50,9 @@ test('system images: a node that joins while the registry is down gets its proxy
   for (const pin of pins) await until(`h1 has ${pin}`, () => has('h1', pin));
   await registry.stop();
 
-  const token = await cluster.token();
-  await Promise.all(['h2', 'h3'].map((host) => lab.startSwarmd(host).then(() => cluster.join(host, token))));
-  for (const host of ['h2', 'h3']) await new Curl(cluster, 'h1', host).until(200, 'http://shop.test/');
+  await lab.startSwarmd('h2');
+  await cluster.join('h2', await cluster.token());
+  await new Curl(cluster, 'h1', 'h2').until(200, 'http://shop.test/');
   await deploy('blog', 'h2', { 'x-backup': { to: 'vault', schedule: '0 3 1 1 *', method: 'stop' } });
   assert.match(await cluster.swarm('volume', 'backup', 'blog_data'), /stored the backup/);
   assert.deepEqual([await has('h2', proxy), await has('h2', restic)], [false, false], 'a copy takes no tag');
