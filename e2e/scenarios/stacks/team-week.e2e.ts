@@ -21,6 +21,24 @@ const KEY = `${PLANTED} $HOME "quoted" {{.Task.ID}}\n#second line`;
 const [SHOP, STAGING, PREVIEW] = ['shop.example.com', 'staging.example.com', 'pr-7.preview.example.com'];
 const DOTENV = `DOMAIN=${SHOP}\nDB_PASSWORD=${PLANTED}\nSESSION_KEY='${KEY}'\n`;
 
+/** Each service has a slip by which an engine or a program repeats the password. */
+const SLIPS = `x-app: &app
+  image: notes
+  pull_policy: never
+  init: false
+  entrypoint: [node, -e, 'process.title = "serve --requirepass " + process.env.PW; setInterval(() => {}, 1000)']
+  environment: [PW]
+  stop_grace_period: 1s
+  deploy: { restart_policy: { condition: none } }
+services:
+  command: { <<: *app, entrypoint: ['redis-server --requirepass \${PW}'] }
+  health:
+    <<: *app
+    healthcheck: { test: [CMD, 'redis-cli -a \${PW} ping'], interval: 1s, retries: 1, start_period: 1s }
+  ready:
+    <<: *app
+    x-ready: { command: [node, -e, 'console.error("denied", process.env.PW); process.exit(1)'], start_period: 1s }`;
+
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
 const guide = readFileSync(join(CHECKOUT, 'docs/guides/staging.md'), 'utf8');
 const commandsOf = (heading: string): string =>
@@ -168,6 +186,52 @@ test("a team's week: only one laptop has the .env", { skip }, async (t) => {
     }
   });
 
+  await chapter('a failing command shows the placeholder of its password, and a process list hides it', async () => {
+    const viewer = await team.member('viewer', '--role', 'view');
+    const read = async (host: string, path: string): Promise<string> => {
+      const socket = ['--unix-socket', '/run/swarm/read-only/docker.sock'];
+      transcript.push(await lab.must(host, ['curl', '-sSf', ...socket, `http://localhost/${path}`]));
+      return transcript.at(-1) ?? '';
+    };
+    const since = Math.floor(Date.now() / 1000);
+    const deployed = await ci(`mkdir ../slips; cd ../slips; cat >compose.yaml <<'END'\n${SLIPS}\nEND
+      printf '%s "é"\\n%s' ${PLANTED} ${PLANTED} | swarm stack env set pr-9 PW; ! swarm stack deploy pr-9`);
+    assert.match(deployed, /\$\{stored:PW\}/);
+    const quotes = [
+      '"redis-server --requirepass ${stored:PW}"',
+      'redis-cli -a ${stored:PW} ping',
+      'denied ${stored:PW}',
+    ];
+    await until('each task has failed with its placeholder', async () => {
+      const tasks = await viewer('swarm stack ps --no-trunc pr-9');
+      assert.ok(!tasks.includes(PLANTED), tasks);
+      return quotes.every((quote) => tasks.includes(quote));
+    });
+    await viewer('swarm status || true; swarm task why pr-9_command.1; swarm task why pr-9_health.1');
+    assert.match(await viewer('swarm timeline --format json'), /requirepass \$\{stored:PW\}/);
+    for (const name of ['command', 'health']) {
+      const id = (await ana(`swarm service ps -q --no-trunc pr-9_${name}`)).trim();
+      assert.match(await read('h2', `containers/pr-9_${name}.1.${id}/json`), /"(Error|Output)":"\(hidden\)"/);
+    }
+    await read('h1', 'tasks');
+    const events = `events?since=${since}&until=${Math.floor(Date.now() / 1000)}`;
+    for (const text of [await read('h2', events), await read('h1', `node/h2/${events}`)])
+      assert.match(text, /exec_create: \(hidden\)/);
+
+    await ci(`cd ../slips; sed -i '/^  command:/,$d' compose.yaml; echo '  title: *app' >>compose.yaml
+      swarm stack deploy --prune pr-9`);
+    const { id } = must((await cluster.containers('h2', 'pr-9_title'))[0], 'its container');
+    assert.match(
+      await cluster.swarm('top', 'pr-9_title'),
+      new RegExp(`serve --requirepass ${PLANTED}`),
+      'an administrator sees it',
+    );
+    assert.match(await ci('swarm top pr-9_title'), /serve \(hidden\)/);
+    assert.match(await read('h2', `containers/${id}/top`), /serve \(hidden\)/);
+    await ana('swarm stack rm --volumes pr-9');
+    assert.match((await lab.exec('h2', ['grep', '-rhF', 'start refused', '/run/lab'])).stdout, /stored:PW/);
+  });
+
   await chapter("the planted password is in no output, log or page, and not on the manager's disk", async () => {
     await ana(`swarm stack env ls; swarm stack history --no-trunc; swarm stack diff --show-passwords 1; swarm stack logs
       swarm service inspect shop_web shop_db; swarm timeline --format json`);
@@ -189,8 +253,11 @@ test("a team's week: only one laptop has the .env", { skip }, async (t) => {
     const filesWithIt = async (host: string, ...folders: string[]) =>
       (await lab.exec(host, ['grep', '-rlF', PLANTED, ...folders])).stdout;
     assert.equal(await filesWithIt('h1', '/var/lib/swarm', '/var/lib/docker', '/run/lab'), '');
-    // An engine stores the environment of its containers.
-    assert.equal(await filesWithIt('h2', '--exclude-dir=docker', '/var/lib/swarm', '/run/lab'), '');
+    // An engine stores the environment of its containers, and logs a command that it cannot start.
+    assert.equal(
+      await filesWithIt('h2', '--exclude-dir=docker', '--exclude=engine.log', '/var/lib/swarm', '/run/lab'),
+      '',
+    );
     assert.match(await filesWithIt('h2', '/var/lib/docker/containers'), /config/, 'the search finds what is there');
   });
 });

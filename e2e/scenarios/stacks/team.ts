@@ -105,5 +105,5 @@ export async function teamWithApp(t: TestContext) {
       `${host} is ${isServed ? 'served' : 'gone'}`,
       async () => ((await request(host, '')).code === 0) === isServed,
     );
-  return { cluster, ana, ci, visit, untilServed, transcript };
+  return { cluster, member, ana, ci, visit, untilServed, transcript };
 }
