@@ -109,6 +109,6 @@ export async function relayRedactedEvents(
   const redactLines = async function* (bytes: AsyncIterable<Buffer>): AsyncGenerator<string> {
     for await (const line of linesOf(bytes)) yield `${redactedEvent(line)}\n`;
   };
-  // Either side may end the stream at any time. The pipeline then closes the other one.
-  await pipeline(answer, redactLines, response).catch(() => undefined);
+  // The headers are sent, so only a broken connection can tell the client that the node's stream has broken off.
+  await pipeline(answer, redactLines, response).catch(() => response.destroy());
 }
