@@ -23,6 +23,8 @@ export interface StackSpecs {
   inferredBackups?: string[];
   /** By the names of services: their settings for which the files give an `order`. */
   chosenOrders?: Record<string, RolloutField[]>;
+  /** The stack's plain variables, for rules that read texts with placeholders. */
+  plainValues?: ReadonlyMap<string, string>;
   /** Where a variable or an env file was missing. */
   gaps?: VariableGap[];
   /** The names of the migrations for which the files do not say whether they restart after a failure. */

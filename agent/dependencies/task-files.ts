@@ -2,9 +2,9 @@
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { expandPayload, type PayloadFunctions, type TemplateContext } from '../../model/template/template.js';
-import { filledIn, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { filledIn, placeholdersIn, variablesOfPayload } from '../../model/variables/placeholders.js';
 import type { Config, ContainerSpec, FileTarget, Secret } from '../../proto/types.js';
-import { variableValuesOf } from './variables.js';
+import { variableValuesOf, type VariableValues } from './variables.js';
 
 export interface TaskFile {
   /** Path below the task's folder, such as "secrets/0". The target cannot be a file name. */
@@ -44,8 +44,8 @@ export function taskFiles(
   containerRoot = HOST_ROOT,
 ): TaskFile[] {
   const root = spec.userns_mode === 'host' ? HOST_ROOT : containerRoot;
-  const functions = payloadFunctions(spec, known);
   const values = variableValuesOf(spec, known);
+  const functions = payloadFunctions(spec, known, values);
   const content = (payload: (Secret | Config)['spec'], what: string): Buffer => {
     const { data, templating } = payload;
     if (!templating && variablesOfPayload(payload).length === 0) return data;
@@ -81,16 +81,21 @@ function placed(file: FileTarget, path: string, folder: string, data: Buffer): T
  * Functions for templates in payloads. As in Docker, these refer to other secrets and configs of the task by their file
  * names, and get their stored data without expansion.
  */
-function payloadFunctions(spec: ContainerSpec, known: Known): PayloadFunctions {
+function payloadFunctions(spec: ContainerSpec, known: Known, values: VariableValues): PayloadFunctions {
+  // The template's result is filled in too, so a value that looks like a placeholder must wait for that.
+  const fill = (text: string): string =>
+    filledIn(text, (name) => (placeholdersIn(values.get(name) ?? '').length > 0 ? undefined : values.get(name)));
+  const read = (payload: Secret | Config | undefined): string | undefined =>
+    payload && fill(payload.spec.data.toString());
   return {
-    env: (name) => spec.env.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? '',
+    env: (name) => fill(spec.env.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1) ?? ''),
     secret: (target) => {
       const reference = spec.secrets.find(({ file }) => file?.name === target);
-      return reference && known.secret(reference.secret_id)?.spec.data.toString();
+      return reference && read(known.secret(reference.secret_id));
     },
     config: (target) => {
       const reference = spec.configs.find(({ file }) => file?.name === target);
-      return reference && known.config(reference.config_id)?.spec.data.toString();
+      return reference && read(known.config(reference.config_id));
     },
   };
 }

@@ -34,6 +34,10 @@ export const releases = {
     'stack {stack} has stored variables that the shell sets to other values. To deploy and store the values of the shell, add "{flags}". To keep the stored values, run "unset {names}". To take them from the shell at each deploy, remove them with "swarm stack env rm". The variables:{values}',
     'FAILED_PRECONDITION',
   ),
+  VARIABLE_SEALED: row(
+    '{reason}, so the swarm cannot tell that {service} has its database in volume {volume}, and would not archive its WAL. Nothing was changed. {remedy}. Or choose a method in an x-backup of the volume',
+    'FAILED_PRECONDITION',
+  ),
   VARIABLE_IN_USE: row(
     'service {service} needs the stored variable {name}. Deploy a stack file without it first, or give it another value',
     'FAILED_PRECONDITION',

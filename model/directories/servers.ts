@@ -98,6 +98,8 @@ export interface DatabaseServer {
   kind: ServerKind;
   /** In the container. */
   dataPaths: readonly string[];
+  /** The place that a flag or variable chooses, as it is written. */
+  chosenPath: string | undefined;
   /** Only its variables tell, which a client may have too. */
   isGuess: boolean;
 }
@@ -120,7 +122,12 @@ export function recognizeServer({ image, words, env }: ContainerCommand): Databa
   if (own.includes('--sentinel')) return undefined;
   const chosen = findFlag(own, kind.flags ?? []) ?? findVariable(env, kind.variable);
   const usual = kind.role && own.includes(kind.role.flag) ? [...kind.dataPaths, kind.role.dataPath] : kind.dataPaths;
-  return { kind, dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : usual, isGuess: !known };
+  return {
+    kind,
+    dataPaths: chosen?.startsWith('/') ? [cleanPath(chosen)] : usual,
+    chosenPath: chosen,
+    isGuess: !known,
+  };
 }
 
 /** Other folders below a server's home have archives, dumps or keys, which several servers may share. */

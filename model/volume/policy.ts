@@ -9,6 +9,12 @@ export function namedVolumes({ container_spec: { mounts } }: TaskSpec): string[]
   return [...new Set(mounts.flatMap(({ type, source }) => (type === 'volume' && source !== '' ? [source] : [])))];
 }
 
+/** Returns the sources of the mounts whose WAL is archived from the service's database. */
+export const listArchivedVolumes = ({ name, volumes, task_template }: ServiceSpec): string[] =>
+  mountedOnly(volumes, task_template)
+    .filter(({ backup }) => backup?.method === 'postgres' && ['', name].includes(backup.service))
+    .map(({ source }) => source);
+
 /** Whether the policy asks for anything. Otherwise the cluster's setting applies. */
 export const isChosen = ({ on_loss, backup, shared_by_tasks, standby }: VolumePolicy): boolean =>
   on_loss !== 'inherit' || backup !== null || shared_by_tasks || standby;

@@ -1,6 +1,7 @@
 /** What `x-standby` requires. Stack files and the managers both check it, each from its own form of a service. Pure. */
 import type { BackupPolicy } from '../../proto/types.js';
 import { EXEC_LABEL, isExecOff } from '../labels.js';
+import { placeholdersIn } from '../variables/placeholders.js';
 
 export interface StandbyCandidate {
   /** Replicated, with at most one replica and no autoscaling. */
@@ -41,13 +42,32 @@ function serviceFault({
   if (!hasOverlay) return 'the standby must reach the service: give that an overlay network';
   if (isExecOff(labels)) return `the managers run commands in its container: remove the label ${EXEC_LABEL}=off`;
   if (entrypoint.length > 0) return 'the standby cannot run a custom entrypoint: remove it';
-  if (!/^(postgres$|-)/.test(args[0] ?? 'postgres'))
+  return findCommandFault(args);
+}
+
+/** A script in place of the image's command may start a standby, or only a client. */
+export const startsPostgres = (args: readonly string[]): boolean => /^(postgres$|-)/.test(args[0] ?? 'postgres');
+
+export function findCommandFault(args: readonly string[]): string | undefined {
+  const [sealed] = startsPostgres(args) ? [] : placeholdersIn(args[0] ?? '');
+  if (sealed !== undefined)
+    return `its command cannot be checked, since ${sealed} is sealed. If it is no password, store it with "swarm stack env set --plain"`;
+  if (!startsPostgres(args))
     return 'the command must be "postgres" with options, or only options, since the standby runs it too';
   // PostgreSQL ignores the case of a setting's name, and takes dashes for underscores.
   if (args.some((arg) => /^(--|-c\s*)?synchronous[_-]standby[_-]names=/i.test(arg)))
     return 'the managers set synchronous_standby_names: remove it from the command';
   return undefined;
 }
+
+/** PostgreSQL ignores the case of a setting's name, and takes dashes for underscores. */
+const FILE_SETTING = /^(?:--|-c\s*)?(?:config|hba|ident)[_-]file=(.+)/i;
+
+/** Returns the files and folders in which the command tells the server to look for its settings. */
+export const listSettingsPaths = (args: readonly string[]): string[] =>
+  args.flatMap((arg, at) =>
+    args[at - 1] === '-D' ? arg : ((/^-D(.+)/.exec(arg) ?? FILE_SETTING.exec(arg))?.[1] ?? []),
+  );
 
 function volumeFault({
   isReadOnly,

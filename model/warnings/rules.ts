@@ -31,10 +31,12 @@ import {
   takenRouteWarnings,
   warnOfReservedRoutes,
 } from './routes.js';
+import { warnOfHiddenData } from './sealed-variables.js';
 import { sharedVolumeWarnings } from './shared-volumes.js';
 import { unsharedVolumeWarnings } from './unshared-volumes.js';
 import { droppedOptionWarnings, policyWarnings } from './volume-settings.js';
 import { volumeWarnings } from './volumes.js';
+import { warnOfEndedArchives } from './wal-archives.js';
 
 type Texts = string[] | Promise<string[]>;
 /** Most changes deserve no warning, so a rule asks the cluster only if the proposal gives it a reason. */
@@ -69,6 +71,8 @@ const RULES = {
   volumes: volumeWarnings,
   anonymous: anonymousVolumeWarnings,
   postgres: eachUpdate(postgresVersionWarnings),
+  archives: warnOfEndedArchives,
+  sealed: eachService([warnOfHiddenData]),
   password: eachUpdate(databasePasswordWarnings),
   folders: bindMountWarnings,
   socket: dockerSocketWarnings,

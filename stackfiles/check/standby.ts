@@ -1,6 +1,7 @@
 import { whyNoStandby } from '../../model/volume/standby-requirements.js';
 import { convertEntrypoint } from '../convert/container.js';
 import { hasOverlay, isSingle } from '../convert/postgres-volumes.js';
+import { fillPlainValues } from '../convert/variables.js';
 import { runnersOf, volumeKeysOf, whyUntracked } from '../convert/volume-policies.js';
 import type { Project } from '../project.js';
 
@@ -21,7 +22,7 @@ export function standbyFault(project: Project, key: string): string | undefined 
       Object.values(services).some(({ network_mode }) => network_mode === `service:${name}`),
     hasOverlay: hasOverlay(service, project),
     entrypoint: convertEntrypoint(service),
-    args: service.command ?? [],
+    args: fillPlainValues(service, project).command ?? [],
     labels: service.deploy?.labels ?? {},
     isReadOnly: !written.includes(key),
     hasSubpath: (service.volumes ?? []).some((mount) => mount.source === key && mount.volume?.subpath),

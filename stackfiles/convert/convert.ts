@@ -42,6 +42,7 @@ export function convert(written: Project, stack: string): StackSpecs {
   const orders = chosenOrders(project, stack);
   const [secrets, configs] = [convertSecrets(project, stack), convertConfigs(project, stack)];
   const { gaps } = project.source.uses;
+  const plainValues = project.source.stored.listPlainValues();
   const retried = [...once].filter((key) => project.services[key]?.restart === undefined);
   return {
     ...(retried.length > 0 && { retriedMigrations: retried.map((key) => `${stack}_${key}`) }),
@@ -54,6 +55,7 @@ export function convert(written: Project, stack: string): StackSpecs {
     networks: convertNetworks(project, stack),
     secrets,
     configs,
+    ...(plainValues.size > 0 && { plainValues }),
     ...(gaps.length > 0 && { gaps }),
     ...(written.backup && { inferredBackups: inferredBackups(written, stack) }),
     ...(orders.length > 0 && { chosenOrders: Object.fromEntries(orders) }),

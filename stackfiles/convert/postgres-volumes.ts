@@ -2,19 +2,22 @@
 import { postgresMajorOf, postgresVolumeOf } from '../../model/image/postgres.js';
 import { isExecOff } from '../../model/labels.js';
 import { isWithin } from '../../model/volume/shadows.js';
+import { startsPostgres } from '../../model/volume/standby-requirements.js';
 import { isEngineNetwork } from '../engine-networks.js';
 import type { Project } from '../project.js';
 import type { MountConfig } from '../schema/mounts.js';
 import type { ServiceConfig } from '../schema/service.js';
 import { cleanTarget } from '../schema/short-forms.js';
 import { networkKeysOf } from './networks.js';
+import { fillPlainValues } from './variables.js';
 import { runnersOf, whyUntracked } from './volume-policies.js';
 
 const MAJOR_MIN = 13;
 
 /** Returns the key of the database's service, by the key of its volume. */
 export function postgresVolumes(project: Project): Map<string, string> {
-  const found = Object.entries(project.services).flatMap(([key, service]): [string, string][] => {
+  const found = Object.entries(project.services).flatMap(([key, written]): [string, string][] => {
+    const service = fillPlainValues(written, project);
     const mount = dataMountOf(service);
     if (!mount?.source || !holdsOnlyDatabase(mount, project)) return [];
     const isTracked = whyUntracked(project.volumes[mount.source] ?? {}) === undefined;
@@ -45,9 +48,8 @@ function holdsOnlyDatabase(mount: MountConfig, { services }: Project): boolean {
   return mount.type === 'volume' && !mount.volume?.subpath && writers.length === 1;
 }
 
-/** A script in place of the image's command may start a standby, or only a client. */
 const runsOneServer = (service: ServiceConfig): boolean =>
-  !service.entrypoint && /^(postgres$|-)/.test(service.command?.[0] ?? 'postgres') && isSingle(service);
+  !service.entrypoint && startsPostgres(service.command ?? []) && isSingle(service);
 
 export function isSingle({ deploy = {}, scale }: ServiceConfig): boolean {
   const { mode = 'replicated', replicas = scale ?? 1 } = deploy;

@@ -1,16 +1,48 @@
 /** Gives a service the references to the stored variables that it uses. */
-import { variablesNamedBy, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { fillDecidingValues } from '../../model/variables/deciding-values.js';
+import { filledIn, variablesNamedBy, variablesOfPayload } from '../../model/variables/placeholders.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import { makeServiceSpec } from '../../proto/objects.js';
+import type { ServiceSpec } from '../../proto/types.js';
 import type { Project } from '../project.js';
+import type { ServiceConfig } from '../schema/service.js';
 import type { StackObject } from '../stack-specs.js';
 
 export const referenceTo = (
   { name, secret_id, secret_name }: StoredVariable,
   in_files: boolean,
 ): VariableReference => ({ name, secret_id, secret_name, in_files });
+
+/** Returns the service for a rule that reads its command or environment. What is left of placeholders is sealed. */
+export function fillPlainValues(service: ServiceConfig, { source: { stored } }: Project): ServiceConfig {
+  if (stored.isEmpty) return service;
+  const { command, environment = {} } = service;
+  const entries = Object.entries(environment).map(
+    ([key, text]) => [key, text && stored.withPlainValues(text)] as const,
+  );
+  return {
+    ...service,
+    environment: Object.fromEntries(entries),
+    ...(command && { command: command.map((word) => stored.withPlainValues(word)) }),
+  };
+}
+
+/** The same for a specification. The result is only for reading, since a node would interpret the values. */
+export function fillServiceTexts(spec: ServiceSpec, findValue: (name: string) => string | undefined): ServiceSpec {
+  const { container_spec: container } = spec.task_template;
+  const { env, command, args, healthcheck } = container;
+  const fill = (texts: readonly string[]): string[] => texts.map((text) => filledIn(text, findValue));
+  const container_spec = {
+    ...container,
+    env: fill(env),
+    command: fill(command),
+    args: fill(args),
+    healthcheck: healthcheck && { ...healthcheck, test: fill(healthcheck.test) },
+  };
+  return { ...spec, task_template: { ...spec.task_template, container_spec } };
+}
 
 /** `key`: that of the service in the files. `payloads`: the stack's secrets and configs. */
 export function withStoredVariables(
@@ -20,7 +52,10 @@ export function withStoredVariables(
   payloads: readonly StackObject[],
 ): ServiceSpecInput {
   if (source.stored.isEmpty) return spec;
-  const container = makeServiceSpec(spec).task_template.container_spec;
+  const written = makeServiceSpec(spec).task_template.container_spec;
+  const plain = source.stored.listPlainValues();
+  const texts = fillDecidingValues(written, (name) => plain.get(name));
+  const container = { ...written, ...texts };
   const granted = {
     secret: container.secrets.map(({ secret_name }) => secret_name),
     config: container.configs.map(({ config_name }) => config_name),
@@ -33,6 +68,9 @@ export function withStoredVariables(
   return {
     ...spec,
     environment_recipe: source.uses.recipes.get(key) ?? null,
-    task_template: { ...spec.task_template, container_spec: { ...spec.task_template?.container_spec, variables } },
+    task_template: {
+      ...spec.task_template,
+      container_spec: { ...spec.task_template?.container_spec, ...texts, variables },
+    },
   };
 }

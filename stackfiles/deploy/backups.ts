@@ -1,13 +1,16 @@
 /** What the plan of a stack with a top-level `x-backup` must ask the cluster. */
-import { SwarmError } from '../../lib/errors.js';
+import { SwarmError, swarmError } from '../../lib/errors.js';
 import { formatSpan } from '../../lib/format.js';
 import { limits } from '../../lib/limits.js';
 import { shellQuote } from '../../lib/shell-quote.js';
 import { resolvesWithin } from '../../lib/within.js';
 import { STACK_LABEL } from '../../model/labels.js';
-import { isChosen } from '../../model/volume/policy.js';
+import { isCovered } from '../../model/stack/backup.js';
+import { adviseOnSealed, describeSealed, findHidingVariables } from '../../model/variables/deciding-values.js';
+import { isChosen, listArchivedVolumes, namedVolumes } from '../../model/volume/policy.js';
 import { toSecond } from '../../model/volume/spans.js';
 import { makeVolumePolicy } from '../../proto/blank.js';
+import { makeServiceSpec } from '../../proto/objects.js';
 import type { Service } from '../../proto/types.js';
 import type { StackSpecs } from '../stack-specs.js';
 import type { Context } from './context.js';
@@ -26,6 +29,29 @@ export async function withFeasibleBackups(
       .filter(isChosen),
   }));
   return { ...wanted, services };
+}
+
+/**
+ * A database that a sealed variable hides gets the method `stop`. Throws VARIABLE_SEALED if that would end its WAL
+ * archive, or rule out its standby.
+ */
+export function checkDatabasesRecognized(stack: string, wanted: StackSpecs, stored: readonly Service[]): void {
+  const archived = stored.flatMap(({ spec }) => listArchivedVolumes(spec));
+  for (const written of wanted.services.filter(({ stack_backup }) => stack_backup)) {
+    const spec = makeServiceSpec(written);
+    const sealed = findHidingVariables(spec.task_template.container_spec);
+    const volume = namedVolumes(spec.task_template).find((source) => {
+      const policy = spec.volumes.find((one) => one.source === source);
+      return isCovered(spec, source) && !policy?.backup && (policy?.standby || archived.includes(source));
+    });
+    if (sealed.length > 0 && volume !== undefined)
+      throw swarmError('VARIABLE_SEALED', {
+        reason: describeSealed(sealed),
+        service: spec.name,
+        volume,
+        remedy: adviseOnSealed(stack, sealed),
+      });
+  }
 }
 
 /** After the loss of a cluster, a deploy is the obvious step, but it would serve empty data. */

@@ -57,7 +57,11 @@ export async function previewVariables(
     if (!names.includes(ref))
       throw swarmError('NOT_FOUND', { kind: 'variable', ref }, { suggestion: nameSuggestion(ref, names) });
   const preview = await planWith(context, request, await storeVariables(context, request, true));
-  checkNothingReplaced(request, before, preview);
+  // Another visibility makes a new version too, but replaces no value.
+  const set = request.set.map((setting) => ({ ...setting, visibility: 'as_before' as const }));
+  const stored =
+    request.imported_file === '' ? preview.stored : await storeVariables(context, { ...request, set }, true);
+  checkNothingReplaced(request, before, { ...preview, stored });
   return { ...preview, before };
 }
 

@@ -1,9 +1,11 @@
 /** Completes the services of a stack by the swarm's defaults, so that plans, histories and Docker's clients show them. */
 import { hasDefault } from '../../model/defaults.js';
 import { completeOrders, suitsStartFirst } from '../../model/disruption/default-order.js';
+import { filledIn, variablesOfPayload } from '../../model/variables/placeholders.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Cluster } from '../../proto/types.js';
+import { fillServiceTexts } from '../convert/variables.js';
 import type { LocalFileset } from '../project-files/reader.js';
 import type { StackSpecs } from '../stack-specs.js';
 import { isCalledInStack } from './callers.js';
@@ -27,14 +29,18 @@ const withOneTry = ({ services, retriedMigrations = [] }: StackSpecs): ServiceSp
       : spec,
   );
 
-async function withDefaultOrders(
+export async function withDefaultOrders(
   wanted: StackSpecs,
   cluster: Cluster,
   filesets: readonly LocalFileset[],
 ): Promise<ServiceSpecInput[]> {
-  const services = wanted.services.map((spec) => makeServiceSpec(spec));
+  const findValue = (name: string): string | undefined => wanted.plainValues?.get(name);
+  const services = wanted.services.map((spec) => fillServiceTexts(makeServiceSpec(spec), findValue));
+  const configs = wanted.configs.map((one) =>
+    variablesOfPayload(one).length > 0 ? { ...one, data: Buffer.from(filledIn(one.data.toString(), findValue)) } : one,
+  );
   const owners = new Set(services.map(({ task_template }) => task_template.network_owner));
-  const stack = { services, configs: wanted.configs, filesets };
+  const stack = { services, configs, filesets };
   const completed: ServiceSpecInput[] = [];
   for (const [at, spec] of services.entries()) {
     // Files are only read if the answer matters.

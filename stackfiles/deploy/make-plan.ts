@@ -19,7 +19,7 @@ import type { LocalFileset } from '../project-files/reader.js';
 import type { ProjectFiles } from '../project-files/resolve.js';
 import type { StackSpecs } from '../stack-specs.js';
 import type { LocalValue } from '../variables/local-values.js';
-import { otherClusterWarnings, withFeasibleBackups } from './backups.js';
+import { checkDatabasesRecognized, otherClusterWarnings, withFeasibleBackups } from './backups.js';
 import type { Context, Report } from './context.js';
 import { withSwarmDefaults } from './defaults.js';
 import { withFileChanges } from './filesets.js';
@@ -77,6 +77,7 @@ export async function makePlan(context: Context, request: DeployRequest, report:
   const history = await readHistory(context, stack);
   const { wanted, warnings: ofValues } = await withPresentValues(context, stack, completed, settings);
   const { services, networks, secrets, configs: listedConfigs } = await readObjects(context);
+  checkDatabasesRecognized(stack, wanted, services);
   const configs = await withData(context, listedConfigs, request);
   const hasPayloads = secrets.length + configs.length > 0;
   const [sameSecrets, tasks, ofRevisions, images, failedJobs, ofBackups] = await Promise.all([

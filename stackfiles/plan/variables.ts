@@ -1,6 +1,7 @@
 /** Gives the running services of a stack other values of their variables, without the stack's files. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { swarmError } from '../../lib/errors.js';
+import { fillDecidingValues } from '../../model/variables/deciding-values.js';
 import { splitVariableName, variableName } from '../../model/variables/names.js';
 import {
   filledIn,
@@ -68,7 +69,8 @@ export function withChangedVariables(spec: ServiceSpec, change: VariableChange):
     if (text !== undefined && localKeys.get(key) === file) localKeys.delete(key);
     if (Object.hasOwn(recipe.templates, key) || recipe.inherited.includes(key)) continue;
     if (text !== undefined) entries.set(key, text);
-    else if (placeholdersIn(entries.get(key) ?? '').length > 0 || entries.get(key) === '') entries.delete(key);
+    else if (placeholdersIn(entries.get(key) ?? '').length > 0 || entries.get(key) === '' || !localKeys.has(key))
+      entries.delete(key);
   }
   const environment_recipe = { ...recipe, local_variables, local_keys: Object.fromEntries(localKeys) };
   return withTexts({ ...spec, environment_recipe }, { env: envOf(entries, container) }, change);
@@ -146,7 +148,10 @@ export function unreachedWarnings(specs: readonly ServiceSpec[], names: readonly
 
 /** Returns the specification with these texts, and with the references that they need. */
 function withTexts(spec: ServiceSpec, texts: Partial<ContainerSpec>, { names, stored }: VariableChange): ServiceSpec {
-  const container = { ...spec.task_template.container_spec, ...texts };
+  const written = { ...spec.task_template.container_spec, ...texts };
+  const findPlainValue = (name: string): string | undefined =>
+    names.includes(name) && stored.get(name)?.is_plain ? stored.get(name)?.value : undefined;
+  const container = { ...written, ...fillDecidingValues(written, findPlainValue) };
   const held = new Map(usedReferences(container, container.variables).map((reference) => [reference.name, reference]));
   const variables = [...new Set([...held.keys(), ...variablesNamedBy(container)])].sort().flatMap((name) => {
     const [reference, variable] = [held.get(name), stored.get(name)];

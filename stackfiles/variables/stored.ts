@@ -19,10 +19,11 @@ export const textOfVariable = ({ name, shape }: StoredVariable): string =>
   shape === 'empty' ? '' : placeholderOf(name);
 
 /** Whether nodes fill in the placeholders of this value of a service. */
-function isFilledByNodes([section, , key, inner]: Keys, text: string): boolean {
+function isFilledByNodes([section, , key, inner, place]: Keys, text: string): boolean {
   if (section !== 'services') return false;
   if (key === 'environment') return typeof inner === 'string' || /^[^$=]+=/.test(text);
-  return COMMANDS.includes(key) || (key === 'healthcheck' && inner === 'test');
+  // The first word of a test says how it runs.
+  return COMMANDS.includes(key) || (key === 'healthcheck' && inner === 'test' && place !== 0);
 }
 
 export class StoredVariables {
@@ -43,6 +44,11 @@ export class StoredVariables {
   }
   get(name: string): StoredVariable | undefined {
     return this.#byName.get(name);
+  }
+  listPlainValues(): Map<string, string> {
+    return new Map(
+      [...this.#byName.values()].flatMap(({ name, is_plain, value }) => (is_plain ? [[name, value]] : [])),
+    );
   }
   namedBy(text: string): StoredVariable[] {
     return placeholdersIn(text).flatMap((name) => this.get(name) ?? []);

@@ -6,9 +6,12 @@ import { DEFAULT_ENV_FILE } from '../../../../model/variables/names.js';
 import { makeServiceSpec } from '../../../../proto/objects.js';
 import { convert } from '../../../../stackfiles/convert/convert.js';
 import type { VariablesRequest } from '../../../../stackfiles/deploy/change-variables.js';
+import { readStoredVariables } from '../../../../stackfiles/deploy/variables.js';
+import { reviewImport } from '../../../../stackfiles/import/review.js';
 import { examineStack, type LoadInput } from '../../../../stackfiles/load.js';
 import type { App } from '../../../app.js';
 import { type Io } from '../../../app.js';
+import { contextOf } from '../../../cluster-client.js';
 import { collect } from '../../../flags/define.js';
 import { inputOf, type FileOptions } from '../load.js';
 
@@ -35,6 +38,33 @@ export function envFileNameOf(path: string, input: LoadInput | undefined): strin
   const files = Object.values(project?.services ?? {}).flatMap(({ env_file = [] }) => env_file);
   const isNamed = files.some((file) => (typeof file === 'string' ? file : file.path) === path);
   return project && isNamed ? project.source.stored.fileAt(path) : DEFAULT_ENV_FILE;
+}
+
+/** Makes the variables plain whose sealing would change a deploy, and warns of other changes. `text`: of the env file. */
+export async function keepMeaning(
+  app: App,
+  input: LoadInput | undefined,
+  asked: VariablesRequest,
+  text: string,
+): Promise<VariablesRequest> {
+  const { stack, set, imported_file } = asked;
+  if (!input) {
+    app.warn([
+      'there is no stack file here, so the import cannot tell which variables must be plain. Name one with -c',
+    ]);
+    return asked;
+  }
+  const { plain, warnings } = await reviewImport(input, {
+    stack,
+    cluster: await app.cluster.getCluster({}),
+    file: imported_file,
+    text,
+    values: new Map(set.map(({ name, value }) => [name, value])),
+    before: await readStoredVariables(contextOf(app), stack),
+    after: await app.cluster.setStackVariables({ stack, set, remove: [], imported_file, dry_run: true }),
+  });
+  app.warn(warnings);
+  return { ...asked, set: set.map((one) => (plain.includes(one.name) ? { ...one, visibility: 'plain' } : one)) };
 }
 
 /** Makes the variables plain that the files need in keys such as `image`, unless they look like passwords. */

@@ -10,7 +10,7 @@ import { collect } from '../../../flags/define.js';
 import type { AddCommand } from '../../shared.js';
 import type { FileOptions } from '../load.js';
 import { addChangeOptions, changeVariables, type ChangeFlags } from './change.js';
-import { addCheckoutOption, envFileNameOf, fittedTo, readCheckout } from './checkout.js';
+import { addCheckoutOption, envFileNameOf, fittedTo, keepMeaning, readCheckout } from './checkout.js';
 
 type Options = ChangeFlags & FileOptions & { as?: string; plain?: string[]; raw?: boolean; replace?: boolean };
 
@@ -26,8 +26,9 @@ export const addCommand: AddCommand = (command, app) => {
     'after',
     `
 From then on, deploys of this stack do not read that file, and need none. Other stored variables stay.
-In the project's folder, variables that keys such as "image" need become plain. Services that run with
-the same values switch to the stored ones, and restart once. Secrets and configs switch with the next deploy.
+In the project's folder, a variable becomes plain if sealing it would change a deploy, unless it looks like
+a password. A warning names each difference that is left. Services that run with the same values switch
+to the stored ones, and restart once. Secrets and configs switch with the next deploy.
 
 Examples:
   swarm stack env import shop
@@ -39,7 +40,8 @@ Examples:
       const { io } = app;
       const { plain = [] } = options;
       const stack = checkStackName(operand);
-      const variables = variablesOfFile(path, path === '-' ? await io.readStdin() : io.readFile(path), io, options);
+      const text = path === '-' ? await io.readStdin() : io.readFile(path);
+      const variables = variablesOfFile(path, text, io, options);
       for (const key of plain)
         if (!variables.has(key)) throw swarmError('USAGE', { why: `${path} has no variable ${key}` });
       if (variables.has('COMPOSE_FILE'))
@@ -53,11 +55,9 @@ Examples:
         // These are settings of the command, and not of a task.
         visibility: plain.includes(key) || key.startsWith('COMPOSE_') ? 'plain' : 'as_before',
       }));
-      return changeVariables(
-        app,
-        await fittedTo(app, checkout, { stack, set, remove: [], imported_file, mayReplace: options.replace }),
-        options,
-      );
+      const asked = { stack, set, remove: [], imported_file, mayReplace: options.replace };
+      const reviewed = await keepMeaning(app, checkout, asked, text);
+      return changeVariables(app, await fittedTo(app, checkout, reviewed), options);
     }),
   );
 };

@@ -1,15 +1,8 @@
 /** Whether a standby must start through the entry point of its image. Pure. */
 import { posix } from 'node:path';
 import { isWithin } from '../../../../model/volume/shadows.js';
+import { listSettingsPaths } from '../../../../model/volume/standby-requirements.js';
 import type { ContainerSpec } from '../../../../proto/types.js';
-
-/** PostgreSQL ignores the case of a setting's name, and takes dashes for underscores. */
-const FILE_SETTING = /^(?:--|-c\s*)?(?:config|hba|ident)[_-]file=(.+)/i;
-
-const settingsPathsIn = (args: readonly string[]): string[] =>
-  args.flatMap((arg, at) =>
-    args[at - 1] === '-D' ? arg : ((/^-D(.+)/.exec(arg) ?? FILE_SETTING.exec(arg))?.[1] ?? []),
-  );
 
 /**
  * The entry point may write a file of settings that the command names and no mount supplies, as Immich's does. Other
@@ -20,5 +13,5 @@ export function needsEntryPoint({ args, mounts, project_mounts, configs }: Conta
     ...[...mounts.filter(({ type }) => type !== 'tmpfs'), ...project_mounts].map(({ target }) => target),
     ...configs.map(({ file }) => file?.name ?? ''),
   ].flatMap((target) => (target === '' ? [] : posix.resolve('/', target)));
-  return settingsPathsIn(args).some((path) => !supplied.some((target) => isWithin(path, target)));
+  return listSettingsPaths(args).some((path) => !supplied.some((target) => isWithin(path, target)));
 }

@@ -1,0 +1,68 @@
+/**
+ * Managers and nodes decide by some of a container's texts, such as `PGDATA`, before a node fills in their placeholders.
+ * So a specification has the plain values that change such a decision, and the sealed ones are named. Pure.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { ContainerSpec } from '../../proto/types.js';
+import { recognizeServer } from '../directories/servers.js';
+import { findCommandFault, listSettingsPaths } from '../volume/standby-requirements.js';
+import { filledIn, placeholdersIn, variablesNamedBy } from './placeholders.js';
+
+type ContainerTexts = Pick<ContainerSpec, 'image' | 'command' | 'args' | 'env'>;
+
+/** Returns all that those rules read from the texts. A new rule that reads a value adds its answer here. */
+export function describeDecisions({ image, command, args, env }: ContainerTexts): Record<string, string | undefined> {
+  const server = recognizeServer({ image, env, words: [...command, ...args] });
+  const isPostgres = server?.kind.name === 'PostgreSQL';
+  return {
+    'database server': server && `${server.kind.name}${server.isGuess ? ' (by its variables)' : ''}`,
+    'data directory': server?.dataPaths.join(', '),
+    'command for a standby': isPostgres && findCommandFault(args) === undefined ? 'suitable' : undefined,
+    'files of settings': isPostgres ? listSettingsPaths(args).join(', ') : undefined,
+  };
+}
+
+/** A node would take these parts of a value for a template or a placeholder. */
+const HAS_MEANING = /\{\{|\$\{stored:/;
+
+/** Returns the texts with those plain values that change a decision. The others can still change without a stack file. */
+export function fillDecidingValues(
+  container: ContainerTexts,
+  findPlainValue: (name: string) => string | undefined,
+): Omit<ContainerTexts, 'image'> {
+  const { image, command, args, env } = container;
+  const fill = (names: ReadonlySet<string>) => {
+    const fillText = (text: string) => filledIn(text, (name) => (names.has(name) ? findPlainValue(name) : undefined));
+    return { command: command.map(fillText), args: args.map(fillText), env: env.map(fillText) };
+  };
+  const needed = new Set(
+    [...variablesNamedBy({ command, args, env })].filter((name) => {
+      const value = findPlainValue(name);
+      return value !== undefined && !HAS_MEANING.test(value);
+    }),
+  );
+  if (needed.size === 0) return { command, args, env };
+  const real = describeDecisions({ image, ...fill(needed) });
+  const decidesAlike = (names: ReadonlySet<string>): boolean =>
+    isDeepStrictEqual(describeDecisions({ image, ...fill(names) }), real);
+  if (decidesAlike(new Set())) return { command, args, env };
+  for (const name of Array.from(needed)) {
+    needed.delete(name);
+    if (!decidesAlike(needed)) needed.add(name);
+  }
+  return fill(needed);
+}
+
+/** Returns the variables that hide whether a database's image runs its server, or where a server has its data. */
+export function findHidingVariables({ image, command, args, env }: ContainerTexts): string[] {
+  const words = [...command, ...args];
+  const server = recognizeServer({ image, env, words });
+  if (server) return placeholdersIn(server.chosenPath ?? '');
+  return recognizeServer({ image, env: [], words: [] }) ? placeholdersIn(words[0] ?? '') : [];
+}
+
+export const adviseOnSealed = (stack: string, names: readonly string[]): string =>
+  `If it is no password, use "swarm stack env set --plain ${stack} ${names.map((name) => `${name}=VALUE`).join(' ')}", and deploy`;
+
+export const describeSealed = (names: readonly string[]): string =>
+  `${names.join(' and ')} ${names.length === 1 ? 'is' : 'are'} sealed`;

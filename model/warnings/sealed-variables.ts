@@ -1,0 +1,17 @@
+import type { ServiceSpec } from '../../proto/types.js';
+import { STACK_LABEL } from '../labels.js';
+import { adviseOnSealed, describeSealed, findHidingVariables } from '../variables/deciding-values.js';
+
+export function warnOfHiddenData({
+  name,
+  labels,
+  task_template: { container_spec: container },
+}: ServiceSpec): string[] {
+  const hasData = container.mounts.some(({ source, read_only }) => source !== '' && !read_only);
+  const sealed = hasData && container.variables.length > 0 ? findHidingVariables(container) : [];
+  if (sealed.length === 0) return [];
+  return [
+    `${name}: ${describeSealed(sealed)}, so the swarm cannot tell where the database has its data. ` +
+      `It may not keep a second server away from it, or choose the best backup method. ${adviseOnSealed(labels[STACK_LABEL] ?? 'STACK', sealed)}`,
+  ];
+}

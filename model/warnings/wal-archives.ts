@@ -1,0 +1,35 @@
+/** Warns of each change after which the WAL of a database is no longer archived, whatever its cause. */
+import type { ServiceSpec } from '../../proto/types.js';
+import { effectivePolicy } from '../stack/backup.js';
+import { listArchivedVolumes, namedVolumes } from '../volume/policy.js';
+import { specsAfter, type Proposal, type RuleAccess } from './proposal.js';
+
+export async function warnOfEndedArchives(proposal: Proposal, access: RuleAccess): Promise<string[]> {
+  const { services, removed = [] } = proposal;
+  const stored = removed.length > 0 ? await specsAfter({ services: [] }, access) : [];
+  const lost = [
+    ...services,
+    ...stored.filter(({ name }) => removed.includes(name)).map((before) => ({ before })),
+  ].flatMap(({ before, spec }: { before: ServiceSpec | null; spec?: ServiceSpec }) =>
+    before
+      ? listArchivedVolumes(before)
+          .filter((source) => !spec || !listArchivedVolumes(spec).includes(source))
+          .map((source) => ({ service: before.name, source }))
+      : [],
+  );
+  if (lost.length === 0) return [];
+  const after = await specsAfter(proposal, access);
+  return lost
+    .filter(({ source }) => !after.some((spec) => listArchivedVolumes(spec).includes(source)))
+    .map(({ service, source }) => `${service}: this ends the WAL archive of volume ${source}${explain(source, after)}`);
+}
+
+function explain(source: string, after: readonly ServiceSpec[]): string {
+  const users = after.filter(({ task_template }) => namedVolumes(task_template).includes(source));
+  if (users.length === 0) return ', since no service mounts it any more';
+  const [backup] = users.flatMap((spec) => effectivePolicy(spec, source)?.backup ?? []);
+  const loss = backup
+    ? `With the method ${backup.method}, a restore loses all writes since the last backup`
+    : 'It gets no more backups';
+  return `. ${loss}. To keep point-in-time recovery, give the volume an x-backup with the method postgres`;
+}

@@ -1,0 +1,154 @@
+/** What a deploy of a project would run, with the values that its tasks would get. Pure. */
+import { isDeepStrictEqual } from 'node:util';
+import { SwarmError } from '../../lib/errors.js';
+import { expandContainerSpec, expandPayload, type TemplateContext } from '../../model/template/template.js';
+import { describeDecisions } from '../../model/variables/deciding-values.js';
+import { filledIn, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { serviceDifferences, type Difference } from '../../model/words/differences.js';
+import { VARIABLES_LABEL } from '../../model/labels.js';
+import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
+import { makeServiceSpec } from '../../proto/objects.js';
+import type { Cluster, ServiceSpec } from '../../proto/types.js';
+import { convert } from '../convert/convert.js';
+import { fillServiceTexts } from '../convert/variables.js';
+import { withDefaultOrders } from '../deploy/defaults.js';
+import { examineStack, type LoadInput } from '../load.js';
+import { StackFileError, type Problem } from '../problems.js';
+import type { Project } from '../project.js';
+import type { StackObject } from '../stack-specs.js';
+
+export interface DeployOutcome {
+  /** With any, the rest is empty. */
+  problems: readonly Problem[];
+  services: ReadonlyMap<string, { spec: ServiceSpec; decisions: ReturnType<typeof describeDecisions> }>;
+  /** Networks, secrets, configs and builds, by titles such as "secret key". */
+  objects: ReadonlyMap<string, unknown>;
+}
+
+export interface OutcomeDifference {
+  /** Such as "command of shop_web". */
+  place: string;
+  /** Absent for texts that may have a sealed value. */
+  values?: Pick<Difference, 'old' | 'new'>;
+}
+
+export interface OutcomeInput {
+  input: LoadInput;
+  stack: string;
+  cluster: Cluster;
+  /** The sealed values that are known. The others stay placeholders. */
+  values: ReadonlyMap<string, string>;
+}
+
+/** Any task will do, since both sides of a comparison get the same. */
+const SOME_TASK: TemplateContext = {
+  Service: { ID: 'service', Name: 'service', Labels: {} },
+  Node: { ID: 'node', Hostname: 'node', Platform: { Architecture: 'x86_64', OS: 'linux' } },
+  Task: { ID: 'task', Name: 'task', Slot: '1' },
+};
+
+export async function predictOutcome(
+  { input, stack, cluster, values }: OutcomeInput,
+  stored: VariableList,
+): Promise<DeployOutcome> {
+  const { project, builds, problems } = examineStack({ ...input, stored });
+  const refused = (found: readonly Problem[]) => ({ problems: found, services: new Map(), objects: new Map() });
+  if (problems.length > 0) return refused(problems);
+  const findValue = (name: string): string | undefined => {
+    const variable = project.source.stored.get(name);
+    return variable && (variable.is_plain ? variable.value : values.get(name));
+  };
+  try {
+    const specs = convert(project, stack);
+    const ordered = await withDefaultOrders(
+      { ...specs, services: specs.services.map((spec) => dropProjectMounts(makeServiceSpec(spec), project)) },
+      cluster,
+      [],
+    );
+    const services = specs.services.map((written, at) => {
+      const { update_config = null, rollback_config = null } = ordered[at] ?? {};
+      const spec = makeServiceSpec({ ...written, update_config, rollback_config, environment_recipe: null });
+      const { container_spec: container } = spec.task_template;
+      const { env } = tryTemplate(container, () => expandContainerSpec(container, SOME_TASK));
+      const task_template = { ...spec.task_template, container_spec: { ...container, env, variables: [] } };
+      const filled = fillServiceTexts({ ...spec, task_template }, findValue);
+      return [spec.name, { spec: filled, decisions: describeDecisions(container) }] as const;
+    });
+    const objects = new Map<string, unknown>([
+      ...specs.networks.map((network) => [`network ${network.key}`, network] as const),
+      ...[...specs.secrets, ...specs.configs].map(
+        (one) => [`${one.kind} ${one.key}`, fillPayload(one, findValue)] as const,
+      ),
+      ...builds.map((build) => [`build of ${stack}_${build.service}`, build] as const),
+    ]);
+    return { problems, services: new Map(services), objects };
+  } catch (error) {
+    if (error instanceof StackFileError) return refused(error.problems);
+    throw error;
+  }
+}
+
+/** A deploy sends the project's files to the nodes, so their mounts do not keep a service from starting first. */
+function dropProjectMounts(spec: ServiceSpec, { source: { projectPaths } }: Project): ServiceSpec {
+  const { container_spec: container } = spec.task_template;
+  const mounts = container.mounts.filter(({ source }) => !projectPaths.has(source));
+  return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, mounts } } };
+}
+
+function fillPayload(payload: StackObject, findValue: (name: string) => string | undefined): object {
+  const written = payload.data.toString();
+  const functions = { env: (name: string) => name, secret: (name: string) => name, config: (name: string) => name };
+  const text = payload.templating
+    ? tryTemplate(written, () => expandPayload(written, SOME_TASK, functions, payload.key))
+    : written;
+  const data = variablesOfPayload(payload).length > 0 ? filledIn(text, findValue) : text;
+  return { ...payload, data, labels: { ...payload.labels, [VARIABLES_LABEL]: '' } };
+}
+
+/** A template may need what only a real task has. Then its text is compared. */
+function tryTemplate<Value>(written: Value, expand: () => Value): Value {
+  try {
+    return expand();
+  } catch (error) {
+    if (error instanceof SwarmError) return written;
+    throw error;
+  }
+}
+
+/** Another method changes most keys of an `x-backup`, which would bury the one that matters. */
+function compareSettings(old: ServiceSpec, next: ServiceSpec): Difference[] {
+  const all = serviceDifferences(old, next);
+  const methods = all.filter(({ key }) => key.endsWith('.x-backup.method'));
+  const inherited = next.stack_backup ? 'stop' : null;
+  return [
+    ...methods.map((one) => ({ ...one, new: one.new ?? inherited })),
+    ...all.filter(({ key }) => !methods.some((one) => key.startsWith(one.key.replace(/method$/, '')))),
+  ];
+}
+
+/** The keys of `serviceDifferences` whose texts nodes fill in. */
+const FILLED_KEY = /^(environment|command|entrypoint|healthcheck\.test|task_template)\b/;
+
+/** `before` must have no problems. */
+export function compareOutcomes(before: DeployOutcome, after: DeployOutcome): OutcomeDifference[] {
+  if (after.problems.length > 0)
+    return after.problems.map(({ file, line }) => ({ place: `${file}:${line} (a deploy would refuse it)` }));
+  const listKeys = (...maps: ReadonlyMap<string, unknown>[]) => [...new Set(maps.flatMap((map) => [...map.keys()]))];
+  const ofServices = listKeys(before.services, after.services).flatMap((name): OutcomeDifference[] => {
+    const [old, next] = [before.services.get(name), after.services.get(name)];
+    if (!old || !next) return [{ place: `service ${name} (${old ? 'left out' : 'added'})` }];
+    const settings = isDeepStrictEqual(old.spec, next.spec) ? [] : compareSettings(old.spec, next.spec);
+    const decisions = Object.keys(old.decisions).filter((key) => old.decisions[key] !== next.decisions[key]);
+    return [
+      ...settings.map(({ key, ...values }) => ({
+        place: `${key} of ${name}`,
+        ...(!FILLED_KEY.test(key) && { values }),
+      })),
+      ...decisions.map((key) => ({ place: `what the swarm takes for the ${key} of ${name}` })),
+    ];
+  });
+  const ofObjects = listKeys(before.objects, after.objects)
+    .filter((title) => !isDeepStrictEqual(before.objects.get(title), after.objects.get(title)))
+    .map((place) => ({ place }));
+  return [...ofServices, ...ofObjects];
+}
