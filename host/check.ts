@@ -7,7 +7,7 @@ import { setKeyCommand } from '../lib/wireguard.js';
 import type { Finding, HostView, NodeFacts } from './check-types.js';
 import { adviseTool, type Tool } from './distributions.js';
 import { isForbidden } from './network/trial.js';
-import { ADVISED_NODES } from './nodejs-version.js';
+import { ADVISED_NODES, isSupportedNodejs, OLDEST_NODE } from './nodejs-version.js';
 import { isOurRuntime } from './runtime-file.js';
 import { checkSelinux } from './selinux.js';
 
@@ -65,6 +65,8 @@ export function checkNode({ version, path, hasSharedOpenssl }: NodeFacts): Findi
   const fix = isOurRuntime(path)
     ? `name an archive of Node.js ${ADVISED_NODES} in $SWARM_NODEJS when you upgrade swarm-ts`
     : `install Node.js ${ADVISED_NODES} for the whole system, then install swarm-ts again`;
+  if (!isSupportedNodejs(version))
+    return { subject, level: 'poor', found: `${found}, but ${OLDEST_NODE.join('.')} is needed`, fix };
   const major = parseInt(version);
   if (!WITHOUT_FIXES.includes(major)) return { subject, level: 'good', found };
   // Distributions maintain their release after the project has stopped, as Debian 13 does with 20.

@@ -11,16 +11,22 @@ export const OLDEST_NODE = [20, 19] as const;
 const OLDEST_AFTER_GAP = [22, 2] as const;
 export const SUPPORTED_NODES = `${OLDEST_NODE.join('.')} or a later ${OLDEST_NODE[0]}, or ${OLDEST_AFTER_GAP.join('.')} or later`;
 
-export function isSupportedNodejs(version: string): boolean {
+/** Versions from this one to `OLDEST_NODE` are not tested, but they start. `swarm check` warns of them. */
+const OLDEST_STARTING = [20, 15] as const;
+
+function isAtLeast(version: string, oldest: readonly [number, number]): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major > OLDEST_AFTER_GAP[0]) return true;
-  return [OLDEST_NODE, OLDEST_AFTER_GAP].some(([release, least]) => major === release && minor >= least);
+  return [oldest, OLDEST_AFTER_GAP].some(([release, least]) => major === release && minor >= least);
 }
+
+export const isSupportedNodejs = (version: string): boolean => isAtLeast(version, OLDEST_NODE);
+export const canStartOnNodejs = (version: string): boolean => isAtLeast(version, OLDEST_STARTING);
 
 /** Whether the program may start. If not, this prints why, and makes the process fail. */
 export function acceptNodejs(program: string): boolean {
   const version = process.versions.node;
-  if (isSupportedNodejs(version)) return true;
+  if (canStartOnNodejs(version)) return true;
   process.stderr.write(
     `${program}: Node.js ${version} (${process.execPath}) is not supported. ` +
       `Install Node.js ${ADVISED_NODES}. It needs ${SUPPORTED_NODES}.\n`,

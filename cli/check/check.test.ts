@@ -17,7 +17,7 @@ import { renderFindings } from '../render/findings.js';
 import { FakeSwarm } from '../testing/fake-swarm.js';
 import { checkHost, checkNode, isProblem, type HostView } from '../../host/check.js';
 import { findPackaging } from '../../host/distributions.js';
-import { ADVISED_NODES, isSupportedNodejs, OLDEST_NODE } from '../../host/nodejs-version.js';
+import { ADVISED_NODES, canStartOnNodejs, isSupportedNodejs, OLDEST_NODE } from '../../host/nodejs-version.js';
 import { checkPeers, reachOver, type Reach } from './peers.js';
 import { hostView } from '../../host/view.js';
 
@@ -60,6 +60,8 @@ test('check: a host that has everything a node needs passes', async () => {
 test('check: the supported versions of Node.js are those of the docs and the package', () => {
   const tried = ['18.20.0', '20.18.1', '20.19.0', '21.7.3', '22.1.0', '22.2.0', '23.0.0', '100.0.0'];
   assert.deepEqual(tried.filter(isSupportedNodejs), ['20.19.0', '22.2.0', '23.0.0', '100.0.0']);
+  assert.deepEqual(['20.14.0', '20.15.0', '21.7.3'].filter(canStartOnNodejs), ['20.15.0']);
+  assert.equal(checkNode({ ...NODE, version: '20.18.1' }).found, 'Node.js 20.18.1, but 20.19 is needed');
   const versions = ['20.19.0', '22.2.0', '24.1.0', '25.1.0', '26.1.0'].map((version) =>
     checkNode({ ...NODE, version }),
   );
@@ -74,9 +76,9 @@ test('check: the supported versions of Node.js are those of the docs and the pac
   assert.equal(engines.node, `>=${OLDEST_NODE.join('.')}`);
 });
 
-test("check: a distribution's own Node.js passes", () => {
+test("check: a distribution's own Node.js passes, unless it is too old", () => {
   const debian = { version: '20.19.2', path: '/usr/bin/node', hasSharedOpenssl: true };
-  const others = [{ path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
+  const others = [{ version: '20.18.1' }, { path: '/opt/conda/bin/node' }, { hasSharedOpenssl: false }];
   assert.equal(checkNode(debian).level, 'good');
   for (const other of others) assert.equal(checkNode({ ...debian, ...other }).level, 'poor');
 });
