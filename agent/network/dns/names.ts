@@ -26,6 +26,8 @@ export interface Asker {
   networks: readonly NodeNetwork[];
   /** Whether users run the container by hand. Then it may also be in networks that only its engine has. */
   isByHand: boolean;
+  /** The task's service was removed. It no longer shows which short names its stack had. */
+  isRemoved?: boolean;
 }
 
 export class NameTable {
@@ -55,7 +57,16 @@ export class NameTable {
     const networks = [...ids].flatMap((networkId) => this.#records.networks.get(networkId) ?? []);
     const isAsked = ({ ipam }: NodeNetwork): boolean => ipam.some((config) => config.gateway === gateway);
     networks.sort((a, b) => Number(isAsked(b)) - Number(isAsked(a)) || (a.name < b.name ? -1 : 1));
-    return { id, stack: findStack(own, this.#stacksByService()), networks, isByHand: own.task_id === '' };
+    const stacks = this.#stacksByService();
+    // A task of `swarm run` is its own service.
+    const isRemoved = own.stack !== '' && own.service_id !== own.task_id && !stacks.has(own.service_id);
+    return {
+      id,
+      stack: findStack(own, stacks),
+      networks,
+      isByHand: own.task_id === '',
+      ...(isRemoved && { isRemoved }),
+    };
   }
 
   /**
@@ -72,7 +83,8 @@ export class NameTable {
    * from the first network that has some, so that both families lead to the same service. Empty: the name exists, but
    * nothing serves. Undefined: these networks do not have the name.
    */
-  addressesOf({ stack, networks }: Pick<Asker, 'stack' | 'networks'>, name: string): readonly string[] | undefined {
+  addressesOf(asker: Pick<Asker, 'stack' | 'networks' | 'isRemoved'>, name: string): readonly string[] | undefined {
+    const { stack, networks, isRemoved } = asker;
     return searchOwnStackFirst(stack, (only) => {
       const scope = this.#scope(only);
       let known: readonly string[] | undefined;
@@ -80,11 +92,22 @@ export class NameTable {
         for (const { id } of within) {
           const addresses = scope.lookUp(id, unqualified);
           if (addresses === undefined || addresses.length === 0) known ??= addresses;
-          else return only === undefined && this.#isReserved(stack, within, unqualified, addresses) ? [] : addresses;
+          else if (only !== undefined) return addresses;
+          else if (isRemoved && this.#isShortName(id, unqualified)) return [];
+          else return this.#isReserved(stack, within, unqualified, addresses) ? [] : addresses;
         }
       }
       return known;
     });
+  }
+
+  /** While a removed preview stops, its reconnects to "db" must not reach production's. */
+  #isShortName(networkId: string, name: string): boolean {
+    const base = name.replace(/^(?:[^.]+\.)?tasks\./, '');
+    return [...this.#records.services.values()].some(
+      ({ network_id, stack, aliases }) =>
+        network_id === networkId && stack !== '' && aliases.some((alias) => alias.toLowerCase() === base),
+    );
   }
 
   /**

@@ -188,6 +188,16 @@ const editRecords = (records: NetworkRecords, edit: <T extends { key: string }>(
   services: new Map([...records.services.values()].flatMap(edit).map((each) => [each.key, each])),
 });
 
+test('stacks: the tasks of a removed stack reach no other stack by its short names', async () => {
+  const { ask, records } = await runServices(['shop', 'pr-3'].flatMap((stack) => convertSharing(stack, SHARED)));
+  const services = new Map([...records.services].filter(([, { stack }]) => stack !== 'pr-3'));
+  const table = new NameTable({ ...records, services }, 'n1');
+  for (const name of ['api', 'api.proxy', 'tasks.api'])
+    assert.doesNotMatch(ask('pr-3_web.1', name, table), /shop|forw/);
+  assert.equal(ask('pr-3_web.1', 'shop_api', table), 'shop_api');
+  assert.equal(ask('shop_web.1', 'api', table), 'shop_api');
+});
+
 test('stacks: while the kernel lacks a new service, its name does not keep the address of another stack', async () => {
   const { ask, records, owners } = await runServices(
     ['shop', 'pr-3'].flatMap((stack) => convertSharing(stack, SHARED)),
