@@ -26,9 +26,13 @@ export function confinementAfter(
 }
 
 /** Reservations bind neither an administrator, nor the leader when an update fails. */
-export function allowGainedRoutes(confinement: Confinement, before: ServiceSpec, next: ServiceSpec): Confinement {
+export function allowGainedRoutes(
+  confinement: Confinement,
+  before: ServiceSpec | undefined,
+  next: ServiceSpec,
+): Confinement {
   if (confinement.stacks.length === 0) return confinement;
-  const gained = added(before.routes.map(routeKey), next.routes.map(routeKey));
+  const gained = added(before?.routes.map(routeKey) ?? [], next.routes.map(routeKey));
   return { ...confinement, routes: [...new Set([...confinement.routes, ...gained])] };
 }
 

@@ -2,6 +2,7 @@
 import { cut } from '../../../lib/cut.js';
 import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
+import { allowGainedRoutes } from '../../../model/access/confined-by.js';
 import { FAULTS_LEVEL, SOURCES_LEVEL } from '../../../model/features/table.js';
 import { STACK_LABEL } from '../../../model/labels.js';
 import { checkRollbackWithin } from '../../../model/revision/rollback-within.js';
@@ -76,8 +77,12 @@ export function accept(
   const found = state ? [withFolders(moment, revisionOf(stack, next, state))] : [];
   const content = contentOf(work, live, restores === 0 ? 'deployed' : 'rolled_back');
   const restored = history.find(({ number }) => number === restores);
-  const confinements = work.changed.flatMap(({ spec: { name } }) => {
-    const confinement = confinementOf(view, holder, view.services.byName(name)) ?? restored?.confinements[name];
+  const confinements = work.changed.flatMap(({ spec }) => {
+    const { name } = spec;
+    const present = view.services.byName(name);
+    const former = restored?.confinements[name];
+    const confinement =
+      confinementOf(view, holder, present) ?? (former && allowGainedRoutes(former, present?.spec, spec));
     return confinement ? [[name, confinement] as const] : [];
   });
   const drafted = revisionOf(stack, next + found.length, {
