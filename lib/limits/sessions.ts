@@ -37,9 +37,10 @@ export const sessions = {
   endpoint_settle_ms: 200,
   /**
    * Milliseconds that a node delays a task's stop signal while a busy program reads its queued connections: in total,
-   * and without progress. A shorter grace period of the task replaces the second.
+   * and without progress. A shorter grace period of the task replaces the second. The total is less than the margin of
+   * each wait for a task's end, such as `stop_wait_ms`.
    */
-  backlog_wait_ms_max: 60_000,
+  backlog_wait_ms_max: 25_000,
   backlog_stall_ms: 5_000,
   /**
    * Milliseconds that a stopping host or engine waits until its tasks are withdrawn. A leader that works answers

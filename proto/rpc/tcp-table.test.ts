@@ -58,9 +58,10 @@ test(
 test('tcp table: an incoming connection is queued until its program has accepted and read it', () => {
   const row = (local: string, remote: string, state: string, unread: number, inode: number): string =>
     `   0: 0500000A:${local} 0900000A:${remote} ${state} 00000000:0000000${unread} 00:00000000 00000000 0 0 ${inode} 1`;
-  const queued = [row('0050', 'D001', '03', 0, 0), row('0050', 'D002', '01', 0, 0), row('0050', 'D003', '01', 9, 71)];
+  const queued = [row('0050', 'D002', '01', 0, 0), row('0050', 'D003', '01', 9, 71)];
   const others = [
     row('0050', '0000', '0A', 1, 70), // the listening socket
+    row('0050', 'D001', '03', 0, 0), // a handshake, which anybody can leave open
     row('0050', 'D004', '01', 0, 72), // idle
     row('0050', 'D005', '08', 1, 0), // closed by its client
     row('0050', 'D006', '06', 0, 0), // ended
@@ -68,6 +69,6 @@ test('tcp table: an incoming connection is queued until its program has accepted
   ];
   assert.deepEqual(
     parseQueuedConnections([HEADER, ...queued, ...others, ''].join('\n')),
-    ['D001', 'D002', 'D003'].map((port) => ({ key: `0500000A:0050 0900000A:${port}`, isAccepted: port === 'D003' })),
+    ['D002', 'D003'].map((port) => ({ key: `0500000A:0050 0900000A:${port}`, isAccepted: port === 'D003' })),
   );
 });

@@ -10,7 +10,6 @@ import type { HostPort } from './address.js';
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 const ESTABLISHED = '01';
-const SYN_RECEIVED = '03';
 const LISTEN = '0A';
 /**
  * One retransmission may be due to a single lost packet. The kernel times them by the round trips of the connection,
@@ -78,7 +77,7 @@ export function parseQueuedConnections(table: string): QueuedConnection[] {
   });
   const listening = new Set(sockets.filter(({ state }) => state === LISTEN).map(({ port }) => port));
   return sockets.flatMap(({ key, port, state, queues, inode }) => {
-    if (!listening.has(port) || (state !== SYN_RECEIVED && state !== ESTABLISHED)) return [];
+    if (!listening.has(port) || state !== ESTABLISHED) return [];
     const isAccepted = inode !== '0'; // a socket gets its inode with its file descriptor
     return isAccepted && queues.endsWith(':00000000') ? [] : { key, isAccepted };
   });
