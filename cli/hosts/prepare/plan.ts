@@ -2,7 +2,13 @@
 import { someOf } from '../../../lib/some-of.js';
 import { isOlder } from '../release.js';
 import type { NeededRuntime } from '../runtime/on-host.js';
-import { fromDocker, START_ENGINE, type EnginePackages, type PackageManager } from '../../../host/distributions.js';
+import {
+  adviseModules,
+  fromDocker,
+  START_ENGINE,
+  type EnginePackages,
+  type PackageManager,
+} from '../../../host/distributions.js';
 import type { Facts } from './facts.js';
 import { ANYWHERE, rangeOf, type Firewall, type Ports, type Rule } from './firewalls.js';
 import { authenticatedAmong } from './peers.js';
@@ -12,7 +18,8 @@ export const OLDEST_ENGINE = '20.10';
 export type Step =
   /** `modules`: the package of the running kernel's modules, with its version. */
   | { kind: 'install'; manager: PackageManager; engine: EnginePackages | undefined; tools: string[]; modules: string[] }
-  | { kind: 'start' }
+  /** `advice`: a sentence on the likely cause, if the start fails. */
+  | { kind: 'start'; advice?: string }
   | { kind: 'open'; firewall: Firewall; rules: Rule[] }
   /** `words`: which Node.js, and from where. */
   | { kind: 'runtime'; words: string };
@@ -50,10 +57,16 @@ export function planFor(facts: Facts, { hasOwnEngine, runtime, peers }: PlanOpti
   };
   if (needsLibatomic && !facts.family.manager)
     plan.obstacles.push(`${runtime.words} needs libatomic.so.1. Install the package libatomic1 or libatomic`);
-  if (need.start) plan.steps.push({ kind: 'start' });
+  if (need.start) plan.steps.push(planStart(facts));
   plan.steps.push(...opening(facts, peers));
   if (runtime !== undefined) plan.steps.push({ kind: 'runtime', words: runtime.words });
   return plan;
+}
+
+function planStart({ incompleteKernel, family }: Facts): Step {
+  if (!incompleteKernel) return { kind: 'start' };
+  const fix = adviseModules(family.manager ?? family.packaging);
+  return { kind: 'start', advice: `Before these steps, its kernel lacked modules. If it still does: ${fix}` };
 }
 
 interface EngineNeed {

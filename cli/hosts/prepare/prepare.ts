@@ -59,11 +59,14 @@ const agrees = async (app: App, question: string): Promise<boolean> =>
 async function sideBySide(io: Io, jobs: readonly Job[]): Promise<void> {
   const display = displayOf(io);
   const lines = new Map<Job, string>();
+  // The display would overwrite a line that is written meanwhile.
+  const warnings: string[] = [];
   const failures = await mapConcurrently(jobs, limits.hosts_at_once_max, async (job) => {
     const { host, steps, install } = job;
     const say = (text: string): void => display.show([...lines.set(job, `${host.name}: ${text}`).values()]);
+    const warn = (text: string): void => void warnings.push(`Warning: on ${host.name}, ${text}.`);
     try {
-      for (const step of steps) await carryOut({ host, clock: io.clock, say }, step);
+      for (const step of steps) await carryOut({ host, clock: io.clock, say, warn }, step);
       if (install) say('installing swarm-ts');
       await install?.();
       say('prepared');
@@ -74,5 +77,6 @@ async function sideBySide(io: Io, jobs: readonly Job[]): Promise<void> {
       return [`\n${messageOf(error)}`];
     }
   });
+  if (warnings.length > 0) io.err(asLines(warnings));
   if (failures.flat().length > 0) throw swarmError('NOT_PREPARED', { lines: failures.flat().join('') });
 }

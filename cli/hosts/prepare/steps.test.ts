@@ -19,7 +19,10 @@ async function install(answers: Record<string, [number, string]>, ran: string[] 
   };
   const [step] = planFor(facts, OPTIONS).steps;
   assert.ok(step);
-  const done = carryOut({ host: { name: 'h1', shell: { run } }, clock, say: () => undefined }, step);
+  const done = carryOut(
+    { host: { name: 'h1', shell: { run } }, clock, say: () => undefined, warn: () => undefined },
+    step,
+  );
   await Promise.all([done, clock.advance(3_600_000)]);
   return ran;
 }
@@ -63,4 +66,30 @@ test("Red Hat's family gets the modules of the running kernel, if a module is mi
   assert.doesNotMatch((await install({}, [], rocky)).join(), /-y install/);
   for (const facts of [survey('rocky rhel', ''), survey('debian', `incomplete=${kernel}`)])
     assert.deepEqual(planFor(facts, OPTIONS).steps, []);
+});
+
+test('modules that have left the repository are named, also when the engine then does not start', async () => {
+  const programs = ['dnf', 'docker', ...TOOLS].map((name) => `program=${name}\n`).join('');
+  const prepare = async (more: string) => {
+    const facts = factsOf(
+      `system=Linux\nids=rocky rhel\nsystemd=yes\ndockerd=Docker version 29.1.3\n${programs}${more}`,
+    );
+    const run = (_: string, { args = [] }: { args?: readonly string[] } = {}) => {
+      const fails = args[0]?.includes('systemctl');
+      return Promise.resolve({ code: fails ? 1 : 0, stdout: fails ? 'its journal' : '', stderr: '' });
+    };
+    const warnings: string[] = [];
+    const warn = (text: string): void => void warnings.push(text);
+    const site = { host: { name: 'h1', shell: { run } }, clock: new SimClock(), say: () => undefined, warn };
+    try {
+      for (const step of planFor(facts, OPTIONS).steps) await carryOut(site, step);
+    } catch (error) {
+      return { warnings, failure: String(error) };
+    }
+    return assert.fail('the engine starts');
+  };
+  const { warnings, failure } = await prepare('incomplete=6.12.0-55.el10');
+  assert.match(warnings.join(), /kernel-modules-extra-6.12.0-55.el10 .*Install kernel-modules-extra, and reboot/);
+  assert.match(failure, /its journal\n.*lacked modules.*dnf install kernel-modules-extra-/);
+  assert.match((await prepare('')).failure, /its journal$/);
 });

@@ -13,6 +13,8 @@ export interface Site {
   clock: Clock;
   /** Replaces the host's line of progress. */
   say(text: string): void;
+  /** Tells of a part of the plan that is left out. */
+  warn(text: string): void;
 }
 
 interface Outcome {
@@ -42,7 +44,7 @@ export async function carryOut(site: Site, step: Step): Promise<void> {
       return install(site, step);
     case 'start':
       site.say('starting Docker Engine');
-      return check(site, 'Docker Engine does not start', await run(site, START));
+      return check(site, 'Docker Engine does not start', await run(site, START), step.advice);
     case 'open': {
       const { firewall, rules } = step;
       site.say(`opening ports in ${firewall.name}`);
@@ -61,8 +63,14 @@ async function install(site: Site, { manager, engine, tools, modules }: Step & {
   const asked = [...(engine ? [engine.main, ...engine.extras] : []), ...optional, ...modules];
   const offered = versionsIn(asked.length > 0 ? (await run(site, manager.offered, asked)).output : '');
   const packages = tools.filter((name) => offered.has(name) || !optional.includes(name));
-  // Repositories drop old kernels, and one unknown package would fail all. The check of the host then says what to do.
-  if (manager.modules && offered.has(manager.modules)) packages.push(...modules);
+  // Repositories drop old kernels, and one unknown package would fail all.
+  if (manager.modules && modules.length > 0) {
+    if (offered.has(manager.modules)) packages.push(...modules);
+    else
+      site.warn(
+        `${modules.join(', ')} is left out, since ${manager.name} does not offer it. Install ${manager.modules}, and reboot into its kernel`,
+      );
+  }
   if (engine) {
     const version = offered.get(engine.main);
     if (version !== undefined && isOlder(version, OLDEST_ENGINE))
@@ -107,8 +115,8 @@ async function run({ host }: Site, script: string, args: readonly string[] = [])
   return { ok: code === 0, output: stdout + stderr };
 }
 
-function check(site: Site, what: string, { ok, output }: Outcome): void {
-  if (!ok) throw failure(site, `${what}:\n${endOf(output)}`);
+function check(site: Site, what: string, { ok, output }: Outcome, advice?: string): void {
+  if (!ok) throw failure(site, `${what}:\n${endOf(output)}${advice ? `\n${advice}` : ''}`);
 }
 
 const endOf = (output: string): string => output.trim().split('\n').slice(-LINES_SHOWN).join('\n');
