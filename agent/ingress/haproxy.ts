@@ -143,8 +143,9 @@ export class Haproxy implements LoadedProxy {
       this.#failure = '';
       this.#backoff.reset();
       this.#tellStatus();
-      this.#firewall = await findFirewallObstacle(this.#host.commands).catch(() => this.#firewall);
-      return this.#firewall ? LOOK_WHILE_BLOCKED : LOOK_EVERY;
+      const routes = [...this.#records.services.values()].flatMap((service) => service.routes);
+      this.#firewall = await findFirewallObstacle(this.#host.commands, routes).catch(() => this.#firewall);
+      return this.#firewall?.may_be_intended === false ? LOOK_WHILE_BLOCKED : LOOK_EVERY;
     } catch (error) {
       if (error !== pulling.reason) this.#failure = messageOf(error);
       return this.#backoff.next();
@@ -196,7 +197,7 @@ export class Haproxy implements LoadedProxy {
     if (this.#stop.signal.aborted || isDeepStrictEqual(status, this.#status)) return;
     if (status?.problem && status.problem !== this.#status?.problem)
       this.#host.log.warn({ problem: status.problem }, 'the proxy has a problem');
-    if (status?.obstacle && !isDeepStrictEqual(status.obstacle, this.#status?.obstacle))
+    if (status?.obstacle?.may_be_intended === false && !isDeepStrictEqual(status.obstacle, this.#status?.obstacle))
       this.#host.log.warn({ ...status.obstacle }, 'visitors cannot reach the proxy');
     this.#status = status;
     this.#events.onStatus();

@@ -1,15 +1,15 @@
 /** What on the host keeps visitors from the proxy's ports. */
 import { swarmError } from '../../lib/errors.js';
 import {
-  adviseOnBlockedPorts,
-  describeBlockedPorts,
   findBlockedPorts,
   LISTING_COMMANDS,
   showsFirewall,
   type HostListings,
 } from '../../model/firewall/blocked-ports.js';
+import { judgeBlockedPorts } from '../../model/firewall/proxy-obstacle.js';
 import { LISTEN_PORTS } from '../../model/route/ports.js';
 import type { ProxyObstacle } from '../../proto/gen/swarm/v1/ProxyObstacle.js';
+import type { Route } from '../../proto/types.js';
 import type { Commands } from '../network/commands.js';
 import { listenersOn } from '../network/listeners.js';
 
@@ -25,12 +25,14 @@ export async function assertPortsFree(commands: Commands): Promise<void> {
 }
 
 /** Returns null if the firewall is no obstacle that we know. Throws COMMAND_FAILED. */
-export async function findFirewallObstacle(commands: Commands): Promise<ProxyObstacle | null> {
+export async function findFirewallObstacle(
+  commands: Commands,
+  routes: readonly Route[],
+): Promise<ProxyObstacle | null> {
   // nft fails on a host without firewalld's table.
   const list = async (name: keyof HostListings): Promise<string> => (await commands.run(LISTING_COMMANDS[name])).stdout;
   const rules = { nft: await list('nft'), iptables: await list('iptables') };
   if (!showsFirewall(rules)) return null;
   const blocked = findBlockedPorts({ ...rules, addresses: await list('addresses'), routes: await list('routes') });
-  if (blocked.length === 0) return null;
-  return { cause: blocked.map(describeBlockedPorts).join(', '), advice: blocked.map(adviseOnBlockedPorts).join('. ') };
+  return judgeBlockedPorts(blocked, routes);
 }

@@ -18,7 +18,9 @@ const VIA_ETH1 = { routes: 'default via 10.0.0.254 dev eth1' };
 
 const listBlocked = (listings: Partial<HostListings>): string =>
   findBlockedPorts({ ...HOST, ...listings })
-    .map(({ zone, ports, isDenied }) => `${zone ?? ''} ${ports.join()} ${isDenied ? 'denied' : ''}`.trim())
+    .map(({ zone, ports, isDenied, exceptions }) =>
+      [zone, ports.join(), isDenied && 'denied', ...exceptions].filter(Boolean).join(' '),
+    )
     .join('; ');
 
 const withUfw = (...rules: string[]) => ({
@@ -29,13 +31,18 @@ test('ufw: a port is open if a rule for it accepts somebody, or all is accepted 
   const limit = '-p tcp -m tcp --dport 80 -m conntrack --ctstate NEW -m recent --update --hitcount 6 -j ufw-user-limit';
   for (const [blocked, ...rules] of [
     ['80,443'],
-    ['80,443', '-p tcp -m tcp --dport 8080 -j ACCEPT', '-s 10.0.0.0/8 -j ACCEPT', '-i eth1 -j ACCEPT'],
+    [
+      '80,443 at eth1 from 10.0.0.0/8',
+      '-p tcp -m tcp --dport 8080 -j ACCEPT',
+      '-s 10.0.0.0/8 -j ACCEPT',
+      '-i eth1 -j ACCEPT',
+    ],
     ['443', '-p tcp -m tcp --dport 80 -j ACCEPT', '-p udp -m udp --dport 443 -j ACCEPT'],
     ['443', limit, '-p tcp -m tcp --dport 80 -j ufw-user-limit-accept'],
     ['', '-s 10.1.0.1/32 -p tcp -m multiport --dports 80,400:500 -j ACCEPT'],
     ['', '-s 10.1.0.1/32 -j DROP', '-i eth0 -j ACCEPT'],
     ['', '-d 10.0.0.1/32 -j ACCEPT'],
-    ['', '-i eth1 -p tcp -m multiport --dports 80,443 -m comment --comment "no -j DROP" -j ACCEPT'],
+    ['80,443 at eth1', '-i eth1 -p tcp -m multiport --dports 80,443 -m comment --comment "no -j DROP" -j ACCEPT'],
     ['80 denied; 443', '-p tcp -m tcp --dport 80 -j DROP', '-p tcp -m tcp --dport 80 -j ACCEPT'],
   ])
     assert.equal(listBlocked(withUfw(...rules)), blocked, rules.join('\n'));
@@ -53,20 +60,26 @@ for (const version of ['2.3', '2.5'])
         return rules === undefined ? whole : `${head}${rules}\n\t}`;
       }),
     });
-    assert.equal(listBlocked({ nft: recorded }), 'public 80 denied');
+    assert.equal(listBlocked({ nft: recorded }), 'public 80 denied from 10.9.0.0/16');
     for (const [blocked, chains] of [
       ['public 80,443', {}],
-      ['public 80,443', { public_allow: 'ip saddr 10.1.0.2 accept\nudp dport 443 accept', work_allow: 'accept' }],
+      [
+        'public 80,443 from 10.9.0.0/16 from 10.1.0.2',
+        { public_allow: 'ip saddr 10.1.0.2 accept\nudp dport 443 accept', work_allow: 'accept' },
+      ],
       ['public 443', { public_allow: 'tcp dport 80 ct state { new, untracked } accept' }],
       ['public 80', { public_allow: 'tcp dport 400-500 accept', public_post: 'tcp dport 80 drop' }],
       ['', { public_allow: 'meta l4proto tcp accept', public_deny: 'ip saddr @banned drop' }],
       ['', { public_pre: 'ip saddr 10.1.0.1 tcp dport { 80, 443 } limit rate 5/second accept' }],
-      ['', { work_allow: 'tcp dport 80 accept', internal_allow: 'tcp dport 443 accept' }],
+      ['public 443 at eth1', { work_allow: 'tcp dport 80 accept', internal_allow: 'tcp dport 443 accept' }],
     ] as const)
       assert.equal(listBlocked(withChains(chains)), blocked, JSON.stringify(chains));
     assert.equal(listBlocked({ ...withChains({}), ...VIA_ETH1 }), 'internal 80,443');
     assert.equal(listBlocked({ ...withChains({}), routes: '', addresses: '' }), 'public 80,443');
     assert.equal(listBlocked({ nft: withChains({}).nft.replaceAll('"wg-swarm"', '"eth0"') }), '', 'the zone trusted');
+    const { nft } = withChains({ internal_allow: 'accept' });
+    assert.equal(listBlocked({ nft }), 'public 80,443 at eth1');
+    assert.equal(listBlocked({ nft: nft.replaceAll('IN_internal', 'IN_docker') }), 'public 80,443');
   });
 
 test('firewalld with the back end iptables', () => {
@@ -77,11 +90,11 @@ test('firewalld with the back end iptables', () => {
 
 test('the advice opens only what is blocked, and says if a rule is in the way', () => {
   assert.equal(
-    formatOpenCommand({ firewall: 'firewalld', zone: 'dmz', ports: [443], isDenied: false }),
+    formatOpenCommand({ firewall: 'firewalld', zone: 'dmz', ports: [443] }),
     'firewall-cmd --zone=dmz --add-service=https && firewall-cmd --permanent --zone=dmz --add-service=https',
   );
   assert.match(
     adviseOnBlockedPorts({ firewall: 'ufw', zone: undefined, ports: [80], isDenied: true }),
-    /^Remove the rule that refuses TCP 80 .*"ufw status numbered".*"ufw allow 80\/tcp"/,
+    /^remove the rule that refuses TCP 80 .*"ufw status numbered".*"ufw allow 80\/tcp"/,
   );
 });

@@ -1,9 +1,17 @@
 /** Whether ufw or firewalld keeps visitors from the proxy's ports, and which command lets them in. */
 import { groupBy } from '../../lib/group-by.js';
 import { shellQuote } from '../../lib/shell-quote.js';
+import { isPrivateAddress } from '../dns/addresses.js';
 import { LISTEN_PORTS } from '../route/ports.js';
-import { FIREWALLD_TABLE, isAllowChain, parseZoneChain } from './firewalld.js';
-import { parseIptables, parseNftTable, tracePacket, type PacketTrace, type Ruleset } from './ruleset.js';
+import { ENGINE_ZONE, FIREWALLD_TABLE, isAllowChain, parseZoneChain } from './firewalld.js';
+import {
+  listNamedDevices,
+  parseIptables,
+  parseNftTable,
+  tracePacket,
+  type PacketTrace,
+  type Ruleset,
+} from './ruleset.js';
 
 export type FirewallName = 'ufw' | 'firewalld';
 
@@ -25,11 +33,16 @@ export interface BlockedPorts {
   ports: number[];
   /** A rule refuses them before one that is added could accept them. Somebody has closed them on purpose. */
   isDenied: boolean;
+  /** Where a balancer or a VPN gets through: "at eth1", "from 10.0.0.0/16". */
+  exceptions: string[];
+  /** Somebody reaches one of the proxy's ports. So an administrator has already chosen whom to let in. */
+  isPartlyOpen: boolean;
 }
 
 const UFW_RULES = 'ufw-user-input';
-/** No visitor arrives at the bridges of the engine, or at the devices of overlay networks. */
-const OF_CONTAINERS = /^(docker0|docker_gwbridge|br-[0-9a-f]{12}|sw-[0-9a-f]{4,}|wg-swarm)$/;
+/** No visitor arrives at the loopback, the bridges of the engine, or the devices of overlay networks. */
+const INTERNAL_DEVICE = /^(lo|docker(0|_gwbridge|[*+])|br-([0-9a-f]{12}|[*+])|sw-([0-9a-f]{4,}|[*+])|wg-swarm)$/;
+const EXCEPTIONS_SHOWN = 3;
 
 function findActiveFirewalls({ nft, iptables }: Pick<HostListings, 'nft' | 'iptables'>): [FirewallName, Ruleset][] {
   const ofIptables = parseIptables(iptables);
@@ -44,42 +57,62 @@ export const showsFirewall = (listings: Pick<HostListings, 'nft' | 'iptables'>):
   findActiveFirewalls(listings).length > 0;
 
 /**
- * Visitors are expected at the interface of the default route. A rule for the port itself opens it also if it names
- * another interface or only some senders, such as a VPN or a balancer.
+ * Visitors are expected at the interface of the default route. There, a rule for the port itself opens it also if it
+ * names only some senders. The rules cannot tell whether visitors come by another interface or from a private network.
  */
 export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
+  const keepExternal = (names: string[]): string[] => [...new Set(names)].filter((one) => !INTERNAL_DEVICE.test(one));
   const listDevices = (listing: string, pattern: RegExp): string[] =>
-    [...new Set([...listing.matchAll(pattern)].map(([, name = '']) => name))].filter((one) => !OF_CONTAINERS.test(one));
+    keepExternal([...listing.matchAll(pattern)].map(([, name = '']) => name));
   const addressed = listDevices(listings.addresses, /^\d+: (\S+)/gm);
   const routed = listDevices(listings.routes, / dev (\S+)/g);
   // A name that no rule has leads to the default zone.
   const expected = [routed, addressed].find((devices) => devices.length > 0) ?? [''];
 
   return findActiveFirewalls(listings).flatMap(([firewall, ruleset]) => {
+    const others = keepExternal([...addressed, ...listNamedDevices(ruleset)]).filter((one) => !expected.includes(one));
     const blocked = Object.values(LISTEN_PORTS).flatMap((port) => {
       const traces = expected.map((device) => tracePacket(ruleset, { device, port }));
-      const isOpen =
-        traces.some(({ acceptedFor }) => acceptedFor !== undefined) ||
-        addressed.some((device) => tracePacket(ruleset, { device, port }).acceptedFor === 'port');
-      return isOpen || !traces[0] ? [] : [{ port, ...explainRefusal(firewall, traces[0]) }];
+      if (!traces[0] || traces.some(({ isAccepted }) => isAccepted)) return [];
+      const exceptions = listExceptions(ruleset, port, others, traces);
+      return [{ port, reason: { ...explainRefusal(firewall, traces[0]), exceptions } }];
     });
-    return [...groupBy(blocked, ({ isDenied }) => isDenied)].map(([isDenied, all]) => ({
-      firewall,
-      zone: all[0]?.zone,
-      ports: all.map(({ port }) => port),
-      isDenied,
-    }));
+    const isPartlyOpen =
+      blocked.length < Object.keys(LISTEN_PORTS).length || blocked.some(({ reason }) => reason.exceptions.length > 0);
+    return [...groupBy(blocked, ({ reason }) => JSON.stringify(reason)).values()].flatMap((all) =>
+      all[0] ? [{ firewall, ports: all.map(({ port }) => port), isPartlyOpen, ...all[0].reason }] : [],
+    );
   });
 }
 
-function explainRefusal(name: FirewallName, { entered, passed }: PacketTrace): Pick<BlockedPorts, 'zone' | 'isDenied'> {
+/** `refused`: the traces at the expected interfaces. A public sender that may use all ports is a node or a person. */
+function listExceptions(ruleset: Ruleset, port: number, others: string[], refused: PacketTrace[]): string[] {
+  const senders = new Set(refused.flatMap(({ trustedSenders }) => trustedSenders));
+  const devices = others.filter((device) => {
+    const trace = tracePacket(ruleset, { device, port });
+    const admitsMore = trace.isAccepted || trace.trustedSenders.some((sender) => !senders.has(sender));
+    return admitsMore && findZone(trace) !== ENGINE_ZONE;
+  });
+  const networks = [...senders].filter((sender) => isPrivateAddress(sender.replace(/[/-].*/, '')));
+  return [...devices.map((device) => `at ${device}`), ...networks.map((network) => `from ${network}`)];
+}
+
+const findZone = ({ entered }: PacketTrace): string | undefined =>
+  entered.flatMap((chain) => parseZoneChain(chain) ?? [])[0];
+
+function explainRefusal(name: FirewallName, trace: PacketTrace): Pick<BlockedPorts, 'zone' | 'isDenied'> {
+  const { passed } = trace;
   if (name === 'ufw') return { zone: undefined, isDenied: !passed.includes(UFW_RULES) };
-  const [zone] = entered.flatMap((chain) => parseZoneChain(chain) ?? []);
+  const zone = findZone(trace);
   return { zone, isDenied: zone !== undefined && !passed.some((chain) => isAllowChain(chain, zone)) };
 }
 
 /** Returns a line for sh that opens the ports now, and for later boots. A reload would drop the engine's rules. */
-export function formatOpenCommand({ firewall, zone, ports }: BlockedPorts): string {
+export function formatOpenCommand({
+  firewall,
+  zone,
+  ports,
+}: Pick<BlockedPorts, 'firewall' | 'zone' | 'ports'>): string {
   if (firewall === 'ufw') return `ufw allow ${ports.join()}/tcp`;
   const services = Object.entries(LISTEN_PORTS).flatMap(([scheme, port]) => (ports.includes(port) ? scheme : []));
   const flags = [...formatZoneFlag(zone), ...services.map((service) => `--add-service=${service}`)].join(' ');
@@ -88,17 +121,19 @@ export function formatOpenCommand({ firewall, zone, ports }: BlockedPorts): stri
 
 const formatZoneFlag = (zone: string | undefined): string[] => (zone ? [`--zone=${shellQuote(zone)}`] : []);
 
-/** Returns "firewalld blocks TCP 80 and 443". */
-export const describeBlockedPorts = ({ firewall, ports }: BlockedPorts): string =>
-  `${firewall} blocks TCP ${ports.join(' and ')}`;
+/** Returns "firewalld blocks TCP 80 and 443, except at eth1". */
+export function describeBlockedPorts({ firewall, ports, exceptions }: BlockedPorts): string {
+  const shown = [...exceptions.slice(0, EXCEPTIONS_SHOWN), ...(exceptions.length > EXCEPTIONS_SHOWN ? ['more'] : [])];
+  return `${firewall} blocks TCP ${ports.join(' and ')}${shown.length > 0 ? `, except ${shown.join(' and ')}` : ''}`;
+}
 
-/** Returns a sentence without its full stop. */
-export function adviseOnBlockedPorts(blocked: BlockedPorts): string {
+/** Returns the end of a sentence. */
+export function adviseOnBlockedPorts(blocked: Omit<BlockedPorts, 'exceptions' | 'isPartlyOpen'>): string {
   const run = `"${formatOpenCommand(blocked)}" as root on that host`;
-  if (!blocked.isDenied) return `Run ${run}`;
+  if (!blocked.isDenied) return `run ${run}`;
   const list =
     blocked.firewall === 'ufw'
       ? 'ufw status numbered'
       : ['firewall-cmd', ...formatZoneFlag(blocked.zone), '--list-all'].join(' ');
-  return `Remove the rule that refuses TCP ${blocked.ports.join(' and ')} (see "${list}"), and run ${run}`;
+  return `remove the rule that refuses TCP ${blocked.ports.join(' and ')} (see "${list}"), and run ${run}`;
 }

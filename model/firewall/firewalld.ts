@@ -1,6 +1,8 @@
 /** The names in firewalld's rules. They are no interface of firewalld, so only this file knows them. */
 
 export const FIREWALLD_TABLE = 'firewalld';
+/** The engine puts its bridges there, whatever their names. */
+export const ENGINE_ZONE = 'docker';
 
 /**
  * Returns the zone whose input a chain begins to filter: `filter_IN_public`, from 2.5 on `filter_IN_public_to_HOST`,

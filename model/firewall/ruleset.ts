@@ -14,7 +14,7 @@ type Condition =
   | { kind: 'device'; pattern: string; isNegated: boolean }
   | { kind: 'port'; ranges: string[]; isNegated: boolean }
   /** Only some senders meet it. */
-  | { kind: 'source' }
+  | { kind: 'source'; senders: string }
   /** The first packet of a TCP connection never meets it. */
   | { kind: 'never' }
   | { kind: 'unknown' };
@@ -35,11 +35,10 @@ export interface Ruleset {
 }
 
 export interface PacketTrace {
-  /**
-   * `port`: a rule for this port accepts it, at least from some senders. `device`: all ports are open at this device. A
-   * rule that opens all ports to some senders does not count, since it is for the nodes or an administrator.
-   */
-  acceptedFor: 'port' | 'device' | undefined;
+  /** All ports are open at this device, or a rule for this port accepts it, at least from some senders. */
+  isAccepted: boolean;
+  /** The senders to which a rule opens all ports, as it names them. They may be nodes, administrators or balancers. */
+  trustedSenders: string[];
   /** The chains that the packet has entered, in that order. */
   entered: string[];
   /** Those that it has passed to their end. A rule that is appended to one of them takes effect. */
@@ -49,7 +48,7 @@ export interface PacketTrace {
 /** What is certain of the rules that have led to a chain. */
 interface Path {
   namesPort: boolean;
-  namesSource: boolean;
+  senders: string | undefined;
   depth: number;
 }
 
@@ -58,36 +57,43 @@ const DEPTH_MAX = 16;
 
 /** Where a condition cannot be judged, a rule that accepts counts, and one that refuses does not. */
 export function tracePacket({ chains, input, acceptsByDefault }: Ruleset, packet: Packet): PacketTrace {
-  const trace: PacketTrace = { acceptedFor: undefined, entered: [], passed: [] };
+  const trace: PacketTrace = { isAccepted: false, trustedSenders: [], entered: [], passed: [] };
 
   /** Returns whether the packet can come back from the chain. */
   function walk(chain: string, before: Path): boolean {
     if (before.depth > DEPTH_MAX) return true;
-    if (!before.namesSource) trace.entered.push(chain);
+    if (before.senders === undefined) trace.entered.push(chain);
     let mayReturn = false;
     for (const { conditions, verdict } of chains.get(chain) ?? []) {
       if (conditions.some((condition) => excludes(condition, packet))) continue;
       const has = (kind: Condition['kind']): boolean => conditions.some((condition) => condition.kind === kind);
       const path = {
         namesPort: before.namesPort || has('port'),
-        namesSource: before.namesSource || has('source'),
+        senders: conditions.find((condition) => condition.kind === 'source')?.senders ?? before.senders,
         depth: before.depth + 1,
       };
-      if (verdict.kind === 'accept' && path.namesPort) trace.acceptedFor = 'port';
-      else if (verdict.kind === 'accept' && !path.namesSource) trace.acceptedFor ??= 'device';
+      if (verdict.kind === 'accept') {
+        if (path.namesPort || path.senders === undefined) trace.isAccepted = true;
+        else trace.trustedSenders.push(...path.senders.split(','));
+      }
       const comesBack = 'chain' in verdict ? walk(verdict.chain, path) : verdict.kind === 'return';
       if (comesBack && verdict.kind === 'jump') continue;
       mayReturn ||= comesBack;
       if (!has('source') && !has('unknown')) return mayReturn;
     }
-    if (!before.namesSource) trace.passed.push(chain);
+    if (before.senders === undefined) trace.passed.push(chain);
     return true;
   }
 
-  if (walk(input, { namesPort: false, namesSource: false, depth: 0 }) && acceptsByDefault)
-    trace.acceptedFor ??= 'device';
+  if (walk(input, { namesPort: false, senders: undefined, depth: 0 }) && acceptsByDefault) trace.isAccepted = true;
   return trace;
 }
+
+/** Returns the interfaces that rules name. A name may end with a wildcard, and the host need not have it now. */
+export const listNamedDevices = ({ chains }: Ruleset): string[] =>
+  [...chains.values()]
+    .flat()
+    .flatMap(({ conditions }) => conditions.flatMap((one) => (one.kind === 'device' ? one.pattern : [])));
 
 function excludes(condition: Condition, { device, port }: Packet): boolean {
   if (condition.kind === 'device') {
@@ -110,7 +116,8 @@ const MATCHES = {
   device: (pattern, isNegated) => [{ kind: 'device', pattern, isNegated }],
   port: (value, isNegated) =>
     /^[\d,:-]+$/.test(value) ? [{ kind: 'port', ranges: value.split(','), isNegated }] : UNKNOWN,
-  source: (value, isNegated) => (isNegated ? UNKNOWN : value.endsWith('/0') ? [] : [{ kind: 'source' }]),
+  source: (value, isNegated) =>
+    isNegated ? UNKNOWN : value.endsWith('/0') ? [] : [{ kind: 'source', senders: value }],
   protocol: (value, isNegated) => (/\b(tcp|6)\b/.test(value) === isNegated ? NEVER : []),
   state: (value, isNegated) => (/\bnew\b/i.test(value) === isNegated ? NEVER : []),
   never: () => NEVER,

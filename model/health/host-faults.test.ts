@@ -53,6 +53,14 @@ test('blocked proxies are one trouble for each command that opens them', async (
   assert.deepEqual(troubles.map(({ advice }) => advice.replace(/\.$/, '')).sort(), ['Run firewall-cmd', 'Run ufw']);
 });
 
+test('a proxy that only some visitors reach is a note', async () => {
+  const obstacle = { cause: 'ufw blocks TCP 80, except at eth1', advice: 'Run ufw', may_be_intended: true };
+  const limited: Input = { description: { proxy: { state: 'serving', obstacle } } };
+  const { rules, notes } = await health(limited, limited);
+  assert.deepEqual(rules, []);
+  assert.match(notes, /On h1.*h2, ufw blocks TCP 80, except at eth1. Run ufw/);
+});
+
 test('host faults: a flush on two hosts is one trouble, with the networks that fail there', async () => {
   const { rules } = await health(faulty('engine_rules_missing'), faulty('engine_rules_missing', 'network_failed'));
   assert.deepEqual(rules, ['engine_rules_missing,engine_rules_missing,network_failed']);

@@ -19,6 +19,7 @@ import { loneTrouble } from './lone-trouble.js';
 import { activeSilences, isSilenced, isTurnedOff } from './muting.js';
 import { recentOutage } from './outage.js';
 import type { Facts, Subject } from './problem.js';
+import { describeRestrictedProxies } from './proxies.js';
 import { survey, type Survey } from './rules.js';
 import { beginningOf, endOf, labelsOf, storyOf } from './story.js';
 import { trafficOf, trialOf } from './traffic.js';
@@ -59,6 +60,7 @@ export function* healthOf(facts: Facts, outage?: string): Steps<Omit<Health, 'le
             ...lostRevisionNotes(facts),
             ...encryptionNotes(view.cluster(), [...view.nodes.values()]),
             ...degradationNotes([...view.nodes.values()]),
+            ...describeRestrictedProxies([...view.nodes.values()]),
             ...notesOf(facts),
           ]
         : [],

@@ -20,7 +20,9 @@ export const proxyTrouble = ({ description, status }: Node): ProxyTrouble | unde
 export function reportedTrouble(proxy: ProxyStatus): ProxyTrouble | undefined {
   const { obstacle } = proxy;
   if (proxy.state !== 'failed' && proxy.problem === '')
-    return obstacle ? { kind: 'blocked', what: BLOCKED, why: `${obstacle.cause}. ${obstacle.advice}` } : undefined;
+    return obstacle?.may_be_intended === false
+      ? { kind: 'blocked', what: BLOCKED, why: `${obstacle.cause}. ${obstacle.advice}` }
+      : undefined;
   return proxy.state === 'serving'
     ? { kind: 'outdated', what: 'serves an outdated configuration', why: proxy.problem }
     : { kind: 'failed', what: 'has failed', why: proxy.problem };

@@ -73,7 +73,7 @@ export const blanks: Readonly<Record<string, () => object>> = {
   "LostTarget": () => ({ key: "" }),
   "ServedCertificate": () => ({ key: "", pem: "" }),
   "ProxyStatus": () => ({ state: "starting", problem: "", image: "", obstacle: null }),
-  "ProxyObstacle": () => ({ cause: "", advice: "" }),
+  "ProxyObstacle": () => ({ cause: "", advice: "", may_be_intended: false }),
   "ListRoutesRequest": () => ({  }),
   "ListRoutesResponse": () => ({ routes: [], proxies: [], maintenance: [], reserved: [], internal_root: "" }),
   "ReservedRoute": () => ({ route: "", stack: "" }),

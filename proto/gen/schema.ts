@@ -73,7 +73,7 @@ export const schema: Readonly<Record<string, string>> = {
   LostTarget: `{"fields":{"key":{"type":"string","id":1}}}`,
   ServedCertificate: `{"fields":{"key":{"type":"string","id":1},"pem":{"type":"string","id":2}}}`,
   ProxyStatus: `{"fields":{"state":{"type":"State","id":1},"problem":{"type":"string","id":2},"image":{"type":"string","id":3},"obstacle":{"type":"ProxyObstacle","id":4}},"nested":{"State":{"values":{"starting":0,"serving":1,"failed":2}}}}`,
-  ProxyObstacle: `{"fields":{"cause":{"type":"string","id":1},"advice":{"type":"string","id":2}}}`,
+  ProxyObstacle: `{"fields":{"cause":{"type":"string","id":1},"advice":{"type":"string","id":2},"may_be_intended":{"type":"bool","id":3}}}`,
   ListRoutesRequest: `{"fields":{}}`,
   ListRoutesResponse: `{"fields":{"routes":{"rule":"repeated","type":"RouteReport","id":1},"proxies":{"rule":"repeated","type":"ProxyReport","id":2},"internal_root":{"type":"string","id":3},"maintenance":{"rule":"repeated","type":"Maintenance","id":4},"reserved":{"rule":"repeated","type":"ReservedRoute","id":5}}}`,
   ReservedRoute: `{"fields":{"route":{"type":"string","id":1},"stack":{"type":"string","id":2}}}`,

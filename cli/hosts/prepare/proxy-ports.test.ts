@@ -68,3 +68,16 @@ test("--yes opens no port that a rule denies, and does not expose another progra
   for (const more of ['-A ufw-user-input -p tcp --dport 80 -j DROP\n', '== listeners\nLISTEN 0 511 *:80 *:*\n'])
     assert.deepEqual((await offer({ yes: true, more })).ran, ['ufw allow 443/tcp']);
 });
+
+test('--yes does not widen what an administrator has opened in part, but an answer does', async () => {
+  for (const rule of ['-i tailscale0', '-i eth1 -p tcp --dport 80', '-s 10.0.0.0/16', '-p tcp --dport 80']) {
+    const more = `-A ufw-user-input ${rule} -j ACCEPT\n== routes\ndefault dev eth0\n`;
+    const { ran, said } = await offer({ yes: true, more });
+    assert.deepEqual(ran, [], rule);
+    assert.match(said, /^Warning: ufw blocks TCP .* ufw allow /);
+  }
+  const more = '-A ufw-user-input -i tailscale0 -j ACCEPT\n';
+  const { ran, said } = await offer({ more }, { readLine: () => Promise.resolve('y') });
+  assert.deepEqual(ran, ['ufw allow 80,443/tcp']);
+  assert.match(said, /ufw blocks TCP 80 and 443, except at tailscale0/);
+});

@@ -29,11 +29,16 @@ ${Object.entries(COMMANDS)
   .join('\n')}
 true`;
 
-/** Returns what stays blocked. Never fails, and never waits long for an answer: the caller may be a script. */
+/**
+ * Returns what stays blocked. Never fails, and never waits long for an answer: the caller may be a script. Only a person
+ * who has read the question overrules an administrator's choice of whom to let in.
+ */
 export async function offerProxyPorts(app: App, hosts: readonly Reached[], yes: boolean): Promise<BlockedPorts[]> {
   const found = (await mapConcurrently(hosts, limits.hosts_at_once_max, findBlocks)).flat();
-  if (found.length === 0 || !(yes || (await askToOpen(app, found)))) return found.map(({ blocked }) => blocked);
-  return (await mapConcurrently(found, limits.hosts_at_once_max, (each) => openPorts(app.io, each))).flat();
+  const isAgreed = !yes && found.length > 0 && (await askToOpen(app, found));
+  const settle = async (each: HostBlock): Promise<BlockedPorts[]> =>
+    isAgreed || (yes && !each.blocked.isPartlyOpen) ? openPorts(app.io, each) : [each.blocked];
+  return (await mapConcurrently(found, limits.hosts_at_once_max, settle)).flat();
 }
 
 /** The same for this host, with a warning about what stays blocked. That also reaches a user who has come by SSH. */
@@ -44,8 +49,10 @@ export async function offerOwnProxyPorts(app: App, yes: boolean): Promise<void> 
     return { code, stdout: output, stderr: '' };
   };
   for (const blocked of await offerProxyPorts(app, [{ name: 'this host', shell: { run } }], yes)) {
-    const effect = `${describeBlockedPorts(blocked)}, so visitors cannot reach routes here`;
-    io.err(asLines([`Warning: ${effect}. To let them in, run on this host: ${formatOpenCommand(blocked)}`]));
+    const advice = blocked.isPartlyOpen
+      ? '. If that keeps visitors from routes, run'
+      : ', so visitors cannot reach routes here. To let them in, run';
+    io.err(asLines([`Warning: ${describeBlockedPorts(blocked)}${advice} on this host: ${formatOpenCommand(blocked)}`]));
   }
 }
 

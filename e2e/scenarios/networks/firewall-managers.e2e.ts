@@ -129,6 +129,16 @@ test('firewall managers: encrypted traffic and visitors pass ufw and firewalld',
     await shell('h2', 'firewall-cmd --permanent --query-service=http --query-service=https');
   });
 
+  await chapter('ports that are open only at another interface are a note', async () => {
+    await shell('h1', 'ufw delete allow 80,443/tcp; ufw allow in on tailscale0');
+    await lab.kill('h1', 'swarmd', 'SIGTERM'); // it reads the rules at its start, and then once a minute
+    await lab.startSwarmd('h1');
+    await untilStatus(
+      cluster,
+      /All is well.*On h1, ufw blocks TCP 80 and 443, except at tailscale0.*"ufw allow 80,443/,
+    );
+  });
+
   await chapter('a node that leaves releases its devices', async () => {
     await cluster.on('h2', 'leave');
     for (const flags of [[], ['--permanent']]) assert.equal((await trusted('--list-interfaces', ...flags)).trim(), '');
@@ -136,10 +146,10 @@ test('firewall managers: encrypted traffic and visitors pass ufw and firewalld',
 
   await chapter('init opens the ports with --yes, and says so', async () => {
     await lab.kill('h2', 'swarmd', 'SIGTERM');
-    await shell('h2', 'firewall-cmd --remove-service=https');
+    await shell('h2', 'firewall-cmd --remove-service=http --remove-service=https');
     const { code, stderr } = await lab.exec('h2', ['swarm', 'init', '--yes', '--advertise-addr', lab.address('h2')]);
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /On this host, opened TCP 443 to everybody: firewall-cmd/);
+    assert.match(stderr, /On this host, opened TCP 80 and 443 to everybody: firewall-cmd/);
     await shell('h2', 'firewall-cmd --query-service=https');
   });
 

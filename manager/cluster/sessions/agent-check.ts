@@ -178,7 +178,7 @@ const description = fields<NodeDescription>({
       state: anything,
       problem: sentence,
       image: bytes(SENTENCE_BYTES),
-      obstacle: optional(fields<ProxyObstacle>({ cause: sentence, advice: sentence })),
+      obstacle: optional(fields<ProxyObstacle>({ cause: sentence, advice: sentence, may_be_intended: anything })),
     }),
   ),
 });
