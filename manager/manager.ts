@@ -147,7 +147,8 @@ export class Manager {
     const images = new Images({ ...reach, disk, registry, store, nodeId, clock, random, log, onFatal });
     const engines = pullEngines(images.cache.supply, (load) => visits.noteLoad(load));
     const pulls = { engines, sources: new ImageSources({ store, clock, log, engines, callNode: calls }) };
-    const callNode = guardingPasswords(store, supplyResticImage(view, pulls.sources, calls));
+    // A simulation replaces the calls, and has no tunnels to inspect images through.
+    const callNode = guardingPasswords(store, options.callNode ?? supplyResticImage(pulls.sources, calls));
     const filesets = new Filesets({ folder: disk.filesetsFolder, store, dialer, barrier, clock, log });
     const parts = { foundation, agents, asLeader, term, callNode, images, pulls, filesets, contact, seen, backup };
     const loops = leaderLoops(options, parts);

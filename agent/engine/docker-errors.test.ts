@@ -50,3 +50,10 @@ test('docker errors: a registry that is unavailable is not taken for the engine,
     assert.deepEqual([error.code, hasNoAnswer(error.message)], ['ENGINE_REFUSED', true], message);
   }
 });
+
+test('an image whose layers are missing counts as missing, so that the node pulls it or uses its copy', () => {
+  const about = { addr: 'a', action: 'creating container failed', image: 'web:1' };
+  const detail = `failed to get reader from content store: content digest sha256:${'1'.repeat(64)}: not found`;
+  for (const status of [404, 500])
+    assert.equal(engineError(new EngineFailure(status, detail), about).code, 'IMAGE_NOT_FOUND');
+});

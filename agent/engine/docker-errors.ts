@@ -23,6 +23,8 @@ export function engineError(error: unknown, { addr, action, container, image }: 
   if (error.statusCode === 404 && image !== undefined && /no such image/i.test(detail)) {
     return swarmError('IMAGE_NOT_FOUND', { image, detail: 'it is not on this node' }, { cause: error });
   }
+  // containerd keeps the name of an image whose layers it lacks.
+  if (image !== undefined && /content digest \S+ not found/.test(detail)) return imageMissing(image, detail, error);
   // A 404 may also concern something that the container needs to start, such as a network or a folder in a volume.
   if (error.statusCode === 404 && container !== undefined && /no such container/i.test(detail)) {
     return swarmError('CONTAINER_NOT_FOUND', { id: container }, { cause: error });

@@ -48,7 +48,13 @@ test('system images: a node that joins while the registry is down gets its proxy
   await new Curl(cluster, 'h1', 'h1').until(200, 'http://shop.test/');
   const first = await listProxies();
   for (const pin of pins) await until(`h1 has ${pin}`, () => has('h1', pin));
+  // The first target comes before its pin, so h1 may have pulled the tag. For the second one, it pulls the pin.
+  await lab.exec('h1', ['docker', 'rmi', '--force', restic]);
+  mkdirSync(`${vault}-2`);
+  await cluster.swarm('volume', 'target', 'create', ...access, 'second', `${vault}-2`);
   await registry.stop();
+  await lab.must('h1', ['docker', 'image', 'prune', '--force']);
+  for (const pin of pins) assert.ok(await has('h1', pin), `a prune keeps ${pin}`);
 
   await lab.startSwarmd('h2');
   await cluster.join('h2', await cluster.token());
@@ -57,4 +63,11 @@ test('system images: a node that joins while the registry is down gets its proxy
   assert.match(await cluster.swarm('volume', 'backup', 'blog_data'), /stored the backup/);
   assert.deepEqual([await has('h2', proxy), await has('h2', restic)], [false, false], 'a copy takes no tag');
   assert.equal(await listProxies(), first);
+
+  // An image that no registry has shown gets no pin, and travels under its own name.
+  const unpinned = `${registry.addr}/haproxy:unpinned`;
+  await lab.must('h1', ['docker', 'tag', pins[0] ?? '', unpinned]);
+  await cluster.swarm('update', '--proxy-image', unpinned);
+  const listOnH2 = () => lab.must('h2', ['docker', 'ps', '--filter', 'name=swarm-proxy', '--format', '{{.Image}}']);
+  await until("h2 runs the manager's image", async () => (await listOnH2()).includes(unpinned));
 });

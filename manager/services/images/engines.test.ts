@@ -198,3 +198,19 @@ test('image engines: without room for layers, a pulled image travels whole, but 
     [true],
   );
 });
+
+test('image engines: an incomplete image does not hide its copy', async (t) => {
+  const { engines, answers, inspected } = await setUp(t);
+  answers[`/images/${PULLED}/json`] = JSON.stringify({ Id: 'two', Manifests: [{ Available: false, ImageData: {} }] });
+  assert.equal(await engines.pulled.find('w', PULLED, t.signal), undefined);
+  answers[`/images/${copyName(PULLED)}/json`] = inspected;
+  assert.equal((await engines.pulled.find('w', PULLED, t.signal))?.name, copyName(PULLED));
+});
+
+test('image engines: the copy of an image without a digest keeps its tag', async (t) => {
+  const { engines, uploads } = await setUp(t);
+  const from = await engines.pulled.find('m', 'web:latest', t.signal);
+  assert.ok(from);
+  await engines.pulled.copy({ image: 'web:latest', from, build, accepted: 'any', to: 'w' }, t.signal);
+  assert.ok(uploads[0]?.includes('docker.io/library/web:latest'));
+});

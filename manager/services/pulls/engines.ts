@@ -8,7 +8,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { TaskContainers } from '../../../model/cluster-api.js';
 import { copyName } from '../../../model/image/pulled.js';
-import { digestOf } from '../../../model/image/reference.js';
+import { digestOf, fullName } from '../../../model/image/reference.js';
 import { travelsOnlyWhole } from '../images/engines.js';
 import type { NodeImages } from '../images/node-images.js';
 import { stackOf, type LayerSupply, type StoredImage } from '../images/supply.js';
@@ -37,7 +37,10 @@ export interface PullCopy {
 
 /** The promises reject with any error of a node or of the way to it, and when `signal` is aborted. */
 export interface PullEngines {
+  /** Returns the image or else its copy, but only with all layers. */
   find(nodeId: string, image: string, signal: AbortSignal): Promise<ImageOnNode | undefined>;
+  /** Also true for an incomplete image, which the engine cannot export, but can often run. */
+  hasName(nodeId: string, image: string, signal: AbortSignal): Promise<boolean>;
   /** Returns the digest of the configuration of each build. */
   configsOf(holding: ImageOnNode, signal: AbortSignal): Promise<string[]>;
   copy(copy: PullCopy, signal: AbortSignal): Promise<void>;
@@ -45,10 +48,13 @@ export interface PullEngines {
 
 const sha256 = (config: string): string => `sha256:${createHash('sha256').update(config).digest('hex')}`;
 
+/** A loaded image cannot have a digest, but it can have a tag. */
+const chooseLoadedName = (image: string): string => (digestOf(image) === '' ? fullName(image) : copyName(image));
+
 export function pullEngines(supply: LayerSupply, onCopied: TaskContainers['noteLoad']): PullEngines {
   /** The store keeps each layer under its true digest, so a true configuration leads only to true layers. */
   async function read(source: NodeImages, { image, from, build, accepted }: PullCopy): Promise<StoredImage> {
-    const name = copyName(image);
+    const name = chooseLoadedName(image);
     const stack = stackOf(name);
     const lacking = supply.lacking(stack, from.layers);
     const config = (await supply.read(source, from.imageId, stack, lacking, { query: exportQuery(build) })) ?? '';
@@ -62,26 +68,30 @@ export function pullEngines(supply: LayerSupply, onCopied: TaskContainers['noteL
       if (accepted !== 'any' || !travelsOnlyWhole(error)) throw error;
     });
     if (stored) return supply.load(to, stored, signal);
-    const [name, archive] = [copyName(image), await source.save(from.imageId, exportQuery(build))];
+    const [name, archive] = [chooseLoadedName(image), await source.save(from.imageId, exportQuery(build))];
     await supply.on(to, signal, (node) => node.load(name, renameArchive(archive, name), { isChecked: true }));
   }
 
   return {
     find: (nodeId, image, signal) =>
       supply.on(nodeId, signal, async (node) => {
-        const own = await node.inspect(image);
-        const found = own ?? (digestOf(image) === '' ? undefined : await node.inspect(copyName(image)));
-        if (!found?.Id || isIncomplete(found)) return undefined;
-        return {
-          nodeId,
-          name: own ? image : copyName(image),
-          imageId: found.Id,
-          isIdOfConfig: found.Id !== digestOf(image) && !found.Manifests?.length,
-          builds: buildsOf(found),
-          layers: (found.RootFS?.Layers ?? []).slice(0, limits.image_layers_max),
-          bytes: Number(found.Size) || 0,
-        };
+        for (const name of digestOf(image) === '' ? [image] : [image, copyName(image)]) {
+          const found = await node.inspect(name);
+          if (!found?.Id || isIncomplete(found)) continue;
+          return {
+            nodeId,
+            name,
+            imageId: found.Id,
+            isIdOfConfig: found.Id !== digestOf(image) && !found.Manifests?.length,
+            builds: buildsOf(found),
+            layers: (found.RootFS?.Layers ?? []).slice(0, limits.image_layers_max),
+            bytes: Number(found.Size) || 0,
+          };
+        }
+        return undefined;
       }),
+    hasName: (nodeId, image, signal) =>
+      supply.on(nodeId, signal, async (node) => (await node.inspect(image)) !== undefined),
     configsOf: async ({ nodeId, imageId, isIdOfConfig, builds }, signal) => {
       if (isIdOfConfig) return [imageId];
       const digests: string[] = [];

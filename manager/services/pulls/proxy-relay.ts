@@ -1,13 +1,12 @@
 /**
  * The loop that copies the proxy's image to the nodes that cannot pull it. Its keys are ids of nodes.
  *
- * - Watches: proxies that do not serve with the wanted image, and its pin.
+ * - Watches: proxies that do not serve with the wanted image, its name and its pin.
  * - Writes: nothing. The node finds the copy when it next tries to start the proxy.
  */
 import { delayAfter } from '../../../lib/backoff.js';
 import { limits } from '../../../lib/limits.js';
 import { SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
-import { findSystemImage } from '../../../model/image/system-images.js';
 import { proxyImageOf } from '../../../model/route/settings.js';
 import type { Node } from '../../../proto/types.js';
 import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
@@ -29,7 +28,7 @@ export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSou
     this.enqueueEach(this.options.store.view.nodes.values(), (node) => this.#mayLack(node) && this.enqueue(node.id));
   }
   protected readonly watches: Watches = {
-    cluster: ({ object }) => object.system_images.length > 0 && this.enqueueAll(),
+    cluster: () => this.enqueueAll(),
     node: ({ object }) => this.#mayLack(object) && !this.#tries.has(object.id) && this.enqueue(object.id),
   };
 
@@ -41,14 +40,11 @@ export class ProxyImageRelay extends KeyedLoop<LoopOptions & { sources: ImageSou
 
   protected async reconcile(nodeId: string): Promise<void> {
     const { store, sources } = this.options;
-    const [node, cluster] = [store.view.nodes.get(nodeId), store.view.cluster()];
-    const pinned = findSystemImage(cluster, proxyImageOf(cluster));
-    if (!node || !pinned || !this.#mayLack(node)) return void this.#tries.delete(nodeId);
+    const [node, image] = [store.view.nodes.get(nodeId), proxyImageOf(store.view.cluster())];
+    if (!node || !this.#mayLack(node)) return void this.#tries.delete(nodeId);
     const tries = (this.#tries.get(nodeId) ?? 0) + 1;
     this.#tries.set(nodeId, tries);
-    await this.jobs.run(async (signal) => {
-      if (!(await sources.find(nodeId, pinned.image, signal))) await sources.copySystemImage(pinned, nodeId, signal);
-    });
+    await this.jobs.run((signal) => sources.supplySystemImage(image, nodeId, { mayPull: false, signal }));
     this.enqueueAfter(nodeId, delayAfter(tries, limits.image_retry_ms_first, RETRY_MS_MAX));
   }
 }

@@ -65,6 +65,7 @@ async function setUp(t: TestContext, full: string[] = []) {
         imageId ? { nodeId, name: image, imageId, isIdOfConfig: true, builds, layers: [], bytes: 1 } : undefined,
       );
     },
+    hasName: (nodeId) => Promise.resolve(held.has(nodeId)),
     configsOf: ({ imageId }) => Promise.resolve([imageId]),
     copy: ({ from, accepted, to }) =>
       accepted === 'any' || accepted.includes(from.imageId)

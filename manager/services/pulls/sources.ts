@@ -4,8 +4,10 @@ import type { Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import { inTime } from '../../../lib/within.js';
-import { PULLS_LEVEL } from '../../../model/features/table.js';
-import { pullRecordOf } from '../../../model/image/pulled.js';
+import { PULLS_LEVEL, SYSTEM_IMAGES_LEVEL } from '../../../model/features/table.js';
+import { copyName, pullRecordOf } from '../../../model/image/pulled.js';
+import { digestOf } from '../../../model/image/reference.js';
+import { findSystemImage } from '../../../model/image/system-images.js';
 import { fitsPlacement } from '../../../model/service/placement.js';
 import type { SystemImage } from '../../../proto/gen/swarm/v1/SystemImage.js';
 import type { Node, Service, Task } from '../../../proto/types.js';
@@ -29,13 +31,15 @@ const FAILED_COPIES_MAX = 3;
 type Version = Pick<Task, 'service_id' | 'spec' | 'run'>;
 
 interface WantedImage {
-  /** With its digest. */
+  /** With its digest, unless it is a system image without a pin. */
   image: string;
   login: string;
   /** See `PulledImage.configs`. */
   configs: readonly string[];
   /** Undefined for a system image. */
   service?: Service;
+  /** See the call `image-prepare`. */
+  tagAs?: string;
 }
 
 function describeVersion(view: StoreView, { service_id, run, spec }: Version): WantedImage | undefined {
@@ -46,7 +50,12 @@ function describeVersion(view: StoreView, { service_id, run, spec }: Version): W
   );
 }
 
-const describeSystemImage = ({ pin, configs }: SystemImage): WantedImage => ({ image: pin, login: '', configs });
+const describeSystemImage = ({ pin, configs }: SystemImage): WantedImage => ({
+  image: pin,
+  login: '',
+  configs,
+  tagAs: copyName(pin),
+});
 
 /** Returns the nodes that answer: first the managers, then those with tasks of the service, then those that fit it. */
 export function likelyHolders(view: StoreView, service: Service | undefined): Node[] {
@@ -99,14 +108,40 @@ export class ImageSources {
     return (await find()) ?? ((await this.#fetch(wanted, nodeId, signal)) ? find() : undefined);
   }
 
-  copySystemImage(pinned: SystemImage, to: string, signal: AbortSignal): Promise<boolean> {
-    return this.#copy(describeSystemImage(pinned), to, signal);
+  /**
+   * `image`: as the settings name it. Returns the name under which the node has it afterwards, or undefined if the node
+   * must try by itself.
+   */
+  async supplySystemImage(
+    image: string,
+    nodeId: string,
+    { mayPull, signal }: { mayPull: boolean; signal: AbortSignal },
+  ): Promise<string | undefined> {
+    const { store, engines } = this.#options;
+    const node = store.view.nodes.get(nodeId);
+    if (node?.status.state !== 'ready' || nodeLevel(node) < SYSTEM_IMAGES_LEVEL) return undefined;
+    const step = { step: 'inspect', image, nodeId, ms: limits.image_inspect_ms, signal };
+    const state = await this.#attempt(step, async (limited) => {
+      const holding = await engines.find(nodeId, image, limited);
+      return holding ?? ((await engines.hasName(nodeId, image, limited)) ? 'incomplete' : 'missing');
+    });
+    if (typeof state !== 'string') return state?.name;
+
+    const pinned = findSystemImage(store.view.cluster(), image);
+    if (pinned && mayPull && state === 'missing')
+      return (await this.pullOrCopySystemImage(pinned, nodeId, signal))?.name;
+    // Without a pin, no node would look for the copy of a digest, and the cleaner would remove it.
+    if (!pinned && digestOf(image) !== '') return undefined;
+    const wanted = pinned ? describeSystemImage(pinned) : { image, login: '', configs: [] };
+    if (!(await this.#copy(wanted, nodeId, signal))) return undefined;
+    return (await this.find(nodeId, wanted.image, signal))?.name;
   }
 
   async #fetch(wanted: WantedImage, nodeId: string, signal: AbortSignal): Promise<boolean> {
-    const { image, login } = wanted;
+    const { image, login, tagAs } = wanted;
+    const request = { image, login, neverPull: false, ...(tagAs && { tagAs }) };
     await this.#attempt({ step: 'pull', image, nodeId, ms: limits.image_copy_ms, signal }, (limited) =>
-      this.#options.callNode(nodeId, 'image-prepare', { image, login, neverPull: false }, { signal: limited }),
+      this.#options.callNode(nodeId, 'image-prepare', request, { signal: limited }),
     );
     return this.#copy(wanted, nodeId, signal);
   }

@@ -8,6 +8,7 @@ import { SeededRandom } from '../../../lib/random.js';
 import { FEATURE_LEVEL } from '../../../lib/version.js';
 import { grantedStackOf } from '../../../model/image/built.js';
 import { copyName } from '../../../model/image/pulled.js';
+import { digestOf } from '../../../model/image/reference.js';
 import { PROXY_IMAGE } from '../../../model/route/settings.js';
 import { parseRoute } from '../../../model/route/syntax.js';
 import { DEFAULT_RESTIC_IMAGE } from '../../../model/volume/repository.js';
@@ -53,20 +54,23 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
       const name = [image, copyName(image)].find((each) => held.has(`${nodeId} ${each}`)) ?? '';
       const imageId = held.get(`${nodeId} ${name}`);
       return Promise.resolve(
-        imageId ? { nodeId, name, imageId, isIdOfConfig: true, builds, layers: [], bytes: 1 } : undefined,
+        imageId && imageId !== 'incomplete'
+          ? { nodeId, name, imageId, isIdOfConfig: true, builds, layers: [], bytes: 1 }
+          : undefined,
       );
     },
+    hasName: (nodeId, image) => Promise.resolve(held.has(`${nodeId} ${image}`)),
     configsOf: ({ imageId }) => Promise.resolve([imageId]),
     copy: ({ image, from, accepted, to }) =>
       accepted === 'any' || accepted.includes(from.imageId)
-        ? Promise.resolve(void held.set(`${to} ${copyName(image)}`, from.imageId))
+        ? Promise.resolve(void held.set(`${to} ${digestOf(image) ? copyName(image) : image}`, from.imageId))
         : Promise.reject(new Error('other content')),
   };
   const callNode = (async (id: string, name: string, request: object) => {
     if (name === 'target-check') return { warnings: [(request as { target: { image: string } }).target.image] };
-    const { image } = request as { image: string };
+    const { image, tagAs } = request as { image: string; tagAs?: string };
     await registry.distribution(image);
-    held.set(`${id} ${image}`, 'true');
+    for (const each of [image, tagAs ?? image]) held.set(`${id} ${each}`, 'true');
     return {};
   }) as CallNode;
   const base = { store, clock, random: new SeededRandom(1), log: silentLog, onFatal: assert.ifError, engines };
@@ -75,10 +79,10 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
     loop.start();
     t.after(() => loop.stop());
   }
-  const join = (id: string, state: 'serving' | 'failed' = 'serving') => {
+  const join = (id: string, state: 'serving' | 'failed' = 'serving', level = feature_level) => {
     const proxy = { state, problem: state === 'failed' ? 'no image' : '', image: PROXY_IMAGE };
     const platform = { os: 'linux', architecture: 'x86_64' };
-    const description = { hostname: id, platform, tunnels: true, feature_level, proxy };
+    const description = { hostname: id, platform, tunnels: true, feature_level: level, proxy };
     const role = id.startsWith('m') && { spec: { role: 'manager' as const }, manager_status: {} };
     const object = makeNode({ id, status: { state: 'ready' }, description, ...role });
     return write({ action: 'create', kind: 'node', object });
@@ -89,12 +93,13 @@ async function setUp(t: TestContext, { isOn = true, feature_level = FEATURE_LEVE
   await write({ action: 'create', kind: 'backup_target', object: target });
   /** Returns the image with which the node runs restic. */
   const runRestic = async (id: string): Promise<string | undefined> => {
-    const call = supplyResticImage(store.view, options.sources, callNode);
+    const call = supplyResticImage(options.sources, callNode);
     const { signal } = new AbortController();
-    return (await call(id, 'target-check', { target: target.spec, create: false }, { signal })).warnings[0];
+    const { warnings } = await call(id, 'target-check', { target: target.spec, create: false }, { signal });
+    return warnings[0] === '' ? DEFAULT_RESTIC_IMAGE : warnings[0];
   };
   const listPins = () => store.view.cluster()?.system_images.map(({ pin }) => pin);
-  return { clock, store, held, registry, join, runRestic, listPins };
+  return { clock, store, engines, held, registry, join, runRestic, listPins };
 }
 
 test('system images: each is pinned once its registry answers, and the pin does not follow its tag', async (t) => {
@@ -132,4 +137,46 @@ test('system images: a worker supplies only the true image, and a node keeps an 
   await join('w3', 'failed');
   assert.equal(held.get(`w3 ${copyName(PROXY_PIN)}`), 'true');
   assert.equal(await runRestic('w3'), DEFAULT_RESTIC_IMAGE);
+});
+
+test('system images: a pulled pin survives a prune of the images without a tag', async (t) => {
+  const { held, registry, join, runRestic } = await setUp(t);
+  await join('w1');
+  await runRestic('w1');
+  for (const key of held.keys()) if (key.includes('@')) held.delete(key);
+  registry.isOn = false;
+  assert.equal(await runRestic('w1'), copyName(RESTIC_PIN));
+  assert.ok(held.has(`m1 ${copyName(PROXY_PIN)}`));
+});
+
+test('system images: an older node pulls the tag, since it would leave a pin without one', async (t) => {
+  const { join, runRestic } = await setUp(t);
+  await join('w1', 'serving', 20);
+  assert.equal(await runRestic('w1'), DEFAULT_RESTIC_IMAGE);
+});
+
+test("system images: without a pin, new nodes get a manager's image, and never a worker's", async (t) => {
+  const { clock, held, join, runRestic } = await setUp(t, { isOn: false });
+  const images = [PROXY_IMAGE, DEFAULT_RESTIC_IMAGE];
+  const listHeld = () => images.map((image) => held.get(`w2 ${image}`));
+  for (const image of images) held.set(`w1 ${image}`, 'false');
+  await join('w1');
+  await join('w2', 'failed');
+  await runRestic('w2');
+  assert.deepEqual(listHeld(), [undefined, undefined]);
+  for (const image of images) held.set(`m1 ${image}`, 'pushed');
+  await clock.advance(5 * MINUTE);
+  assert.equal(await runRestic('w2'), DEFAULT_RESTIC_IMAGE);
+  assert.deepEqual(listHeld(), ['pushed', 'pushed']);
+});
+
+test('system images: no call waits for a registry if the node has the image in part, or does not say', async (t) => {
+  const { engines, held, registry, join, runRestic } = await setUp(t);
+  await join('w1');
+  const { mock } = t.mock.method(registry, 'distribution');
+  held.set(`w1 ${DEFAULT_RESTIC_IMAGE}`, 'incomplete');
+  assert.equal(await runRestic('w1'), copyName(RESTIC_PIN));
+  engines.find = () => Promise.reject(new Error('the engine does not answer'));
+  assert.equal(await runRestic('w1'), DEFAULT_RESTIC_IMAGE);
+  assert.equal(mock.callCount(), 0);
 });

@@ -46,8 +46,11 @@ export interface TransferCalls {
   'transfer-receive': { request: Transfer & { last: boolean }; result: { digest: string } };
   /** On the old node: forgets the transfer. */
   'transfer-close': { request: Transfer; result: object };
-  /** Pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not start. */
-  'image-prepare': { request: { image: string; login: string; neverPull: boolean }; result: object };
+  /**
+   * Pulls an image, so that a task need not wait for it. Throws IMAGE_NOT_FOUND if a task could not start. `tagAs`: a
+   * further name for it, since a pull by digest leaves no tag, and a plain prune then removes the image.
+   */
+  'image-prepare': { request: { image: string; login: string; neverPull: boolean; tagAs?: string }; result: object };
   /**
    * Returns how many of these layers the engine has, from the lowest on, and the id of an image with them. `stacks`: only
    * the built images of these count. `partial`: the names of the partial images that have no other layers. Nodes before
