@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ContainerSpec } from '../../proto/types.js';
 import { recognizeServer } from '../directories/servers.js';
 import { findCommandFault, listSettingsPaths } from '../volume/standby-requirements.js';
-import { filledIn, placeholdersIn, variablesNamedBy } from './placeholders.js';
+import { filledIn, placeholderOf, placeholdersIn, variablesNamedBy } from './placeholders.js';
 
 type ContainerTexts = Pick<ContainerSpec, 'image' | 'command' | 'args' | 'env'>;
 
@@ -51,6 +51,13 @@ export function fillDecidingValues(
     if (!decidesAlike(needed)) needed.add(name);
   }
   return fill(needed);
+}
+
+/** Whether a rule decides by this text in the command. */
+export function isDecidingInCommand(container: ContainerTexts, text: string): boolean {
+  const hide = (words: readonly string[]) => words.map((word) => word.replaceAll(text, () => placeholderOf('hidden')));
+  const hidden = { ...container, command: hide(container.command), args: hide(container.args) };
+  return !isDeepStrictEqual(describeDecisions(container), describeDecisions(hidden));
 }
 
 /** Returns the variables that hide whether a database's image runs its server, or where a server has its data. */

@@ -55,13 +55,13 @@ export function withStoredVariables(
   const written = makeServiceSpec(spec).task_template.container_spec;
   const plain = source.stored.listPlainValues();
   const texts = fillDecidingValues(written, (name) => plain.get(name));
-  const container = { ...written, ...texts };
   const granted = {
-    secret: container.secrets.map(({ secret_name }) => secret_name),
-    config: container.configs.map(({ config_name }) => config_name),
+    secret: written.secrets.map(({ secret_name }) => secret_name),
+    config: written.configs.map(({ config_name }) => config_name),
   };
   const inFiles = payloads.filter(({ kind, name }) => granted[kind].includes(name)).flatMap(variablesOfPayload);
-  const variables = [...new Set([...variablesNamedBy(container), ...inFiles])]
+  // A value that is filled in keeps its reference, by which a rollback restores it.
+  const variables = [...new Set([...variablesNamedBy(written), ...inFiles])]
     .sort()
     .flatMap((name) => source.stored.get(name) ?? [])
     .map((variable) => referenceTo(variable, inFiles.includes(variable.name)));

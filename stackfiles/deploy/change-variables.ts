@@ -13,6 +13,7 @@ import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { changeTo, takingUpAgain } from '../plan/services.js';
 import {
+  describeDeferredVariables,
   displacedBy,
   splitWarnings,
   unreachedWarnings,
@@ -56,7 +57,7 @@ export async function previewVariables(
   for (const ref of request.remove)
     if (!names.includes(ref))
       throw swarmError('NOT_FOUND', { kind: 'variable', ref }, { suggestion: nameSuggestion(ref, names) });
-  const preview = await planWith(context, request, await storeVariables(context, request, true));
+  const preview = await planWith(context, request, before, await storeVariables(context, request, true));
   // Another visibility makes a new version too, but replaces no value.
   const set = request.set.map((setting) => ({ ...setting, visibility: 'as_before' as const }));
   const stored =
@@ -67,7 +68,8 @@ export async function previewVariables(
 
 /** The caller carries out the plan. Until then, the values are staged. */
 export async function commitVariables(context: Context, request: VariablesRequest): Promise<PlannedVariables> {
-  return planWith(context, request, await storeVariables(context, request, false));
+  const before = await readStoredVariables(context, request.stack);
+  return planWith(context, request, before, await storeVariables(context, request, false));
 }
 
 const storeVariables = (
@@ -76,12 +78,22 @@ const storeVariables = (
   dry_run: boolean,
 ): Promise<VariableList> => cluster.setStackVariables({ stack, set, remove, imported_file, dry_run }, call);
 
-async function planWith(context: Context, request: VariablesRequest, stored: VariableList): Promise<PlannedVariables> {
+async function planWith(
+  context: Context,
+  request: VariablesRequest,
+  before: VariableList,
+  stored: VariableList,
+): Promise<PlannedVariables> {
   const { stack, set, remove, checkout, isStaged } = request;
   const history = await readHistory(context, stack);
   const { services, networks } = await readObjects(context);
   const names = [...set.map(({ name }) => name), ...remove];
-  const change = { stack, names, stored: new Map(stored.variables.map((variable) => [variable.name, variable])) };
+  const change = {
+    stack,
+    names,
+    before: before.variables,
+    stored: new Map(stored.variables.map((variable) => [variable.name, variable])),
+  };
   const pairs = services
     .filter(({ spec }) => !isStaged && spec.labels[STACK_LABEL] === stack)
     .map((current) => {
@@ -119,6 +131,7 @@ async function planWith(context: Context, request: VariablesRequest, stored: Var
         ]
       : []),
     ...splitWarnings(specs, changed),
+    ...pairs.flatMap(({ current }) => describeDeferredVariables(current.spec, change)),
     ...unreachedWarnings(specs, names),
     ...(pairs.some(({ hasAdopted }) => hasAdopted) ? [STILL_READABLE] : []),
   ];
@@ -148,7 +161,7 @@ function checkNothingReplaced(
   );
   if (mayReplace || guarded.length === 0) return;
   const values = new Map(guarded.map(({ name, value }) => [name, value]));
-  const change = { stack, names: [...values.keys()], stored: has };
+  const change = { stack, names: [...values.keys()], before: before.variables, stored: has };
   const running = planned.services
     .filter(({ spec }) => spec.labels[STACK_LABEL] === stack)
     .flatMap(({ spec }) =>

@@ -1,7 +1,7 @@
 /** Gives the running services of a stack other values of their variables, without the stack's files. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { swarmError } from '../../lib/errors.js';
-import { fillDecidingValues } from '../../model/variables/deciding-values.js';
+import { fillDecidingValues, isDecidingInCommand } from '../../model/variables/deciding-values.js';
 import { splitVariableName, variableName } from '../../model/variables/names.js';
 import {
   filledIn,
@@ -11,6 +11,7 @@ import {
   variablesNamedBy,
 } from '../../model/variables/placeholders.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
+import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
 import type { ContainerSpec, ServiceSpec } from '../../proto/types.js';
 import { convertEnvironment } from '../convert/container.js';
 import { referenceTo } from '../convert/variables.js';
@@ -23,6 +24,7 @@ export interface VariableChange {
   names: readonly string[];
   /** All variables after the change. */
   stored: ReadonlyMap<string, StoredVariable>;
+  before: readonly StoredVariable[];
 }
 
 type Entries = Map<string, string | null>;
@@ -40,8 +42,55 @@ function entriesOf({ env }: ContainerSpec): Entries {
 const envOf = (entries: Entries, container: ContainerSpec): string[] =>
   isDeepStrictEqual(entries, entriesOf(container)) ? container.env : convertEnvironment(Object.fromEntries(entries));
 
-/** The result is what a deploy of the same files would make. Throws VARIABLE_IN_USE. */
+/** Returns the references whose values the container has only as text, because a rule decides by them. */
+function listInlinedReferences(container: ContainerSpec): VariableReference[] {
+  const used = usedReferences(container, container.variables);
+  return container.variables.filter((reference) => !used.includes(reference));
+}
+
+/** Returns the changed variables that the service has as text in a place for which it has no template. */
+function listDeferredReferences(spec: ServiceSpec, { names, before }: VariableChange): VariableReference[] {
+  const { container_spec: container } = spec.task_template;
+  const { env, command, args } = container;
+  const [named, inlined] = [variablesNamedBy({ env, command, args }), listInlinedReferences(container)];
+  return container.variables.filter((reference) => {
+    if (!names.includes(reference.name) || named.has(reference.name)) return false;
+    // Unknown if the service has an earlier value than the store.
+    const value = before.find(({ secret_id, is_plain }) => is_plain && secret_id === reference.secret_id)?.value;
+    if (inlined.includes(reference))
+      return !spec.environment_recipe || [...command, ...args].some((word) => word.includes(value ?? ''));
+    if (value !== undefined) return value !== '' && isDecidingInCommand(container, value);
+    const isPlain = before.some(({ name, is_plain }) => is_plain && name === reference.name);
+    return isPlain && [...command, ...args].slice(1).some((word) => isDecidingInCommand(container, word));
+  });
+}
+
+export const describeDeferredVariables = (spec: ServiceSpec, change: VariableChange): string[] =>
+  listDeferredReferences(spec, change)
+    .filter(({ name, secret_id }) => change.stored.get(name)?.secret_id !== secret_id)
+    .map(
+      ({ name }) => `${spec.name}: ${name} changes only with the next deploy, since it decides how the database runs`,
+    );
+
+/** The result is what a deploy of the same files would make, except for deferred variables. Throws VARIABLE_IN_USE. */
 export function withChangedVariables(spec: ServiceSpec, change: VariableChange): ServiceSpec {
+  const deferred = listDeferredReferences(spec, change).map(({ name }) => name);
+  const removed = deferred.find((name) => !change.stored.has(name));
+  if (removed !== undefined) throw swarmError('VARIABLE_IN_USE', { service: spec.name, name: removed });
+  const names = change.names.filter((name) => !deferred.includes(name));
+  const { container_spec: container } = spec.task_template;
+  // The recipe brings their placeholders back.
+  const outdated = listInlinedReferences(container).filter(({ name }) => names.includes(name));
+  const variables = container.variables.filter((reference) => !outdated.includes(reference));
+  return applyRecipe(withReferences(spec, variables), { ...change, names });
+}
+
+const withReferences = (spec: ServiceSpec, variables: VariableReference[]): ServiceSpec => ({
+  ...spec,
+  task_template: { ...spec.task_template, container_spec: { ...spec.task_template.container_spec, variables } },
+});
+
+function applyRecipe(spec: ServiceSpec, change: VariableChange): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const { environment_recipe: recipe } = spec;
   if (!recipe) return withTexts(spec, {}, change);
@@ -108,7 +157,19 @@ export function withAdoptedValues(
     },
   };
   const { environment_recipe } = isDeepStrictEqual(texts.env, wanted.env) ? written : spec;
-  return withTexts({ ...spec, environment_recipe }, texts, change);
+  const hasText = (text: string): boolean => [...texts.env, ...texts.command, ...texts.args].includes(text);
+  const inlined = listInlinedReferences(wanted).flatMap(({ name }) => {
+    const [value, variable] = [values.get(name), change.stored.get(name)];
+    if (value === undefined || !variable || live.variables.some((one) => one.name === name)) return [];
+    const places = [...wanted.env, ...wanted.command, ...wanted.args].filter((text) => text.includes(value));
+    return places.every(hasText) ? referenceTo(variable, false) : [];
+  });
+  const deferred = listDeferredReferences(spec, change).map(({ name }) => name);
+  const names = change.names.filter((name) => !deferred.includes(name));
+  return withTexts(withReferences({ ...spec, environment_recipe }, [...live.variables, ...inlined]), texts, {
+    ...change,
+    names,
+  });
 }
 
 /**
@@ -152,8 +213,12 @@ function withTexts(spec: ServiceSpec, texts: Partial<ContainerSpec>, { names, st
   const findPlainValue = (name: string): string | undefined =>
     names.includes(name) && stored.get(name)?.is_plain ? stored.get(name)?.value : undefined;
   const container = { ...written, ...fillDecidingValues(written, findPlainValue) };
-  const held = new Map(usedReferences(container, container.variables).map((reference) => [reference.name, reference]));
-  const variables = [...new Set([...held.keys(), ...variablesNamedBy(container)])].sort().flatMap((name) => {
+  const kept = [
+    ...listInlinedReferences(spec.task_template.container_spec),
+    ...usedReferences(written, written.variables),
+  ];
+  const held = new Map(kept.map((reference) => [reference.name, reference]));
+  const variables = [...new Set([...held.keys(), ...variablesNamedBy(written)])].sort().flatMap((name) => {
     const [reference, variable] = [held.get(name), stored.get(name)];
     if (reference && !names.includes(name)) return reference;
     if (reference && !variable) throw swarmError('VARIABLE_IN_USE', { service: spec.name, name });

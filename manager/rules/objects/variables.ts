@@ -98,21 +98,30 @@ export const listNeededValueIds = ({ services, deployed_values }: StackRevision)
   ...deployed_values.flatMap(({ secret_id, former_secret_id }) => [secret_id, former_secret_id]),
 ];
 
+/** `history`: the revisions before the rollback. */
+function wasRemovedByRollback(history: readonly StackRevision[], name: string): boolean {
+  const lastStored = history.findLastIndex(({ deployed_values }) =>
+    deployed_values.some((one) => one.name === name && one.secret_id !== ''),
+  );
+  return history[lastStored + 1]?.cause === 'rolled_back';
+}
+
 /**
  * A rollback makes its values the present ones, or the next deploy would undo it. A staged value stays: no revision has
- * it, so it would be lost.
+ * it, so it would be lost. A variable that a user has removed returns only if a service refers to it.
  */
 export function variablesRollback(
   view: StoreView,
-  { stack, cause, services, deployed_values, steps_done }: StackRevision,
+  { stack, number, cause, services, deployed_values, steps_done }: StackRevision,
 ): StoreChange[] {
   if (cause !== 'rolled_back' || steps_done > 0) return [];
   const { values, importedFiles } = storedVariablesOf(view, stack);
   const deployed = new Set(view.stackRevisions.byStack(stack).flatMap(listNeededValueIds));
+  const earlier = view.stackRevisions.byStack(stack).filter((revision) => revision.number < number);
   const next = new Map(values);
   for (const { name, secret_id } of deployed_values) {
     const [present, secret] = [values.get(name), view.secrets.get(secret_id)];
-    if (present && !deployed.has(present.id)) continue;
+    if (present ? !deployed.has(present.id) : !wasRemovedByRollback(earlier, name)) continue;
     if (secret) next.set(name, secret);
     else if (secret_id === '') next.delete(name);
   }

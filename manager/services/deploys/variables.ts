@@ -41,16 +41,27 @@ export function withUpdatedReferences(spec: ServiceSpec, update: VariableUpdate 
   return { ...spec, task_template: { ...spec.task_template, container_spec: { ...container, variables } } };
 }
 
-const findLastValues = (history: History): DeployedValue[] =>
-  history.findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
+const isEmpty = ({ services }: StackRevision): boolean => services.length === 0;
 
-/** Returns `deployed_values` for a rollback. Without a target, it returns to the time before the stack. */
+/** While a stack has no services, its variables change without a revision. So earlier records say nothing of them. */
+const dropUntilEmpty = (history: History): History => history.slice(history.findLastIndex(isEmpty) + 1);
+
+const findLastValues = (history: History): DeployedValue[] =>
+  dropUntilEmpty(history).findLast(({ deployed_values }) => deployed_values.length > 0)?.deployed_values ?? [];
+
+/** Returns `deployed_values` for a rollback. Without services to return to, it undoes the deploys since there were none. */
 export function findRestoredValues(history: History, target: StackRevision | undefined): DeployedValue[] {
-  const earlier = findLastValues(history.filter(({ number }) => number <= (target?.number ?? 0)));
-  return findLastValues(history).map((value) => ({
-    ...value,
-    secret_id: earlier.find(({ name }) => name === value.name)?.secret_id ?? value.former_secret_id,
-  }));
+  const [kept, undone] =
+    target && !isEmpty(target)
+      ? [
+          history.filter(({ number }) => number <= target.number),
+          history.filter(({ number }) => number > target.number),
+        ]
+      : [[], dropUntilEmpty(history)];
+  const restored = new Map(findLastValues(kept).map((value) => [value.name, value]));
+  for (const value of undone.flatMap(({ deployed_values }) => deployed_values))
+    if (!restored.has(value.name)) restored.set(value.name, { ...value, secret_id: value.former_secret_id });
+  return [...restored.values()];
 }
 
 /** Returns `deployed_values` for a deploy. `services`: all that the stack has afterwards. */
@@ -70,7 +81,9 @@ export function recordDeployedValues(
     const [last, present] = [known.get(name), values.get(name)];
     // Without stack files, a new value cannot reach a key such as `image`.
     const isStaged = !sources && !names.includes(name) && present?.spec.data.length && !referenced.has(present.id);
-    const needsFormer = history.some(({ deployed_values }) => !deployed_values.some((one) => one.name === name));
+    const needsFormer =
+      !last ||
+      history.some((revision) => isEmpty(revision) || !revision.deployed_values.some((one) => one.name === name));
     return {
       name,
       secret_id: (isStaged ? last?.secret_id : present?.id) ?? '',
