@@ -46,6 +46,8 @@ export interface LoadInput {
   envFiles?: readonly string[];
   /** The variables that the cluster has for the stack. They take precedence over all others. */
   stored?: VariableList;
+  /** The values that the deploy sets. `stored` has them, but an imported env file may build others from them. */
+  settings?: Environment;
   /** Active profiles, instead of those in $COMPOSE_PROFILES. */
   profiles?: readonly string[];
   /** Keeps variables as they are written. */

@@ -31,7 +31,7 @@ export const releases = {
     'INVALID_ARGUMENT',
   ),
   VARIABLE_CONFLICT: row(
-    'stack {stack} has stored variables that the shell sets to other values. To deploy and store the values of the shell, add "{flags}". To keep the stored values, run "unset {names}". To take them from the shell at each deploy, remove them with "swarm stack env rm". The variables:{values}',
+    'stack {stack} has stored variables that the shell sets to other values. {remedy}. The variables:{values}',
     'FAILED_PRECONDITION',
   ),
   VARIABLE_SEALED: row(

@@ -213,9 +213,12 @@ export const FEATURES: readonly Feature[] = [
     indicators: ['Volume.creator', 'Confinement.stacks', 'Confinement.inherited_volumes', 'Confinement.routes'],
   },
   SET_ENV,
+  { name: 'the records of removed variables', level: 21, indicators: ['VariableSet.removed_names'] },
   { name: 'the pins of system images', level: 21, indicators: ['Cluster.system_images'] },
 ];
 
+/** From this level on, the store knows which variables of an imported file were removed. */
+export const REMOVED_VARIABLES_LEVEL = 21;
 /** From this level on, the store knows where the data of volumes is. */
 export const VOLUMES_LEVEL = 2;
 /** From this level on, services and stacks have revisions, and the leader carries out deploys. */

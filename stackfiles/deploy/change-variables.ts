@@ -9,6 +9,7 @@ import { isMigration } from '../../model/service/migration.js';
 import { isUpdatePaused } from '../../model/service/update-state.js';
 import { inDeployOrder } from '../../model/stack/deploy-order.js';
 import type { SetStackVariablesRequest } from '../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
+import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { Service, ServiceSpec } from '../../proto/types.js';
 import { changeTo, takingUpAgain } from '../plan/services.js';
@@ -132,6 +133,7 @@ async function planWith(
       : []),
     ...splitWarnings(specs, changed),
     ...pairs.flatMap(({ current }) => describeDeferredVariables(current.spec, change)),
+    ...describeStaleDerivations(request, before, changed),
     ...unreachedWarnings(specs, names),
     ...(pairs.some(({ hasAdopted }) => hasAdopted) ? [STILL_READABLE] : []),
   ];
@@ -146,6 +148,19 @@ async function planWith(
     unused: changed.filter(({ name, shape }) => shape !== 'empty' && !used.has(name)).map(({ name }) => name),
     stored,
   };
+}
+
+function describeStaleDerivations(
+  { set }: VariablesRequest,
+  before: VariableList,
+  asked: readonly StoredVariable[],
+): string[] {
+  const changed = asked.filter(({ secret_id }) => !before.variables.some((one) => one.secret_id === secret_id));
+  return before.variables.flatMap(({ name, derived_from }) => {
+    const sources = derived_from.filter((source) => changed.some((one) => one.name === source));
+    if (sources.length === 0 || set.some((one) => one.name === name)) return [];
+    return `${name} keeps its value, although the import has built it from ${someOf(sources)}. Set it too`;
+  });
 }
 
 /** A slip, such as the import of a developer's file, must not cost a password. Throws VARIABLE_DIFFERS. */

@@ -1,14 +1,16 @@
 /** Compares the values of the machine that deploys with the stored ones, which take precedence. */
-import { messageOf, swarmError } from '../../lib/errors.js';
+import { messageOf } from '../../lib/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import { limits } from '../../lib/limits.js';
+import { collect } from '../../lib/listing.js';
 import { someOf } from '../../lib/some-of.js';
-import { maskedValue } from '../../model/access/passwords.js';
 import { hasDefault } from '../../model/defaults.js';
+import { STACK_LABEL } from '../../model/labels.js';
 import { mayBeImportedValue } from '../../model/variables/imported.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { LocalValue } from '../variables/local-values.js';
 import type { Context } from './context.js';
+import { createConflictError, type ShellValue } from './shell-conflict.js';
 import { previewSettings, readStoredVariables } from './variables.js';
 
 type StoredByName = ReadonlyMap<string, StoredVariable>;
@@ -20,29 +22,38 @@ export async function checkLocalValues(
   localValues: readonly LocalValue[],
   settings: readonly { name: string }[],
 ): Promise<string[]> {
-  const ignored = localValues.filter(({ name }) => !settings.some((setting) => setting.name === name));
-  if (ignored.length === 0) return [];
-  const stored = new Map((await readStoredVariables(context, stack)).variables.map((one) => [one.name, one]));
-  const doubtful = ignored.filter((local) => !isKnownToMatch(local, stored.get(local.name)));
+  if (localValues.length === 0) return [];
+  const { variables, removed_names } = await readStoredVariables(context, stack);
+  const stored = new Map(variables.map((one) => [one.name, one]));
+  const doubtful = localValues.filter((local) => {
+    const wasRemoved = local.origin === 'file' && local.isImported && removed_names.includes(local.name);
+    return !wasRemoved && !isKnownToMatch(local, stored.get(local.name));
+  });
   const matching = await matchSealedValues(context, stack, doubtful, stored);
   const differing = doubtful.filter(({ name }) => !matching.has(name));
-  const warnings = [...groupBy(differing, describeOrigin)].flatMap(([origin, [first, ...others]]) => {
-    if (!first || first.origin === 'shell') return [];
-    const names = someOf([first, ...others].map(({ name }) => name).sort());
-    const why =
-      first.origin === 'file' && first.isImported ? 'Deploys ignore it since the import' : 'The stored values win';
+  const outranked = differing.filter(({ origin }) => origin === 'file' || origin === 'login');
+  const warnings = [...groupBy(outranked, describeOrigin)].map(([origin, locals]) => {
+    const names = someOf(locals.map(({ name }) => name).sort());
+    const isImported = locals.some((local) => local.origin === 'file' && local.isImported);
+    const why = isImported ? 'Deploys ignore it since the import' : 'The stored values win';
     return `${origin} differs from the stored variables in ${names}. ${why}. "swarm stack env set" changes them`;
   });
-  const ofShell = differing.filter(({ origin }) => origin === 'shell');
-  if (ofShell.length === 0) return warnings;
-  const conflict = swarmError('VARIABLE_CONFLICT', {
-    stack,
-    values: ofShell
-      .map((local) => `\n  ${describeConflict(local, stored.get(local.name))}${describeDerivation(local)}`)
-      .join(''),
-    flags: ofShell.map(({ name }) => `--set-env ${name}`).join(' '),
-    names: ofShell.map(({ name }) => name).join(' '),
-  });
+  const setNames = settings.map(({ name }) => name);
+  const conflicts: ShellValue[] = [];
+  for (const local of differing) {
+    // Nothing tells whether the import had the same value.
+    if (local.origin === 'shell' && !stored.has(local.name) && !setNames.includes(local.name))
+      warnings.push(
+        `${local.name} of the shell does not change ${someOf(local.dependents)}, which the import has built from it. "--set-env NAME=VALUE" changes a stored value`,
+      );
+    else if (local.origin === 'shell' || local.origin === 'derived') conflicts.push(local);
+  }
+  if (conflicts.length === 0) return warnings;
+  const { services } = await context.cluster.listServices({ filters: {} }, context.call);
+  const specs = (await collect(services))
+    .map(({ service }) => service.spec)
+    .filter(({ labels }) => labels[STACK_LABEL] === stack);
+  const conflict = createConflictError({ stack, conflicts, stored, setNames, specs });
   if (hasDefault(await context.cluster.getCluster({}, context.call), 'shell_conflicts_refused')) throw conflict;
   return [`this deploy ignores the shell: ${messageOf(conflict)}`, ...warnings];
 }
@@ -74,7 +85,7 @@ async function matchSealedValues(
     const set = sealed.flatMap(({ name, readings: { [at]: value } }) =>
       value === undefined || matching.has(name) || Buffer.byteLength(value) > limits.variable_bytes_max
         ? []
-        : ({ name, value, generate: false, visibility: 'as_before' } as const),
+        : { name, value, generate: false, visibility: 'as_before' as const, derived_from: [] },
     );
     if (set.length === 0) continue;
     const { variables } = await previewSettings(context, stack, set);
@@ -83,13 +94,4 @@ async function matchSealedValues(
       if (asked.has(name) && secret_id === stored.get(name)?.secret_id) matching.add(name);
   }
   return matching;
-}
-
-const describeDerivation = ({ file }: LocalValue): string =>
-  file === undefined ? '' : ` (${file} builds it from other variables of the shell)`;
-
-function describeConflict({ name, readings: [value = ''] }: LocalValue, variable: StoredVariable | undefined): string {
-  if (!variable?.is_plain) return `${name}: another value in the shell than the sealed one`;
-  const [own, stored] = [value, variable.value].map((text) => JSON.stringify(maskedValue(name, text)));
-  return `${name}: ${own} in the shell, but ${stored} in the cluster`;
 }

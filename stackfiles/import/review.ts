@@ -50,6 +50,7 @@ export async function reviewImport(checkout: LoadInput, asked: EnvImport): Promi
   /** The file is still read, but these variables are stored. */
   const predictPartial = (stored: readonly string[]): Promise<DeployOutcome> =>
     predictOutcome(given, {
+      ...after,
       variables: unseal(after, names, values).variables.filter(
         ({ name }) => !values.has(name) || stored.includes(name),
       ),

@@ -13,11 +13,23 @@ const spaces = /[ \t]*/y;
 const quoted = { "'": /'([^'\\]*(?:\\[^][^'\\]*)*)'/y, '"': /"([^"\\]*(?:\\[^][^"\\]*)*)"/y };
 const blank = /(?:[ \t\r\n]+|#[^\n]*)*/y;
 
+interface ReadLine {
+  line: number;
+  name: string;
+  /** The variables that its value has looked up. */
+  expanded: string[];
+}
+
 /**
  * Variables in values are looked up in `env` first, then in this file, then in `earlier` files. A NAME alone takes its
  * value from `env`. The other lines are read even if one line cannot be, unless it exceeds the limit.
  */
-export function parseDotenv(text: string, env: Environment, earlier: ReadonlyMap<string, string> = new Map()): EnvFile {
+export function parseDotenv(
+  text: string,
+  env: Environment,
+  earlier: ReadonlyMap<string, string> = new Map(),
+  onRead?: (line: ReadLine) => void,
+): EnvFile {
   const file: EnvFile = { variables: new Map(), errors: [], warnings: [] };
   const source = new Source(text);
   const budget = new ExpansionBudget();
@@ -30,7 +42,9 @@ export function parseDotenv(text: string, env: Environment, earlier: ReadonlyMap
       continue;
     }
     let undecodable: string | undefined;
+    const expanded: string[] = [];
     const lookup = (other: string): string | undefined => {
+      expanded.push(other);
       const own = file.variables.get(other);
       const found = variable(env, other) ?? own ?? earlier.get(other);
       if (found !== own) undecodable ??= describeUndecodable(other, found);
@@ -59,6 +73,7 @@ export function parseDotenv(text: string, env: Environment, earlier: ReadonlyMap
       continue;
     }
     file.variables.set(name, result.text);
+    onRead?.({ line, name, expanded });
     if (result.unset.length > 0) {
       const unset = result.unset.map((one) => `"${one}"`).join(', ');
       const message = `${name}: the value names ${unset}, not set: write $$ for a dollar sign`;
@@ -66,6 +81,21 @@ export function parseDotenv(text: string, env: Environment, earlier: ReadonlyMap
     }
   }
   return file;
+}
+
+/** Returns the lines whose values depend on other variables, directly or through earlier lines. */
+export function findDerivations(
+  text: string,
+  earlier: ReadonlyMap<string, string>,
+): Map<string, { line: number; sources: string[] }> {
+  const found = new Map<string, { line: number; sources: string[] }>();
+  parseDotenv(text, {}, earlier, ({ line, name, expanded }) => {
+    const sources = new Set([...new Set(expanded)].flatMap((one) => [one, ...(found.get(one)?.sources ?? [])]));
+    sources.delete(name);
+    if (sources.size > 0) found.set(name, { line, sources: [...sources].sort() });
+    else found.delete(name);
+  });
+  return found;
 }
 
 type Value = { literal: string } | { template: string } | { error: string };

@@ -3,15 +3,17 @@ import { join, resolve } from 'node:path';
 import { DEFAULT_ENV_FILE, variableName } from '../../model/variables/names.js';
 import { variable, type Environment } from '../origin.js';
 import type { Project } from '../project.js';
-import { parseDotenv } from './dotenv.js';
+import { findDerivations, parseDotenv } from './dotenv.js';
 import { parseEnvFile } from './env-file.js';
 
 /**
- * `login`: the shell has it whether or not its user means it for the stack. `shell` with a `file`: a line of that file
- * builds it from variables of the shell.
+ * `login`: the shell has it whether or not its user means it for the stack. `derived`: a line of an imported file builds
+ * it from `sources` of the shell. `dependents`: the stored variables in use that an import has built from it.
  */
 export type LocalValue = { name: string; readings: string[] } & (
-  | { origin: 'shell' | 'login'; file?: string }
+  | { origin: 'login' }
+  | { origin: 'shell'; isUsed: boolean; dependents: string[] }
+  | { origin: 'derived'; file: string; sources: string[] }
   | { origin: 'file'; file: string; isImported: boolean }
 );
 
@@ -22,41 +24,68 @@ const LOGIN_VARIABLE =
 /** As in `LoadInput`. */
 interface Input {
   env: Environment;
+  settings?: Environment;
   envFiles?: readonly string[];
   readFile: (path: string) => string;
   fileExists?: (path: string) => boolean;
 }
 
+const listServiceEnvFiles = ({ source }: Project): string[] => [
+  ...new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files)),
+];
+
+/** Returns the stored variables that the files use, and that an import has built from others. */
+export function listDerivedVariables(project: Project): { name: string; sources: string[] }[] {
+  const { stored, usedVariables } = project.source;
+  const names = listServiceEnvFiles(project).flatMap((file) =>
+    [...stored.of(file).keys()].map((key) => variableName(file, key)),
+  );
+  return [...new Set([...usedVariables, ...names])]
+    .map((name) => ({ name, sources: stored.get(name)?.derived_from ?? [] }))
+    .filter(({ sources }) => sources.length > 0);
+}
+
 /** `readings`: an env file may have been imported with or without --raw, so a line can stand for two values. */
-export function findLocalValues(input: Input, { source }: Project): LocalValue[] {
-  const { stored, folder, usedVariables, uses } = source;
+export function findLocalValues(input: Input, project: Project): LocalValue[] {
+  const { stored, folder, usedVariables } = project.source;
   if (stored.isEmpty) return [];
+  const { settings = {} } = input;
+  const env = { ...input.env, ...settings };
+  const isSet = (name: string): boolean => variable(settings, name) !== undefined;
   // The stack's name and this machine's home folder take precedence over stored values.
   const isUsed = (key: string): boolean => usedVariables.has(key) && key !== 'COMPOSE_PROJECT_NAME' && key !== 'HOME';
-  const ofShell = [...stored.of(DEFAULT_ENV_FILE).keys()].filter(isUsed).flatMap((name): LocalValue[] => {
-    const value = variable(input.env, name);
-    return value === undefined
-      ? []
-      : [{ name, readings: [value], origin: LOGIN_VARIABLE.test(name) ? 'login' : 'shell' }];
+  const derived = listDerivedVariables(project).filter(({ name }) => !isSet(name));
+  const names = new Set([...stored.of(DEFAULT_ENV_FILE).keys(), ...derived.flatMap(({ sources }) => sources)]);
+  const ofShell = [...names].flatMap((name): LocalValue[] => {
+    const value = variable(env, name);
+    if (value === undefined) return [];
+    const local = { name, readings: [value], isUsed: isUsed(name) && stored.get(name) !== undefined && !isSet(name) };
+    if (LOGIN_VARIABLE.test(name) && !isSet(name)) return local.isUsed ? [{ ...local, origin: 'login' }] : [];
+    const dependents = derived.filter(({ sources }) => sources.includes(name)).map((one) => one.name);
+    return local.isUsed || dependents.length > 0 ? [{ ...local, origin: 'shell', dependents }] : [];
   });
   const read = (path: string, storedAs: string, counts: (key: string) => boolean): LocalValue[] => {
     const file = stored.fileAt(path);
     const isImported = stored.replaces(path) && file === storedAs;
     if (!isImported && stored.of(storedAs).size === 0) return [];
-    return readEnvFileValues(readIfPresent(input, path), input.env).flatMap(({ key, ...readings }): LocalValue[] => {
+    const text = readIfPresent(input, path);
+    const derivations = findDerivations(text, new Map(Object.entries(env).map(([name, value = '']) => [name, value])));
+    const listShellSources = (key: string): string[] =>
+      (derivations.get(key)?.sources ?? [key]).filter(
+        (one) => variable(env, one) !== undefined && !LOGIN_VARIABLE.test(one),
+      );
+    return readEnvFileValues(text, env).flatMap(({ key, ...readings }): LocalValue[] => {
       const name = variableName(storedAs, key);
-      if (!counts(key) || !(isImported || stored.get(name))) return [];
+      if (!counts(key) || isSet(name) || !(isImported || stored.get(name))) return [];
       if (isImported && readings.ofShell && stored.get(name))
-        return [{ name, readings: readings.ofShell, origin: 'shell', file }];
+        return [{ name, readings: readings.ofShell, origin: 'derived', file, sources: listShellSources(key) }];
       return readings.ofFile ? [{ name, readings: readings.ofFile, origin: 'file', file, isImported }] : [];
     });
   };
   const ofInterpolation = (input.envFiles ?? [join(folder, DEFAULT_ENV_FILE)]).flatMap((path) =>
-    read(resolve(folder, path), DEFAULT_ENV_FILE, (key) => isUsed(key) && variable(input.env, key) === undefined),
+    read(resolve(folder, path), DEFAULT_ENV_FILE, (key) => isUsed(key) && variable(env, key) === undefined),
   );
-  const ofServices = [...new Set([...uses.recipes.values()].flatMap(({ env_files }) => env_files))].flatMap((file) =>
-    read(resolve(folder, file), file, () => true),
-  );
+  const ofServices = listServiceEnvFiles(project).flatMap((file) => read(resolve(folder, file), file, () => true));
   // The later one wins, as in Compose.
   return [...new Map([...ofServices, ...ofInterpolation, ...ofShell].map((one) => [one.name, one])).values()];
 }

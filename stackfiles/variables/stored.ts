@@ -10,7 +10,7 @@ import { withValues, type StackNode } from '../yaml/parse.js';
 /** The way to a value in a stack file. Numbers are places in lists. */
 export type Keys = readonly (string | number)[];
 
-export const NO_VARIABLES: VariableList = { variables: [], imported_files: [] };
+export const NO_VARIABLES: VariableList = { variables: [], imported_files: [], removed_names: [] };
 
 const COMMANDS: readonly unknown[] = ['command', 'entrypoint', 'x-pre-deploy'];
 

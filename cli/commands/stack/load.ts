@@ -145,7 +145,7 @@ export function fileExists(io: Io, path: string): boolean {
 export async function loadToDeploy(
   io: Io,
   operand: string | undefined,
-  options: ReadOptions & { build?: boolean; isRemote: boolean },
+  options: ReadOptions & Pick<LoadInput, 'settings'> & { build?: boolean; isRemote: boolean },
 ): Promise<
   Pick<LoadedStack, 'project' | 'builds' | 'localValues'> & { stack: string; workingDir: string; found: Found }
 > {
@@ -158,6 +158,7 @@ export async function loadToDeploy(
     toDeploy: true,
     toBuild: options.build === true,
     isRemote: options.isRemote,
+    ...(options.settings && { settings: options.settings }),
     ...(operand !== undefined && { name: operand }),
   });
   if (name === undefined) {

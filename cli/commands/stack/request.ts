@@ -34,7 +34,13 @@ export async function readRequest(
   const { stack, project, builds, localValues, workingDir, sources, warnings } = await loadWithTarget(
     app,
     options,
-    (io) => loadToDeploy(io, operand, { ...options, isRemote, storedOf }),
+    (io) =>
+      loadToDeploy(io, operand, {
+        ...options,
+        isRemote,
+        storedOf,
+        settings: Object.fromEntries(settings.map(({ name, value }) => [name, value])),
+      }),
   );
   checkSettingsUsed(settings, project);
   const { convertFolders, editable } = options;

@@ -8,6 +8,7 @@ import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSettin
 import type { LoadInput } from '../../../stackfiles/load.js';
 import { variable, type Environment } from '../../../stackfiles/origin.js';
 import type { Project } from '../../../stackfiles/project.js';
+import { listDerivedVariables } from '../../../stackfiles/variables/local-values.js';
 import type { App } from '../../app.js';
 import { parseAssignment } from './env/assignment.js';
 import { fittedTo } from './env/checkout.js';
@@ -22,7 +23,7 @@ export function parseSetEnv(words: readonly string[], env: Environment): Variabl
         why: `${name} is ${inherited === undefined ? 'not set' : 'empty'} in the shell. Write --set-env ${name}=VALUE`,
       });
     const { value = '' } = parseAssignment(`${name}=${given ?? inherited}`);
-    return { name, value, generate: false, visibility: 'as_before' };
+    return { name, value, generate: false, visibility: 'as_before', derived_from: [] };
   });
   return [...new Map(settings.map((setting) => [setting.name, setting])).values()];
 }
@@ -43,10 +44,12 @@ export async function fitSettings(
 }
 
 /** With a misspelt name, the deploy would succeed with the old value. Throws USAGE. */
-export function checkSettingsUsed(settings: readonly VariableSetting[], { source }: Project): void {
+export function checkSettingsUsed(settings: readonly VariableSetting[], project: Project): void {
+  const { source } = project;
   const envFiles = new Set([...source.uses.recipes.values()].flatMap(({ env_files }) => env_files));
+  const sources = new Set(listDerivedVariables(project).flatMap(({ sources }) => sources));
   for (const { name } of settings)
-    if (!source.usedVariables.has(name) && !envFiles.has(splitVariableName(name).file))
+    if (!source.usedVariables.has(name) && !envFiles.has(splitVariableName(name).file) && !sources.has(name))
       throw swarmError(
         'USAGE',
         { why: `the stack files do not use ${name}. To store it anyway, use "swarm stack env set"` },

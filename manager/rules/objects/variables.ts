@@ -9,6 +9,7 @@ import type { StoreChange } from '../../store/types.js';
 
 const AUTHOR_LABEL = 'swarm-ts.variable.author';
 const IMPORT_LABEL = 'swarm-ts.variable.import';
+const DERIVED_LABEL = 'swarm-ts.variable.derived-from';
 
 export const nameOfValue = ({ spec }: Secret): ValueName => must(valueNameOf(spec.name), 'the value of a variable');
 const isPlain = ({ spec }: Secret): boolean => PLAIN_VARIABLE_LABEL in spec.labels;
@@ -17,14 +18,16 @@ const isPlain = ({ spec }: Secret): boolean => PLAIN_VARIABLE_LABEL in spec.labe
 export interface StackVariables {
   values: ReadonlyMap<string, Secret>;
   importedFiles: readonly string[];
+  /** As in `VariableSet`. Undefined: they stay. */
+  removedNames?: readonly string[];
 }
 
 const valuesWith = (view: StoreView, ids: readonly string[]): Map<string, Secret> =>
   new Map(ids.flatMap((id) => view.secrets.get(id) ?? []).map((secret) => [nameOfValue(secret).name, secret]));
 
 export function storedVariablesOf(view: StoreView, stack: string): StackVariables {
-  const { secret_ids = [], imported_files = [] } = view.variableSets.get(stack) ?? {};
-  return { values: valuesWith(view, secret_ids), importedFiles: imported_files };
+  const { secret_ids = [], imported_files = [], removed_names = [] } = view.variableSets.get(stack) ?? {};
+  return { values: valuesWith(view, secret_ids), importedFiles: imported_files, removedNames: removed_names };
 }
 
 /** Returns the present values, and the earlier ones that are kept. */
@@ -39,6 +42,7 @@ export interface VariableValue {
   author: string;
   /** As in `StoredVariable`. */
   importDigest: string;
+  derivedFrom: string[];
 }
 
 export const contentOfValue = (secret: Secret): VariableValue => ({
@@ -47,6 +51,7 @@ export const contentOfValue = (secret: Secret): VariableValue => ({
   isPlain: isPlain(secret),
   author: secret.spec.labels[AUTHOR_LABEL] ?? '',
   importDigest: secret.spec.labels[IMPORT_LABEL] ?? '',
+  derivedFrom: secret.spec.labels[DERIVED_LABEL]?.split(',') ?? [],
 });
 
 export const hasValue = (secret: Secret, value: VariableValue): boolean =>
@@ -61,6 +66,7 @@ export function nextValue(id: string, value: VariableValue, kept: readonly Secre
     [AUTHOR_LABEL]: value.author,
     ...(value.isPlain && { [PLAIN_VARIABLE_LABEL]: 'true' }),
     ...(value.importDigest !== '' && { [IMPORT_LABEL]: value.importDigest }),
+    ...(value.derivedFrom.length > 0 && { [DERIVED_LABEL]: value.derivedFrom.join() }),
   };
   return makeSecret({ id, spec: { name, labels, data: value.data } });
 }
@@ -69,7 +75,7 @@ export function nextValue(id: string, value: VariableValue, kept: readonly Secre
 export function variablesWrite(
   view: StoreView,
   stack: string,
-  { values, importedFiles }: StackVariables,
+  { values, importedFiles, removedNames }: StackVariables,
 ): StoreChange[] {
   const kind = 'variable_set';
   const stored = view.variableSets.get(stack);
@@ -79,6 +85,7 @@ export function variablesWrite(
     ...(stored ?? { id: stack, version: { index: 0 }, created_at: '', updated_at: '' }),
     secret_ids: [...values.values()].map(({ id }) => id).sort(),
     imported_files: [...files].filter((file) => importedFiles.includes(file)).sort(),
+    removed_names: [...(removedNames ?? stored?.removed_names ?? [])],
   };
   return sameMessage(stored, object) ? [] : [{ action: stored ? 'update' : 'create', kind, object }];
 }

@@ -3,6 +3,7 @@ import { swarmError } from '../../../lib/errors.js';
 import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
+import { REMOVED_VARIABLES_LEVEL } from '../../../model/features/table.js';
 import { digestValue, SEALED_IMPORT } from '../../../model/variables/imported.js';
 import { parseVariableName, splitVariableName } from '../../../model/variables/names.js';
 import type { SetStackVariablesRequest } from '../../../proto/gen/swarm/v1/SetStackVariablesRequest.js';
@@ -10,6 +11,7 @@ import type { VariableSetting } from '../../../proto/gen/swarm/v1/VariableSettin
 import type { StoreView } from '../../store/kinds.js';
 import type { StoreChange } from '../../store/types.js';
 import { checkCount } from './problem.js';
+import { clusterLevel } from '../objects/levels.js';
 import {
   contentOfValue,
   hasValue,
@@ -30,7 +32,9 @@ const PASSWORD_LENGTH = 64;
 export function parseSettings(set: readonly VariableSetting[]): VariableSetting[] {
   checkCount('stored variables', set, limits.stack_variables_max);
   const limit = limits.variable_bytes_max;
-  for (const { name, value } of set) {
+  for (const { name, value, derived_from } of set) {
+    if (Buffer.byteLength(derived_from.join()) > limit)
+      throw swarmError('LIMIT_REACHED', { what: `the size of the names that ${name} is built from, in bytes`, limit });
     if (Buffer.byteLength(value) > limit)
       throw swarmError('LIMIT_REACHED', { what: `the size of ${name} in bytes`, limit });
     if (value.includes('\0'))
@@ -40,7 +44,11 @@ export function parseSettings(set: readonly VariableSetting[]): VariableSetting[
         expected: 'a value without a NUL character',
       });
   }
-  return set.map((setting) => ({ ...setting, name: parseVariableName(setting.name) }));
+  return set.map((setting) => ({
+    ...setting,
+    name: parseVariableName(setting.name),
+    derived_from: setting.derived_from.map(parseVariableName),
+  }));
 }
 
 /** Throws LIMIT_REACHED. */
@@ -52,7 +60,7 @@ export function applySettings(
   const before = storedVariablesOf(view, stack);
   const kept = keptValuesOf(view, stack);
   const values = new Map([...before.values].filter(([name]) => !remove.includes(name)));
-  for (const { name, value: text, generate, visibility } of set) {
+  for (const { name, value: text, generate, visibility, derived_from } of set) {
     const secret = values.get(name);
     const present = secret && contentOfValue(secret);
     if (generate && present?.data.length) continue;
@@ -67,11 +75,20 @@ export function applySettings(
       isPlain,
       author,
       importDigest: replacesImport ? digestImport(present, isPlain) : '',
+      derivedFrom: imported_file === '' ? (present?.derivedFrom ?? []) : derived_from,
     };
     if (!secret || !hasValue(secret, value)) values.set(name, nextValue(newId(random), value, kept));
   }
   checkCount('stored variables', [...values], limits.stack_variables_max);
-  return { values, importedFiles: [...before.importedFiles, imported_file].filter(Boolean) };
+  const removed = [...new Set([...(before.removedNames ?? []), ...remove])].filter((name) => {
+    const { file } = splitVariableName(name);
+    return file !== imported_file && before.importedFiles.includes(file);
+  });
+  return {
+    values,
+    importedFiles: [...before.importedFiles, imported_file].filter(Boolean),
+    removedNames: clusterLevel(view) < REMOVED_VARIABLES_LEVEL ? [] : removed.slice(-limits.stack_variables_max),
+  };
 }
 
 /** A digest of a sealed value would let its readers try passwords. */

@@ -13,7 +13,7 @@ import { listVariables, setVariables } from './variables.js';
 
 const request = (stack: string, values: Record<string, string>, visibility: 'sealed' | 'plain' = 'sealed') => ({
   stack,
-  set: Object.entries(values).map(([name, value]) => ({ name, value, generate: false, visibility })),
+  set: Object.entries(values).map(([name, value]) => ({ name, value, generate: false, visibility, derived_from: [] })),
   remove: [],
   imported_file: '',
   dry_run: false,

@@ -20,9 +20,9 @@ interface Options {
 
 export const listVariables = (view: StoreView, stack: string): VariableList => listOf(storedVariablesOf(view, stack));
 
-function listOf({ values, importedFiles }: StackVariables): VariableList {
+function listOf({ values, importedFiles, removedNames = [] }: StackVariables): VariableList {
   const variables = [...values.values()].map((secret) => {
-    const { name, data, isPlain, author, importDigest } = contentOfValue(secret);
+    const { name, data, isPlain, author, importDigest, derivedFrom } = contentOfValue(secret);
     return {
       name,
       secret_id: secret.id,
@@ -33,9 +33,14 @@ function listOf({ values, importedFiles }: StackVariables): VariableList {
       set_at: secret.created_at,
       author,
       import_digest: importDigest,
+      derived_from: derivedFrom,
     };
   });
-  return { variables: variables.sort((a, b) => naturalOrder(a.name, b.name)), imported_files: [...importedFiles] };
+  return {
+    variables: variables.sort((a, b) => naturalOrder(a.name, b.name)),
+    imported_files: [...importedFiles],
+    removed_names: [...removedNames],
+  };
 }
 
 /** Throws INVALID_FIELD and LIMIT_REACHED before the first write. */
@@ -72,7 +77,10 @@ function checked({ stack, set, remove, imported_file, dry_run }: SetStackVariabl
 
 /** Each batch fits into a transaction. There is at least one. */
 function inBatches(settings: readonly VariableSetting[]): VariableSetting[][] {
-  const largest = Math.max(1, ...settings.map(({ value }) => Buffer.byteLength(value)));
+  const largest = Math.max(
+    1,
+    ...settings.map(({ value, derived_from }) => Buffer.byteLength(value + derived_from.join())),
+  );
   const size = Math.floor(Math.min(limits.transaction_changes_max, limits.raft_entry_bytes_max / largest) / 2);
   return Array.from({ length: Math.max(1, Math.ceil(settings.length / size)) }, (_, at) =>
     settings.slice(at * size, (at + 1) * size),

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { limits } from '../../../lib/limits.js';
 import { parseVariableName } from '../../../model/variables/names.js';
+import type { VariableSetting } from '../../../proto/types.js';
 import type { VariableList } from '../../../proto/gen/swarm/v1/VariableList.js';
 import {
   commitVariables,
@@ -26,12 +27,13 @@ export const variableKinds: Kinds<'set-variable' | 'remove-variable'> = {
     }),
     prepare({ stack, name: written, value, source }, context) {
       const generate = source === 'generated';
-      const setting = {
+      const setting: VariableSetting = {
         name: parseVariableName(written),
         value,
         generate,
         visibility: generate ? 'sealed' : source,
-      } as const;
+        derived_from: [],
+      };
       const command = swarm('stack', 'env', 'set', FLAGS[source], stack, setting.name);
       return prepared(context, command, setting.name, { stack, set: [setting], remove: [], imported_file: '' });
     },

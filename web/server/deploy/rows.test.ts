@@ -4,8 +4,10 @@ import test from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { SimClock } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
+import { SeededRandom } from '../../../lib/random.js';
 import { DeployWorld, shop } from '../../../manager/testing/deploys.js';
 import type { ClusterApi } from '../../../model/cluster-api.js';
+import { setVariables } from '../../../manager/services/requests/variables.js';
 import { apiOf, pageOn } from '../testing/twins.js';
 import { uploadOf } from '../testing/uploads.js';
 import { read } from './reader.js';
@@ -71,4 +73,27 @@ test('deploy: a reader that needs too much time or memory ends, and the server d
 
   // With less, Node.js 24 crashes before it starts.
   await assert.rejects(read(DEPLOYMENT.upload, clock, signal, { ms: 1, mib: 8 }), /takes more than 8 MiB of memory/);
+});
+
+test("deploy: the form's variables are compared with the stored ones, and the server's own are not", async (t) => {
+  const world = await DeployWorld.start();
+  await setVariables(
+    { store: world.store, random: new SeededRandom(1) },
+    {
+      stack: 'shop',
+      set: [{ name: 'TAG', value: '1', generate: false, visibility: 'plain', derived_from: [] }],
+      remove: [],
+      imported_file: '',
+      dry_run: false,
+    },
+  );
+  process.env['TAG'] = 'of-the-server';
+  t.after(() => delete process.env['TAG']);
+  const tab = await pageOn(t, world)();
+  const planWith = (variables: string) =>
+    tab.ask('deploy.plan', { ...DEPLOYMENT, upload: { ...DEPLOYMENT.upload, variables } }).then(JSON.stringify, String);
+  const plan = await planWith('');
+  assert.match(plan, /"create"/);
+  assert.doesNotMatch(plan, /of-the-server|the shell/);
+  assert.match(await planWith('TAG=2'), /--set-env TAG/);
 });

@@ -129,6 +129,7 @@ test('an import changes nothing of a deploy but what it names', async (t) => {
     const withoutNamed = await observe(writeDotenv(named.flatMap((name) => lines.get(name) ?? [])), {
       variables: stored.variables.filter(({ name }) => !named.includes(name)),
       imported_files: [],
+      removed_names: [],
     });
     assert.deepEqual(withoutNamed, before, story);
   }

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { swarmError } from '../../../../lib/errors.js';
+import { someOf } from '../../../../lib/some-of.js';
 import { checkStackName } from '../../../../model/stack/name.js';
 import { DEFAULT_ENV_FILE, parseEnvFilePath, variableName } from '../../../../model/variables/names.js';
 import type { VariableSetting } from '../../../../proto/gen/swarm/v1/VariableSetting.js';
-import { parseDotenv } from '../../../../stackfiles/variables/dotenv.js';
+import { findDerivations, parseDotenv } from '../../../../stackfiles/variables/dotenv.js';
 import { parseEnvFile } from '../../../../stackfiles/variables/env-file.js';
 import type { Io } from '../../../app.js';
 import { collect } from '../../../flags/define.js';
@@ -41,17 +42,24 @@ Examples:
       const { plain = [] } = options;
       const stack = checkStackName(operand);
       const text = path === '-' ? await io.readStdin() : io.readFile(path);
-      const variables = variablesOfFile(path, text, io, options);
+      const { variables, derivations } = variablesOfFile(path, text, io, options);
       for (const key of plain)
         if (!variables.has(key)) throw swarmError('USAGE', { why: `${path} has no variable ${key}` });
       if (variables.has('COMPOSE_FILE'))
         app.warn(['a stored COMPOSE_FILE chooses no files. In a checkout without .env, name them with -c']);
+      app.warn(
+        [...derivations].map(
+          ([key, { line, sources }]) =>
+            `${path}:${line}: ${key} is built from ${someOf(sources)} only now, and will not follow a change. To let it follow, write the expression in the stack file`,
+        ),
+      );
       const checkout = await readCheckout(io, stack, options);
       const imported_file = parseEnvFilePath(options.as ?? envFileNameOf(resolve(io.cwd, path), checkout));
       const set = [...variables].map(([key, value]): VariableSetting => ({
         name: variableName(imported_file, key),
         value,
         generate: false,
+        derived_from: derivations.get(key)?.sources ?? [],
         // These are settings of the command, and not of a task.
         visibility: plain.includes(key) || key.startsWith('COMPOSE_') ? 'plain' : 'as_before',
       }));
@@ -63,7 +71,7 @@ Examples:
 };
 
 /** Nobody can read a sealed value back, so a doubt stops the import. No message quotes a line. Throws USAGE. */
-function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Options): Map<string, string> {
+function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Options) {
   const text = written.replace(/\r\n?/g, '\n');
   const ofShell = new Map(Object.entries(env).map(([name, value = '']) => [name, value]));
   const { variables, errors, warnings } = raw ? parseEnvFile(text, {}) : parseDotenv(text, {}, ofShell);
@@ -79,5 +87,5 @@ function variablesOfFile(path: string, written: string, { env }: Io, { raw }: Op
   ];
   if (problems.length > 0) throw swarmError('USAGE', { why: problems.slice(0, 10).join('\n') });
   if (variables.size === 0) throw swarmError('USAGE', { why: `${path} has no variables` });
-  return variables;
+  return { variables, derivations: findDerivations(raw ? '' : text, ofShell) };
 }

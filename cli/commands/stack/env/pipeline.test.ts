@@ -171,3 +171,55 @@ test("a service's env_file that was imported raw is compared as it is written", 
   assert.match(await folder(files)('plan shop'), QUIET);
   assert.match(await folder({ ...files, 'web.env': 'A=b' })('plan shop'), /Warning: web\.env .*A\b/);
 });
+
+const DERIVED = 'TAG=1\nBASE=web:${TAG}\nIMAGE=${BASE}';
+
+for (const keys of ['', 'environment: [TAG]'])
+  for (const more of [{}, { '.env': DERIVED }] as Record<string, string>[])
+    test(`a new tag never ships the image that was built from the old {${keys}} ${Object.keys(more).join()}`, async (t) => {
+      const files = { 'compose.yaml': `services: {web: {image: "\${IMAGE}", ${keys}}}` };
+      const { ana, shell, image } = await importedShop(t, files, DERIVED);
+      assert.match(await ana('env import shop'), /Warning: \.env:3: IMAGE is built from BASE, TAG/);
+      assert.match(await shell({ TAG: '1' }, more)('plan shop'), QUIET);
+      assert.match(await shell({}, more)('deploy --set-env TAG=2 shop', 1), /--set-env IMAGE=/);
+      const ci = shell({ TAG: '2' }, more);
+      const refusal = await ci('deploy shop', 1);
+      assert.match(refusal, /"unset TAG"/);
+      assert.doesNotMatch(refusal, /env rm/);
+      await ci(`deploy ${/add "(.*?)"/.exec(refusal)?.[1]?.replace('VALUE', 'web:2')} shop`);
+      assert.equal(image(), 'web:2');
+      assert.match(await ci('plan shop'), QUIET);
+      await shell({ TAG: '1' }, more)('plan shop', 1);
+      assert.match(await ana('env set shop TAG=3'), /Warning: IMAGE keeps its value.*TAG/);
+    });
+
+test('a variable of the shell that an imported one was built from, and that is not stored, is named', async (t) => {
+  const files = { 'compose.yaml': 'services: {web: {image: "${IMAGE}"}}' };
+  const { shell } = await importedShop(t, files, 'IMAGE=web:${TAG:-1}');
+  assert.match(await shell({ TAG: '2' })('plan shop'), /Warning: .*TAG.*IMAGE/);
+  assert.match(await shell()('plan --set-env TAG=2 shop', 1), /--set-env IMAGE=/);
+});
+
+test('a refusal advises env rm only where that works, and a sealed value is kept first', async (t) => {
+  const files = { 'compose.yaml': 'services: {web: {image: "web:${TAG}", environment: {A: "${A}", KEY: "${KEY}"}}}' };
+  const { shell, ana, image } = await importedShop(t, files, `${DOTENV}A=1`);
+  await ana('env set --plain shop A=1');
+  assert.doesNotMatch(await shell({ A: '2' })('plan shop', 1), /env rm/);
+  const sealed = await shell({ KEY: 'dev' })('plan shop', 1);
+  assert.match(sealed, /unset KEY.*[Dd]ata may depend.*--set-env KEY/);
+  assert.doesNotMatch(sealed, /env rm/);
+  assert.match(await shell({ TAG: '2' })('plan shop', 1), /"swarm stack env rm shop TAG"/);
+  await ana('env rm shop TAG');
+  await shell({ TAG: '2' })('deploy shop');
+  assert.equal(image(), 'web:2');
+});
+
+test('an unchanged imported file causes no warning after env rm', async (t) => {
+  const files = { 'compose.yaml': 'services: {web: {image: "web:1", env_file: .env}}' };
+  const { ana, shell } = await importedShop(t, files, 'A=1\nOLD=1');
+  await ana('env rm shop OLD');
+  assert.match(await ana('plan shop'), QUIET);
+  assert.match(await shell({}, { '.env': 'A=1\nOLD=1\nNEW=1' })('plan shop'), /Warning: \.env .* in NEW\./);
+  await ana('env set shop OLD=2');
+  assert.match(await ana('plan shop'), QUIET);
+});

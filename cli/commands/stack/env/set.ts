@@ -57,7 +57,7 @@ async function settingsOf(
     words.map(async (word) => {
       const { name, value: given } = parseAssignment(word);
       const value = given ?? (generate ? '' : await readValue(io, name));
-      return { name, value, generate: generate && given === undefined, visibility };
+      return { name, value, generate: generate && given === undefined, visibility, derived_from: [] };
     }),
   );
 }

@@ -29,6 +29,7 @@ export interface StoredVariableInput {
   'set_at'?: (string);
   'author'?: (string);
   'import_digest'?: (string);
+  'derived_from'?: (string)[];
 }
 
 export interface StoredVariable {
@@ -41,4 +42,5 @@ export interface StoredVariable {
   'set_at': (string);
   'author': (string);
   'import_digest': (string);
+  'derived_from': (string)[];
 }

@@ -5,9 +5,11 @@ import type { StoredVariableInput as _swarm_v1_StoredVariableInput, StoredVariab
 export interface VariableListInput {
   'variables'?: (_swarm_v1_StoredVariableInput)[];
   'imported_files'?: (string)[];
+  'removed_names'?: (string)[];
 }
 
 export interface VariableList {
   'variables': (_swarm_v1_StoredVariable)[];
   'imported_files': (string)[];
+  'removed_names': (string)[];
 }

@@ -9,6 +9,7 @@ export interface VariableSetInput {
   'updated_at'?: (string);
   'secret_ids'?: (string)[];
   'imported_files'?: (string)[];
+  'removed_names'?: (string)[];
 }
 
 export interface VariableSet {
@@ -18,4 +19,5 @@ export interface VariableSet {
   'updated_at': (string);
   'secret_ids': (string)[];
   'imported_files': (string)[];
+  'removed_names': (string)[];
 }

@@ -24,6 +24,7 @@ export interface VariableSettingInput {
   'value'?: (string);
   'generate'?: (boolean);
   'visibility'?: (_swarm_v1_VariableSetting_VisibilityInput);
+  'derived_from'?: (string)[];
 }
 
 export interface VariableSetting {
@@ -31,4 +32,5 @@ export interface VariableSetting {
   'value': (string);
   'generate': (boolean);
   'visibility': (_swarm_v1_VariableSetting_Visibility);
+  'derived_from': (string)[];
 }

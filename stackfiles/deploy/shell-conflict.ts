@@ -1,0 +1,63 @@
+/** Words the refusal of a deploy whose shell contradicts stored variables. Each advice works as it is written. Pure. */
+import { swarmError, type SwarmError } from '../../lib/errors.js';
+import { someOf } from '../../lib/some-of.js';
+import { maskedValue } from '../../model/access/passwords.js';
+import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
+import type { ServiceSpec } from '../../proto/types.js';
+import type { LocalValue } from '../variables/local-values.js';
+
+export type ShellValue = Extract<LocalValue, { origin: 'shell' | 'derived' }>;
+
+interface ShellConflict {
+  stack: string;
+  conflicts: readonly ShellValue[];
+  stored: ReadonlyMap<string, StoredVariable>;
+  /** The variables that the deploy sets. */
+  setNames: readonly string[];
+  /** The stack's running services. */
+  specs: readonly ServiceSpec[];
+}
+
+export function createConflictError(conflict: ShellConflict): SwarmError {
+  const { stack, conflicts } = conflict;
+  const values = conflicts.map((local) => `\n  ${describeValue(local, conflict)}${describeDerivation(local)}`).join('');
+  return swarmError('VARIABLE_CONFLICT', { stack, remedy: listRemedies(conflict).join('. '), values });
+}
+
+function listRemedies({ stack, conflicts, stored, setNames, specs }: ShellConflict): string[] {
+  const listUnique = (names: string[]): string[] => [...new Set(names)].filter((name) => !setNames.includes(name));
+  const direct = listUnique(conflicts.flatMap(({ name, origin }) => (origin === 'shell' ? name : [])));
+  const derived = listUnique(
+    conflicts.flatMap((local) => (local.origin === 'shell' ? local.dependents : local.name)),
+  ).filter((name) => !direct.includes(name));
+  const exported = listUnique(conflicts.flatMap((local) => (local.origin === 'shell' ? local.name : local.sources)));
+  const flags = [...direct, ...derived.map((name) => `${name}=VALUE`)].map((word) => `--set-env ${word}`).join(' ');
+  const keep = exported.length > 0 ? [`To keep the stored values, run "unset ${exported.join(' ')}"`] : [];
+  const sealed = [...direct, ...derived].filter((name) => stored.get(name)?.is_plain === false);
+  if (sealed.length > 0)
+    return [
+      ...keep,
+      `Data may depend on the stored ${someOf(sealed)}, as a database does on its password`,
+      `Only to replace the stored values, add "${flags}"`,
+    ];
+  // A service has no reference to an empty value, but may need it.
+  const isNeeded = (name: string): boolean =>
+    stored.get(name)?.shape === 'empty' ||
+    specs.some(({ task_template }) => task_template.container_spec.variables.some((one) => one.name === name));
+  const remove = `To take them from the shell at each deploy, run "swarm stack env rm ${stack} ${direct.join(' ')}"`;
+  const isRemovable = derived.length === 0 && !direct.some(isNeeded);
+  return [`To deploy and store the new values, add "${flags}"`, ...keep, ...(isRemovable ? [remove] : [])];
+}
+
+function describeDerivation(local: ShellValue): string {
+  if (local.origin === 'derived') return ` (${local.file} builds it from ${someOf(local.sources)})`;
+  return local.dependents.length > 0 ? ` (the import has built ${someOf(local.dependents)} from it)` : '';
+}
+
+function describeValue({ name, readings: [value = ''] }: ShellValue, { stored, setNames }: ShellConflict): string {
+  const variable = stored.get(name);
+  if (setNames.includes(name)) return `${name}: --set-env changes it`;
+  if (!variable?.is_plain) return `${name}: another value in the shell than the sealed one`;
+  const [own, present] = [value, variable.value].map((text) => JSON.stringify(maskedValue(name, text)));
+  return `${name}: ${own} in the shell, but ${present} in the cluster`;
+}
