@@ -8,7 +8,7 @@ import type { Millis } from '../lib/clock.js';
 import { isDockersSocket } from '../engine/docker-socket.js';
 import { hasCode, messageOf } from '../lib/errors.js';
 import { isTerminal } from '../model/task/state.js';
-import { keepText, type Redactor } from '../model/variables/redact.js';
+import { keepText, type TextRedactor } from '../model/variables/redact.js';
 import type { Task } from '../proto/types.js';
 import { DataPathFinder } from './data-path.js';
 import { describeNode } from './description.js';
@@ -84,7 +84,7 @@ export class Agent {
     this.#hostname = nodeId;
     this.#kept = logHost && new KeptLogs({ ...logHost, nodeId, hostname: () => this.#hostname, engine, clock, log });
     this.#room = new RoomForImages({ ...options, isNeeded: (digest) => this.#worker?.needsImage(digest) ?? true });
-    const findRedactor = (id: string): Redactor => this.#worker?.findRedactor(id) ?? keepText;
+    const findRedactor = (id: string): TextRedactor => this.#worker?.findRedactor(id) ?? keepText;
     const host = { nodeId, engine, puller: this.#room, allowed, taskFiles: this.#folder, findRedactor };
     const calls = { ...this.#kept?.calls, ...this.#room.calls, ...proxyCalls(() => this.#proxy) };
     const onVolumeRemoved = (): Promise<void> => this.#journal.prune();

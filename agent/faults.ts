@@ -3,7 +3,7 @@
  * Each change is a write to the store, so a fault counts only when a later check has confirmed it.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Packaging } from '../host/distributions.js';
+import type { DistributionPackaging } from '../host/distributions.js';
 import { adviseOptionalPart, OPTIONAL_PARTS, type OptionalPartName } from '../host/network/optional-parts.js';
 import type { Cancel, Clock, Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
@@ -87,7 +87,7 @@ export const retried = (code: FaultCode, text: string): FaultKind => ({
 });
 
 /** Describes the lack of a part that networks work without. It causes no alert. */
-export const degraded = (part: OptionalPartName, packaging: Packaging | undefined): FaultKind => ({
+export const degraded = (part: OptionalPartName, packaging: DistributionPackaging | undefined): FaultKind => ({
   code: 'degraded',
   text: OPTIONAL_PARTS[part].loss,
   advice: adviseOptionalPart(part, packaging),

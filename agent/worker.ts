@@ -18,7 +18,7 @@ import { runsForPeers } from '../model/task/readiness.js';
 import { makeTask, sameMessage } from '../proto/objects.js';
 import { containerName } from '../model/task/name.js';
 import { isAfter, isAtLeast, isTerminal } from '../model/task/state.js';
-import { keepText, type Redactor } from '../model/variables/redact.js';
+import { keepText, type TextRedactor } from '../model/variables/redact.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { Task, TaskStatus } from '../proto/types.js';
 import { TASK_LABEL } from '../engine/labels.js';
@@ -190,7 +190,7 @@ export class Worker {
     return [...this.#entries.values()].some(({ status }) => status.container_status?.container_id === id);
   }
   /** Returns what removes the sealed values of a container from a text. One that belongs to no task has none. */
-  findRedactor(containerId: string): Redactor {
+  findRedactor(containerId: string): TextRedactor {
     const known = [...this.#entries.values(), ...this.#leaving.values()];
     const found = known.find(({ status }) => status.container_status?.container_id === containerId);
     return found ? this.#options.preparer.createRedactor(found.task) : keepText;

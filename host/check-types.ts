@@ -1,5 +1,5 @@
 /** What the checks of a host look at, and what they report. */
-import type { Packaging } from './distributions.js';
+import type { DistributionPackaging } from './distributions.js';
 
 export interface Finding {
   /** What was checked, such as "engine". */
@@ -25,7 +25,7 @@ export interface NodeFacts {
 export interface HostView {
   node: NodeFacts;
   /** Undefined for a distribution that we do not know. */
-  packaging: Packaging | undefined;
+  packaging: DistributionPackaging | undefined;
   /** Runs a system program to its end. `code` is undefined if no program has that name. */
   run(program: string, args: readonly string[], input?: string): Promise<{ code: number | undefined; output: string }>;
   /** Sends a GET request to the engine's API. */

@@ -8,7 +8,7 @@ export const TOOLS = ['nft', 'conntrack', 'iptables', 'ip', 'tc', 'sysctl', ...E
 export type Tool = (typeof TOOLS)[number];
 
 /** What advice needs to know of a distribution. */
-export interface Packaging {
+export interface DistributionPackaging {
   /** The command with which a person installs packages. */
   command: string;
   /** The package of each tool. */
@@ -18,7 +18,7 @@ export interface Packaging {
 }
 
 /** Its scripts get the names of packages as arguments. */
-export interface PackageManager extends Packaging {
+export interface PackageManager extends DistributionPackaging {
   name: string;
   /** The package of libatomic.so.1. */
   libatomic: string;
@@ -43,7 +43,7 @@ export interface Family {
   /** Unset: the user installs what is missing. */
   manager?: PackageManager;
   /** For a family whose package manager we do not drive. */
-  packaging?: Packaging;
+  packaging?: DistributionPackaging;
   /** Unset: the distribution has no engine, or we do not drive its package manager. */
   engine?: EnginePackages;
   /** How to install the engine by hand. */
@@ -99,9 +99,9 @@ const DNF: PackageManager = {
 };
 
 const UPSTREAM_NAMES = { ...APT.tools, conntrack: 'conntrack-tools', sysctl: 'procps-ng' };
-const ZYPPER: Packaging = { command: 'zypper install', tools: { ...UPSTREAM_NAMES, sysctl: 'procps' } };
-const PACMAN: Packaging = { command: 'pacman -S', tools: UPSTREAM_NAMES };
-const APK: Packaging = { command: 'apk add', tools: UPSTREAM_NAMES };
+const ZYPPER: DistributionPackaging = { command: 'zypper install', tools: { ...UPSTREAM_NAMES, sysctl: 'procps' } };
+const PACMAN: DistributionPackaging = { command: 'pacman -S', tools: UPSTREAM_NAMES };
+const APK: DistributionPackaging = { command: 'apk add', tools: UPSTREAM_NAMES };
 
 export const START_ENGINE = 'systemctl enable --now docker';
 export const fromDocker = (page = ''): string => `see https://docs.docker.com/engine/install/${page}`;
@@ -144,7 +144,7 @@ export function familyOf(ids: readonly string[], programs: ReadonlySet<string>):
 export const PACKAGE_MANAGERS = [APT.name, DNF.name];
 
 /** `osRelease`: the text of os-release(5). Returns undefined for a distribution that we do not know. */
-export function findPackaging(osRelease: string, programs: ReadonlySet<string>): Packaging | undefined {
+export function findPackaging(osRelease: string, programs: ReadonlySet<string>): DistributionPackaging | undefined {
   const readWords = (name: string): string[] =>
     new RegExp(`^${name}=(.*)`, 'm')
       .exec(osRelease.toUpperCase())?.[1]
@@ -155,7 +155,7 @@ export function findPackaging(osRelease: string, programs: ReadonlySet<string>):
 }
 
 /** The same for this host. */
-export function readPackaging(): Packaging | undefined {
+export function readPackaging(): DistributionPackaging | undefined {
   const osRelease = trySystemCall(
     () => readFileSync('/etc/os-release', 'utf8'),
     () => '',
@@ -164,14 +164,14 @@ export function readPackaging(): Packaging | undefined {
 }
 
 /** Returns the command that installs a tool, or words if the distribution is unknown. */
-export const adviseTool = (packaging: Packaging | undefined, tool: Tool): string =>
+export const adviseTool = (packaging: DistributionPackaging | undefined, tool: Tool): string =>
   packaging ? `${packaging.command} ${packaging.tools[tool]}` : `install the package that has ${tool}`;
 
 /**
  * Returns how to get a part of the kernel that modprobe does not find. Without the version, dnf would take the modules
  * of the newest kernel. Elsewhere, an upgrade may have removed those of the running one.
  */
-export const adviseModules = (packaging: Packaging | undefined): string =>
+export const adviseModules = (packaging: DistributionPackaging | undefined): string =>
   packaging?.modules === undefined
     ? 'reboot if the kernel was upgraded, or else install a kernel that has it'
     : `${packaging.command} ${packaging.modules}-$(uname -r), or if that version is gone, install ${packaging.modules} and reboot`;

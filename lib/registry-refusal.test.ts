@@ -5,26 +5,26 @@ import { isRateLimited, wantsLogin } from './registry-refusal.js';
 const HEAD = 'failed to resolve reference "r:5999/a:1": unexpected status from HEAD request to http://r:5999/v2/a';
 
 test('registry refusals: the errors of Engine 20.10 and 28, with and without containerd', () => {
-  const kindOf = (error: string) => [isRateLimited(error), wantsLogin(error)];
+  const classify = (error: string) => [isRateLimited(error), wantsLogin(error)];
   for (const error of [
     'toomanyrequests: slow down',
     "error parsing HTTP 429 response body: invalid character 's' looking for beginning of value",
     'error from registry: You have reached your pull rate limit.',
     `${HEAD}: 429 Too Many Requests`,
   ])
-    assert.deepEqual(kindOf(error), [true, false], error);
+    assert.deepEqual(classify(error), [true, false], error);
   for (const error of [
     'No such image: r/a:1: denied: Your authorization token has expired. Reauthenticate and try again.',
     'unauthorized',
     `${HEAD}: 403 Forbidden`,
   ])
-    assert.deepEqual(kindOf(error), [false, true], error);
+    assert.deepEqual(classify(error), [false, true], error);
   for (const error of ['No such image: a:429: manifest unknown', 'dial tcp 10.0.0.1:4290: connect: permission denied'])
-    assert.deepEqual(kindOf(error), [false, false], error);
+    assert.deepEqual(classify(error), [false, false], error);
 });
 
 test('registry refusals: the containerd store passes on the message of a token service without its code', () => {
-  const kindOf = (message: string) => [isRateLimited, wantsLogin].map((is) => is(`error from registry: ${message}`));
+  const classify = (message: string) => [isRateLimited, wantsLogin].map((is) => is(`error from registry: ${message}`));
   for (const message of [
     'denied',
     'denied\ndenied',
@@ -32,8 +32,8 @@ test('registry refusals: the containerd store passes on the message of a token s
     'Your authorization token has expired. Reauthenticate and try again.',
     'access to the requested resource is not authorized',
   ])
-    assert.deepEqual(kindOf(message), [false, true], message);
-  assert.deepEqual(kindOf('Rate exceeded'), [true, false]);
-  assert.deepEqual(kindOf('You have reached your unauthenticated pull rate limit.'), [true, false]);
+    assert.deepEqual(classify(message), [false, true], message);
+  assert.deepEqual(classify('Rate exceeded'), [true, false]);
+  assert.deepEqual(classify('You have reached your unauthenticated pull rate limit.'), [true, false]);
   assert.equal(wantsLogin('No such image: denied:1: manifest unknown'), false);
 });

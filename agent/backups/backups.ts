@@ -5,7 +5,7 @@
  */
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
-import type { Redactor } from '../../model/variables/redact.js';
+import type { TextRedactor } from '../../model/variables/redact.js';
 import type { ArchiveCalls } from '../../model/volume/calls/archive.js';
 import type { BackupCalls } from '../../model/volume/calls/backup.js';
 import type { CallHandlers } from '../server/calls.js';
@@ -18,8 +18,8 @@ export class Backups {
   #handlers: Handlers | undefined;
 
   constructor(options: BackupOptions) {
-    const loaderRedactors = new Map<string, Redactor>();
-    const findRedactor = (id: string): Redactor => loaderRedactors.get(id) ?? options.findRedactor(id);
+    const loaderRedactors = new Map<string, TextRedactor>();
+    const findRedactor = (id: string): TextRedactor => loaderRedactors.get(id) ?? options.findRedactor(id);
     this.#deps = { ...options, used: new Set(), loaderRedactors, findRedactor };
   }
 

@@ -4,7 +4,7 @@ import { ownKindOf, type AnyContainer } from '../../engine/own-containers.js';
 import type { Clock } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import type { Redactor } from '../../model/variables/redact.js';
+import type { TextRedactor } from '../../model/variables/redact.js';
 import type { TaskFiles } from '../dependencies/folder.js';
 import type { Engine } from '../engine/engine.js';
 import type { TaskProjectMounts } from '../project/project-mounts.js';
@@ -25,7 +25,7 @@ export interface TaskHost {
   allowed: readonly string[];
   taskFiles: TaskFiles;
   /** Returns what removes the sealed values of a container from a text. */
-  findRedactor: (containerId: string) => Redactor;
+  findRedactor: (containerId: string) => TextRedactor;
 }
 
 export interface BackupOptions extends TaskHost {
@@ -45,7 +45,7 @@ export interface BackupDeps extends BackupOptions {
   /** Names of the containers that calls and pools use. */
   used: Set<string>;
   /** By the ids of the loaders. `findRedactor` knows them too. */
-  loaderRedactors: Map<string, Redactor>;
+  loaderRedactors: Map<string, TextRedactor>;
 }
 
 export const isOfBackup = (container: AnyContainer): boolean =>

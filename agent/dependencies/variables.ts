@@ -2,7 +2,7 @@
 import { swarmError } from '../../lib/errors.js';
 import { PLAIN_VARIABLE_LABEL, SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
 import { commandWordsOf, filledIn } from '../../model/variables/placeholders.js';
-import { redactValues, type Redactor } from '../../model/variables/redact.js';
+import { redactValues, type TextRedactor } from '../../model/variables/redact.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { DependencyStore } from './store.js';
 
@@ -45,7 +45,7 @@ const WITHHELD = '(hidden, since it may quote a stored variable that the node do
  * The redactor keeps no value. The node lacks them between a restart and its first session, and after the task's end,
  * and then the whole text is withheld.
  */
-export function createRedactor(spec: ContainerSpec, known: Pick<DependencyStore, 'secret'>): Redactor {
+export function createRedactor(spec: ContainerSpec, known: Pick<DependencyStore, 'secret'>): TextRedactor {
   const { variables, env, command, args, healthcheck } = spec;
   return (text) => {
     if (variables.length === 0 || text.trim() === '') return text;

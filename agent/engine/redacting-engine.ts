@@ -4,12 +4,12 @@
  */
 import { EngineFailure } from '../../engine/client.js';
 import { SwarmError } from '../../lib/errors.js';
-import type { Redactor } from '../../model/variables/redact.js';
+import type { TextRedactor } from '../../model/variables/redact.js';
 import { isNameTaken } from './docker-errors.js';
 import type { Engine } from './engine.js';
 
 /** Redacts what an error quotes from the engine. The result has no cause, since logs print that too. */
-export function redactEngineError(error: unknown, redact: Redactor): unknown {
+export function redactEngineError(error: unknown, redact: TextRedactor): unknown {
   if (!(error instanceof SwarmError) || isNameTaken(error)) return error;
   const { code, message, cause } = error;
   const quotesEngine = code === 'ENGINE_REFUSED' || (code === 'ENGINE_UNREACHABLE' && cause instanceof EngineFailure);
@@ -19,7 +19,7 @@ export function redactEngineError(error: unknown, redact: Redactor): unknown {
   return new SwarmError(code, message.slice(0, start) + redact(message.slice(start)));
 }
 
-export function createRedactingEngine(engine: Engine, redact: Redactor): Engine {
+export function createRedactingEngine(engine: Engine, redact: TextRedactor): Engine {
   const withText: Partial<Engine> = {
     async createContainer(config) {
       const { id, warnings } = await engine.createContainer(config);

@@ -6,7 +6,7 @@ import { sleep, type Clock } from '../../lib/clock.js';
 import { swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { unlessAborted } from '../../lib/within.js';
-import { CUT_MARK, keepText, type Redactor } from '../../model/variables/redact.js';
+import { CUT_MARK, keepText, type TextRedactor } from '../../model/variables/redact.js';
 import { engineError } from '../engine/docker-errors.js';
 import { redactEngineError } from '../engine/redacting-engine.js';
 import { ExecOutput } from './exec-output.js';
@@ -18,7 +18,7 @@ export interface ExecDeps {
   client: EngineClient;
   clock: Clock;
   /** Returns what removes the sealed values of a container from a text. */
-  findRedactor: (containerId: string) => Redactor;
+  findRedactor: (containerId: string) => TextRedactor;
 }
 
 export interface Exec {
@@ -171,7 +171,7 @@ class Transcript {
     this.#onLine = onLine;
   }
   /** In one line. */
-  quoteEnd(redact: Redactor): string {
+  quoteEnd(redact: TextRedactor): string {
     return redact(this.#last)
       .slice(-limits.backup_detail_bytes_max)
       .replace(/[\s\p{Cc}]+/gu, ' ')

@@ -8,7 +8,7 @@ import { closeSync, mkdtempSync, openSync, readlinkSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { readPackaging, type Packaging } from '../../host/distributions.js';
+import { readPackaging, type DistributionPackaging } from '../../host/distributions.js';
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError, SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
@@ -21,7 +21,7 @@ export type { Outcome };
 
 export interface Commands {
   /** How this host gets the programs, for advice. Undefined if that is unknown. */
-  readonly packaging?: Packaging | undefined;
+  readonly packaging?: DistributionPackaging | undefined;
   /**
    * Runs a program to its end, and resolves with any exit code. A missing program has 127. Throws COMMAND_FAILED if
    * the host cannot start a process now, or the program takes too long or prints too much.

@@ -7,7 +7,8 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { Mutex } from '../../lib/mutex.js';
-import { filesetStackOf, folderMountOf, folderMountsOf } from '../../model/project/mounts.js';
+import { readStackLabel } from '../../model/labels.js';
+import { folderMountOf, folderMountsOf } from '../../model/project/mounts.js';
 import type { Assignments } from '../../proto/gen/swarm/v1/Assignments.js';
 import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ProjectVersions } from '../../proto/gen/swarm/v1/ProjectVersions.js';
@@ -73,7 +74,7 @@ export class WantedFiles {
     const { digest, is_data: isData } = folder?.version ?? mount;
     const copy = this.#versions.copies.find((one) => one.service_id === task.service_id && one.digest === digest);
     const since = (folder?.version ?? copy)?.since;
-    const fileset = { stack: folder?.stack ?? filesetStackOf(task.service_labels), digest };
+    const fileset = { stack: folder?.stack ?? readStackLabel(task.service_labels), digest };
     return {
       digest,
       isData,

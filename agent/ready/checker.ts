@@ -6,7 +6,7 @@
 import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
 import { inTime } from '../../lib/within.js';
 import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
-import type { Redactor } from '../../model/variables/redact.js';
+import type { TextRedactor } from '../../model/variables/redact.js';
 import type { HostPort } from '../../proto/rpc/address.js';
 import type { QueuedConnection } from '../../proto/rpc/tcp-table.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
@@ -33,7 +33,7 @@ export type Probe = (signal: AbortSignal) => Promise<ProbeResult | undefined>;
 /** The ways in which a host looks at its containers. None of them rejects. */
 export interface Probes {
   /** `redact`: for what the container answers or prints. */
-  check(target: Target, redact?: Redactor): Probe;
+  check(target: Target, redact?: TextRedactor): Probe;
   /** Whether a TCP connection is accepted before the signal is aborted. */
   accepts(to: HostPort, signal: AbortSignal): Promise<boolean>;
   /** The listening TCP sockets in the network namespace of a process, as far as this host can see them. */

@@ -5,12 +5,12 @@ import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { formatDuration } from '../../lib/units.js';
 import { HIDDEN } from '../../model/access/open-keys.js';
-import { CUT_MARK, type Redactor } from '../../model/variables/redact.js';
+import { CUT_MARK, type TextRedactor } from '../../model/variables/redact.js';
 import type { Probe, Target } from './checker.js';
 import type { ProbeResult } from './readiness.js';
 
 export const httpProbe =
-  ({ check: { path, port, timeout }, addresses }: Target, redact: Redactor): Probe =>
+  ({ check: { path, port, timeout }, addresses }: Target, redact: TextRedactor): Probe =>
   async (signal) => {
     // Everybody who may list tasks reads the failure, and the path may have a token in it.
     const asked = `GET on port ${port}`;
@@ -36,7 +36,12 @@ function request(to: { host: string; port: number; path: string; signal: AbortSi
 /** Enough for the usual answer, so that the task seldom sees its client go away. */
 const BODY_BYTES_MAX = 16 * 1024;
 
-async function judge(response: IncomingMessage, asked: string, path: string, redact: Redactor): Promise<ProbeResult> {
+async function judge(
+  response: IncomingMessage,
+  asked: string,
+  path: string,
+  redact: TextRedactor,
+): Promise<ProbeResult> {
   const { statusCode: status = 0, headers } = response;
   const body = await beginningOf(response);
   if (status >= 200 && status < 300) return 'passed';

@@ -1,14 +1,14 @@
 /** The readiness checks of a real host. Their code is loaded when the first task needs it. */
 import { EngineClient } from '../../engine/client.js';
 import type { Clock } from '../../lib/clock.js';
-import { keepText, type Redactor } from '../../model/variables/redact.js';
+import { keepText, type TextRedactor } from '../../model/variables/redact.js';
 import type { Engine } from '../engine/engine.js';
 import type { Probe, Probes, Target } from './checker.js';
 import { accepts, listeners, listQueuedConnections } from './sockets.js';
 
 export function hostProbes({ addr, unit }: Pick<Engine, 'addr' | 'unit'>, clock: Clock): Probes {
   let client: EngineClient | undefined;
-  const load = async (target: Target, redact: Redactor): Promise<Probe> => {
+  const load = async (target: Target, redact: TextRedactor): Promise<Probe> => {
     if (target.check.path !== '') return (await import('./http-probe.js')).httpProbe(target, redact);
     client ??= new EngineClient(addr, { guard: unit?.guard });
     return (await import('./command-probe.js')).commandProbe({ client, clock, findRedactor: () => redact }, target);

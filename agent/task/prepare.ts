@@ -23,7 +23,7 @@ import type { VolumeWork } from '../volumes/work.js';
 import { checkHostname, checkMountPaths } from '../../model/service/names-and-paths.js';
 import { differsByNode, expandContainerSpec, type TemplateContext } from '../../model/template/template.js';
 import { templateContext } from '../../model/template/context.js';
-import type { Redactor } from '../../model/variables/redact.js';
+import type { TextRedactor } from '../../model/variables/redact.js';
 import type { ContainerSpec, Mount, Task } from '../../proto/types.js';
 import { checkConfined, runtimeOf, type InspectedVolume } from './confine.js';
 
@@ -102,7 +102,7 @@ export class Preparer {
   }
 
   /** Returns what takes the values that `config` fills in out of a text. */
-  createRedactor(task: Task): Redactor {
+  createRedactor(task: Task): TextRedactor {
     return createRedactor(task.spec.container_spec, this.#options.store);
   }
 

@@ -1,5 +1,5 @@
 /** The parts that networks work without. Only a trial or a real failure says that one is missing. Pure. */
-import { adviseModules, adviseTool, type Packaging, type Tool } from '../distributions.js';
+import { adviseModules, adviseTool, type DistributionPackaging, type Tool } from '../distributions.js';
 
 interface OptionalPart {
   /** What happens without it. */
@@ -36,7 +36,7 @@ export type OptionalPartName = keyof typeof PARTS;
 export const OPTIONAL_PARTS: Record<OptionalPartName, OptionalPart> = PARTS;
 
 /** Returns how to get what a part needs of the kernel. */
-export function adviseKernel(name: OptionalPartName, packaging: Packaging | undefined): string {
+export function adviseKernel(name: OptionalPartName, packaging: DistributionPackaging | undefined): string {
   const { kernel, isBuiltIn } = OPTIONAL_PARTS[name];
   return isBuiltIn || packaging?.modules === undefined
     ? `use a kernel with ${kernel}`
@@ -44,7 +44,7 @@ export function adviseKernel(name: OptionalPartName, packaging: Packaging | unde
 }
 
 /** The same for all that it needs, as a sentence. */
-export function adviseOptionalPart(name: OptionalPartName, packaging: Packaging | undefined): string {
+export function adviseOptionalPart(name: OptionalPartName, packaging: DistributionPackaging | undefined): string {
   const { tool } = OPTIONAL_PARTS[name];
   const forTool = tool ? `If ${tool} is missing: ${adviseTool(packaging, tool)}. Otherwise` : 'To fix it';
   return `${forTool}: ${adviseKernel(name, packaging)}`;

@@ -2,7 +2,7 @@
  * Tries what a node does for its networks, with the same rules and lines, in a new network namespace. That has no way
  * out, and ends with the script, so nothing stays behind except modules that the kernel has loaded. Pure.
  */
-import { adviseModules, type Packaging } from '../distributions.js';
+import { adviseModules, type DistributionPackaging } from '../distributions.js';
 import { buildBridgeFilterLine, buildErrorFilterLines, buildErrorPairLines, buildVxlanLines } from './device-lines.js';
 import { FALLBACK_TEXT } from './fallback-table.js';
 import { fromChain } from './mark.js';
@@ -93,5 +93,5 @@ export const REFUSALS: Record<EssentialPartName, string> = {
   devices: 'the kernel cannot create the bridge and VXLAN device of an overlay network',
 };
 
-export const adviseOnRefusal = (detail: string, packaging: Packaging | undefined): string =>
+export const adviseOnRefusal = (detail: string, packaging: DistributionPackaging | undefined): string =>
   detail.includes('syntax error') ? 'install nftables 0.9.8 or later' : adviseModules(packaging);

@@ -10,7 +10,7 @@ import {
   parseNftTable,
   tracePacket,
   type PacketTrace,
-  type Ruleset,
+  type FirewallRuleset,
 } from './ruleset.js';
 
 export type FirewallName = 'ufw' | 'firewalld';
@@ -44,11 +44,14 @@ const UFW_RULES = 'ufw-user-input';
 const INTERNAL_DEVICE = /^(lo|docker(0|_gwbridge|[*+])|br-([0-9a-f]{12}|[*+])|sw-([0-9a-f]{4,}|[*+])|wg-swarm)$/;
 const EXCEPTIONS_SHOWN = 3;
 
-function findActiveFirewalls({ nft, iptables }: Pick<HostListings, 'nft' | 'iptables'>): [FirewallName, Ruleset][] {
+function findActiveFirewalls({
+  nft,
+  iptables,
+}: Pick<HostListings, 'nft' | 'iptables'>): [FirewallName, FirewallRuleset][] {
   const ofIptables = parseIptables(iptables);
   const usesIptables = ofIptables.chains.has('INPUT_direct') && /^-N IN_\S+_allow$/m.test(iptables);
   const ofFirewalld = parseNftTable(nft) ?? (usesIptables ? ofIptables : undefined);
-  const active: [FirewallName, Ruleset][] = ofFirewalld ? [['firewalld', ofFirewalld]] : [];
+  const active: [FirewallName, FirewallRuleset][] = ofFirewalld ? [['firewalld', ofFirewalld]] : [];
   return iptables.includes(` -j ${UFW_RULES}\n`) ? [...active, ['ufw', ofIptables]] : active;
 }
 
@@ -86,7 +89,7 @@ export function findBlockedPorts(listings: HostListings): BlockedPorts[] {
 }
 
 /** `refused`: the traces at the expected interfaces. A public sender that may use all ports is a node or a person. */
-function listExceptions(ruleset: Ruleset, port: number, others: string[], refused: PacketTrace[]): string[] {
+function listExceptions(ruleset: FirewallRuleset, port: number, others: string[], refused: PacketTrace[]): string[] {
   const senders = new Set(refused.flatMap(({ trustedSenders }) => trustedSenders));
   const devices = others.filter((device) => {
     const trace = tracePacket(ruleset, { device, port });

@@ -3,7 +3,7 @@
  * rules hold what zones, services, profiles and rich rules amount to, and listing them is cheap.
  */
 
-export interface Packet {
+export interface VisitorPacket {
   /** The interface at which it arrives. */
   device: string;
   /** A TCP port of the host. */
@@ -26,7 +26,7 @@ interface Rule {
   verdict: Verdict;
 }
 
-export interface Ruleset {
+export interface FirewallRuleset {
   /** Without the rules that only log, count or mark. */
   chains: ReadonlyMap<string, readonly Rule[]>;
   /** The chain at which packets for the host begin. */
@@ -56,7 +56,7 @@ interface Path {
 const DEPTH_MAX = 16;
 
 /** Where a condition cannot be judged, a rule that accepts counts, and one that refuses does not. */
-export function tracePacket({ chains, input, acceptsByDefault }: Ruleset, packet: Packet): PacketTrace {
+export function tracePacket({ chains, input, acceptsByDefault }: FirewallRuleset, packet: VisitorPacket): PacketTrace {
   const trace: PacketTrace = { isAccepted: false, trustedSenders: [], entered: [], passed: [] };
 
   /** Returns whether the packet can come back from the chain. */
@@ -90,12 +90,12 @@ export function tracePacket({ chains, input, acceptsByDefault }: Ruleset, packet
 }
 
 /** Returns the interfaces that rules name. A name may end with a wildcard, and the host need not have it now. */
-export const listNamedDevices = ({ chains }: Ruleset): string[] =>
+export const listNamedDevices = ({ chains }: FirewallRuleset): string[] =>
   [...chains.values()]
     .flat()
     .flatMap(({ conditions }) => conditions.flatMap((one) => (one.kind === 'device' ? one.pattern : [])));
 
-function excludes(condition: Condition, { device, port }: Packet): boolean {
+function excludes(condition: Condition, { device, port }: VisitorPacket): boolean {
   if (condition.kind === 'device') {
     const { pattern, isNegated } = condition;
     return (/[*+]$/.test(pattern) ? device.startsWith(pattern.slice(0, -1)) : device === pattern) === isNegated;
@@ -150,9 +150,9 @@ const NFT_SYNTAX: Syntax = [
 ];
 
 /** Reads the output of `nft list table`. Returns undefined if the table filters no input. */
-export function parseNftTable(listing: string): Ruleset | undefined {
+export function parseNftTable(listing: string): FirewallRuleset | undefined {
   const chains = new Map<string, Rule[]>();
-  let base: Omit<Ruleset, 'chains'> | undefined;
+  let base: Omit<FirewallRuleset, 'chains'> | undefined;
   for (const [, name = '', body = ''] of listing.matchAll(/^\s*chain (\S+) \{$([^]*?)^\s*\}$/gm)) {
     if (/type filter hook input /.test(body)) base = { input: name, acceptsByDefault: !body.includes('policy drop;') };
     chains.set(name, body.split('\n').flatMap(parseNftRule));
@@ -193,7 +193,7 @@ const IPTABLES_VERDICTS = new Map<string, Verdict>([
 ]);
 
 /** Reads the output of `iptables -S`. A target such as LOG is read as a chain without rules. */
-export function parseIptables(listing: string): Ruleset {
+export function parseIptables(listing: string): FirewallRuleset {
   const chains = new Map([...listing.matchAll(/^-[NP] (\S+)/gm)].map(([, name = '']): [string, Rule[]] => [name, []]));
   const rules = listing.replace(/ --comment (?:"(?:\\.|[^"\\])*"|\S+)/g, '');
   for (const [, name = '', matches = '', flag, chain = ''] of rules.matchAll(/^-A (\S+)(.*?) -([jg]) (\S+)/gm)) {

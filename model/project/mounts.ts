@@ -5,12 +5,9 @@ import type { ProjectMount } from '../../proto/gen/swarm/v1/ProjectMount.js';
 import type { ContainerSpec, Mount, ServiceSpec, Task, TaskSpec } from '../../proto/types.js';
 import { readStackLabel } from '../labels.js';
 
-/** Returns the stack whose files a service or a task with these labels mounts. */
-export const filesetStackOf = readStackLabel;
-
 /** Returns the filesets that a service or a task with these labels needs. */
 export function filesetsOf(labels: Readonly<Record<string, string>>, { container_spec }: TaskSpec): FilesetRef[] {
-  const stack = filesetStackOf(labels);
+  const stack = readStackLabel(labels);
   return container_spec.project_mounts.flatMap(({ digest }) => (digest === '' ? [] : { stack, digest }));
 }
 

@@ -7,10 +7,10 @@ import { filledIn, placeholderOf } from './placeholders.js';
 import { collapseBlanks, listDecodings } from './unquote.js';
 
 /** Returns a text that everybody may read. */
-export type Redactor = (text: string) => string;
+export type TextRedactor = (text: string) => string;
 
 /** For a container without sealed values. */
-export const keepText: Redactor = (text) => text;
+export const keepText: TextRedactor = (text) => text;
 
 /** Marks where the caller has cut a text, so that the rest of a value is recognized there. */
 export const CUT_MARK = '…';

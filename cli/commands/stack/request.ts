@@ -27,7 +27,7 @@ export async function readRequest(
   const isRemote = !app.endpoint.isLocal;
   const context = contextOf(app);
   let settings = parseSetEnv(options.setEnv ?? [], io.env);
-  const storedOf = async (name: string, input: LoadInput) => {
+  const previewStored = async (name: string, input: LoadInput) => {
     settings = await fitSettings(app, name, input, settings);
     return previewSettings(context, name, settings);
   };
@@ -38,7 +38,7 @@ export async function readRequest(
       loadToDeploy(io, operand, {
         ...options,
         isRemote,
-        storedOf,
+        storedOf: previewStored,
         settings: Object.fromEntries(settings.map(({ name, value }) => [name, value])),
       }),
   );

@@ -37,11 +37,11 @@ test('firewall managers: encrypted traffic and visitors pass ufw and firewalld',
   await lab.kill('h2', 'engine', 'SIGTERM'); // it starts after firewalld, as in a boot
   await Promise.all([shell('h1', 'ufw --force enable'), startFirewalld(lab, 'h2')]);
   await lab.startEngine('h2');
-  async function letIn(host: string, peer: string): Promise<void> {
+  async function admitPeer(host: string, peer: string): Promise<void> {
     for (const firewall of FIREWALLS.filter(({ name }) => (name === 'ufw') === (host === 'h1')))
       await shell(host, firewall.add, ...PORTS.map((ports) => firewall.spelled({ ...ports, from: lab.address(peer) })));
   }
-  await Promise.all([letIn('h1', 'h2'), letIn('h2', 'h1')]);
+  await Promise.all([admitPeer('h1', 'h2'), admitPeer('h2', 'h1')]);
   await cluster.form(2, 1, ['--encryption', 'required']);
   await cluster.waitLongForNodes();
   await cluster.swarm('network', 'create', '--internal', 'inner');
@@ -160,7 +160,7 @@ test('firewall managers: encrypted traffic and visitors pass ufw and firewalld',
     const bind = 'firewall-cmd --zone=dmz --change-interface=eth0';
     await shell('h3', `${bind}; ${bind} --permanent`); // the engine reloads firewalld when it creates its zone
     await lab.startEngine('h3');
-    await Promise.all([letIn('h1', 'h3'), letIn('h3', 'h1')]);
+    await Promise.all([admitPeer('h1', 'h3'), admitPeer('h3', 'h1')]);
     const { code, stderr } = await cluster.tryJoin('h3', await cluster.token());
     assert.equal(code, 0, stderr);
     assert.match(stderr, /Warning: firewalld blocks TCP 80 and 443.* firewall-cmd --zone=dmz /);

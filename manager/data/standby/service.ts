@@ -4,9 +4,9 @@ import { newId, newTokenSecret } from '../../../lib/id.js';
 import type { Millis } from '../../../lib/clock.js';
 import type { Random } from '../../../lib/random.js';
 import { isUsersPath } from '../../../model/host-paths/binds.js';
-import { STANDBY_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
+import { readStackLabel, STANDBY_LABEL, STANDBY_STACK_LABEL } from '../../../model/labels.js';
 import { storedNetworks } from '../../../model/network/needs.js';
-import { filesetStackOf, withCopiesOnly } from '../../../model/project/mounts.js';
+import { withCopiesOnly } from '../../../model/project/mounts.js';
 import { usedReferences } from '../../../model/variables/placeholders.js';
 import { lastingName } from '../../../model/volume/names.js';
 import { cloneVolume, standbyName, isStandby } from '../../../model/volume/standby.js';
@@ -107,7 +107,7 @@ function standbySpec({ volume, primary, port }: Source, secret: Secret): Service
     },
   });
   const digest = createHash('sha256').update(JSON.stringify(spec)).digest('hex').slice(0, 12);
-  const stack = filesetStackOf(primary.service_labels);
+  const stack = readStackLabel(primary.service_labels);
   return { ...spec, labels: { [STANDBY_LABEL]: volume.id, [STANDBY_STACK_LABEL]: stack, [PLAN_LABEL]: digest } };
 }
 

@@ -2,8 +2,9 @@
  * A writable folder has one wanted version, whichever task starts: that of its stack's last deploy or rollback. Pure.
  */
 import { groupBy } from '../../../lib/group-by.js';
+import { readStackLabel } from '../../../model/labels.js';
 import { foldersOf } from '../../../model/project/folder-versions.js';
-import { filesetStackOf, folderMountOf, folderMountsOf } from '../../../model/project/mounts.js';
+import { folderMountOf, folderMountsOf } from '../../../model/project/mounts.js';
 import { isUnderWay } from '../../../model/revision/stack-history.js';
 import { isMigration } from '../../../model/service/migration.js';
 import { isJob } from '../../../model/service/mode.js';
@@ -102,7 +103,7 @@ export function projectVersionsFor(
   tasks: readonly Task[],
 ): { folders: WantedFolder[]; copies: ProjectVersions['copies'] } {
   const mounting = tasks.filter(({ spec }) => spec.container_spec.project_mounts.length > 0);
-  const folders = [...groupBy(mounting, ({ service_labels }) => filesetStackOf(service_labels))].flatMap(
+  const folders = [...groupBy(mounting, ({ service_labels }) => readStackLabel(service_labels))].flatMap(
     ([stack, own]) => {
       const volumes = new Set(own.flatMap(({ spec }) => folderMountsOf(spec).map(({ volume }) => volume)));
       return wantedFolders(view, stack).filter(({ version }) => volumes.has(version.volume));

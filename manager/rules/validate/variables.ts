@@ -1,5 +1,5 @@
 /** Keeps stored variables within their stack. */
-import { filesetStackOf } from '../../../model/project/mounts.js';
+import { readStackLabel } from '../../../model/labels.js';
 import { secretsOfRoute } from '../../../model/route/secrets.js';
 import { isVariableValue, valueNameOf } from '../../../model/variables/names.js';
 import { variablesOfPayload } from '../../../model/variables/placeholders.js';
@@ -12,7 +12,7 @@ export function checkVariables(view: StoreView, spec: ServiceSpec): void {
   const { variables, secrets, configs } = spec.task_template.container_spec;
   for (const { name, secret_name } of variables) {
     const value = valueNameOf(secret_name);
-    if (value?.stack !== filesetStackOf(spec.labels) || value.name !== name)
+    if (value?.stack !== readStackLabel(spec.labels) || value.name !== name)
       throw problem(`${secret_name} is no value of the variable ${name} of this service's stack`);
   }
   const payloads = [
