@@ -29,7 +29,7 @@ test('imports: a folder imports only what is below it', () => {
   assert.deepEqual(lines(findings), [
     'lib/a.ts:1: imports proto/b.ts, but lib may import nothing else',
     'manager/m.ts:2: imports agent/z.ts, but manager may import raft, model, engine, proto, lib',
-    'agent/z.ts:1: imports manager/q.ts, but agent may import model, engine, proto, lib',
+    'agent/z.ts:1: imports manager/q.ts, but agent may import host, model, engine, proto, lib',
     'model/r.ts:1: imports engine/client.ts, but model may import proto, lib',
     'model/r.ts:2: imports model/testing/f.ts, which is only for tests',
   ]);
