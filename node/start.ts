@@ -103,7 +103,7 @@ async function run(flags: Flags): Promise<void> {
   avoidEngineSocket(engine, socketPath);
   process.umask(0o077); // everything written after this is for root alone, also in a folder that someone else created
   const clock = new SystemClock();
-  const unit = unitOf(engine, clock, log);
+  const unit = findEngineUnit(engine, clock, log);
   const daemon = await Daemon.start({
     stateDir: flags.stateDir,
     socketPath,
@@ -185,7 +185,7 @@ async function whyStopped(clock: Clock, socketPath: string): Promise<StopReason 
 }
 
 /** Returns undefined unless systemd runs this host, and the engine is at Docker's own socket. */
-function unitOf(addr: string, clock: Clock, log: Log): SystemdUnit | undefined {
+function findEngineUnit(addr: string, clock: Clock, log: Log): SystemdUnit | undefined {
   if (!hasSystemd() || !isDockersSocket(addr.replace('unix://', ''))) return undefined;
   return new SystemdUnit({ addr, folder: '/run', run: runHelper, clock, log });
 }

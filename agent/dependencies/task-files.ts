@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { swarmError } from '../../lib/errors.js';
 import { expandPayload, type PayloadFunctions, type TemplateContext } from '../../model/template/template.js';
-import { filledIn, placeholdersIn, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, placeholdersIn, variablesOfPayload } from '../../model/variables/placeholders.js';
 import type { Config, ContainerSpec, FileTarget, Secret } from '../../proto/types.js';
 import { variableValuesOf, type VariableValues } from './variables.js';
 
@@ -50,7 +50,7 @@ export function taskFiles(
     const { data, templating } = payload;
     if (!templating && variablesOfPayload(payload).length === 0) return data;
     const text = templating ? expandPayload(data.toString(), context, functions, what) : data.toString();
-    return Buffer.from(filledIn(text, (name) => values.get(name)));
+    return Buffer.from(fillPlaceholders(text, (name) => values.get(name)));
   };
   const secrets = spec.secrets.flatMap(({ file, secret_id, secret_name }, index) => {
     if (!file) return [];
@@ -84,7 +84,9 @@ function placed(file: FileTarget, path: string, folder: string, data: Buffer): T
 function payloadFunctions(spec: ContainerSpec, known: Known, values: VariableValues): PayloadFunctions {
   // The template's result is filled in too, so a value that looks like a placeholder must wait for that.
   const fill = (text: string): string =>
-    filledIn(text, (name) => (placeholdersIn(values.get(name) ?? '').length > 0 ? undefined : values.get(name)));
+    fillPlaceholders(text, (name) =>
+      placeholdersIn(values.get(name) ?? '').length > 0 ? undefined : values.get(name),
+    );
   const read = (payload: Secret | Config | undefined): string | undefined =>
     payload && fill(payload.spec.data.toString());
   return {

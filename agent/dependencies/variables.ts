@@ -1,7 +1,7 @@
 /** Fills in the stored variables of a task, and takes them out of what comes back. Pure. */
 import { swarmError } from '../../lib/errors.js';
 import { PLAIN_VARIABLE_LABEL, SEALED_COMMAND_LABEL, SEALED_ENV_LABEL } from '../../model/labels.js';
-import { commandWordsOf, filledIn } from '../../model/variables/placeholders.js';
+import { commandWordsOf, fillPlaceholders } from '../../model/variables/placeholders.js';
 import { redactValues, type TextRedactor } from '../../model/variables/redact.js';
 import type { ContainerSpec } from '../../proto/types.js';
 import type { DependencyStore } from './store.js';
@@ -23,7 +23,7 @@ export function variableValuesOf({ variables }: ContainerSpec, known: Pick<Depen
 export function withVariableValues(spec: ContainerSpec, values: VariableValues): ContainerSpec {
   if (values.size === 0) return spec;
   const { labels, env, command, args, healthcheck } = spec;
-  const fill = (text: string): string => filledIn(text, (name) => values.get(name));
+  const fill = (text: string): string => fillPlaceholders(text, (name) => values.get(name));
   const hasValue = (text: string): boolean => fill(text) !== text;
   return {
     ...spec,

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ContainerSpec } from '../../proto/types.js';
 import { recognizeServer } from '../directories/servers.js';
 import { findCommandFault, listSettingsPaths } from '../volume/standby-requirements.js';
-import { filledIn, placeholderOf, placeholdersIn, variablesNamedBy } from './placeholders.js';
+import { fillPlaceholders, placeholderOf, placeholdersIn, variablesNamedBy } from './placeholders.js';
 
 type ContainerTexts = Pick<ContainerSpec, 'image' | 'command' | 'args' | 'env'>;
 
@@ -32,7 +32,8 @@ export function fillDecidingValues(
 ): Omit<ContainerTexts, 'image'> {
   const { image, command, args, env } = container;
   const fill = (names: ReadonlySet<string>) => {
-    const fillText = (text: string) => filledIn(text, (name) => (names.has(name) ? findPlainValue(name) : undefined));
+    const fillText = (text: string) =>
+      fillPlaceholders(text, (name) => (names.has(name) ? findPlainValue(name) : undefined));
     return { command: command.map(fillText), args: args.map(fillText), env: env.map(fillText) };
   };
   const needed = new Set(

@@ -15,7 +15,7 @@ export const placeholdersIn = (text: string): string[] =>
   Array.from(text.matchAll(PLACEHOLDER), ([, name = '']) => name);
 
 /** A placeholder without a value stays text. Values are not searched again. Throws VARIABLES_TOO_LARGE. */
-export function filledIn(text: string, valueOf: (name: string) => string | undefined): string {
+export function fillPlaceholders(text: string, valueOf: (name: string) => string | undefined): string {
   const budget = new ExpansionBudget();
   return text.replace(PLACEHOLDER, (placeholder, name: string) => {
     const value = valueOf(name) ?? placeholder;

@@ -3,7 +3,7 @@
  * value in a form that nobody recognizes. Pure.
  */
 import { limits } from '../../lib/limits.js';
-import { filledIn, placeholderOf } from './placeholders.js';
+import { fillPlaceholders, placeholderOf } from './placeholders.js';
 import { collapseBlanks, listDecodings } from './unquote.js';
 
 /** Returns a text that everybody may read. */
@@ -52,7 +52,7 @@ function listContextNeedles(name: string, template: string, values: ReadonlyMap<
   const value = normalize(values.get(name) ?? '');
   const pieces = template.split(placeholderOf(name));
   const fill = (some: string[]): string =>
-    collapseBlanks(filledIn(some.join(placeholderOf(name)), (other) => values.get(other)));
+    collapseBlanks(fillPlaceholders(some.join(placeholderOf(name)), (other) => values.get(other)));
   return pieces.slice(1).flatMap((_, at) => {
     const before = fill(pieces.slice(0, at + 1)).slice(-CONTEXT_LENGTH);
     const afters = ['', fill(pieces.slice(at + 1)).slice(0, CONTEXT_LENGTH)];

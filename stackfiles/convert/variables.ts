@@ -1,6 +1,6 @@
 /** Gives a service the references to the stored variables that it uses. */
 import { fillDecidingValues } from '../../model/variables/deciding-values.js';
-import { filledIn, variablesNamedBy, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, variablesNamedBy, variablesOfPayload } from '../../model/variables/placeholders.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableReference } from '../../proto/gen/swarm/v1/VariableReference.js';
@@ -33,7 +33,7 @@ export function fillPlainValues(service: ServiceConfig, { source: { stored } }: 
 export function fillServiceTexts(spec: ServiceSpec, findValue: (name: string) => string | undefined): ServiceSpec {
   const { container_spec: container } = spec.task_template;
   const { env, command, args, healthcheck } = container;
-  const fill = (texts: readonly string[]): string[] => texts.map((text) => filledIn(text, findValue));
+  const fill = (texts: readonly string[]): string[] => texts.map((text) => fillPlaceholders(text, findValue));
   const container_spec = {
     ...container,
     env: fill(env),

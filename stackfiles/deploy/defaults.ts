@@ -1,7 +1,7 @@
 /** Completes the services of a stack by the swarm's defaults, so that plans, histories and Docker's clients show them. */
 import { hasDefault } from '../../model/defaults.js';
 import { completeOrders, suitsStartFirst } from '../../model/disruption/default-order.js';
-import { filledIn, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, variablesOfPayload } from '../../model/variables/placeholders.js';
 import type { ServiceSpecInput } from '../../proto/gen/swarm/v1/ServiceSpec.js';
 import { makeServiceSpec } from '../../proto/objects.js';
 import type { Cluster } from '../../proto/types.js';
@@ -37,7 +37,9 @@ export async function withDefaultOrders(
   const findValue = (name: string): string | undefined => wanted.plainValues?.get(name);
   const services = wanted.services.map((spec) => fillServiceTexts(makeServiceSpec(spec), findValue));
   const configs = wanted.configs.map((one) =>
-    variablesOfPayload(one).length > 0 ? { ...one, data: Buffer.from(filledIn(one.data.toString(), findValue)) } : one,
+    variablesOfPayload(one).length > 0
+      ? { ...one, data: Buffer.from(fillPlaceholders(one.data.toString(), findValue)) }
+      : one,
   );
   const owners = new Set(services.map(({ task_template }) => task_template.network_owner));
   const stack = { services, configs, filesets };

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { SwarmError } from '../../lib/errors.js';
 import { expandContainerSpec, expandPayload, type TemplateContext } from '../../model/template/template.js';
 import { describeDecisions } from '../../model/variables/deciding-values.js';
-import { filledIn, variablesOfPayload } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, variablesOfPayload } from '../../model/variables/placeholders.js';
 import { serviceDifferences, type Difference } from '../../model/words/differences.js';
 import { VARIABLES_LABEL } from '../../model/labels.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
@@ -101,7 +101,7 @@ function fillPayload(payload: StackObject, findValue: (name: string) => string |
   const text = payload.templating
     ? tryTemplate(written, () => expandPayload(written, SOME_TASK, functions, payload.key))
     : written;
-  const data = variablesOfPayload(payload).length > 0 ? filledIn(text, findValue) : text;
+  const data = variablesOfPayload(payload).length > 0 ? fillPlaceholders(text, findValue) : text;
   return { ...payload, data, labels: { ...payload.labels, [VARIABLES_LABEL]: '' } };
 }
 

@@ -4,7 +4,7 @@ import { swarmError } from '../../lib/errors.js';
 import { fillDecidingValues, isDecidingInCommand } from '../../model/variables/deciding-values.js';
 import { splitVariableName, variableName } from '../../model/variables/names.js';
 import {
-  filledIn,
+  fillPlaceholders,
   placeholderOf,
   placeholdersIn,
   usedReferences,
@@ -144,7 +144,7 @@ export function withAdoptedValues(
   if (!written) return spec;
   const [live, wanted] = [spec.task_template.container_spec, written.task_template.container_spec];
   const adopted = (texts: string[], candidates: readonly string[]): string[] =>
-    texts.map((text) => candidates.find((one) => filledIn(one, (name) => values.get(name)) === text) ?? text);
+    texts.map((text) => candidates.find((one) => fillPlaceholders(one, (name) => values.get(name)) === text) ?? text);
   const byPlace = (texts: string[], candidates: readonly string[] = []): string[] =>
     texts.flatMap((text, at) => adopted([text], candidates.slice(at, at + 1)));
   const texts = {
@@ -182,7 +182,7 @@ export function displacedBy(
   later: readonly ServiceSpec[],
 ): string[] {
   const running = entriesOf(live.task_template.container_spec);
-  const fill = (text: string): string => filledIn(text, (name) => values.get(name));
+  const fill = (text: string): string => fillPlaceholders(text, (name) => values.get(name));
   const places =
     later.length > 0
       ? later.flatMap(({ task_template }) => [...entriesOf(task_template.container_spec)])

@@ -1,7 +1,7 @@
 /** The variables that the cluster has for a stack, as its files see them: each value is a placeholder. */
 import { relative, resolve } from 'node:path';
 import { splitVariableName } from '../../model/variables/names.js';
-import { filledIn, placeholderOf, placeholdersIn } from '../../model/variables/placeholders.js';
+import { fillPlaceholders, placeholderOf, placeholdersIn } from '../../model/variables/placeholders.js';
 import type { StoredVariable } from '../../proto/gen/swarm/v1/StoredVariable.js';
 import type { VariableList } from '../../proto/gen/swarm/v1/VariableList.js';
 import type { Problems } from '../problems.js';
@@ -73,7 +73,7 @@ export class StoredVariables {
   }
 
   withPlainValues(text: string, isWanted: (variable: StoredVariable) => boolean = () => true): string {
-    return filledIn(text, (name) => {
+    return fillPlaceholders(text, (name) => {
       const variable = this.get(name);
       return variable?.is_plain && isWanted(variable) ? variable.value : undefined;
     });

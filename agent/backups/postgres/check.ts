@@ -70,11 +70,11 @@ export async function checkDatabase(restoring: Restoring, database: Place, query
     '\n',
   );
   const output = await runScript(restoring, database, { script: CHECK, args: [user, name, query] });
-  return verdictOf(output, restoring.deps.findRedactor(containerId));
+  return parseCheckOutput(output, restoring.deps.findRedactor(containerId));
 }
 
 /** `output`: that of CHECK. The query's values are in no message, since the role `view` reads those. */
-export function verdictOf(output: string, redact = keepText): string {
+export function parseCheckOutput(output: string, redact = keepText): string {
   const [counts = '', outcome = '', line = ''] = output.split('\n');
   const [tables = 0, rows = 0] = counts.split(' ').map(Number);
   const read = `PostgreSQL has started, and has read ${counted(rows, 'row')} in ${counted(tables, 'table')}`;

@@ -17,7 +17,7 @@ const VOLUME = 'volume:';
  * It is a copy of the holder's rights, so that tasks still start after the certificate has ended. `stored`: the service
  * before the holder's change.
  */
-export function confinementOf(
+export function createConfinement(
   view: StoreView,
   holder: Holder | undefined,
   stored: Service | undefined,
@@ -40,7 +40,8 @@ export const isServedByHolder = (view: StoreView, { stacks }: Holder, route: Rou
   );
 
 export function confined(view: StoreView, change: StoreChange, holder: Holder): StoreChange {
-  const confine = (serviceId: string): Confinement | null => confinementOf(view, holder, view.services.get(serviceId));
+  const confine = (serviceId: string): Confinement | null =>
+    createConfinement(view, holder, view.services.get(serviceId));
   if (change.kind === 'task' && change.action === 'create')
     return { ...change, object: { ...change.object, confinement: confine(sourceOf(change.object)) } };
   if (change.kind !== 'service' || change.action === 'remove') return change;

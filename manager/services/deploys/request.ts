@@ -18,7 +18,7 @@ import { checkStackSize } from '../../../model/revision/stack-size.js';
 import type { DeployStackRequest } from '../../../proto/gen/swarm/v1/DeployStackRequest.js';
 import type { Holder } from '../../../proto/rpc/caller.js';
 import type { Service, StackRevision } from '../../../proto/types.js';
-import { confinementOf } from '../../access/roles/confined.js';
+import { createConfinement } from '../../access/roles/confined.js';
 import { checkNoOlderData } from '../../rules/directories/older-data.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
 import { assertServiceVersion } from '../../rules/objects/versions.js';
@@ -70,7 +70,7 @@ export function accept(
   const history = stored.filter((revision) => !forgotten.includes(revision));
   checkRequest(request, history);
   const live = servicesOf(view, stack);
-  const work = workOf(view, request, live, update);
+  const work = planWork(view, request, live, update);
   checkSites(view, { specs: work.changed.map(({ spec }) => spec), removed: request.remove_services }, moment.now);
   const state = foundState(moment, sinceRemoval(history), live);
   const next = (stored.at(-1)?.number ?? 0) + 1;
@@ -82,7 +82,7 @@ export function accept(
     const present = view.services.byName(name);
     const former = restored?.confinements[name];
     const confinement =
-      confinementOf(view, holder, present) ?? (former && allowGainedRoutes(former, present?.spec, spec));
+      createConfinement(view, holder, present) ?? (former && allowGainedRoutes(former, present?.spec, spec));
     return confinement ? [[name, confinement] as const] : [];
   });
   const drafted = revisionOf(stack, next + found.length, {
@@ -164,7 +164,12 @@ function nameOf({ name, restores }: DeployStackRequest, history: readonly StackR
   return cut(text.replace(/[\p{Cc}\s]+/gu, ' ').trim(), limits.release_name_bytes_max);
 }
 
-function workOf(view: StoreView, request: DeployStackRequest, live: readonly Service[], update?: VariableUpdate): Work {
+function planWork(
+  view: StoreView,
+  request: DeployStackRequest,
+  live: readonly Service[],
+  update?: VariableUpdate,
+): Work {
   const byName = new Map(live.map((service) => [service.spec.name, service]));
   const removed = request.remove_services.flatMap((name) => byName.get(name) ?? []);
   for (const { spec } of removed) byName.delete(spec.name);

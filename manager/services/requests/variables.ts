@@ -18,9 +18,10 @@ interface Options {
   random: Random;
 }
 
-export const listVariables = (view: StoreView, stack: string): VariableList => listOf(storedVariablesOf(view, stack));
+export const listVariables = (view: StoreView, stack: string): VariableList =>
+  describeVariables(storedVariablesOf(view, stack));
 
-function listOf({ values, importedFiles, removedNames = [] }: StackVariables): VariableList {
+function describeVariables({ values, importedFiles, removedNames = [] }: StackVariables): VariableList {
   const variables = [...values.values()].map((secret) => {
     const { name, data, isPlain, author, importDigest, derivedFrom } = contentOfValue(secret);
     return {
@@ -52,7 +53,7 @@ export async function setVariables(
   const request = checked(asked);
   const { stack } = request;
   const outcome = applySettings(store.view, request, { random, author });
-  if (request.dry_run) return listOf(outcome);
+  if (request.dry_run) return describeVariables(outcome);
   const batches = inBatches(request.set);
   for (const set of batches) {
     await store.update((view) => {

@@ -1,5 +1,5 @@
 /** Finds checks that call their own service by its name, as `wget http://api/` does. Pure. */
-import { filledIn } from '../../../../model/variables/placeholders.js';
+import { fillPlaceholders } from '../../../../model/variables/placeholders.js';
 import type { TaskSpec } from '../../../../proto/types.js';
 import type { StoreView } from '../../../store/kinds.js';
 
@@ -16,7 +16,7 @@ export function isCheckedByName(
   const args = commands.map((command) => command.join(' ').replace(/^\s*\S+/, '')).join(' ');
   const variables = new Set(Array.from(args.matchAll(/\$\{?(\w+)/g), ([, name]) => name));
   const values = container.env.filter((entry) => variables.has(entry.split('=', 1)[0]));
-  const words = [args, ...values].flatMap((text) => filledIn(text, valueOf).toLowerCase().match(HOST) ?? []);
+  const words = [args, ...values].flatMap((text) => fillPlaceholders(text, valueOf).toLowerCase().match(HOST) ?? []);
   const known = new Set(names.map((name) => name.toLowerCase()));
   // The name of the network may follow: "api.backend".
   return words.some((word) => known.has(word) || known.has(word.split('.', 1)[0] ?? ''));
