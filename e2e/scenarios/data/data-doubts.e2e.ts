@@ -44,9 +44,9 @@ const scaled: Story = async (db, cluster) => {
   await cluster.swarm('service', 'scale', '--detach', `${db.name}=2`);
   await db.writes();
   await cluster.swarm('service', 'scale', '--detach', `${db.name}=1`);
-  const outcome = await db.outcome();
-  await boot(cluster, 'h3');
-  assert.match(outcome, /is on node h3, which is down/);
+  // The command returns before the leader has stopped the second replica.
+  const isWaiting = async (): Promise<boolean> => (await db.outcome()).includes('is on node h3, which is down');
+  await until('the only replica waits for h3', isWaiting).finally(() => boot(cluster, 'h3'));
 
   await db.runsOn('h3');
   const missing = await db.missingOn('h3');
