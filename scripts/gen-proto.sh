@@ -12,6 +12,8 @@ node_modules/.bin/proto-loader-gen-types --longs=Number --enums=String --default
   --grpcLib=@grpc/grpc-js --targetFileExtension=.ts --importFileExtension=.js \
   --inputTemplate=%sInput --outputTemplate=%s --includeDirs=proto --outDir="$out" \
   "${files[@]}" >/dev/null
+# The generator writes an index for each file. Only the indexes of files with a service are imported.
+for file in "${files[@]}"; do grep -q '^service ' "proto/$file" || rm "$out/${file%.proto}.ts"; done
 node -e '
   const { Root } = require("protobufjs");
   const root = new Root().loadSync(process.argv.slice(1), { keepCase: true });
