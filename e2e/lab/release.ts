@@ -6,6 +6,14 @@ import { extraRoots } from './extra-roots.js';
 import { CHECKOUT } from './programs.js';
 import { must, run } from './run.js';
 
+export interface PastRelease {
+  commit: string;
+  version: string;
+}
+
+/** The release before the version of this checkout. CI upgrades a cluster from it. */
+export const PREVIOUS_RELEASE: PastRelease = { commit: 'eed4e4c9', version: '0.21.0' };
+
 /**
  * Returns the folder with the packed programs of a commit. It is built with the packages of its own lock file, since
  * its code may not work with later major versions. Throws SoftwareUnavailable in a shallow clone or an unpacked

@@ -1,0 +1,98 @@
+/** `swarm upgrade` from a laptop, for a manager and a worker that run the package of an earlier release. */
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { FEATURE_LEVEL } from '../../../lib/version.js';
+import { BARE_PATH, makeBare } from '../../lab/bare.js';
+import { Lab } from '../../lab/lab.js';
+import { ownBuild, packageOf, packageThat } from '../../lab/packages.js';
+import type { PastRelease } from '../../lab/release.js';
+import { LabSsh, SSH_HOME } from '../../lab/ssh.js';
+import { available } from '../available.js';
+import { chapters } from '../chapters.js';
+import { Cluster } from '../cluster.js';
+import { folder } from '../folder.js';
+
+const NODES = ['h1', 'h2'];
+const LAPTOP = 'h3';
+/** Enough for a busy machine. */
+const UPGRADE = ['swarm', '-H', 'ssh://root@h1', 'upgrade', '--yes', '--timeout', '5m'];
+
+const STACK = `
+services:
+  app:
+    image: busybox
+    pull_policy: never
+    command: sh -c 'cp /run/secrets/key /data/key-$$RELEASE && exec httpd -f -h /data'
+    stop_signal: SIGKILL
+    environment: [RELEASE=1]
+    secrets: [key]
+    volumes: ['data:/data']
+    deploy: { placement: { constraints: [node.hostname==h2] } }
+secrets: { key: { file: key } }
+volumes: { data: {} }
+`;
+
+export async function upgradeFromLaptop(t: TestContext, release: PastRelease): Promise<void> {
+  const old = await available(t, packageOf(release.commit));
+  if (old === undefined) return;
+  const build = await ownBuild();
+  const lab = await Lab.up({ name: `laptop-upgrade-${process.pid}`, hosts: 3, owned: true });
+  t.after(() => lab.down());
+  const ssh = await LabSsh.of(lab);
+  for (const host of NODES) await makeBare(lab, host);
+  for (const host of NODES) await ssh.serve(host, { path: BARE_PATH });
+  const env = await ssh.client(LAPTOP);
+  const asRoot = (host: string, argv: readonly string[], input?: Buffer): Promise<string> =>
+    lab.must(host, ['env', '-i', '-C', SSH_HOME, `HOME=${SSH_HOME}`, `PATH=${BARE_PATH}`, ...argv], { input });
+  const install = ['sh', '-c', 'cat >p.tgz && npm install --global --offline --no-audit ./p.tgz'];
+  await Promise.all(NODES.map((host) => asRoot(host, install, old)));
+  await asRoot('h1', ['swarm', 'init', '--advertise-addr', lab.address('h1')]);
+  const cluster = await Cluster.open(t, lab.name);
+  await cluster.waitLongForNodes();
+  await asRoot('h2', ['swarm', 'join', '--token', await cluster.token(), `${lab.address('h1')}:2377`]);
+  await cluster.until(
+    'both are ready',
+    () => cluster.nodes.filter(({ status }) => status.state === 'ready').length === 2,
+  );
+  await cluster.swarm('service', 'create', '--name', 'web', '--mode', 'global', 'busybox', 'sleep', '1d');
+  const write = folder(t);
+  write('key', 'the key');
+  const deploy = (stack: string) => cluster.swarm('stack', 'deploy', '-c', write('stack.yml', stack), 'shop');
+  await deploy(STACK);
+
+  const containers = () => Promise.all(NODES.map((host) => cluster.containers(host)));
+  const atFirst = await containers();
+  assert.equal(atFirst.flat().length, 3);
+  const allRun = async (version: string): Promise<void> => {
+    await cluster.until(`all nodes are ready with ${version}`, () =>
+      cluster.nodes.every(
+        ({ status, description }) => status.state === 'ready' && description?.swarm_version.startsWith(version),
+      ),
+    );
+    assert.deepEqual(await containers(), atFirst);
+  };
+  const chapter = chapters(t);
+
+  await chapter('a package whose daemon ends is taken back', async () => {
+    const input = await packageThat(build, `throw new Error('the daemon is broken');`);
+    await lab.must(LAPTOP, ['sh', '-c', 'cat >/run/p.tgz'], { input });
+    const { code, stderr } = await lab.exec(LAPTOP, [...UPGRADE, '/run/p.tgz'], { env, input: '' });
+    assert.equal(code, 1, stderr);
+    assert.match(stderr, new RegExp(`the daemon is broken[^]*back on ${release.version}.*, and well`));
+    await allRun(release.version);
+  });
+
+  await chapter('all nodes get the version of the laptop', async () => {
+    assert.match(await lab.must(LAPTOP, UPGRADE, { env, input: '' }), /All nodes run/);
+    await allRun(build);
+    assert.match(await cluster.swarm('info'), new RegExp(`Feature Level: ${FEATURE_LEVEL}`));
+  });
+
+  await chapter('an unchanged deploy replaces nothing, and a changed one keeps the data and the secret', async () => {
+    await deploy(STACK);
+    await allRun(build);
+    await deploy(STACK.replace('RELEASE=1', 'RELEASE=2'));
+    const files = await cluster.swarm('exec', 'shop_app', 'wget', '-qO-', 'http://app/key-1', 'http://app/key-2');
+    assert.equal(files, 'the key\nthe key\n');
+  });
+}
