@@ -6,11 +6,13 @@ import { MANAGERS } from '../e2e/fleet/managers.js';
 import { countOf } from '../e2e/lab/flags.js';
 import type { Lab } from '../e2e/lab/lab.js';
 import { CHECKOUT } from '../e2e/lab/programs.js';
+import { buildCheckout } from '../e2e/lab/release.js';
 import { withLab } from '../e2e/lab/with-lab.js';
 import type { Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import { caseOf, USUAL_CASES, type Case } from './scale/cases.js';
 import { Cluster } from './scale/cluster.js';
+import { formatComparison } from './scale/comparison.js';
 import type { ProcessorLimit } from './scale/limit.js';
 import { complaints, keepLogs } from './scale/logs.js';
 import { isFaulty, Meter, type Outcome } from './scale/measure.js';
@@ -28,13 +30,15 @@ interface Settings {
   profile: string | undefined;
 }
 
-async function runCase(lab: Lab, size: Case, { steps, patience, limit, profile }: Settings): Promise<Result> {
+/** `checkout`: that of another commit. Its managers get its own simulated nodes, since agents change with them. */
+async function runCase(lab: Lab, size: Case, settings: Settings, checkout?: string): Promise<Result> {
+  const { steps, patience, limit, profile } = settings;
   const folder = join(profile ?? join(tmpdir(), lab.name), size.name);
   if (profile !== undefined) {
     mkdirSync(folder, { recursive: true });
-    for (const host of MANAGERS) lab.install(host, join(CHECKOUT, 'dist')); // unpacked, so that profiles name the files
-  }
-  const cluster = new Cluster(lab, size, profile === undefined ? undefined : folder);
+    for (const host of MANAGERS) lab.install(host, join(checkout ?? CHECKOUT, 'dist')); // unpacked, so that profiles name the files
+  } else if (checkout !== undefined) for (const host of MANAGERS) lab.install(host, join(checkout, 'dist/bundle'));
+  const cluster = new Cluster(lab, size, profile === undefined ? undefined : folder, checkout);
   const meter = new Meter(cluster, patience, limit);
   const outcomes: Outcome[] = [];
   try {
@@ -68,6 +72,7 @@ async function main(): Promise<boolean> {
       limit: { type: 'string' },
       'limit-for': { type: 'string', default: '240' },
       profile: { type: 'string' },
+      beside: { type: 'string' },
     },
   });
   const cases = (positionals.length > 0 ? positionals : USUAL_CASES).map(caseOf);
@@ -83,12 +88,24 @@ async function main(): Promise<boolean> {
           },
     profile: values.profile === undefined ? undefined : resolve(values.profile),
   };
-  const results: Result[] = [];
-  for (const size of cases) {
+  const other = values.beside === undefined ? undefined : await buildCheckout(values.beside);
+  const run = (size: Case, checkout?: string): Promise<Result> => {
     const hosts = MANAGERS.length + layOut(size.nodes).size;
-    results.push(await withLab({ name: `scale-${process.pid}`, hosts }, (lab) => runCase(lab, size, settings)));
+    return withLab({ name: `scale-${process.pid}`, hosts }, (lab) => runCase(lab, size, settings, checkout));
+  };
+  const results: Result[] = [];
+  const pairs: [Result, Result][] = [];
+  for (const size of cases) {
+    const result = await run(size);
+    results.push(result);
+    if (other === undefined) continue;
+    // The other commit is only a yardstick, so it cannot fail the benchmark.
+    const earlier = await run({ ...size, name: `${size.name}@${values.beside}`, isRequired: false }, other);
+    results.push(earlier);
+    pairs.push([result, earlier]);
   }
   printTable(results, settings.steps);
+  for (const pair of pairs) console.log(`\n${formatComparison(...pair).join('\n')}`);
   return results.every(({ holds, size }) => holds || !size.isRequired);
 }
 

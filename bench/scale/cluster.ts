@@ -23,12 +23,13 @@ export class Cluster {
   /** How many should run. */
   tasks = 0;
 
-  constructor(lab: Lab, size: Case, profiles: string | undefined) {
+  /** `checkout`: that of the simulated nodes, if it is not this one. */
+  constructor(lab: Lab, size: Case, profiles: string | undefined, checkout?: string) {
     this.lab = lab;
     this.size = size;
     this.probes = new Probes(lab, profiles);
     this.managers = new Managers(lab, this.probes.flag);
-    this.nodes = new Nodes(lab, layOut(size.nodes));
+    this.nodes = new Nodes(lab, layOut(size.nodes), checkout);
   }
 
   /** Returns the number of sessions at each manager that runs. */

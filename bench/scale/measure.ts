@@ -16,7 +16,7 @@ export interface Harm {
   /** Live nodes that were marked down. */
   down: string[];
   twice: string[];
-  /** Sessions that ended although their node and their manager ran. */
+  /** Sessions that ended although their node and their manager ran. NaN: the fleet does not count them. */
   sessionsLost: number;
 }
 
@@ -184,6 +184,7 @@ export class Meter {
   }
 
   #countLostSessions(first: FleetState | undefined, last: FleetState): number {
+    if (!last.sessionsEndedAt) return NaN;
     const count = (state: FleetState | undefined): number =>
       sum(this.#cluster.groupByManager(state?.sessionsEndedAt ?? {}).values());
     return count(last) - count(first);

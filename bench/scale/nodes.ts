@@ -33,14 +33,17 @@ export class Nodes {
   /** The names of those that have lost their power. */
   readonly lost = new Set<string>();
   readonly #lab: Lab;
+  readonly #checkout: string | undefined;
   /** Of the hosts that are on. */
   readonly #layout: Map<string, string[]>;
   readonly #fleets = new Map<string, Fleet>();
   /** By host, also of those that are off. */
   readonly #lastStates = new Map<string, FleetState>();
 
-  constructor(lab: Lab, layout: ReadonlyMap<string, string[]>) {
+  /** `checkout`: see `launchFleet`. */
+  constructor(lab: Lab, layout: ReadonlyMap<string, string[]>, checkout?: string) {
     this.#lab = lab;
+    this.#checkout = checkout;
     this.#layout = new Map(layout);
   }
 
@@ -55,7 +58,7 @@ export class Nodes {
   async *launch(nodeFlag: string): AsyncGenerator<number> {
     let begun = 0;
     for (const [host, names] of this.#layout) {
-      this.#fleets.set(host, await launchFleet(this.#lab, host, names, [nodeFlag]));
+      this.#fleets.set(host, await launchFleet(this.#lab, host, names, [nodeFlag], this.#checkout));
       yield (begun += names.length);
     }
   }
@@ -81,12 +84,13 @@ export class Nodes {
     const states = await this.ask('count');
     for (const [index, host] of hosts.entries()) this.#lastStates.set(host, must(states[index], 'an answer'));
     const all = [...this.#lastStates.values()];
+    const ended = all.map((state) => state.sessionsEndedAt).filter((counts) => counts !== undefined);
     return {
       running: sum(states.map((state) => state.running)),
       unconfirmed: sum(states.map((state) => state.unconfirmed)),
       sessionsAt: merged(states.map((state) => state.sessionsAt)),
       sessionsBegun: sum(all.map((state) => state.sessionsBegun)),
-      sessionsEndedAt: merged(all.map((state) => state.sessionsEndedAt)),
+      ...(ended.length === all.length && { sessionsEndedAt: merged(ended) }),
     };
   }
 }

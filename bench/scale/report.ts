@@ -22,17 +22,18 @@ type Readings = (outcome: Outcome) => Reading[];
 const TURN_AIM: Millis = 100;
 const ENDINGS_SHOWN = 4;
 
-const seconds = (time: Millis): string => `${(time / 1000).toFixed(1)} s`;
+export const seconds = (time: Millis): string => `${(time / 1000).toFixed(1)} s`;
 const millis = (time: Millis): string => `${Math.round(time)} ms`;
-const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
+export const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0)} MB`;
+const formatCount = (count: number): string => (Number.isNaN(count) ? 'not counted' : String(count));
 const most = (numbers: readonly number[]): number => Math.max(0, ...numbers);
 
-const ofManagers = ({ readings }: Outcome): Reading[] => MANAGERS.flatMap((host) => readings.get(host) ?? []);
+export const ofManagers = ({ readings }: Outcome): Reading[] => MANAGERS.flatMap((host) => readings.get(host) ?? []);
 const ofFleet = ({ readings }: Outcome): Reading[] =>
   [...readings].flatMap(([host, reading]) => (MANAGERS.includes(host) ? [] : [reading]));
 
 /** Aligns the first column to the left, and the others to the right. */
-function aligned(rows: readonly (readonly string[])[]): string[] {
+export function aligned(rows: readonly (readonly string[])[]): string[] {
   const width = (column: number): number => most(rows.map((row) => row[column]?.length ?? 0));
   return rows.map((row) =>
     row.map((cell, column) => (column === 0 ? cell.padEnd(width(0)) : cell.padStart(width(column)))).join('   '),
@@ -56,7 +57,7 @@ const formatList = (what: string, all: readonly string[]): string =>
   `${what} ${all.length}${all.length > 0 ? ` (${someOf(all, 3)})` : ''}`;
 
 const formatHarm = ({ down, twice, sessionsLost }: Harm): string =>
-  `${formatList('live nodes down', down)}, ${formatList('started twice', twice)}, healthy sessions lost ${sessionsLost}`;
+  `${formatList('live nodes down', down)}, ${formatList('started twice', twice)}, healthy sessions lost ${formatCount(sessionsLost)}`;
 
 function formatPhases({ liftedAfter, hasRecovered, sessions, during, after }: LimitPhases): string[] {
   const state = hasRecovered ? 'recovered' : `NOT recovered, ${sessions} sessions`;
@@ -127,7 +128,11 @@ export function printTable(results: readonly Result[], steps: readonly Step[]): 
     count('elections (the kill causes one)', ({ elected }) => elected.length),
     count('live nodes marked down', ({ down }) => down.length),
     count('tasks started twice', ({ twice }) => twice.length),
-    row('kill: healthy sessions lost', (outcomes) => String(named('kill', outcomes)[0]?.events?.sessionsLost ?? '')),
+    row('kill: healthy sessions lost', (outcomes) =>
+      named('kill', outcomes)
+        .map(({ events }) => (events ? formatCount(events.sessionsLost) : ''))
+        .join(),
+    ),
     inCreate('the leader', ({ readings, leader }) => [readings.get(leader) ?? []].flat()),
     inCreate('all managers', ofManagers),
     inCreate('the fleet', ofFleet),

@@ -4,6 +4,7 @@ import { DAEMON_FLAGS } from '../../host/daemon-flags.js';
 import { must } from '../../lib/assert.js';
 import type { Lab } from '../lab/lab.js';
 import { hear } from '../lab/patience.js';
+import { CHECKOUT } from '../lab/programs.js';
 import { until } from '../lab/run.js';
 import type { FleetAnswers, FleetOrder } from './orders.js';
 
@@ -11,16 +12,17 @@ export type Fleet = <Order extends FleetOrder>(order: Order) => Promise<FleetAns
 
 /**
  * Starts one process on `host`, in which simulated workers with these names begin to join the manager on h1.
- * `nodeFlags`: further flags of Node.js.
+ * `nodeFlags`: further flags of Node.js. `checkout`: whose simulated workers, and so whose agent's code, it runs.
  */
 export async function launchFleet(
   lab: Lab,
   host: string,
   names: readonly string[],
   nodeFlags: readonly string[] = [],
+  checkout = CHECKOUT,
 ): Promise<Fleet> {
   const token = (await lab.swarm('h1', ['join-token', '-q', 'worker'])).trim();
-  const program = [process.execPath, ...DAEMON_FLAGS, ...nodeFlags, join(import.meta.dirname, 'agents-main.js')];
+  const program = [process.execPath, ...DAEMON_FLAGS, ...nodeFlags, join(checkout, 'dist/e2e/fleet/agents-main.js')];
   const child = lab.start(host, [...program, lab.address('h1'), token, lab.address(host), ...names]);
   child.stderr?.pipe(process.stderr, { end: false });
   child.stdin?.on('error', () => undefined); // the missing answer reports that it has ended

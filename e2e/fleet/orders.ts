@@ -8,8 +8,8 @@ export interface FleetState {
   /** By a manager's address: the nodes that have a session there, and have got their full set. */
   sessionsAt: Record<string, number>;
   sessionsBegun: number;
-  /** By a manager's address: how many such sessions have ended there. */
-  sessionsEndedAt: Record<string, number>;
+  /** By a manager's address: how many such sessions have ended there. Fleets before 0.22.0 do not count them. */
+  sessionsEndedAt?: Record<string, number>;
 }
 
 /** A task has started or stopped on a node. */
