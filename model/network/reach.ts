@@ -16,7 +16,11 @@ LOOPBACK.addAddress('::1', 'ipv6');
 
 const isIn = (blocks: BlockList, address: string): boolean => blocks.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 
-export const isLoopback = (address: string): boolean => isAddress(address) && isIn(LOOPBACK, address);
+/** Managers ask this for each record of a network, and a `BlockList` creates a native object for each question. */
+export const isLoopback = (address: string): boolean =>
+  address.includes(':')
+    ? isAddress(address) && isIn(LOOPBACK, address)
+    : address.startsWith('127.') && isAddress(address);
 /** Whether a host can have this address. Loopback is included, since it works if all nodes are on one host. */
 export const isOfHost = (address: string): boolean => isAddress(address) && !isIn(NOWHERE, address);
 

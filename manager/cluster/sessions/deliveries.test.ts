@@ -30,6 +30,18 @@ test('deliveries: rests grow while changes keep coming, and begin again after a 
   assert.deepEqual([...rounds], [0, 100, 300, 700, 1_100, 2_000, 2_100]);
 });
 
+test('deliveries: rests grow twice as far while commits come in masses', async () => {
+  const clock = new SimClock(0);
+  const rounds = new Set<number>();
+  const deliveries = new Deliveries<number>(clock, () => rounds.add(clock.monotonic()), 4);
+  for (let at = 0; at < 4_000; at += at < 2_000 ? 5 : 50) {
+    await clock.advance(at - clock.monotonic());
+    for (let session = 0; session < 100; session++) deliveries.mark(session);
+    deliveries.begin();
+  }
+  assert.deepEqual([...rounds], [0, 100, 300, 700, 1_500, 2_300, 3_100, 3_500, 3_900]);
+});
+
 test('deliveries: a long round lets other work run', async () => {
   let now = 0;
   const clock = { now: () => now, monotonic: () => now, after: () => () => undefined };

@@ -11,6 +11,8 @@ const FEW = 16;
 /** Longer than a message and its confirmation take, so that rounds leave time for other work. */
 const REST_PER_SESSION: Millis = 1;
 const REST_MAX: Millis = 2_500;
+/** After so many commits in one round and its rest, the limits of rests grow. One rolling update makes far fewer. */
+const BUSY = { commits: 50, factor: 2 };
 
 export class Deliveries<Session> {
   readonly #clock: Clock;
@@ -22,6 +24,9 @@ export class Deliveries<Session> {
   #interrupt: Cancel | undefined;
   readonly #stretchMax: number;
   #stretch = 1;
+  /** Calls of `begin` since the last round began, and the factor by which the limits have grown. */
+  #commits = 0;
+  #limitFactor = 1;
 
   /** While changes keep coming, each rest is twice as long as the last, up to `stretchMax` times the first. */
   constructor(clock: Clock, deliver: (session: Session) => void, stretchMax = 1) {
@@ -36,7 +41,9 @@ export class Deliveries<Session> {
   }
   /** Begins a round, unless one is under way or has just ended. */
   begin(): void {
+    this.#commits++;
     if (this.#interrupt || this.#next.size === 0) return;
+    this.#commits = 0;
     [this.#round, this.#next] = [this.#next, this.#round];
     const round = { size: this.#round.size, isOver: false };
     this.#interrupt = () => (round.isOver = true);
@@ -59,10 +66,12 @@ export class Deliveries<Session> {
     }
     const again = (): void => {
       this.#interrupt = undefined;
-      this.#stretch = this.#next.size > FEW ? Math.min(2 * this.#stretch, this.#stretchMax) : 1;
+      this.#limitFactor = this.#stretchMax > 1 && this.#commits >= BUSY.commits ? BUSY.factor : 1;
+      this.#stretch = this.#next.size > FEW ? Math.min(2 * this.#stretch, this.#limitFactor * this.#stretchMax) : 1;
       this.begin();
     };
     if (round.size <= FEW) return again();
-    this.#interrupt = this.#clock.after(Math.min(this.#stretch * round.size * REST_PER_SESSION, REST_MAX), again);
+    const rest = Math.min(this.#stretch * round.size * REST_PER_SESSION, this.#limitFactor * REST_MAX);
+    this.#interrupt = this.#clock.after(rest, again);
   }
 }

@@ -76,13 +76,13 @@ export class NodeNetworks {
     const resumes = this.#resume();
     const had = this.#groups;
     const { first, last, replaces } = this.#isStale ? this.#regroup() : { first: [], last: [], replaces: false };
-    const fields: Fields = { removals: [], updates: first, packed: [], packer: this.packer, replaces };
+    const fields: Fields = { removals: [], updates: first, packer: this.packer, replaces };
     for (const group of had) if (!this.#groups.has(group)) projection.logOf(group)?.addRemovals(fields, this.#index);
     for (const group of this.#groups)
       projection.logOf(group)?.addChanges(fields, this.#nodeId, had.has(group) ? this.#index : undefined);
     this.#index = projection.index;
     const all = fields.removals.concat(fields.updates, last);
-    const { packed } = fields;
+    const packed = this.packer?.take() ?? [];
     const onlyAdds = !fields.replaces && fields.removals.length === 0;
     const keepsScope = this.#knowsScope;
     this.#knowsScope ||= all.length + packed.length > 0;

@@ -61,3 +61,24 @@ test('it has them also if the words are numbered again and again, or come in an 
   await bytesSent(new Packing(3), 50);
   await bytesSent(new Packing(), 50);
 });
+
+test('sessions share the bytes of records, and get them in one piece', async () => {
+  const random = new SeededRandom(1);
+  const [home, ...readers] = [newId(random), newId(random), newId(random)];
+  const addTask = (nodeId: string, slot: number) =>
+    inNetwork(newId(random), nodeId, 'running', [`10.0.7.${slot + 1}`], 'web', [], slot);
+  const nodes = [home, ...readers];
+  const store = await storeWith(new SimClock(), [web, network('7', 7), ...nodes.map((id) => newNode(id))]);
+  await store.update(() => nodes.map((id, at) => addTask(id, at + 1)));
+  const [projection, packing] = [new NetworkProjection(store.view), new Packing()];
+  store.watch((commit) => projection.note(commit));
+  const sessions = readers.map((id) => new NodeNetworks(projection, id, 's'));
+  for (const session of sessions) {
+    session.packer = new SessionPacker(packing);
+    session.next();
+  }
+  await store.update(() => Array.from({ length: 20 }, (_, at) => addTask(home, at + 4)));
+  const [one = [], other = []] = sessions.map((session) => session.next().packed);
+  assert.deepEqual([one.length, other], [1, one]);
+  assert.equal(one[0]?.buffer, other[0]?.buffer);
+});

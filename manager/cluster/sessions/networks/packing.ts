@@ -1,37 +1,65 @@
-/** Packs each version of a record once, and knows which words each agent has (proto/packed-records.ts). */
+/**
+ * Packs each version of a record once, and knows which words each agent has (proto/packed-records.ts). The records of a
+ * group lie one after the other in memory, so a session is given a few long ranges of bytes that all sessions share.
+ */
 import { limits } from '../../../../lib/limits.js';
-import { Packer, type PackedRecord } from '../../../../proto/packed-records.js';
+import { Packer, type PackedRecord, type Word } from '../../../../proto/packed-records.js';
 import type { ProjectedRecord } from './records.js';
 
-/** One numbering of words, and the records that are packed with it. */
-class Edition {
-  readonly packer = new Packer();
-  readonly #records = new WeakMap<ProjectedRecord, PackedRecord | undefined>();
+/** A page stays in memory while any of its records is in use, and each network has one. */
+const PAGE_BYTES = 2048;
 
-  packed(record: ProjectedRecord): PackedRecord | undefined {
-    const known = this.#records.get(record);
-    if (known || this.#records.has(record)) return known;
-    const packed = this.#pack(record);
-    this.#records.set(record, packed);
-    return packed;
+interface PageRange {
+  page: Buffer;
+  start: number;
+  end: number;
+}
+interface StoredItem extends PageRange {
+  words: readonly Word[];
+}
+
+/** The packed records of one group. */
+export class PackedPages {
+  #page = Buffer.alloc(0);
+  #used = 0;
+
+  append({ words, item }: PackedRecord): StoredItem {
+    if (this.#used + item.length > this.#page.length) {
+      this.#page = Buffer.alloc(Math.max(PAGE_BYTES, item.length));
+      this.#used = 0;
+    }
+    const start = this.#used;
+    this.#page.set(item, start);
+    this.#used += item.length;
+    return { words, page: this.#page, start, end: this.#used };
   }
-  #pack({ kind, value }: ProjectedRecord): PackedRecord | undefined {
-    if (kind === 'endpoints') return this.packer.endpoint(value);
-    return kind === 'peers' ? this.packer.peer(value) : undefined;
-  }
+}
+
+/** One version of a record, which keeps its packed form. */
+export interface PackableRecord {
+  readonly record: ProjectedRecord;
+  /** The numbering of words that `packed` uses. */
+  edition: Packer | undefined;
+  /** Undefined: it cannot be packed. */
+  packed: StoredItem | undefined;
+}
+
+function packRecord(packer: Packer, { kind, value }: ProjectedRecord): PackedRecord | undefined {
+  if (kind === 'endpoints') return packer.endpoint(value);
+  return kind === 'peers' ? packer.peer(value) : undefined;
 }
 
 /** What the sessions of a manager share. Words of removed services and nodes stay until the numbering begins again. */
 export class Packing {
   readonly #wordsMax: number;
-  #edition = new Edition();
+  #edition = new Packer();
 
   constructor(wordsMax: number = limits.packed_words_max) {
     this.#wordsMax = wordsMax;
   }
 
-  get edition(): Edition {
-    if (this.#edition.packer.size >= this.#wordsMax) this.#edition = new Edition();
+  get edition(): Packer {
+    if (this.#edition.size >= this.#wordsMax) this.#edition = new Packer();
     return this.#edition;
   }
 }
@@ -39,26 +67,50 @@ export class Packing {
 /** Packs the records of one session. */
 export class SessionPacker {
   readonly #packing: Packing;
-  #edition: Edition | undefined;
+  #edition: Packer | undefined;
   /** By the number of a word: 1 if the agent has it. */
   #told = new Uint8Array();
+  readonly #items: Uint8Array[] = [];
+  /** It follows `#items`, and grows while the next record lies right behind it. */
+  #range: PageRange | undefined;
 
   constructor(packing: Packing) {
     this.#packing = packing;
   }
 
-  /** Adds the record to `items`, after the words that the agent lacks. Returns false if it cannot be packed. */
-  add(record: ProjectedRecord, items: Uint8Array[]): boolean {
+  /** Adds the record, after the words that the agent lacks. Returns false if it cannot be packed. */
+  add(version: PackableRecord, pages: PackedPages): boolean {
     const { edition } = this.#packing;
-    if (edition !== this.#edition) this.#told.fill(0);
-    this.#edition = edition;
-    const packed = edition.packed(record);
-    if (!packed) return false;
-    for (const { number, definition } of packed.words) if (this.#learns(number)) items.push(definition);
-    items.push(packed.item);
+    if (edition !== this.#edition) {
+      this.#endRange(); // new words replace those that it uses
+      this.#told.fill(0);
+      this.#edition = edition;
+    }
+    if (version.edition !== edition) {
+      const packed = packRecord(edition, version.record);
+      version.edition = edition;
+      version.packed = packed && pages.append(packed);
+    }
+    if (!version.packed) return false;
+    const { words, page, start, end } = version.packed;
+    for (const word of words) if (this.#learns(word.number)) this.#items.push(word.definition);
+    if (this.#range?.page === page && this.#range.end === start) this.#range.end = end;
+    else {
+      this.#endRange();
+      this.#range = { page, start, end };
+    }
     return true;
   }
+  /** Returns what was added since the last call. Each piece consists of whole items. */
+  take(): Uint8Array[] {
+    this.#endRange();
+    return this.#items.splice(0);
+  }
 
+  #endRange(): void {
+    if (this.#range) this.#items.push(this.#range.page.subarray(this.#range.start, this.#range.end));
+    this.#range = undefined;
+  }
   /** Returns false if the agent has the word already. */
   #learns(number: number): boolean {
     const told = this.#told;

@@ -4,6 +4,7 @@
  * change. Every manager derives the same records for an index.
  */
 import { encryptionOf, isBehindNat } from '../../../../model/network/encryption.js';
+import { isUsable } from '../../../../model/network/needs.js';
 import { claimedHosts, servedRoutes } from '../../../../model/route/hosts.js';
 import { changedHosts } from '../../../../model/route/maintenance.js';
 import { runsProxy } from '../../../../model/route/settings.js';
@@ -95,7 +96,10 @@ export class NetworkProjection {
     const groups = new Set(this.#reasons.get(nodeId)?.keys());
     const node = this.#view.nodes.get(nodeId);
     if (node && this.#isMeshInUse && this.#ingress !== undefined) groups.add(this.#ingress);
-    for (const group of groups) if (!this.networkRecord(group, nodeId)) groups.delete(group);
+    for (const group of groups) {
+      const network = this.#view.networks.get(group);
+      if (!network || !isUsable(network)) groups.delete(group);
+    }
     if (groups.size > 0) groups.add(PEERS);
     if (node && this.#entrances.routes > 0 && runsProxy(node)) groups.add(PROXY);
     return groups;

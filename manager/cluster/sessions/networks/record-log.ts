@@ -6,7 +6,7 @@
 import type { NetworkChangesInput } from '../../../../proto/gen/swarm/v1/NetworkChanges.js';
 import { codec } from '../../../../proto/messages.js';
 import { sameMessage } from '../../../../proto/objects.js';
-import type { SessionPacker } from './packing.js';
+import { PackedPages, type PackableRecord, type SessionPacker } from './packing.js';
 import { keyOf, PROXY, type ProjectedRecord } from './records.js';
 
 export const networkChanges = codec<NetworkChangesInput, object>('NetworkChanges');
@@ -15,15 +15,14 @@ export const networkChanges = codec<NetworkChangesInput, object>('NetworkChanges
 export interface Fields {
   removals: Uint8Array[];
   updates: Uint8Array[];
-  /** Further updates, as items of `packed_records`. Only with a packer. */
-  packed: Uint8Array[];
+  /** Takes the updates that can be packed. */
   packer: SessionPacker | undefined;
   /** Whether an update may end something that the node has in force. */
   replaces: boolean;
 }
 
 /** One version of a record, or its removal. */
-class Entry {
+class Entry implements PackableRecord {
   readonly record: ProjectedRecord;
   readonly index: number;
   readonly isRemoved: boolean;
@@ -36,6 +35,8 @@ class Entry {
   readonly hasServed: boolean;
   readonly replaces: boolean;
   isLatest = true;
+  edition: PackableRecord['edition'];
+  packed: PackableRecord['packed'];
   #update: Uint8Array | undefined;
   #removal: Uint8Array | undefined;
 
@@ -51,14 +52,14 @@ class Entry {
   }
 
   /** Adds what the node needs of this entry. `hasEarlier`: it may have an earlier version. */
-  addTo(fields: Fields, nodeId: string, hasEarlier: boolean): void {
+  addTo(fields: Fields, nodeId: string, hasEarlier: boolean, pages: PackedPages): void {
     const { record } = this;
-    const { removals, updates, packed, packer } = fields;
+    const { removals, updates, packer } = fields;
     fields.replaces ||= hasEarlier && this.replaces;
     if (this.home !== nodeId) {
       if (!this.isShared) {
         if (hasEarlier && this.wasShared) removals.push(this.removal);
-      } else if (!packer?.add(record, packed)) updates.push((this.#update ??= updateOf(record, record.value)));
+      } else if (!packer?.add(this, pages)) updates.push((this.#update ??= updateOf(record, record.value)));
     } else if (record.kind === 'endpoints') {
       if (!this.isRemoved) updates.push(updateOf(record, record.own));
       else if (hasEarlier) removals.push(this.removal);
@@ -76,6 +77,7 @@ export class RecordLog {
   /** Sorted by index. Some are no longer the latest of their record. */
   #entries: Entry[] = [];
   readonly #latest = new Map<string, Entry>();
+  readonly #pages = new PackedPages();
   #horizon: number;
   #changedAt: number;
 
@@ -130,7 +132,7 @@ export class RecordLog {
     const first = index === undefined ? 0 : this.#entries.findLastIndex((entry) => entry.index <= index) + 1;
     for (let at = first; at < this.#entries.length; at++) {
       const entry = this.#entries[at];
-      if (entry?.isLatest) entry.addTo(fields, nodeId, index !== undefined);
+      if (entry?.isLatest) entry.addTo(fields, nodeId, index !== undefined, this.#pages);
     }
   }
   /** Adds the removals of everything that a node may have had at `index`. */
