@@ -5,7 +5,7 @@ import { dialHere, type Dial } from './cluster/sessions/link.js';
 import { Sessions, type SessionsOptions } from './cluster/sessions/sessions.js';
 import type { LeaderRoute } from './cluster/sessions/uplink.js';
 
-export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'onStart'> &
+export type AgentLinksOptions = Omit<DispatcherOptions, 'projection' | 'period' | 'onStart'> &
   Pick<SessionsOptions, 'managers' | 'source'> & {
     /** Opens links to the leader at host:port. */
     dialLeader: (addr: string) => Dial;
@@ -34,6 +34,7 @@ export function agentLinks(options: AgentLinksOptions): AgentLinks {
   const dispatcher: Dispatcher = new Dispatcher({
     ...options,
     projection: () => sessions.projection,
+    period: () => sessions.longestPeriod,
     onStart: () => sessions.leaderChanged(),
   });
   return {

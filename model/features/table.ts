@@ -243,6 +243,8 @@ export const FAULTS_LEVEL = 9;
 export const CONFINEMENT_LEVEL = 9;
 /** From this level on, a volume belongs to the stack that has created it, and removed stacks reserve their routes. */
 export const OWNERS_LEVEL = 21;
+/** From this level on, the heartbeat period grows with the cluster from 100 nodes on. */
+export const HEARTBEAT_BUDGET_LEVEL = 21;
 /** From this level on, the store records whether workers have got the password of a backup target. */
 export const PASSWORDS_LEVEL = 9;
 /** From this level on, a node keeps the lines of its tasks, and searches them. */

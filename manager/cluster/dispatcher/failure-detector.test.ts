@@ -4,6 +4,7 @@ import { SimClock } from '../../../lib/clock.js';
 import { makeNode } from '../../../proto/objects.js';
 import type { HostProbeResult } from '../../../proto/rpc/host-probe.js';
 import { emptyTables } from '../../store/kinds.js';
+import { heartbeatPeriod } from '../sessions/timing.js';
 import { FailureDetector, type SilenceReport } from './failure-detector.js';
 
 /** Nodes n0, n1, …, of which n0 is a manager. */
@@ -26,6 +27,7 @@ function setUp(count: number, { delay = 0, probe = 'silent' }: { delay?: number;
     port: 2377,
     probeHost: () => (hosts.probes++, Promise.resolve(hosts.probe)),
     delay: () => delay,
+    period: () => heartbeatPeriod(view),
     countLateSessions: () => 0,
     onSuspect: (id, reason) => suspicions.push(`${id} ${reason} ${clock.monotonic()}`),
     onFailed: () => undefined,

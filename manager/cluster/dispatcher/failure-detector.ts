@@ -6,7 +6,7 @@
 import { nanosToMillis, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import type { Node } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
-import { computeSlowdown, heartbeatPeriod } from '../sessions/timing.js';
+import { computeSlowdown } from '../sessions/timing.js';
 import { EvictionLimiter, type SilenceCounts } from './eviction-limiter.js';
 import { HostEvidence, isHostUp, type HostProbeOptions, type HostState } from './host-evidence.js';
 import {
@@ -33,6 +33,8 @@ export interface FailureDetectorOptions extends HostProbeOptions {
   clock: Clock;
   /** Returns by how much the managers are late at present, beyond the usual delay. */
   delay: () => Millis;
+  /** Returns the longest heartbeat period that an agent may have. */
+  period: () => Millis;
   /** Counts the sessions that have missed heartbeats, and are not reported as silent yet. */
   countLateSessions: () => number;
   /** Called again if the reason changes. */
@@ -135,11 +137,11 @@ export class FailureDetector {
     });
   }
   #tick(): void {
-    const { view, delay } = this.#options;
+    const { view, period, delay } = this.#options;
     const now = this.#now;
-    const timeouts = computeTimeouts(view, delay());
+    const timeouts = computeTimeouts(view, period(), delay());
     const slowdown = computeSlowdown(delay());
-    const probeInterval = heartbeatPeriod(view) * slowdown;
+    const probeInterval = period() * slowdown;
     const failed: [Node, SilentNode][] = [];
     for (const [id, silent] of this.#nodes) {
       const node = view.nodes.get(id);

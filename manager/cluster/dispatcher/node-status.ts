@@ -7,7 +7,7 @@ import type { NodeStatus } from '../../../proto/types.js';
 import type { LoopOptions } from '../../loops/keyed-loop.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
 import type { Arrival } from '../sessions/sessions.js';
-import { graceOf, heartbeatPeriod } from '../sessions/timing.js';
+import { graceOf } from '../sessions/timing.js';
 import { Clones } from './clones.js';
 import { FailureDetector, type FailureDetectorOptions, type SilenceReport } from './failure-detector.js';
 import { Refusals } from './refusals.js';
@@ -27,7 +27,7 @@ const copiedTo = (addr: string): NodeMessage => ({
   reason_code: 'copied',
 });
 
-type DetectorInputs = 'delay' | 'probeHost' | 'port' | 'countLateSessions' | 'onFailed' | 'onReconnectEnd';
+type DetectorInputs = 'delay' | 'period' | 'probeHost' | 'port' | 'countLateSessions' | 'onFailed' | 'onReconnectEnd';
 
 export interface NodeStatusOptions extends LoopOptions, Pick<FailureDetectorOptions, DetectorInputs> {
   writer: StatusWriter;
@@ -135,8 +135,8 @@ export class NodeStatusTracker {
   }
 
   get #grace(): Millis {
-    const { store, delay } = this.#options;
-    return graceOf(heartbeatPeriod(store.view), delay());
+    const { period, delay } = this.#options;
+    return graceOf(period(), delay());
   }
   /** What the node itself has said about the end of its session takes precedence over `report`. */
   #reportDisconnect(nodeId: string, report: SilenceReport): void {
@@ -180,11 +180,11 @@ export class NodeStatusTracker {
     why: NodeMessage,
     more: Partial<Pick<NodeStatus, 'has_left' | 'host_reachable'>> = {},
   ): void {
-    const { store, clock, hasSession } = this.#options;
+    const { period, clock, hasSession } = this.#options;
     const status = { state: 'down', ...why, down_since: rfc3339(clock.now()), host_reachable: false, ...more } as const;
     this.#store(nodeId, status, () => {
       if (hasSession(nodeId)) return;
-      const duration = this.#grace - heartbeatPeriod(store.view);
+      const duration = this.#grace - period();
       this.#detector.forget(nodeId);
       this.#detector.reportSilence(nodeId, { cause: 'stopped', host: status.host_reachable ? 'up' : 'gone', duration });
     });

@@ -1,7 +1,7 @@
 /** Decides when a silent node is suspect, and when it has failed. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../store/types.js';
-import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
+import { connectPatience, graceOf, SEARCH_PERIODS } from '../sessions/timing.js';
 import { isHostUp, type HostState } from './host-evidence.js';
 
 /**
@@ -40,8 +40,7 @@ const RESTART: Millis = 15_000;
 const HUNG_DAEMON = { periods: 15, min: 15_000 };
 
 /** `delay`: by how much the managers are late. */
-export function computeTimeouts(view: StoreView, delay: Millis): SilenceTimeouts {
-  const period = heartbeatPeriod(view);
+export function computeTimeouts(view: StoreView, period: Millis, delay: Millis): SilenceTimeouts {
   const grace = graceOf(period, delay);
   const notice = Math.max(SEARCH_PERIODS * period, NOTICE_MIN) + 2 * delay;
   return {

@@ -21,7 +21,7 @@ import { StatusWriter } from './status-writer.js';
 import { WithdrawalRounds } from './withdrawal-rounds.js';
 
 export interface TermOptions
-  extends SessionHandlerOptions, Pick<NodeStatusOptions, 'delay' | 'silenceOf' | 'probeHost'> {
+  extends SessionHandlerOptions, Pick<NodeStatusOptions, 'delay' | 'period' | 'silenceOf' | 'probeHost'> {
   /** Returns what nodes must know about networks, by this manager's store. */
   projection: () => NetworkProjection;
 }

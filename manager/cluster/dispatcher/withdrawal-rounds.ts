@@ -11,7 +11,7 @@ import { patienceFor } from '../sessions/networks/withdrawals.js';
 import type { SessionRelay } from './session-registry.js';
 
 export interface RoundsOptions {
-  view: Pick<StoreView, 'index'>;
+  view: StoreView;
   clock: Clock;
   relays: ReadonlyMap<string, SessionRelay>;
   /** Returns the nodes that search for a manager, and may send connections into the networks. */
@@ -46,7 +46,7 @@ export class WithdrawalRounds {
       question: { ...question, index: Math.max(question.index, view.index) },
       nodes: new Set(findReconnecting(question.network_ids)),
       relays: new Set(),
-      cancel: clock.after(patienceFor(question), () => this.#rounds.delete(id)),
+      cancel: clock.after(patienceFor(question, view), () => this.#rounds.delete(id)),
     };
     this.#rounds.set(id, round);
     if (round.nodes.size === 0) this.#askAll(id, round);

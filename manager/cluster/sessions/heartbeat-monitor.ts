@@ -17,6 +17,7 @@ export interface HeartbeatMonitorOptions {
 
 interface Peer {
   grace: Millis;
+  /** In the future during an `extra` time of `watch`. */
   heardAt: Millis;
   state: 'heard' | 'pinged' | 'silent';
   cancel: Cancel;
@@ -44,18 +45,19 @@ export class HeartbeatMonitor {
     this.#options = options;
   }
 
-  /** Starts a new grace period, unless the peer is silent already. */
-  watch(id: string, grace: Millis): void {
+  /** Starts a new grace period, unless the peer is silent already. `extra`: silence counts from so much later. */
+  watch(id: string, grace: Millis, extra: Millis = 0): void {
     if (this.isSilent(id)) return;
+    const heardAt = Math.max(this.#now, this.#peers.get(id)?.heardAt ?? -Infinity) + extra;
     this.forget(id);
-    const peer: Peer = { grace, heardAt: this.#now, state: 'heard', cancel: () => {} };
+    const peer: Peer = { grace, heardAt, state: 'heard', cancel: () => {} };
     this.#peers.set(id, peer);
     this.#schedule(id, peer);
   }
   recordHeartbeat(id: string): void {
     const peer = this.#peers.get(id);
     if (!peer) return;
-    peer.heardAt = this.#now;
+    peer.heardAt = Math.max(peer.heardAt, this.#now);
     const wasSilent = peer.state === 'silent';
     peer.state = 'heard';
     if (wasSilent) this.#options.onRecovered(id);

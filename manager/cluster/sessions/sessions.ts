@@ -13,6 +13,7 @@ import { newId } from '../../../lib/id.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import type { Random } from '../../../lib/random.js';
+import { RecentMax } from '../../../lib/recent-max.js';
 import type { AgentHello } from '../../../proto/gen/swarm/v1/AgentHello.js';
 import type { AgentMessage } from '../../../proto/gen/swarm/v1/AgentMessage.js';
 import type { Farewell } from '../../../proto/gen/swarm/v1/Farewell.js';
@@ -37,6 +38,8 @@ import { connectPatience, graceOf, heartbeatPeriod } from './timing.js';
 import { Uplink, type LeaderRoute } from './uplink.js';
 
 const PUNCTUAL_HEARTBEAT = managerMessages.encode({ heartbeat: {} });
+/** By then, an agent that its manager could not tell of a shorter period has found another manager. */
+const PERIOD_REMEMBERED: Millis = 120_000;
 
 export interface SessionsOptions {
   store: Pick<Store, 'view' | 'watch'>;
@@ -82,6 +85,8 @@ interface SessionEntry {
   /** Undefined before the hello. */
   arrival?: SessionArrival;
   farewell?: Farewell;
+  /** The heartbeat period of its last welcome. */
+  period?: Millis;
   /** What the leader is told when the session ends. */
   departure: SessionDeparture;
 }
@@ -96,6 +101,9 @@ export class Sessions {
   readonly #monitor: HeartbeatMonitor;
   readonly #networks: SessionNetworks;
   readonly #feed: Feed;
+  /** Earlier numbers of nodes, and the number at the last commit. */
+  readonly #recentSizes: RecentMax;
+  #size = 0;
   #unwatch: Cancel | undefined;
 
   constructor(options: SessionsOptions) {
@@ -104,6 +112,7 @@ export class Sessions {
     const shared = { ...options, view: store.view, applied: this.#applied, log };
     this.#options = options;
     this.#log = log;
+    this.#recentSizes = new RecentMax(clock, PERIOD_REMEMBERED);
     this.#uplink = new Uplink({
       ...shared,
       period: () => heartbeatPeriod(store.view),
@@ -126,7 +135,7 @@ export class Sessions {
     this.#feed = new Feed({
       ...shared,
       networks: this.#networks,
-      onWelcome: ({ id }, period) => this.#monitor.watch(id, graceOf(period, delay())),
+      onWelcome: ({ id }, period) => this.#watchWelcomed(getEntry(id), period),
     });
     const getEntry = (id: string): SessionEntry => must(this.#entries.get(id), 'a session that is watched');
     this.#monitor = new HeartbeatMonitor({
@@ -142,6 +151,7 @@ export class Sessions {
   start(): void {
     const { store } = this.#options;
     this.#networks.rebuild();
+    this.#size = store.view.nodes.size;
     this.#applied.reached(store.view.index);
     this.#unwatch = store.watch((commit) => this.#handleCommit(commit));
     this.#uplink.start();
@@ -160,6 +170,12 @@ export class Sessions {
   /** What all nodes must know about networks, by this manager's store. */
   get projection(): NetworkProjection {
     return this.#networks.projection;
+  }
+
+  /** The longest heartbeat period that an agent of any manager may have, also if the cluster has just shrunk. */
+  get longestPeriod(): Millis {
+    const { view } = this.#options.store;
+    return heartbeatPeriod(view, Math.max(view.nodes.size, this.#recentSizes.value));
   }
 
   /** Resolves when `open` need not wait any longer for a leader. */
@@ -235,6 +251,12 @@ export class Sessions {
     if (message.farewell) entry.farewell = message.farewell;
     this.#sendToLeader(entry, { agent_message: message });
   }
+  /** The agent keeps its earlier period until the welcome arrives, which may wait behind other messages. */
+  #watchWelcomed(entry: SessionEntry, period: Millis): void {
+    const extra = graceOf(Math.max(0, (entry.period ?? 0) - period), 0);
+    entry.period = period;
+    this.#monitor.watch(entry.session.id, graceOf(period, this.#options.delay()), extra);
+  }
   #sendHeartbeat(session: Session): void {
     const delay = Math.round(this.#options.delay());
     session.send(delay === 0 ? PUNCTUAL_HEARTBEAT : { heartbeat: { delay } });
@@ -279,6 +301,8 @@ export class Sessions {
   }
 
   #handleCommit(commit: Commit): void {
+    this.#recentSizes.note(this.#size);
+    this.#size = this.#options.store.view.nodes.size;
     if (commit.reset) {
       this.#endAll(swarmError('SESSION_RENEWED', { why: 'its manager has fallen behind the others' }));
       this.#networks.rebuild();

@@ -1,14 +1,17 @@
 /** The times by which managers and the leader judge silence. */
 import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/table.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import type { StoreView } from '../../store/types.js';
 
 const PERIOD_DEFAULT: Millis = 1_000;
-/**
- * From twice this number of nodes on, the period has a second for each such number, up to a limit. So the managers
- * together get at most 800 heartbeats a second from up to 4,000 nodes.
- */
-const NODES_PER_PERIOD = 200;
-const SCALED_PERIOD_MAX: Millis = 10_000;
+/** So all managers together get about 200 heartbeats a second, from 100 to 2,000 nodes. */
+const PERIOD_PER_NODE: Millis = 10;
+const SCALED_PERIOD_MAX: Millis = 20_000;
+/** Each change of the period is a new welcome, after which every agent repeats its samples. So it grows in steps. */
+const STEPS_PER_DOUBLING = 4;
+/** The rule of managers below HEARTBEAT_BUDGET_LEVEL: a second for each 200 nodes. */
+const LEGACY_SCALING = { nodes: 200, max: 10_000 };
 /**
  * A node that is silent for this many periods is suspect, or down if its host does not answer. Agents send two
  * heartbeats per period, so five are missing.
@@ -34,11 +37,28 @@ const RELAY_PATIENCE_MIN: Millis = 3_000;
 /** The leader waits for this many periods until nodes have noticed that their manager is lost. */
 export const SEARCH_PERIODS = 3;
 
-export function heartbeatPeriod(view: StoreView): Millis {
+/** `nodes`: the size of the cluster, if not its present one. */
+export function heartbeatPeriod(view: StoreView, nodes = view.nodes.size): Millis {
   const stored = nanosToMillis(view.cluster()?.spec.heartbeat_period ?? 0) || PERIOD_DEFAULT;
-  const steps = Math.floor(view.nodes.size / NODES_PER_PERIOD);
-  return steps > 1 ? Math.max(stored, Math.min(steps * PERIOD_DEFAULT, SCALED_PERIOD_MAX)) : stored;
+  const scaled = computeMinPeriod(view, nodes);
+  return scaled > PERIOD_DEFAULT ? Math.max(stored, scaled) : stored;
 }
+
+/** Returns the period that the size of the cluster demands. */
+export function computeMinPeriod(view: StoreView, nodes = view.nodes.size): Millis {
+  // An older manager that takes the lead would suspect agents that have a longer period than its own.
+  return clusterLevel(view) >= HEARTBEAT_BUDGET_LEVEL ? scalePeriod(nodes) : scaleLegacyPeriod(nodes);
+}
+
+/** Rounds down, by less than a fifth: to 1, 1.25, 1.5, 1.75, 2, 2.5, 3, 3.5, 4, 5, 6, 7, 8, 10, … seconds. */
+function scalePeriod(nodes: number): Millis {
+  const exact = Math.max(PERIOD_DEFAULT, Math.min(nodes * PERIOD_PER_NODE, SCALED_PERIOD_MAX));
+  const step = (PERIOD_DEFAULT * 2 ** Math.floor(Math.log2(exact / PERIOD_DEFAULT))) / STEPS_PER_DOUBLING;
+  return exact - (exact % step);
+}
+
+const scaleLegacyPeriod = (nodes: number): Millis =>
+  Math.min(Math.floor(nodes / LEGACY_SCALING.nodes) * PERIOD_DEFAULT, LEGACY_SCALING.max);
 
 /** How long an agent waits for a connection to a manager, before it tries the next one. */
 export const connectPatience = (view: StoreView): Millis =>

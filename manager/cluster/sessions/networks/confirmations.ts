@@ -2,11 +2,13 @@
 import type { Cancel, Clock } from '../../../../lib/clock.js';
 import type { Log } from '../../../../lib/log.js';
 import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
+import type { StoreView } from '../../../store/types.js';
 import type { IndexWaiters } from '../index-waiters.js';
 import type { Session } from '../session.js';
 import { patienceFor } from './withdrawals.js';
 
 export interface ConfirmationsOptions {
+  view: StoreView;
   clock: Clock;
   log: Log;
   applied: IndexWaiters;
@@ -26,7 +28,7 @@ export class Confirmations {
 
   /** Gives no answer once the stop that depends on it has begun anyway. */
   asked({ id, index, network_ids, task_ids, drain }: InForceQuestion): void {
-    const { clock, log, applied, sessionsIn, answer } = this.#options;
+    const { view, clock, log, applied, sessionsIn, answer } = this.#options;
     const behind = new Set<Session>();
     const cancels: Cancel[] = [];
     const end = (): void => {
@@ -50,7 +52,7 @@ export class Confirmations {
       answerIfDone();
     };
     this.#open.add(end);
-    cancels.push(clock.after(patienceFor({ task_ids, drain }), giveUp));
+    cancels.push(clock.after(patienceFor({ task_ids, drain }, view), giveUp));
     cancels.push(applied.when(index, waitForNodes));
   }
   /** Forgets all questions. Those of another leader have other ids. */

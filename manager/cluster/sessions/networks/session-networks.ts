@@ -216,7 +216,7 @@ export class SessionNetworks {
     const routedIds = this.#routedIds([task]);
     const spec = view.services.get(task.service_id)?.spec;
     const drain = spec ? millisToNanos(drainOf(spec)) : 0;
-    const patience = patienceFor({ task_ids: routedIds, drain });
+    const patience = patienceFor({ task_ids: routedIds, drain }, view);
     return { id: task.id, networkIds: networkIdsOf(task), routedIds, drain, linger, patience, onOut };
   }
   #routedIds(tasks: readonly Task[]): string[] {

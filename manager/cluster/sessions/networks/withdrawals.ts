@@ -13,6 +13,8 @@ import { limits } from '../../../../lib/limits.js';
 import type { Log } from '../../../../lib/log.js';
 import { drainIn } from '../../../../model/route/drain.js';
 import type { InForceQuestion } from '../../../../proto/gen/swarm/v1/InForceQuestion.js';
+import type { StoreView } from '../../../store/types.js';
+import { computeMinPeriod, SEARCH_PERIODS } from '../timing.js';
 
 /** A routed task may have clients of other kinds too. */
 const ROUTED_SLOWNESS: Millis = 2_000;
@@ -45,9 +47,13 @@ interface Waiting extends Withdrawal {
   cancel: Cancel;
 }
 
-/** Returns how long the answer to a question is waited for. */
-export const patienceFor = (question: Pick<InForceQuestion, 'task_ids' | 'drain'>): Millis =>
-  limits.endpoint_withdrawal_ms + (question.task_ids.length > 0 ? drainIn(question) : 0);
+/**
+ * Returns how long the answer to a question is waited for. A node that has lost its manager still serves clients, and in
+ * a large cluster it takes longer to notice that.
+ */
+export const patienceFor = (question: Pick<InForceQuestion, 'task_ids' | 'drain'>, view: StoreView): Millis =>
+  Math.max(limits.endpoint_withdrawal_ms, SEARCH_PERIODS * computeMinPeriod(view)) +
+  (question.task_ids.length > 0 ? drainIn(question) : 0);
 
 export class Withdrawals {
   readonly #options: WithdrawalsOptions;

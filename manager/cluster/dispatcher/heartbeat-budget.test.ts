@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { must } from '../../../lib/assert.js';
+import { nanosToMillis, type Millis } from '../../../lib/clock.js';
+import { HEARTBEAT_BUDGET_LEVEL } from '../../../model/features/table.js';
+import { makeCluster } from '../../../proto/objects.js';
+import { commitBatches } from '../../loops/commit-batches.js';
+import { emptyTables } from '../../store/kinds.js';
+import type { StoreView } from '../../store/types.js';
+import { newNode, type Agent } from '../../testing/dispatcher.js';
+import { sessionGroup } from '../../testing/session-group.js';
+import { patienceFor } from '../sessions/networks/withdrawals.js';
+import { heartbeatPeriod } from '../sessions/timing.js';
+
+const createCluster = (feature_level = HEARTBEAT_BUDGET_LEVEL, heartbeat_period = 1e9) =>
+  makeCluster({ id: 'c', feature_level, spec: { heartbeat_period } });
+
+function createView(...args: Parameters<typeof createCluster>): StoreView {
+  const view = emptyTables();
+  view.of('cluster').put(createCluster(...args));
+  return view;
+}
+
+const getLastPeriod = ({ got }: Agent): Millis =>
+  nanosToMillis(must(got.findLast(({ welcome }) => welcome)?.welcome, 'a welcome').heartbeat_period);
+
+/** 1,000 nodes, of which only n1 is up. Its session is at m2. */
+async function createLargeGroup() {
+  const group = await sessionGroup(['n1'], { action: 'create', kind: 'cluster', object: createCluster() });
+  const ids = Array.from({ length: 996 }, (_, i) => `spare${i}`);
+  await commitBatches(group.store(), ids, (_, batch) => batch.map((id) => newNode(id, 'down')));
+  const agent = await group.join('n1', 'm2');
+  assert.equal(getLastPeriod(agent), 10_000);
+  const statuses: string[] = [];
+  group.member('m3').store.watch(({ events }) => {
+    for (const event of events)
+      if (event.kind === 'node' && event.object.id === 'n1') statuses.push(event.object.status.reason_code);
+  });
+  const shrink = (): Promise<void> =>
+    commitBatches(group.store(), ids, (view, batch) =>
+      batch.map((id) => ({ action: 'remove', kind: 'node', object: must(view.nodes.get(id), id) })),
+    );
+  return { ...group, agent, statuses, shrink };
+}
+
+test('heartbeat budget: up to 100 nodes keep their period, and more get at most 250 heartbeats a second', () => {
+  const view = createView();
+  assert.deepEqual(
+    [1, 100, 300, 1_000, 2_000, 5_000].map((nodes) => heartbeatPeriod(view, nodes)),
+    [1_000, 1_000, 3_000, 10_000, 20_000, 20_000],
+  );
+  for (let nodes = 1; nodes <= 2_000; nodes++) {
+    const [before, period] = [heartbeatPeriod(view, nodes - 1), heartbeatPeriod(view, nodes)];
+    assert.ok(period >= before && period <= 1.25 * before, `the step at ${nodes} nodes`);
+    assert.ok((2 * nodes) / (period / 1_000) <= 250, `the rate of ${nodes} nodes`);
+  }
+  assert.equal(heartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 2e8), 100), 200);
+  assert.equal(heartbeatPeriod(createView(HEARTBEAT_BUDGET_LEVEL, 5e9), 300), 5_000);
+});
+
+test('heartbeat budget: while an older manager may take the lead, agents get the period that it expects', () => {
+  const view = createView(HEARTBEAT_BUDGET_LEVEL - 1);
+  assert.deepEqual(
+    [399, 400, 1_000, 5_000].map((nodes) => heartbeatPeriod(view, nodes)),
+    [1_000, 2_000, 5_000, 10_000],
+  );
+});
+
+test('heartbeat budget: an agent may keep its longer period until the shorter one reaches it', async () => {
+  const { clock, agent, statuses, shrink } = await createLargeGroup();
+  await shrink();
+  for (let beat = 0; beat < 2; beat++) {
+    await clock.advance(5_000);
+    agent.session.receive({ heartbeat: {} });
+  }
+  assert.deepEqual([getLastPeriod(agent), agent.ended, statuses], [1_000, undefined, []]);
+  await clock.advance(20_000);
+  assert.ok(agent.ended, 'then it is held to the shorter one');
+});
+
+test('heartbeat budget: a new leader waits for an agent that was never told of a shorter period', async () => {
+  const { clock, faults, lead, statuses, shrink, down } = await createLargeGroup();
+  faults.cut.add('m2');
+  await shrink();
+  await lead('m3');
+  await clock.advance(27_500); // the agent notices the loss of its manager
+  assert.deepEqual(statuses, []);
+  await clock.advance(60_000);
+  assert.deepEqual(down(), ['n1']);
+});
+
+test('heartbeat budget: the longer period is forgotten', async () => {
+  const { pass, member, shrink } = await createLargeGroup();
+  await shrink();
+  await pass(240_000);
+  assert.equal(member('m1').sessions.longestPeriod, 1_000);
+});
+
+test('heartbeat budget: a stop waits until nodes can have noticed the loss of their manager', async () => {
+  const { store, shrink } = await createLargeGroup();
+  const question = { task_ids: [], drain: 0 };
+  assert.equal(patienceFor(question, store().view), 30_000);
+  await shrink();
+  assert.equal(patienceFor(question, store().view), 15_000);
+});
