@@ -1,5 +1,6 @@
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { fitTransaction } from '../store/transaction.js';
 import type { Store, StoreChange, StoreView } from '../store/types.js';
 
 /**
@@ -15,6 +16,19 @@ export async function commitBatches<T>(
 ): Promise<void> {
   const size = Math.max(1, Math.floor(limits.transaction_changes_max / changesPerItem));
   for (let at = 0; at < items.length; at += size) await commit(store, items.slice(at, at + size), decide);
+}
+
+/**
+ * Commits as many of the changes as fit into one transaction, for a loop that finds the rest when it runs again. It
+ * measures them only if the store finds them too large, since that costs more than to encode them.
+ */
+export async function commitFirstBatch(store: Store, decide: (view: StoreView) => StoreChange[]): Promise<void> {
+  try {
+    await store.update((view) => decide(view).slice(0, limits.transaction_changes_max));
+  } catch (error) {
+    if (!hasCode(error, 'RAFT_ENTRY_TOO_LARGE')) throw error;
+    await store.update((view) => fitTransaction(decide(view)));
+  }
 }
 
 async function commit<T>(

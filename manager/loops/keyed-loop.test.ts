@@ -12,6 +12,7 @@ import { KeyedLoop } from './keyed-loop.js';
 
 interface Settings {
   debounce?: number;
+  minInterval?: number;
   concurrency?: number;
   clock?: SimClock;
   startDelay?: number;
@@ -19,13 +20,14 @@ interface Settings {
 
 function setUp(
   reconcile: (key: string, loop: KeyedLoop) => Promise<void>,
-  { debounce, concurrency = 1, clock = new SimClock(), startDelay = 0 }: Settings = {},
+  { debounce, minInterval = 0, concurrency = 1, clock = new SimClock(), startDelay = 0 }: Settings = {},
 ) {
   const store = localStore(clock);
   const fatal: unknown[] = [];
   class Loop extends KeyedLoop {
     readonly name = 'test';
     protected override readonly debounce = debounce;
+    protected override readonly minInterval = minInterval;
     protected override readonly concurrency = concurrency;
     protected reconcile(key: string): Promise<void> {
       return reconcile(key, this);
@@ -91,6 +93,20 @@ test('with a debounce, the first key waits for others; a stop ends the debounce'
   loop.enqueue('c');
   await loop.stop();
   assert.deepEqual([seen, clock.next()], [['a', 'b'], undefined]);
+});
+
+test('with a minimal interval, the first key runs at once, and those that follow run together', async () => {
+  const seen: string[] = [];
+  const { clock, loop } = setUp((key) => Promise.resolve(void seen.push(key)), { minInterval: 10 });
+  loop.start();
+  const enqueueAndPass = async (key: string, ms: number): Promise<string> => {
+    loop.enqueue(key);
+    await clock.advance(0);
+    await clock.advance(ms);
+    return seen.splice(0).join('');
+  };
+  assert.deepEqual([await enqueueAndPass('a', 1), await enqueueAndPass('b', 8)], ['a', '']);
+  assert.deepEqual([await enqueueAndPass('c', 11), await enqueueAndPass('d', 0)], ['bc', 'd']);
 });
 
 test('a key enqueued while it runs is run once more', async () => {

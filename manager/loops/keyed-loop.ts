@@ -45,6 +45,8 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
    * answer.
    */
   protected readonly debounce: Millis | undefined;
+  /** After it has begun to work, the loop does not begin again for this long. So only later keys wait for others. */
+  protected readonly minInterval: Millis = 0;
   /** How many keys may run at once. The same key never runs twice at once. */
   protected readonly concurrency: number = 1;
   readonly #queue = new Set<string>();
@@ -136,6 +138,7 @@ export abstract class KeyedLoop<Options extends LoopOptions = LoopOptions> imple
   }
   async #run(): Promise<void> {
     await this.#debounce();
+    this.#notBefore = this.options.clock.monotonic() + this.minInterval;
     const slicer = new Slicer(this.options.clock);
     for (;;) {
       if (slicer.isFull) await slicer.pause();

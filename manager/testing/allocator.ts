@@ -1,3 +1,4 @@
+import type { Millis } from '../../lib/clock.js';
 import { atOnce } from '../../lib/slices.js';
 import { AddressTable } from '../routes/allocator/address-table.js';
 import { allocate, type Due } from '../routes/allocator/decide.js';
@@ -14,7 +15,7 @@ export function tableOf(view: StoreView): AddressTable {
  * For tests: decides and writes until nothing is left to do, each time only from the store. Returns whether anything
  * was written.
  */
-export async function allocateAll(store: Store): Promise<boolean> {
+export async function allocateAll(store: Store, now: Millis = 0): Promise<boolean> {
   for (let round = 0; ; round++) {
     if (round > 1_000) throw new Error('the allocator does not come to rest');
     let written = 0;
@@ -26,7 +27,7 @@ export async function allocateAll(store: Store): Promise<boolean> {
         services: ids(view.services.values()),
         tasks: ids(view.tasks.values()),
       };
-      const { changes } = allocate(view, tableOf(view), due, () => `made-${view.index}`);
+      const { changes } = allocate({ view, now, newId: () => `made-${view.index}` }, tableOf(view), due);
       written = changes.length;
       return fitTransaction(changes);
     });

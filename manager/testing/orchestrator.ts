@@ -134,7 +134,7 @@ export class World {
     for (const task of view.tasks.values()) ids.add(task.service_id);
     let changed = false;
     const wakes: Millis[] = [];
-    if (await allocateAll(this.store)) changed = true;
+    if (await allocateAll(this.store, this.clock.now())) changed = true;
     for (const id of ids) {
       const context = { view, now: this.clock.now(), newId: () => newId(this.random), answers: this.answers };
       const plan = reconcile(context, id, this.zoneWarning);
@@ -143,7 +143,7 @@ export class World {
       changed = true;
       await this.store.update(() => fitTransaction(plan.changes));
       this.afterDecision();
-      await allocateAll(this.store);
+      await allocateAll(this.store, this.clock.now());
     }
     return { changed, wakeAt: wakes.length > 0 ? Math.min(...wakes) : undefined };
   }

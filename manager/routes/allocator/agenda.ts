@@ -4,7 +4,7 @@ import type { Draft } from './draft.js';
 import { firstOf, Waiting, type Awaited } from './waiting.js';
 
 /** One decision checks this many objects at most, so that it holds the thread for a few milliseconds. */
-const BATCH = 100;
+const BATCH = 200;
 /** A network counts as this many: its subnet is compared with those of all others, and with all nodes' addresses. */
 const NETWORK_WEIGHT = 100;
 

@@ -85,7 +85,16 @@ test('task: an address in each network, in the order of its specification, with 
     { network_id: 'a', addresses: ['10.237.1.3/24', 'fd00:5357:10:100::2/64'], aliases: [], driver_opts: {} },
     { network_id: 'mesh', addresses: ['10.255.0.3/16'], aliases: [], driver_opts: {} },
   ]);
-  assert.deepEqual([status.state, status.err], ['new', ''], 'it is the orchestrator’s to let it go on');
+  assert.deepEqual([status.state, status.err], ['pending', '']);
+});
+
+test('task: one that waits for more than its addresses stays new', async () => {
+  const scene = new Scene();
+  await scene.network('a');
+  await scene.service('s', inNetworks('a'));
+  const waiting = await scene.task('t', 's', { status: { state: 'new', reason_code: 'awaits_dependencies' } });
+  const run = await scene.task('r', 's', { service_id: 'r', run: { service_id: 's' } });
+  for (const task of [waiting, run]) assert.deepEqual([task.status.state, task.networks.length], ['new', 1]);
 });
 
 test('service: a virtual address in each network, which it keeps, one in the mesh’s with ports, and none with dnsrr', async () => {

@@ -5,9 +5,10 @@
  * of the routing mesh's network.
  * Watches: networks; services whose specification or endpoint changes; tasks that wait for addresses or free them;
  * nodes that join and leave.
- * Writes: what it owns, and `status.err` of tasks for which no address is left.
- * Never: moves an address, or takes one from an existing object; lets a task continue (the orchestrator does); changes
- * a specification, except that of the network that it creates itself.
+ * Writes: what it owns; `status.err` of tasks for which no address is left; `pending` together with the addresses, if a
+ * task waits for nothing else.
+ * Never: moves an address, or takes one from an existing object; changes a specification, except
+ * that of the network that it creates itself.
  *
  * Events keep a table of all addresses up to date (address-table.ts). It is loaded from the store at each start, so
  * that a new leader assigns nothing twice.
@@ -18,8 +19,8 @@ import { inSlices } from '../../../lib/slices.js';
 import { holdsAddresses, isUsable, usesMesh } from '../../../model/network/needs.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Service, Task } from '../../../proto/types.js';
+import { commitFirstBatch } from '../../loops/commit-batches.js';
 import { isTransient, KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
-import { fitTransaction } from '../../store/transaction.js';
 import type { EventOf, StoreEvent } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { AddressTable } from './address-table.js';
@@ -66,17 +67,17 @@ export class Allocator extends KeyedLoop {
    * not block the others.
    */
   async #give(due: Due): Promise<number> {
-    const { store, random, log } = this.options;
+    const { store, clock, random, log } = this.options;
     let written = 0;
     try {
-      await store.update((view) => {
+      await commitFirstBatch(store, (view) => {
         // The whole store was replaced meanwhile, and everything is due again.
         if (!this.#table.isLoaded) return [];
-        const decided = allocate(view, this.#table, due, () => newId(random));
+        const decided = allocate({ view, now: clock.now(), newId: () => newId(random) }, this.#table, due);
         written = decided.changes.length;
         // In the same turn, so that everything freed from here on is noticed.
         if (written === 0) this.#agenda.settle(decided);
-        return fitTransaction(decided.changes);
+        return decided.changes;
       });
       return written;
     } catch (error) {

@@ -1,9 +1,11 @@
 /** One decision of the allocator: what to write, given the store, the table, and the ids of the objects to check. */
+import type { Millis } from '../../../lib/clock.js';
 import { hostSubnetsOf } from '../../../model/network/host-subnets.js';
 import { isUsable } from '../../../model/network/needs.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Endpoint, Service } from '../../../proto/types.js';
 import { stateOf, takenBy, twinsOf } from '../../rules/networks/network-state.js';
+import type { Context } from '../../rules/tasks/plan.js';
 import type { StoreChange, StoreView } from '../../store/types.js';
 import { cutSubnet, type AddressTable } from './address-table.js';
 import { Draft } from './draft.js';
@@ -28,13 +30,13 @@ export interface Allocations {
   crowded: string[];
 }
 
-export function allocate(view: StoreView, table: AddressTable, due: Due, newId: () => string): Allocations {
+export function allocate({ view, now, newId }: Context, table: AddressTable, due: Due): Allocations {
   const decision = new Decision(view, table);
   decision.changes.push(...ingressChanges(view, newId));
   decision.checkNetworks(due.networks);
   decision.checkNodes(due.nodes);
   decision.checkServices(due.services);
-  decision.checkTasks(due.tasks);
+  decision.checkTasks(due.tasks, now);
   return decision;
 }
 
@@ -110,11 +112,11 @@ class Decision implements Allocations {
     this.changes.push(...others);
   }
 
-  checkTasks(ids: readonly string[]): void {
+  checkTasks(ids: readonly string[], now: Millis): void {
     const stateOfService = (service: Service): { isReady: boolean; shortage: string } =>
       isReady(service) ? { isReady: true, shortage: '' } : { isReady: false, shortage: this.#shortageOf(service) };
     for (const stored of ids.flatMap((id) => this.#view.tasks.get(id) ?? []).filter(isWaiting)) {
-      const { task, awaited } = allocated(stored, this.#view, this.#draft, stateOfService);
+      const { task, awaited } = allocated(stored, { view: this.#view, now }, this.#draft, stateOfService);
       if (task) this.changes.push({ action: 'update', kind: 'task', object: task });
       if (awaited.length > 0) this.short.push({ kind: 'tasks', id: stored.id, awaited });
     }

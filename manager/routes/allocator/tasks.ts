@@ -1,9 +1,10 @@
 /** What a task gets while it is `new`: an address in each of its networks, all of them or none. */
 import { must } from '../../../lib/assert.js';
+import { rfc3339 } from '../../../lib/clock.js';
 import { hasAddresses, isInMesh, isUsable, storedNetworks } from '../../../model/network/needs.js';
 import { taskReason } from '../../../model/reasons.js';
 import type { NetworkAttachmentConfig, Service, Task } from '../../../proto/types.js';
-import type { StoreView } from '../../store/types.js';
+import { waitingStatus, type Moment } from '../../rules/tasks/plan.js';
 import type { Draft } from './draft.js';
 import { addressesIn, MESH, type Awaited } from './waiting.js';
 
@@ -26,7 +27,7 @@ export interface TaskAllocation {
  */
 export function allocated(
   task: Task,
-  view: StoreView,
+  { view, now }: Moment,
   draft: Draft,
   endpointOf: (service: Service) => { isReady: boolean; shortage: string },
 ): TaskAllocation {
@@ -59,9 +60,15 @@ export function allocated(
   }));
   // A task that also waits for other services shows that instead.
   const err = taskReason(task.status) === 'awaits_dependencies' ? task.status.message : '';
-  const status = { ...task.status, err };
+  const status = needsOnlyAddresses(task)
+    ? { ...waitingStatus(task, 'pending'), timestamp: rfc3339(now) }
+    : { ...task.status, err };
   return { task: { ...task, networks, status }, awaited: [] };
 }
+
+/** The member of a pod has yet to join its owner, and a run to be checked by its own loop. */
+const needsOnlyAddresses = ({ status, spec, run }: Task): boolean =>
+  taskReason(status) === 'awaits_addresses' && spec.network_owner === '' && !run;
 
 /** Returns the networks of the task's specification, followed by the mesh's. */
 function attachmentsOf(task: Task, draft: Draft): NetworkAttachmentConfig[] {

@@ -240,7 +240,7 @@ export class Plan implements Context {
 }
 
 /** The reason is also in `err`, which `docker service ps` shows. */
-function waitingStatus(task: Task, state: 'new' | 'pending', waits: Waits | undefined): TaskStatus {
+export function waitingStatus(task: Task, state: 'new' | 'pending', waits?: Waits): TaskStatus {
   const status = { ...task.status, state, awaited_services: [] };
   if (state === 'pending') return { ...status, message: PENDING_MESSAGE, ...NO_ERROR };
   if (!waits) return { ...status, ...AWAITS_ADDRESSES };

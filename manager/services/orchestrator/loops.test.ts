@@ -189,6 +189,21 @@ test('changes that do not fit in one transaction follow in the next', async () =
   await stop();
 });
 
+test('a task in a network is pending after two writes, without any wait', async () => {
+  const { w, stop } = await running();
+  await w.addNetwork('net');
+  await live(w, 1_000);
+  await w.clock.advance(DEBOUNCE_MS);
+  const states: string[] = [];
+  w.store.watch(({ events }) => {
+    for (const event of events) if (event.kind === 'task') states.push(event.object.status.state);
+  });
+  await w.addService('web', { task_template: { networks: [{ target: 'net' }] } });
+  await w.clock.advance(0);
+  assert.deepEqual(states, ['new', 'pending']);
+  await stop();
+});
+
 test('tasks with networks: created, scaled beyond the available addresses, updated, drained, removed', async () => {
   const { w, stop } = await running();
   await w.addNetwork('ingress');

@@ -223,7 +223,9 @@ test('with start first, a slot has at most two wanted tasks, and one of them rep
           const [old, next] = wanted;
           if (!old || !next) continue;
           const isDue = isDirty(old, w.service('s'), w.store.view) || next.replaces === old.id;
-          assert.ok(isDue, 'the older one is outdated, or has to move');
+          // The spec has returned to the older one's. The other serves, so it stays for the trial like any old task.
+          const hasReturned = next.status.state === 'running' && isDirty(next, w.service('s'), w.store.view);
+          assert.ok(isDue || hasReturned, 'the older one is outdated, or has to move');
         }
       };
       for (const s of steps) {

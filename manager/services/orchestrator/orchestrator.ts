@@ -1,7 +1,8 @@
 /**
  * The orchestrator: creates the tasks that services need, and stops those that are not wanted any more.
  *
- * - Owns: which tasks of services and jobs exist, and their desired state; the step from `new` to `pending`;
+ * - Owns: which tasks of services and jobs exist, and their desired state; the step from `new` to `pending`,
+ *   unless a task waits only for its addresses;
  *   `update_status` of a service, and its spec during a rollback; `schedule_status` of a job, and its `force_update`
  *   when a run is due; `zone_warning`.
  * - Watches: services; tasks that get their addresses, end, become unwanted, stop or begin to serve or, during an
@@ -23,21 +24,20 @@ import { isPortOverdue } from '../../../model/task/readiness.js';
 import { isAfter, isWanted } from '../../../model/task/state.js';
 import { sameMessage } from '../../../proto/objects.js';
 import type { Cluster, Node, Service, Task } from '../../../proto/types.js';
-import { KeyedLoop, CONCURRENT_KEYS, type LoopOptions } from '../../loops/keyed-loop.js';
+import { commitFirstBatch } from '../../loops/commit-batches.js';
+import { KeyedLoop, type LoopOptions } from '../../loops/keyed-loop.js';
 import type { Context, Plan } from '../../rules/tasks/plan.js';
 import { hasEnded } from '../../rules/tasks/task.js';
-import { fitTransaction } from '../../store/transaction.js';
 import type { EventOf } from '../../store/types.js';
 import type { Watches } from '../../store/watches.js';
 import { reconcile } from './reconcile.js';
 import { Waiters } from './waiters.js';
 import { hostZoneWarnings } from './zone-check.js';
 
-/**
- * Within this time, a command that changes a service can end. If its tasks were created at the same time, both would
- * compete for the processor, and the command would take longer. Changes within this time are decided together.
- */
+/** The first change is decided at once. Those that follow within this time are decided together. */
 export const DEBOUNCE_MS = 10;
+/** A lost node concerns hundreds of services, and their decisions share the rounds of raft. */
+const CONCURRENT_SERVICES = 64;
 
 const CHECK_RESULTS = ['not_ready', 'withdrawn', 'unconfirmed', 'passed_quick_checks'] as const;
 
@@ -45,9 +45,9 @@ export type OrchestratorOptions = LoopOptions & Pick<Context, 'answers'>;
 
 export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   readonly name = 'orchestrator';
-  protected override readonly debounce = DEBOUNCE_MS;
+  protected override readonly minInterval = DEBOUNCE_MS;
   /** A decision changes only its own service and the tasks of that. For clustered stores, see `StopDecision.locks`. */
-  protected override readonly concurrency = CONCURRENT_KEYS;
+  protected override readonly concurrency = CONCURRENT_SERVICES;
   /** Services that wait for a state change of one of their tasks, according to their last decision. */
   readonly #attentive = new Set<string>();
   /** Services with a task that stays on a node that is down: see isStranded. */
@@ -68,10 +68,10 @@ export class Orchestrator extends KeyedLoop<OrchestratorOptions> {
   protected async reconcile(serviceId: string): Promise<void> {
     const { store, clock, random, answers } = this.options;
     let plan: Plan | undefined;
-    await store.update((view) => {
+    await commitFirstBatch(store, (view) => {
       plan = reconcile({ view, now: clock.now(), newId: () => newId(random), answers }, serviceId, this.#zoneWarning);
       this.#heed(serviceId, plan);
-      return fitTransaction(plan.changes);
+      return plan.changes;
     });
     if (!plan) return;
     if (plan.changes.length > 0) this.enqueue(serviceId);
