@@ -16,6 +16,9 @@ export interface Group {
   /** The interval of an HTTP check of the port, which the agent makes. */
   checkSeconds?: number | undefined;
   update?: { canaries: number; minHealthySeconds: number };
+  /** Changes of the job begin no deployment. */
+  skipsDeployments?: boolean;
+  killSeconds?: number;
 }
 
 export const sleepers = (count: number): Group => ({ name: 'app', count, command: ['sleep', '1000000'] });
@@ -24,7 +27,8 @@ export const jobOf = (name: string, groups: readonly Group[], meta: Record<strin
   Job: { ID: name, Meta: meta, TaskGroups: groups.map(groupOf) },
 });
 
-function groupOf({ name, count, command, init = false, env, port, checkSeconds, update }: Group): object {
+function groupOf(group: Group): object {
+  const { name, count, command, init = false, env, port, checkSeconds, update, skipsDeployments, killSeconds } = group;
   const config = { image: NOMAD_IMAGE, args: command, init, ports: port ? ['http'] : [] };
   const check = checkSeconds && { Type: 'http', Path: '/', Interval: nanos(checkSeconds), Timeout: nanos(1) };
   return {
@@ -38,6 +42,7 @@ function groupOf({ name, count, command, init = false, env, port, checkSeconds, 
       AutoPromote: update.canaries > 0,
       MinHealthyTime: nanos(update.minHealthySeconds),
     },
-    Tasks: [{ Name: name, Driver: 'docker', Config: config, Env: env }],
+    ...(skipsDeployments && { Update: { MaxParallel: 0 } }),
+    Tasks: [{ Name: name, Driver: 'docker', Config: config, Env: env, KillTimeout: killSeconds && nanos(killSeconds) }],
   };
 }

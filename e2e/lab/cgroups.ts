@@ -109,10 +109,10 @@ export function limitProcessor(lab: string, host: string, cores: number | undefi
   else writeFileSync(join(cgroup, 'cpu.cfs_quota_us'), String(quota ?? -1));
 }
 
-/** Returns the seconds of processor time of all processes that the lab has had. */
-export function usedByLab(lab: string): number {
+/** Returns the seconds of processor time of all processes that the lab, or one of its hosts, has had. */
+export function usedByLab(lab: string, host = ''): number {
   const found = hierarchies().find(({ version, controllers }) => version === 2 || controllers.includes('cpuacct'));
-  const read = (file: string): string => (found ? readIfThere(join(labCgroup(found.mount, lab), file)) : '');
+  const read = (file: string): string => (found ? readIfThere(join(labCgroup(found.mount, lab), host, file)) : '');
   return found?.version === 1
     ? Number(read('cpuacct.usage')) / 1e9
     : Number(/^usage_usec (\d+)/m.exec(read('cpu.stat'))?.[1] ?? 0) / 1e6;
