@@ -84,6 +84,25 @@ test('networks: a network that cannot be created here does not delay other chang
   await networks.close();
 });
 
+test('networks: a container is created while its entries are written, and starts only afterwards', async (t) => {
+  const { host, clock, open } = node(t);
+  const networks = await open();
+  networks.update(changesOf(WEB), 'full');
+  await networks.settled();
+  let release = (): void => undefined;
+  host.paused = new Promise((resolve) => (release = resolve));
+  networks.update(changesOf({ update_endpoints: [endpointRecord('t3', 'web', 'a', '10.0.1.13')] }), 'increment');
+  const task = assignedTask('t3', { networks: [{ network_id: 'a', addresses: ['10.0.1.13/24'] }] });
+  const done: string[] = [];
+  const calls = (['prepare', 'attach'] as const).map((name) => networks[name](task).then(() => done.push(name)));
+  await clock.advance(10);
+  assert.deepEqual(done, ['prepare']);
+  host.paused = undefined;
+  release();
+  await Promise.all(calls);
+  await networks.close();
+});
+
 test('networks: a container waits while its network is being removed, and joins the new one', async (t) => {
   const { host, engine, clock, open } = node(t);
   const networks = await open();

@@ -21,11 +21,11 @@ import { Fallback } from './dns/fallback.js';
 import { gatewaysOf } from '../../host/network/dns-rules.js';
 import type { NameServer } from './dns/server.js';
 import { Gone, type Claimant } from './gone.js';
+import { enableHairpins } from './hairpins.js';
 import { HostFirewall } from './host-firewall.js';
 import { forgetInside, unforeseen } from './neighbours-inside.js';
 import type { Kernel } from './kernel.js';
-import { line } from '../../host/network/line.js';
-import { bridgeOf, isOwnDevice, vniOf, vxlanOf } from '../../host/network/names-of-devices.js';
+import { bridgeOf, isOwnDevice, vxlanOf } from '../../host/network/names-of-devices.js';
 import { NETWORK_LABEL } from '../../engine/labels.js';
 import { entry, partOf, type Part } from './program.js';
 import type { Device } from './readback.js';
@@ -225,19 +225,8 @@ export class Applier {
     return findDiversions(this.#options.commands, this.#present());
   }
 
-  /**
-   * Lets packets return through the bridge port by which they came. A container that connects to its own virtual
-   * address needs this.
-   */
-  async hairpins(): Promise<void> {
-    const { commands, devices } = this.#options;
-    const ports = (await devices.look()).filter(({ name, master, hairpin }) => {
-      return vniOf(master) !== undefined && vniOf(name) === undefined && !hairpin;
-    });
-    if (ports.length === 0) return;
-    const lines = ports.map(({ name }) => line`link set dev ${name} type bridge_slave hairpin on` + '\n');
-    // A port may have been removed with its container since the check.
-    await commands.run(['ip', '-force', '-batch', '-'], lines.join(''));
+  hairpins(): Promise<void> {
+    return enableHairpins(this.#options, this.#devices);
   }
 
   /** Stops the work that continues after the runs. */

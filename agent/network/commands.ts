@@ -22,6 +22,8 @@ export type { Outcome };
 export interface Commands {
   /** How this host gets the programs, for advice. Undefined if that is unknown. */
   readonly packaging?: DistributionPackaging | undefined;
+  /** Where sysfs has the network devices. Simulated hosts have no such folder. */
+  readonly deviceFolder?: string;
   /**
    * Runs a program to its end, and resolves with any exit code. A missing program has 127. Throws COMMAND_FAILED if
    * the host cannot start a process now, or the program takes too long or prints too much.
@@ -111,6 +113,7 @@ if $scope true 2>/dev/null; then exec $scope "$@"; else exec "$@"; fi`;
 
 export class SystemCommands implements Commands {
   readonly packaging = readPackaging();
+  readonly deviceFolder = '/sys/class/net';
   readonly #clock: Clock;
   readonly #files = new ProgramFiles(SBIN);
   #idle: Launcher[] = [];

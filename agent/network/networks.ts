@@ -314,14 +314,21 @@ export class Networks {
   }
 
   /**
-   * Resolves when the networks of a task exist here. Call it before its container is created. Throws NETWORK_MISSING
-   * and NETWORK_NOT_READY, which may be temporary, and NETWORK_UNUSABLE with the reason.
+   * Resolves when the networks of a task exist here, and the kernel has its entries. Call it before its container
+   * starts. Throws NETWORK_MISSING and NETWORK_NOT_READY, which may be temporary, and NETWORK_UNUSABLE with the reason.
    */
-  async attach(task: Task): Promise<TaskNetworking> {
+  attach(task: Task): Promise<TaskNetworking> {
+    return this.#attach(task, () => this.applied());
+  }
+  /** Like `attach`, for the creation of the container, during which the entries may still be written. */
+  prepare(task: Task): Promise<TaskNetworking> {
+    return this.#attach(task, () => Promise.resolve({ err: '' }));
+  }
+  async #attach(task: Task, awaitEntries: () => Promise<Outcome>): Promise<TaskNetworking> {
     const ids = attachmentsOf(task).map(({ network_id }) => network_id);
     if (ids.length > 0) {
       const isReady = ids.every((id) => this.#isReady(id));
-      const { err } = await (isReady ? this.applied() : this.#reconciler.look());
+      const { err } = await (isReady ? awaitEntries() : this.#reconciler.look());
       if (err !== '' || this.#applier.problems.length > 0) await this.#ability.look();
     }
     const networks = ids.map((id) => {

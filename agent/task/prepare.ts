@@ -48,6 +48,8 @@ export interface PreparerOptions {
 /** The part of the node's networks that tasks use (agent/network/networks.ts). */
 export interface TaskNetworks {
   /** Resolves when the task's networks exist. Throws the reason if they cannot. */
+  prepare(task: Task): Promise<TaskNetworking>;
+  /** Like `prepare`, and also waits until the container may start in them. */
   attach(task: Task): Promise<TaskNetworking>;
   /** Called when the task's container runs. */
   started(task: Task): Promise<void>;
@@ -79,7 +81,7 @@ export class Preparer {
     const filled = withVariableValues(container_spec, variableValuesOf(container_spec, this.#options.store));
     const files = needsFiles(container_spec) ? await this.#write(task, container_spec) : [];
     const shared = task.spec.network_owner === '' ? undefined : sharedNetworking(ownerContainerId);
-    const networking = shared ?? (await networks?.attach(task)) ?? DEFAULT_NETWORKING;
+    const networking = shared ?? (await networks?.prepare(task)) ?? DEFAULT_NETWORKING;
     await this.#checkVolumes(task, container_spec);
     const drivers = this.#options.driverOptions?.();
     const project = await this.#projectMountsOf(task)?.prepare(task, container_spec, info());
@@ -173,7 +175,7 @@ export class Preparer {
     return !needsFiles(task.spec.container_spec) || this.#options.folder.has(task.id);
   }
 
-  /** Returns the networks to connect after the container was created. Idempotent. */
+  /** Waits until the container may start in its networks. Returns those that are still to connect. Idempotent. */
   async connections(task: Task): Promise<TaskNetworking['endpoints']> {
     const networking = (await this.#options.networks?.attach(task)) ?? DEFAULT_NETWORKING;
     return laterEndpoints(networking, this.#options.info().apiVersion);

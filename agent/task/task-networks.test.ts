@@ -21,6 +21,7 @@ function inNetworks(
       const endpoints = [endpoint('front', '10.0.1.5'), endpoint('back', '10.0.2.5')];
       return Promise.resolve({ mode: 'front', endpoints, nameservers: ['10.0.1.1'] });
     },
+    prepare: (): ReturnType<TaskNetworks['prepare']> => networks.attach(),
     started: () => Promise.resolve(void networks.starts++),
     putOut: () => Promise.resolve(),
   };
