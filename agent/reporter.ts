@@ -21,6 +21,8 @@ const BATCH_DELAY: Millis = 5;
 export class Reporter {
   readonly #clock: Clock;
   readonly #pending = new Map<string, TaskStatus>();
+  /** Tasks of `#pending` whose status causes no report yet, each with the timers of its delays. */
+  readonly #deferred = new Map<string, Cancel[]>();
   #inFlight: { sequence: number; statuses: Map<string, TaskStatus> } | undefined;
   #send: ((report: StatusReportInput) => void) | undefined;
   #sequence = 0;
@@ -31,21 +33,32 @@ export class Reporter {
     this.#clock = options.clock;
   }
 
-  /** Queues a task's latest status. Ignores it if its state is earlier than that of a status that still waits. */
-  report(taskId: string, status: TaskStatus): void {
+  /**
+   * Queues a task's latest status. Ignores it if its state is earlier than that of a status that still waits. It causes
+   * no report before `delay` has passed, but goes along with any other.
+   */
+  report(taskId: string, status: TaskStatus, delay: Millis = 0): void {
     const waiting = this.#pending.get(taskId) ?? this.#inFlight?.statuses.get(taskId);
     if (waiting && !isAtLeast(status.state, waiting.state)) return;
+    if (delay === 0) this.#endDeferral(taskId);
+    else if (this.#deferred.has(taskId) || !this.#pending.has(taskId)) this.#defer(taskId, delay);
     this.#pending.set(taskId, status);
+    this.#sendSoon();
+  }
+  /** Ends the delay of a task's status. */
+  expedite(taskId: string): void {
+    this.#endDeferral(taskId);
     this.#sendSoon();
   }
   /** Drops the unsent status of a task that managers no longer know. */
   forget(taskId: string): void {
-    this.#pending.delete(taskId);
+    this.#dequeue(taskId);
     this.#inFlight?.statuses.delete(taskId);
     this.#noteStored();
   }
   /** Resolves as soon as the manager has stored every status. */
   stored(): Promise<void> {
+    for (const taskId of [...this.#deferred.keys()]) this.expedite(taskId);
     return new Promise((resolve) => {
       this.#onStored.push(resolve);
       this.#noteStored();
@@ -72,20 +85,36 @@ export class Reporter {
     this.#sendSoon();
   }
 
+  get #isDue(): boolean {
+    return this.#pending.size > this.#deferred.size;
+  }
+  /** The delay of a status that this one replaces may end first. */
+  #defer(taskId: string, delay: Millis): void {
+    const timer = this.#clock.after(delay, () => this.expedite(taskId));
+    this.#deferred.set(taskId, [...(this.#deferred.get(taskId) ?? []), timer]);
+  }
+  #endDeferral(taskId: string): void {
+    for (const cancel of this.#deferred.get(taskId) ?? []) cancel();
+    this.#deferred.delete(taskId);
+  }
+  #dequeue(taskId: string): void {
+    this.#pending.delete(taskId);
+    this.#endDeferral(taskId);
+  }
   #noteStored(): void {
     if (this.#pending.size === 0 && !this.#inFlight) for (const resolve of this.#onStored.splice(0)) resolve();
   }
   #sendSoon(): void {
-    if (this.#pending.size === 0 || this.#inFlight || !this.#send || this.#batching) return;
+    if (!this.#isDue || this.#inFlight || !this.#send || this.#batching) return;
     this.#batching = this.#clock.after(BATCH_DELAY, () => {
       this.#batching = undefined;
       this.#sendNow();
     });
   }
   #sendNow(): void {
-    if (this.#pending.size === 0 || this.#inFlight || !this.#send) return;
+    if (!this.#isDue || this.#inFlight || !this.#send) return;
     const statuses = new Map([...this.#pending].slice(0, limits.status_batch_max));
-    for (const taskId of statuses.keys()) this.#pending.delete(taskId);
+    for (const taskId of statuses.keys()) this.#dequeue(taskId);
     this.#inFlight = { sequence: ++this.#sequence, statuses };
     const updates = [...statuses].map(([task_id, status]) => ({ task_id, status: bounded(status) }));
     this.#send({ sequence: this.#sequence, updates });

@@ -35,6 +35,7 @@ import { Images, type ImagePuller } from './task/images.js';
 import { Pods } from './task/pod.js';
 import type { Preparer } from './task/prepare.js';
 import { removeEnded, type RemovalHooks } from './task/removal.js';
+import { chooseReportDelay } from './task/report-delay.js';
 import { hasToWaitFor } from './task/succession.js';
 import { TaskRunner } from './task/task.js';
 import type { RunningTask } from './usage/sampler.js';
@@ -42,6 +43,8 @@ import type { RunningTask } from './usage/sampler.js';
 export interface WorkerOptions extends RemovalHooks {
   engine: Engine;
   runtime?: RuntimeMonitor;
+  /** Of the engine's host. It is called only after `engineUp`. */
+  countCores?: () => number;
   /** Default: the engine. */
   puller?: ImagePuller;
   /** Secrets and configs that managers have sent. The preparer reads them. */
@@ -54,8 +57,10 @@ export interface WorkerOptions extends RemovalHooks {
   state: Pick<AgentState, 'put' | 'remove'>;
   logs?: TaskLogs | undefined;
   journal?: Pick<WriteJournal, 'noteTask'>;
-  /** Called with each status for the manager. Only the latest of each task matters. */
-  onStatus: (taskId: string, status: TaskStatus) => void;
+  /** Called with each status for the manager. Only the latest of each task matters. It may wait for `delay`. */
+  onStatus: (taskId: string, status: TaskStatus, delay: Millis) => void;
+  /** Called when the start of a task waits for something, so that no status will soon replace its last one. */
+  onWaiting?: (taskId: string) => void;
   /** Called when no further status of a task is needed. */
   onForgotten: (taskId: string) => void;
 }
@@ -96,7 +101,7 @@ export class Worker {
     this.#options = options;
     this.#images = new Images(options.puller ?? options.engine, options.clock);
     this.#checkGate = new Gate(limits.quick_checks_concurrent_max, options.clock);
-    this.#gate = new Gate(limits.task_starts_concurrent_max, options.clock);
+    this.#gate = new Gate(limits.task_starts_concurrent_max, options.clock, options.countCores);
     for (const task of tasks) {
       this.#entries.set(task.id, { task, status: task.status, isConfirmed: false, runner: undefined });
       options.logs?.note(task);
@@ -254,11 +259,15 @@ export class Worker {
     const { engine, runtime, preparer, probes, clock, random, log, state, logs, keptVolumes, journal } = this.#options;
     const report = (taskId: string, status: TaskStatus): void => {
       if (this.#halted) return;
+      const endsStart = !isAtLeast(entry.status.state, 'running');
       entry.status = status;
-      logs?.note({ ...entry.task, status });
+      logs?.note({ ...entry.task, status }, entry.runner?.container);
       if (!this.#entries.has(taskId)) return;
       state.put({ ...entry.task, status });
-      this.#report(entry);
+      this.#report(entry, chooseReportDelay(entry.task, status, endsStart && this.#gate.isBusy));
+    };
+    const onWaiting = (): void => {
+      if (!isAtLeast(entry.status.state, 'running')) this.#options.onWaiting?.(entry.task.id);
     };
     const backoff = new Backoff({ ...RETRY, random });
     const obstacle = (of: Task): string => this.#obstacle(of);
@@ -269,12 +278,13 @@ export class Worker {
     const isAwaited = task.status.unheard;
     const start = { task, status, isConfirmed, isAwaited, containerId: this.#listed?.get(task.id) };
     logs?.note({ ...task, status });
-    const deps = { ...shared, runtime, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report };
+    const deps = { ...shared, runtime, pods: this.#pods, logs, keptVolumes, backoff, onStatus: report, onWaiting };
     entry.runner = new TaskRunner(deps, start);
   }
-  #report(entry: Entry): void {
+  #report(entry: Entry, delay: Millis = 0): void {
     const { task, status } = entry;
-    this.#options.onStatus(task.id, this.#isWithdrawn && isReachable(entry) ? { ...status, withdrawn: true } : status);
+    const reported = this.#isWithdrawn && isReachable(entry) ? { ...status, withdrawn: true } : status;
+    this.#options.onStatus(task.id, reported, delay);
   }
 
   *#runners(): Iterable<TaskRunner> {

@@ -416,8 +416,8 @@ export class DockerEngine implements Engine {
     };
   }
 
-  async *logs(id: string, query: LogQuery, signal: AbortSignal): AsyncGenerator<EngineLogLine[]> {
-    const { tty } = await this.inspectContainer(id);
+  async *logs(id: string, query: LogQuery, signal: AbortSignal, hasTty?: boolean): AsyncGenerator<EngineLogLine[]> {
+    const tty = hasTty ?? (await this.inspectContainer(id)).tty;
     try {
       yield* readLogs(this.#client, { id, tty }, query, signal);
     } catch (error) {

@@ -311,9 +311,9 @@ export interface Engine {
   /**
    * Yields the lines of a container in batches, each stream's in order. Reads the engine only as fast as the batches
    * are consumed. With `follow`, ends with the container. Throws ENGINE_REFUSED if the container's log driver stores no
-   * lines.
+   * lines. Without `hasTty`, it inspects the container first.
    */
-  logs(id: string, query: LogQuery, signal: AbortSignal): AsyncIterable<EngineLogLine[]>;
+  logs(id: string, query: LogQuery, signal: AbortSignal, hasTty?: boolean): AsyncIterable<EngineLogLine[]>;
 }
 
 export interface Created {

@@ -26,6 +26,14 @@ test('kept logs: the last lines of a removed container are there after a crash',
   assert.deepEqual(await world.search(), { texts: ['last words'], gaps: [], missing: [], counts: [] });
 });
 
+test('kept logs: a container that its task has seen running is not inspected again', async (t) => {
+  const world = await LogWorld.create(t);
+  world.run('web', {}, { state: 'running', tty: false, logPath: 'log' });
+  world.print('web', ['hello']);
+  await world.untilFound('hello');
+  assert.equal(world.inspections, 0);
+});
+
 test('kept logs: crashes between lines of one moment double none and lose none', async (t) => {
   const world = await LogWorld.create(t);
   const lines = numbered(0, 12_000, 100);

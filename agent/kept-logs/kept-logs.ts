@@ -16,6 +16,7 @@ import { FIRST_STAMP, stampOf } from '../../lib/log-stamp.js';
 import { isAtLeast, isTerminal } from '../../model/task/state.js';
 import type { LogRules } from '../../proto/gen/swarm/v1/LogRules.js';
 import type { Task } from '../../proto/types.js';
+import type { Container } from '../engine/engine.js';
 import type { CallHandlers } from '../server/calls.js';
 import { Archive } from './archive.js';
 import { spanOf, type Line, type Origin } from './block.js';
@@ -79,15 +80,17 @@ export class KeptLogs {
     }
   }
 
-  /** Called with each change of a task or its status. */
-  note(task: Task): void {
+  /** Called with each change of a task or its status. `container`: as last seen, if that is known. */
+  note(task: Task, container?: Pick<Container, 'state' | 'logPath' | 'tty'>): void {
     const { container_id: containerId = '', pid = 0 } = task.status.container_status ?? {};
     if (containerId === '' || (pid === 0 && !isAtLeast(task.status.state, 'running'))) return;
     const hasEnded = isTerminal(task.status.state);
     let source = this.#sources.get(task.id);
     if (!source) {
       const createdAt = stampOf(task.created_at) ?? FIRST_STAMP;
-      source = { origin: originOf(task), containerId, createdAt, hasEnded, tailer: undefined };
+      // A container has its log file only once it runs.
+      const inspected = container?.state === 'running' ? container : undefined;
+      source = { origin: originOf(task), containerId, createdAt, inspected, hasEnded, tailer: undefined };
       this.#sources.set(task.id, source);
       source.tailer = this.#follow(source);
     }

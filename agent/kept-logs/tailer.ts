@@ -25,6 +25,8 @@ export interface Followed {
   origin: Origin;
   containerId: string;
   createdAt: Stamp;
+  /** From an earlier inspection, which saves further ones. */
+  inspected?: Pick<Container, 'logPath' | 'tty'> | undefined;
 }
 
 export interface TailerDeps extends HostFiles {
@@ -58,6 +60,7 @@ export class Tailer {
   readonly #origin: Origin;
   readonly #id: string;
   readonly #createdAt: Stamp;
+  readonly #inspected: Followed['inspected'];
   readonly #stop = new AbortController();
   #stream = new AbortController();
   #wake: () => void = () => undefined;
@@ -79,11 +82,12 @@ export class Tailer {
   /** Resolves when all lines are read, or after `stop`. */
   readonly done: Promise<void>;
 
-  constructor(deps: TailerDeps, { origin, containerId, createdAt }: Followed) {
+  constructor(deps: TailerDeps, { origin, containerId, createdAt, inspected }: Followed) {
     this.#deps = deps;
     this.#origin = origin;
     this.#id = containerId;
     this.#createdAt = createdAt;
+    this.#inspected = inspected;
     this.done = this.#run();
   }
 
@@ -172,7 +176,7 @@ export class Tailer {
   async #read(follow: boolean): Promise<Outcome> {
     const { engine, archive, clock } = this.#deps;
     if (follow && !this.#file) {
-      const { logPath: path } = await engine.inspectContainer(this.#id);
+      const { logPath: path } = this.#inspected ?? (await engine.inspectContainer(this.#id));
       if (path) this.#file = new LogFile(this.#deps, path);
     }
     if (this.#file?.hasHole()) return this.#take({ follow, tail: LAST, since: '' });
@@ -202,7 +206,8 @@ export class Tailer {
     const isLastTry = !TAILS.includes(query.tail);
     let isJoined = latest === undefined;
     try {
-      for await (const batch of engine.logs(this.#id, { ...query, stdout: true, stderr: true }, signal)) {
+      const bothStreams = { ...query, stdout: true, stderr: true };
+      for await (const batch of engine.logs(this.#id, bothStreams, signal, this.#inspected?.tty)) {
         if (signal.aborted) break;
         const lines = stamped(batch, clock);
         const first = lines[0]?.timestamp;

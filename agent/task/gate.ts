@@ -1,41 +1,73 @@
 import type { Clock } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 
+interface WaitingCall {
+  id: symbol;
+  begin: () => void;
+}
+
 /**
  * Limits the number of concurrent calls. Others wait in order of arrival, urgent ones first. A call that takes long no
  * longer counts: it does not load the engine, but waits, perhaps for minutes, for something else, such as the server of
  * a volume.
+ *
+ * Calls that share a core finish together, so there is a second limit, of one call for each core. It counts a call only
+ * for `task_start_busy_ms`, since a few that hang would otherwise block all others.
  */
 export class Gate {
-  #free: number;
+  readonly #places: number;
   readonly #clock: Clock;
-  readonly #queue: (() => void)[] = [];
-  readonly #urgent: (() => void)[] = [];
+  readonly #countCores: () => number;
+  /** The calls that each limit counts. */
+  readonly #counted = new Set<symbol>();
+  readonly #onCores = new Set<symbol>();
+  readonly #queue: WaitingCall[] = [];
+  readonly #urgent: WaitingCall[] = [];
 
-  constructor(places: number, clock: Clock) {
-    this.#free = places;
+  constructor(places: number, clock: Clock, countCores = (): number => places) {
+    this.#places = places;
     this.#clock = clock;
+    this.#countCores = countCores;
+  }
+  /** Whether calls are under way that will probably end soon. */
+  get isBusy(): boolean {
+    return this.#onCores.size > 0;
   }
   async run<T>(call: () => Promise<T>, options: { urgent: boolean }): Promise<T> {
-    if (this.#free > 0) this.#free--;
-    else await new Promise<void>((resolve) => (options.urgent ? this.#urgent : this.#queue).push(resolve));
-    let hasPlace = true;
-    const leave = (): void => {
-      if (hasPlace) this.#next();
-      hasPlace = false;
+    const id = Symbol();
+    const queue = options.urgent ? this.#urgent : this.#queue;
+    if (this.#hasRoom) this.#count(id);
+    else await new Promise<void>((begin) => queue.push({ id, begin }));
+    const leave = (...sets: Set<symbol>[]): void => {
+      for (const calls of sets) calls.delete(id);
+      this.#admitWaiting();
     };
-    const cancel = this.#clock.after(limits.task_start_usual_ms, leave);
+    const timers = [
+      this.#clock.after(limits.task_start_busy_ms, () => leave(this.#onCores)),
+      this.#clock.after(limits.task_start_usual_ms, () => leave(this.#counted)),
+    ];
     try {
       return await call();
     } finally {
-      cancel();
-      leave();
+      for (const cancel of timers) cancel();
+      leave(this.#counted, this.#onCores);
     }
   }
-  /** Passes a free place to the next call. */
-  #next(): void {
-    const next = this.#urgent.shift() ?? this.#queue.shift();
-    if (next) next();
-    else this.#free++;
+
+  get #hasRoom(): boolean {
+    const cores = Math.max(this.#countCores(), limits.task_starts_concurrent_min);
+    return this.#counted.size < this.#places && this.#onCores.size < cores;
+  }
+  #count(id: symbol): void {
+    this.#counted.add(id);
+    this.#onCores.add(id);
+  }
+  #admitWaiting(): void {
+    while (this.#hasRoom) {
+      const next = this.#urgent.shift() ?? this.#queue.shift();
+      if (!next) return;
+      this.#count(next.id);
+      next.begin();
+    }
   }
 }

@@ -46,6 +46,8 @@ import { Wakeup } from './wakeup.js';
 export interface TaskDeps extends EffectDeps, QuickDeps {
   backoff: Backoff;
   onStatus: (taskId: string, status: TaskStatus) => void;
+  /** Called whenever the task has no next step. */
+  onWaiting?: () => void;
   /** Name of a container that must end before this task's starts, or "". May change after any runner's `onFreed`. */
   obstacle: (task: Task) => string;
   /** Called when the container of an ended task no longer runs. */
@@ -272,6 +274,7 @@ export class TaskRunner implements PodTask {
       if (step.do === 'wait' || (step.do === 'stop' && pods.hasRunningMembers(this))) {
         this.#deps.backoff.reset();
         this.#hindrance.passed();
+        this.#deps.onWaiting?.();
         await this.#wakeup.next;
       } else if (step.do === 'report') this.#report(step);
       else if (step.do === 'withdraw')

@@ -46,6 +46,8 @@ export class LogWorld {
   onWrite = (write: () => Promise<void>): Promise<void> => write();
   /** The engine's streams so far. */
   readings = 0;
+  /** Also those that the engine makes for a stream. */
+  inspections = 0;
   kept: KeptLogs;
   readonly #waiting = new Set<() => void>();
 
@@ -83,13 +85,13 @@ export class LogWorld {
     this.kept.obey({ ...DEFAULT_RULES, ...rules });
   }
 
-  run(name: string, more: Partial<ContainerLog> = {}): ContainerLog {
+  run(name: string, more: Partial<ContainerLog> = {}, seen?: Parameters<KeptLogs['note']>[1]): ContainerLog {
     const status = { state: 'running', container_status: { container_id: name, pid: 1 } } as const;
     const created_at = stampAt(this.clock.now());
     const task = makeTask({ id: name, service_id: name, service_name: name, slot: 1, created_at, status });
     const log = { task, lines: [], dropped: 0, isRunning: true, ...more };
     this.containers.set(name, log);
-    this.kept.note(task);
+    this.kept.note(task, seen);
     return log;
   }
   /** The lines get the same time. */
@@ -150,8 +152,14 @@ export class LogWorld {
     const kept = new KeptLogs({
       ...{ nodeId: 'n1', hostname: () => 'h1', clock, log: silentLog, openDb },
       engine: {
-        logs: (id, query, signal) => this.#logs(id, query, signal),
-        inspectContainer: () => Promise.resolve(this.files.has('log') ? { logPath: 'log' } : {}),
+        logs: (id, query, signal, hasTty) => {
+          if (hasTty === undefined) this.inspections++;
+          return this.#logs(id, query, signal);
+        },
+        inspectContainer: () => {
+          this.inspections++;
+          return Promise.resolve(this.files.has('log') ? { logPath: 'log' } : {});
+        },
       },
       sizeOf: (path) => this.files.get(path),
       startOf: () => undefined,

@@ -14,7 +14,10 @@ async function holdAfter(...steps: [ms: number, id: string, state: TaskState][])
   observe(seen, { action: 'update', synced: { index: 1 } });
   for (const [ms, id, state] of steps) {
     await clock.advance(ms);
-    observe(seen, { action: 'update', task: makeTask({ id, service_id: 's', status: { state } }) });
+    observe(seen, {
+      action: 'update',
+      task: makeTask({ id, service_id: 's', desired_state: 'running', status: { state } }),
+    });
     steadiness.note(seen);
   }
   return steadiness.holdMs(true);
@@ -25,6 +28,14 @@ test('services must stay in the requested state as long as their tasks took to s
   assert.equal(await holdAfter([0, 'a', 'starting'], [200, 'a', 'running']), 500);
   assert.equal(await holdAfter([0, 'a', 'starting'], [400, 'a', 'starting'], [800, 'a', 'running']), 1200);
   assert.equal(await holdAfter([0, 'a', 'starting'], [60_000, 'a', 'running']), 2000);
+});
+
+test('a start that was not reported counts from the assignment, and a reported pull does not count', async () => {
+  assert.equal(await holdAfter([0, 'a', 'assigned'], [900, 'a', 'running']), 900);
+  assert.equal(
+    await holdAfter([0, 'a', 'assigned'], [1000, 'a', 'preparing'], [9000, 'a', 'starting'], [700, 'a', 'running']),
+    700,
+  );
 });
 
 test('services must hold for longer if a task has failed during the wait, but not if it failed before', async () => {

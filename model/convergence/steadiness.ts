@@ -46,11 +46,13 @@ export class Steadiness {
       this.#known.set(id, value);
     };
     for (const id of this.#serviceIds) noteChange(id, seen.services.get(id)?.spec_version.index ?? 0);
-    for (const { id, status } of tasks) {
+    for (const { id, status, desired_state } of tasks) {
       const state = status.state === 'running' && status.unconfirmed && !this.#endsEarly ? 'starting' : status.state;
       if (state !== 'shutdown') noteChange(id, state);
       const since = this.#starting.get(id);
-      if (state === 'starting') this.#starting.set(id, since ?? now);
+      // An agent reports `starting` late or never, if the start is quick.
+      const mayBeStarting = desired_state === 'running' && (state === 'assigned' || state === 'ready');
+      if (state === 'starting' || mayBeStarting) this.#starting.set(id, since ?? now);
       else if (since !== undefined) {
         if (state === 'running') this.#slowestStart = Math.max(this.#slowestStart, now - since);
         this.#starting.delete(id);
