@@ -1,5 +1,5 @@
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { build } from 'vitepress';
 import { addressesOf } from './addresses.js';
 import { problemsOf } from './check.js';
@@ -14,10 +14,8 @@ import {
   ROOT,
   sitePath,
   STAGE,
-  stubs,
   withInstallAddress,
 } from './manual.js';
-import { htmlPath, redirectPage } from './redirect.js';
 
 const addresses = addressesOf(process.env);
 
@@ -34,11 +32,6 @@ await build(import.meta.dirname);
 cpSync(STAGE, OUTPUT, { recursive: true });
 cpSync(join(ROOT, 'web/page/icon.svg'), join(OUTPUT, 'icon.svg'));
 writeFileSync(join(OUTPUT, 'llms.txt'), llmsText(addresses));
-for (const { path, link } of stubs) {
-  mkdirSync(join(OUTPUT, dirname(path)), { recursive: true });
-  writeFileSync(join(OUTPUT, htmlPath(path)), redirectPage(link));
-  writeFileSync(join(OUTPUT, sitePath(path)), relink(path, read(path), addresses));
-}
 
 const problems = problemsOf(filesIn(OUTPUT), (path) => readFileSync(join(OUTPUT, path), 'utf8'), addresses.site);
 for (const problem of problems) console.error(problem);

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { movedTo } from '../scripts/docs/moved.js';
 import type { Addresses } from './addresses.js';
 
 // VitePress bundles its configuration, and keeps only `import.meta.url` true to each file.
@@ -18,16 +17,11 @@ export const filesIn = (folder: string): string[] =>
     .filter((path) => statSync(join(folder, path)).isFile())
     .sort();
 
-const manual = [...readdirSync(ROOT).filter(isPage), ...filesIn(join(ROOT, 'docs')).map((path) => `docs/${path}`)];
-
-/** The stubs of renamed pages. VitePress never sees them, so they are in neither its search nor its sitemap. */
-export const stubs = manual.filter(isPage).flatMap((path) => {
-  const link = movedTo(read(path));
-  return link === undefined ? [] : [{ path, link }];
-});
-
-/** The files that the site has besides the stubs. All others are source files. */
-export const published = manual.filter((path) => !stubs.some((stub) => stub.path === path));
+/** The files that the site has. All others are source files. */
+export const published = [
+  ...readdirSync(ROOT).filter(isPage),
+  ...filesIn(join(ROOT, 'docs')).map((path) => `docs/${path}`),
+];
 
 /** A forge shows a folder's README, and a web server its index. */
 export const sitePath = (path: string): string => path.replace(/(^|\/)README\.md$/, '$1index.md');

@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runInNewContext } from 'node:vm';
 import { createMarkdownRenderer } from 'vitepress';
 import { createSSRApp } from 'vue';
 import { renderToString } from 'vue/server-renderer';
 import { addressesOf } from './addresses.js';
 import { problemsOf } from './check.js';
-import { published, read, relink, stubs, withInstallAddress } from './manual.js';
+import { read, relink, withInstallAddress } from './manual.js';
 import { markdown } from './markdown.js';
-import { redirectPage } from './redirect.js';
 
 await test('the check finds broken links, broken anchors and third parties', () => {
   const files: Record<string, string> = {
@@ -40,26 +38,6 @@ await test('install commands can be pasted, if there is a repository', () => {
   const text = withInstallAddress(read('docs/guides/install.md'), addresses);
   assert.ok(text.includes('curl -fsSL https://example.com/a/b/releases/latest/'));
   assert.doesNotMatch(text, /`URL`|git\+URL/);
-});
-
-await test('the stub of a renamed page is not published as a page', () => {
-  const stub = 'docs/guides/backup.md';
-  assert.equal(stubs.find(({ path }) => path === stub)?.link, 'manager-backups.md');
-  assert.ok(!published.includes(stub));
-});
-
-await test("a redirect keeps the visitor's anchor, and its target is checked", () => {
-  const follow = (link: string, hash: string): unknown =>
-    runInNewContext(/<script>(.*)<\/script>/.exec(redirectPage(link))?.[1] ?? '', {
-      location: { hash, replace: String },
-    });
-  assert.equal(follow('new.md', '#part'), 'new.html#part');
-  assert.equal(follow('../README.md#own', ''), '../index.html#own');
-  assert.equal(follow('new.md#own', '#part'), 'new.html#part');
-  assert.deepEqual(
-    problemsOf(['old.html'], () => redirectPage('new.md')),
-    ['old.html: new.html does not exist'],
-  );
 });
 
 await test('SITE_URL may be empty or have a path', () => {

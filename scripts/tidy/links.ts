@@ -1,14 +1,10 @@
 import { posix } from 'node:path';
-import { movedTo } from '../docs/moved.js';
 import type { Finding, ProjectFile } from './project.js';
 
 const LINK = /\]\(([^)\s]+)\)/g;
 const EXTERNAL = /^[a-z]+:/; // http:, mailto:
 
-/**
- * Checks that every relative link in the documentation leads to an existing file, folder and heading. The stub of a
- * renamed page is only for links from outside.
- */
+/** Checks that every relative link in the documentation leads to an existing file, folder and heading. */
 export function checkLinks(files: readonly ProjectFile[]): Finding[] {
   const texts = new Map(files.map((file) => [file.path, file.text]));
   const folders = new Set(files.flatMap((file) => foldersOf(file.path)));
@@ -21,10 +17,8 @@ export function checkLinks(files: readonly ProjectFile[]): Finding[] {
         const [file = '', heading] = link.split('#');
         const target = file === '' ? path : posix.normalize(posix.join(posix.dirname(path), file)).replace(/\/$/, '');
         const there = texts.get(target);
-        const moved = movedTo(there ?? '');
         const find = (message: string): number => findings.push({ path, line: index + 1, message });
         if (there === undefined && !folders.has(target)) find(`links to ${target}, which does not exist`);
-        else if (moved) find(`links to ${target}, which has moved to ${posix.join(posix.dirname(target), moved)}`);
         else if (heading !== undefined && there !== undefined && !headingsOf(there).has(heading)) {
           find(`links to "${heading}" in ${target}, which has no such heading`);
         }
@@ -39,7 +33,7 @@ function foldersOf(path: string): string[] {
   return ['.', ...parts.map((_, index) => parts.slice(0, index + 1).join('/'))];
 }
 
-/** Returns the names with which links refer to a page's headings, as GitHub makes them, and its explicit anchors. */
+/** Returns the names with which links refer to a page's headings, as GitHub makes them. */
 function headingsOf(text: string): Set<string> {
   const names = [...text.matchAll(/^#+ +(.*?) *$/gm)].map(([, heading = '']) =>
     heading
@@ -47,6 +41,5 @@ function headingsOf(text: string): Set<string> {
       .replace(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
   );
-  const anchors = [...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id);
-  return new Set([...names, ...anchors]);
+  return new Set(names);
 }

@@ -189,24 +189,6 @@ test('links: files, folders and headings exist', () => {
   ]);
 });
 
-test('links: none leads to the stub of a renamed page, and a stub leads to a page', () => {
-  const findings = checkLinks([
-    file('README.md', '[a](docs/old.md#part) [b](docs/new.md)'),
-    file('docs/old.md', '# Moved', '', 'See [New](new.md).'),
-    file('docs/lost.md', '# Moved', '', 'See [Gone](gone.md).'),
-    file('docs/new.md', '# Moved volumes', '', 'See [Home](../README.md).'),
-  ]);
-  assert.deepEqual(lines(findings), [
-    'README.md:1: links to docs/old.md, which has moved to docs/new.md',
-    'docs/lost.md:3: links to docs/gone.md, which does not exist',
-  ]);
-});
-
-test('links: an anchor keeps the former name of a heading', () => {
-  const page = file('a.md', '<a id="old"></a>', '# New', '[a](#old) [b](#new) [c](#older)');
-  assert.deepEqual(lines(checkLinks([page])), ['a.md:3: links to "older" in a.md, which has no such heading']);
-});
-
 test('generated: a file is stale if the generator changes it or no longer makes it', () => {
   const present = [file('proto/gen/a.ts', 'a'), file('proto/gen/b.ts', 'b'), file('proto/gen/c.ts', 'c')];
   const fresh = new Map([
