@@ -377,3 +377,17 @@ test('a pruned service that a rollback creates again still waits for a migration
     assert.deepEqual(world.serving, ['worker:2']);
   }
 });
+
+test('tasks that fail again and again count although each is deleted at once', async (t) => {
+  const world = await DeployWorld.start();
+  t.after(() => world.stopLeader());
+  await world.begin([shop('web', 'app:late', { update_config: { monitor: 30e9 } })]);
+  for (let seconds = 0; seconds < 200 && world.revisions.at(-1)?.state !== 'failed'; seconds++) {
+    await world.tick(0);
+    await world.decide();
+    const failed = [...world.store.view.tasks.values()].filter(({ status }) => status.state === 'failed');
+    for (const object of failed) await world.write({ action: 'remove', kind: 'task', object });
+    await world.clock.advance(1_000);
+  }
+  assert.match(lastMessage(world), /^service web: a task fails again and again/);
+});

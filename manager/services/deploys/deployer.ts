@@ -139,7 +139,10 @@ export class Deployer extends KeyedLoop<DeployerOptions> {
     stack_revision: ({ object }) => this.enqueue(object.stack),
     removed_object: ({ object }) => this.enqueue(object.stack),
     node: () => this.#observers.forEach((_, stack) => this.enqueueAfter(stack, LOOK_MS)),
-    task: ({ object }) => this.#enqueueStack(object.service_labels, false),
+    task: ({ action, object }) => {
+      if (action === 'remove') this.#observers.get(object.service_labels[STACK_LABEL] ?? '')?.noteRemoved(object);
+      this.#enqueueStack(object.service_labels, false);
+    },
     service: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove', endsUpdate(object)),
     service_revision: ({ object }) => this.#enqueueStack(object.spec.labels, object.outcome !== 'untried'),
     network: ({ action, object }) => this.#enqueueStack(object.spec.labels, action === 'remove'),

@@ -11,7 +11,7 @@ import type { Verdict } from '../../../model/convergence/observed.js';
 import { changedBy, endsEarly, hasVersion, needsProgress } from '../../../model/revision/stack-history.js';
 import { isSameTask } from '../../../model/revision/version.js';
 import { isOnlyWatched, isUpdatePaused } from '../../../model/service/update-state.js';
-import type { Service, StackRevision } from '../../../proto/types.js';
+import type { Service, StackRevision, Task } from '../../../proto/types.js';
 import type { StoreView } from '../../store/types.js';
 import type { End } from './revision.js';
 import { observedOf, serviceOf } from './stack.js';
@@ -38,6 +38,7 @@ export class Observer {
   readonly #subject: Pick<StackRevision, 'id' | 'steps_done'>;
   #judge: Judge | undefined;
   #steadyAt: Millis | undefined;
+  readonly #removedFailures: Task[] = [];
   #progress: { tasks: number; at: Millis; wasPausing?: boolean };
 
   constructor(clock: Clock, revision: StackRevision) {
@@ -49,6 +50,11 @@ export class Observer {
   /** Further steps change further services, and need a new observer. */
   follows({ id, steps_done }: StackRevision): boolean {
     return id === this.#subject.id && steps_done === this.#subject.steps_done;
+  }
+
+  /** With a short task history, a failed task may be deleted between two looks. The next one still counts it. */
+  noteRemoved(task: Task): void {
+    if (task.status.state === 'failed') this.#removedFailures.push(task);
   }
 
   look(view: StoreView, revision: StackRevision): Finding {
@@ -63,7 +69,8 @@ export class Observer {
       deployed: revision.services,
       endsEarly: endsEarly(revision),
     });
-    const { verdicts, holdMs, againMs = 0 } = this.#judge.judge(observedOf(view, serviceIds, revision.created_at));
+    const seen = observedOf(view, serviceIds, revision.created_at, this.#removedFailures.splice(0));
+    const { verdicts, holdMs, againMs = 0 } = this.#judge.judge(seen);
     const now = this.#clock.monotonic();
     this.#steadyAt = holdMs === undefined ? undefined : Math.min(this.#steadyAt ?? Infinity, now + holdMs);
     const paired = (all: readonly Verdict[]): Judged[] =>

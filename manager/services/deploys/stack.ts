@@ -13,9 +13,15 @@ export function serviceOf(view: StoreView, stack: string, name: string): Service
 }
 
 /** Returns what a command would see that has watched these services since the time `since`. */
-export function observedOf(view: StoreView, serviceIds: readonly string[], since = ''): Observed {
+export function observedOf(
+  view: StoreView,
+  serviceIds: readonly string[],
+  since = '',
+  removed: readonly Task[] = [],
+): Observed {
   const byId = <T extends { id: string }>(all: Iterable<T>) => new Map([...all].map((one) => [one.id, one]));
   const tasks = new Map(serviceIds.map((id) => [id, byId(view.tasks.byService(id))]));
+  for (const task of removed) tasks.get(task.service_id)?.set(task.id, task);
   const all = [...tasks.values()].flatMap((own) => [...own.values()]);
   const hosts = all.flatMap(({ node_id }) => view.nodes.get(node_id) ?? []);
   const old = all.filter(({ created_at }) => created_at < since);
