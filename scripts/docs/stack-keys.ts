@@ -72,7 +72,15 @@ export function stackKeysPage(file: RecordForm): string {
 
 export function unsupportedKeysPage(file: RecordForm): string {
   const all = [...sectionsOf(file).values()].flatMap(({ keys }) => keys);
-  const reasons = (keys: Key[]): string[][] => keys.map(({ path, about }) => [code(path), sentence(about)]);
+  // Keys with the same reason share a row.
+  const reasons = (keys: Key[]): string[][] =>
+    [...new Set(keys.map(({ about }) => about))].map((reason) => [
+      keys
+        .filter(({ about }) => about === reason)
+        .map(({ path }) => code(path))
+        .join(', '),
+      sentence(reason),
+    ]);
   return page(
     '# Unsupported keys of stack files',
     '`npm run docs` makes this page from `stackfiles/schema/`.',
