@@ -7,7 +7,7 @@ import { checkImports } from './tidy/imports.js';
 import { checkLinks } from './tidy/links.js';
 import { checkMessages } from './tidy/messages.js';
 import { checkOperations } from './tidy/operations.js';
-import { checkPages } from './tidy/pages.js';
+import { checkManualSize, checkPages } from './tidy/pages.js';
 import { checkPrinted } from './tidy/printed.js';
 import { projectFiles } from './tidy/project.js';
 import { checkPromises } from './tidy/promises.js';
@@ -30,6 +30,7 @@ const checks = [
   checkOperations,
   checkUnfinished,
   checkPages,
+  checkManualSize,
   checkNamedFiles,
   checkLinks,
   checkPrinted,
