@@ -13,6 +13,8 @@ const RECORDED = new URL('../../../../sim/cluster/releases/testdata/38317acd.tsv
 const CORRECTED: Partial<Record<`${SetupName}: ${keyof typeof KINDS}`, Partial<Damage>>> = {
   // The update completes in both, but that commit's deploy never ended.
   'x-ready: crashes after 13 s': { revision: 'succeeded' },
+  // That commit missed the failures of tasks that were deleted at once, so its deploy never ended.
+  'monitor: 20s: crashes after 33 s': { command: 'failed', revision: 'failed' },
 };
 /** With these, the command's result is the same for every release. Otherwise only if it breaks in its first 5 s. */
 const WRITTEN: readonly SetupName[] = ['monitor: 20s', '--rollback-on-failure'];
