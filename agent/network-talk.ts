@@ -5,8 +5,10 @@
  */
 import type { Clock, Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
+import { toLegacyFactLine } from '../model/network/legacy-fact-lines.js';
 import type { Assignments } from '../proto/gen/swarm/v1/Assignments.js';
 import type { NetworkCheck } from '../proto/gen/swarm/v1/NetworkCheck.js';
+import type { NetworkFact } from '../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkReport } from '../proto/gen/swarm/v1/NetworkReport.js';
 import type { PortListener } from '../proto/gen/swarm/v1/PortListener.js';
 import type { NetworkChanges } from '../proto/gen/swarm/v1/NetworkChanges.js';
@@ -25,8 +27,8 @@ export interface ToldNetworks {
   update(changes: NetworkChanges, kind: 'full' | 'increment'): void;
   /** Resolves when all endpoint changes up to this call are in force, or have failed. */
   applied(): Promise<Outcome>;
-  /** Returns what is in force, as lines of model/network/facts.ts. */
-  facts(): Promise<string[]>;
+  /** Returns what is in force, as facts of model/network/facts.ts. */
+  facts(): Promise<NetworkFact[]>;
   readonly paths: Pick<Paths, 'test' | 'avoidedTasks'>;
   /** Finds programs of the host that listen on these ports. */
   listeners(ports: readonly string[]): Promise<PortListener[]>;
@@ -105,11 +107,12 @@ export class NetworkTalk {
   async #listeners(ports: readonly string[]): Promise<PortListener[]> {
     return (await this.#networks.listeners(ports)).filter((listener) => !this.#proxy?.owns(listener));
   }
-  async #find({ ports, peer_ids }: NetworkCheck): Promise<Partial<NetworkReport>> {
+  async #find({ ports, peer_ids, wants_coded_facts }: NetworkCheck): Promise<Partial<NetworkReport>> {
     if (ports.length > 0) return { listeners: await this.#listeners(ports) };
-    if (peer_ids.length > 0) return this.#networks.paths.test(peer_ids);
+    if (peer_ids.length > 0) return { paths: (await this.#networks.paths.test(peer_ids)).paths };
     const [inForce, { facts, notes }] = await Promise.all([this.#networks.facts(), this.#networks.paths.test([])]);
-    return { facts: [...inForce, ...facts].sort(), notes };
+    const all = [...inForce, ...facts];
+    return wants_coded_facts ? { coded_facts: all, notes } : { facts: all.map(toLegacyFactLine).sort(), notes };
   }
   #tell(attached: readonly AttachedContainer[]): void {
     this.#send({ attached: { containers: [...attached] } });

@@ -8,7 +8,7 @@ import { must } from '../lib/assert.js';
 import { sleep, SystemClock } from '../lib/clock.js';
 import { createLog } from '../lib/log.js';
 import { SystemRandom } from '../lib/random.js';
-import { factsOf } from '../model/network/facts.js';
+import { factsOf, getNetworkFactKey } from '../model/network/facts.js';
 import type { NetworkChanges } from '../proto/gen/swarm/v1/NetworkChanges.js';
 import { changeOf, newNetworks, recordsOf, SELF, type ChangeKind, type Size } from './network-records.js';
 
@@ -95,7 +95,10 @@ async function answer(request: Request): Promise<number> {
     case 'check':
       return timed(() => networks.check());
     case 'differences': {
-      const [have, want] = [new Set(await networks.facts()), new Set(factsOf(told, SELF))];
+      const [have, want] = [
+        new Set((await networks.facts()).map(getNetworkFactKey)),
+        new Set(factsOf(told, SELF).map(getNetworkFactKey)),
+      ];
       return [...have].filter((line) => !want.has(line)).length + [...want].filter((line) => !have.has(line)).length;
     }
   }

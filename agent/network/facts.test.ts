@@ -28,6 +28,6 @@ test('facts: an IPv6 subnet is reported in its user’s notation, whatever the e
   assert.deepEqual(inForce(found('fd00:1::/64', 'fd00:1::1')), factsOf(records, 'self'), 'engines from 29 on');
   assert.deepEqual(inForce(found('FD00:0001::/64', 'fd00:0001::0001')), factsOf(records, 'self'), 'earlier ones');
   assert.deepEqual(inForce(found('fd00:2::/64', 'fd00:1::1')), [
-    'network net-a: VXLAN 4097 over UDP port 4789, fd00:2::/64 by fd00:1::1',
+    { code: 'network', values: ['net-a', '4097', '4789', 'fd00:2::/64', 'fd00:1::1'] },
   ]);
 });

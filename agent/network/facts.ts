@@ -1,6 +1,6 @@
-/** Converts what was read from the kernel and the engine into the lines of model/network/facts.ts. Pure. */
+/** Converts what was read from the kernel and the engine into the facts of model/network/facts.ts. Pure. */
 import { isEncrypted, tunnelEndOf } from '../../model/network/encryption.js';
-import { facts, namesOf } from '../../model/network/facts.js';
+import { facts, namesOf, normalizeNetworkFacts } from '../../model/network/facts.js';
 import type { Engine, EngineNetwork, NetworkContainer } from '../engine/engine.js';
 import { addressPart, canonicalAddress, canonicalSubnet } from '../../lib/ip.js';
 import { bridgeOf, BRIDGE_OPTION, tunneledOf, vniOf, vxlanOf } from '../../host/network/names-of-devices.js';
@@ -10,6 +10,7 @@ import type { Device } from './readback.js';
 import type { Records } from './records.js';
 import { backendsOf } from '../../host/network/table.js';
 import type { TunnelState } from './wireguard.js';
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 
 export interface InForce {
   networks: readonly EngineNetwork[];
@@ -19,8 +20,8 @@ export interface InForce {
 }
 
 /** `records` contain the users' names of networks. The kernel has only numbers. */
-export function factsInForce({ networks, devices, entries, tunnel }: InForce, records: Records): string[] {
-  const lines: string[] = [];
+export function factsInForce({ networks, devices, entries, tunnel }: InForce, records: Records): NetworkFact[] {
+  const applied: NetworkFact[] = [];
   const userName = (id: string): string => records.networks.get(id)?.name ?? id;
   const byBridge = new Map(
     networks.flatMap((each) => (NETWORK_LABEL in each.labels ? [[each.options[BRIDGE_OPTION] ?? '', each]] : [])),
@@ -39,14 +40,12 @@ export function factsInForce({ networks, devices, entries, tunnel }: InForce, re
     const told = records.networks.get(network.labels[NETWORK_LABEL] ?? '')?.ipam ?? [];
     const subnets = network.subnets.filter(({ gateway }) => own.includes(canonicalAddress(gateway)));
     // In the notation of the managers, because an engine may write IPv6 addresses differently.
-    const written = subnets
-      .map((found) => told.find((each) => isSame(each, found)) ?? found)
-      .map(({ subnet, gateway }) => `${subnet} by ${gateway}`);
-    lines.push(facts.network(nameOf(bridge.name), vxlan.vxlan.vni, vxlan.vxlan.port, written));
+    const written = subnets.map((found) => told.find((each) => isSame(each, found)) ?? found);
+    applied.push(facts.network(nameOf(bridge.name), vxlan.vxlan.vni, vxlan.vxlan.port, written));
   }
   const inTunnel = [...records.peers.values()].filter(({ wireguard_key }) => tunnel?.peers.has(wireguard_key));
   if ([...records.networks.values()].some(isEncrypted))
-    lines.push(...inTunnel.map(({ addr, wireguard_key }) => facts.tunnel(addr, wireguard_key)));
+    applied.push(...inTunnel.map(({ addr, wireguard_key }) => facts.tunnel(addr, wireguard_key)));
   // Managers do not know which transport a pair has chosen, and name the peer by its address for both.
   const addrByEnd = new Map(inTunnel.map((peer) => [tunnelEndOf(peer), peer.addr]));
   const nodeAddresses = new Set<string>();
@@ -56,19 +55,19 @@ export function factsInForce({ networks, devices, entries, tunnel }: InForce, re
     if (kind === 'neighbour') {
       const end = entries.get(entry.forward(first, value));
       const at = first === tunneledOf(vniOf(first) ?? 0) ? (addrByEnd.get(end) ?? end) : end;
-      if (at !== undefined) lines.push(facts.remote(nameOf(first), second, value, at));
-    } else if (kind === 'element' && (first === 'members' || first === 'members6')) lines.push(facts.member(second));
+      if (at !== undefined) applied.push(facts.remote(nameOf(first), second, value, at));
+    } else if (kind === 'element' && (first === 'members' || first === 'members6')) applied.push(facts.member(second));
     else if (kind === 'address' && !nodeAddresses.has(addressPart(second))) {
       const address = addressPart(second);
       const backends = drawn(entries, entries.get(entry.element('vips', first, address)), (i) =>
         entry.element('backends', address, i),
       );
-      lines.push(facts.virtualIp(nameOf(first), address, backends));
-    } else if (kind === 'element') lines.push(...portLine(entries, key));
+      applied.push(facts.virtualIp(nameOf(first), address, backends));
+    } else if (kind === 'element') applied.push(...portLine(entries, key));
   }
   for (const [networkId, names] of namesOf(records))
-    for (const [name, addresses] of names) lines.push(facts.name(userName(networkId), name, addresses));
-  return [...new Set(lines)].sort();
+    for (const [name, addresses] of names) applied.push(facts.name(userName(networkId), name, addresses));
+  return normalizeNetworkFacts(applied);
 }
 
 type Subnet = Pick<EngineNetwork['subnets'][number], 'subnet' | 'gateway'>;
@@ -85,7 +84,7 @@ export async function misaddressed(
   networks: readonly EngineNetwork[],
   records: Records,
   self: string,
-): Promise<string[]> {
+): Promise<NetworkFact[]> {
   const own = [...records.endpoints.values()].filter(({ node_id }) => node_id === self);
   const known = new Map(own.flatMap((endpoint) => endpoint.addresses.map((address) => [address, endpoint])));
   const knownOf = ({ addresses }: NetworkContainer) => known.get(addresses[0] ?? '');
@@ -105,7 +104,7 @@ function drawn(entries: Part, verdict: string | undefined, key: (i: number) => s
   return Array.from({ length: count }, (_, i) => entries.get(key(i))).flatMap((backend) => backend ?? []);
 }
 
-function portLine(entries: Part, key: string): string[] {
+function portLine(entries: Part, key: string): NetworkFact[] {
   const [, set, ...rest] = key.split(' ');
   const parts = rest.join(' ').split(' . ');
   switch (set) {

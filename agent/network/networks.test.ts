@@ -5,7 +5,16 @@ import { hasCode, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { NetworkChangesInput } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import { assignedTask } from '../testing/agent.js';
-import { changesOf, endpointRecord, expected, networkRecord, node, OF_TASK, WEB } from '../testing/network.js';
+import {
+  changesOf,
+  endpointRecord,
+  expected,
+  networkRecord,
+  node,
+  OF_TASK,
+  WEB,
+  toSentences,
+} from '../testing/network.js';
 
 const TASK = assignedTask('t1', {
   networks: [
@@ -121,7 +130,7 @@ test('networks: a container with another hardware address than in the records is
   const [one] = await engine.listContainers(OF_TASK);
   const endpoint = { addresses: ['10.0.1.11'], mac: '3e:00:00:00:00:01', options: {} };
   await engine.connectNetwork('net-a', must(one, 'the container').id, endpoint);
-  const surplus = (await networks.facts()).filter((line) => !expected(WEB).includes(line));
+  const surplus = toSentences(await networks.facts()).filter((line) => !toSentences(expected(WEB)).includes(line));
   assert.deepEqual(surplus, [
     'address 10.0.1.11 in net-a: its container has 3e:00:00:00:00:01, and other nodes send to 02:42:0a:00:01:0b',
   ]);
@@ -244,10 +253,10 @@ test('networks: a broken one, whose device is no port of its bridge, does not st
   };
   networks.update(changesOf(more), 'increment');
   await networks.settled();
-  const ports = (await networks.facts()).filter((line) => line.includes('published port'));
+  const ports = (await networks.facts()).filter(({ code }) => code === 'port');
   assert.deepEqual(
     ports,
-    expected(WEB, more).filter((line) => line.includes('published port')),
+    expected(WEB, more).filter(({ code }) => code === 'port'),
   );
   await networks.close();
 });
@@ -266,16 +275,16 @@ test('networks: if the kernel refuses an entry, the others are written, and it i
   networks.update(changesOf(more), 'increment');
   assert.match((await networks.settled()).err, /No buffer space available/);
   const refused = (line: string): boolean => line.startsWith('address 10.0.1.13 in ');
-  const all = expected(WEB, more);
+  const all = toSentences(expected(WEB, more));
   assert.equal(all.filter(refused).length, 1);
   assert.deepEqual(
-    await networks.facts(),
+    toSentences(await networks.facts()),
     all.filter((line) => !refused(line)),
   );
   host.refused.clear();
   await clock.advance(1_000);
   assert.deepEqual(await networks.settled(), { err: '' });
-  assert.deepEqual(await networks.facts(), all);
+  assert.deepEqual(toSentences(await networks.facts()), all);
   await networks.close();
 });
 
@@ -327,8 +336,8 @@ test('networks: the record on disk is put in force without a manager, and unknow
   const second = await open();
   assert.deepEqual(await second.settled(), { err: '' });
   assert.deepEqual(
-    (await second.facts()).filter((line) => !line.startsWith('network old')),
-    expected(WEB),
+    toSentences(await second.facts()).filter((line) => !line.startsWith('network old')),
+    toSentences(expected(WEB)),
   );
   assert.ok((await engine.listNetworks()).some(({ name }) => name === 'old'));
   second.update(changesOf(WEB), 'full');

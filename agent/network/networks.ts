@@ -17,7 +17,8 @@ import { usesTunnel } from '../../model/network/encryption.js';
 import type { NodeFault } from '../../proto/gen/swarm/v1/NodeFault.js';
 import type { OwnListener } from '../../proto/gen/swarm/v1/OwnListener.js';
 import { noNetworkChanges } from '../../proto/network-changes.js';
-import { facts } from '../../model/network/facts.js';
+import { facts, normalizeNetworkFacts } from '../../model/network/facts.js';
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import type { PortListener } from '../../proto/gen/swarm/v1/PortListener.js';
 import type { AttachedContainer, Task } from '../../proto/types.js';
@@ -362,10 +363,10 @@ export class Networks {
   }
 
   /**
-   * Returns what is in force, as read from the kernel and the engine: sorted lines of model/network/facts.ts. Then
+   * Returns what is in force, as read from the kernel and the engine: sorted facts of model/network/facts.ts. Then
    * begins a repair, so that the answer still shows what was wrong.
    */
-  async facts(): Promise<string[]> {
+  async facts(): Promise<NetworkFact[]> {
     const { engine, nodeId } = this.#options;
     await this.settled();
     const devices = await this.#devices.look();
@@ -374,8 +375,8 @@ export class Networks {
     const unreached = await misaddressed(engine, networks, this.#records, nodeId);
     const inForce = factsInForce({ networks, devices, entries, tunnel }, this.#records);
     const altered = isAltered ? [facts.altered(TABLE)] : [];
-    const diverted = (await this.#applier.diversions()).map(({ text, advice }) => `host: ${text}. ${advice}`);
-    return [...inForce, ...altered, ...diverted, ...unreached, ...this.#filter.facts].sort();
+    const diverted = (await this.#applier.diversions()).map(({ text, advice }) => facts.diverted(text, advice));
+    return normalizeNetworkFacts([...inForce, ...altered, ...diverted, ...unreached, ...this.#filter.facts]);
   }
   /** Whether a service receives this node's connections to the port. `address`: "" for all addresses. */
   isPublished({ protocol, port, address }: { protocol: string; port: number; address: string }): boolean {

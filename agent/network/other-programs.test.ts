@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { limits } from '../../lib/limits.js';
-import { changesOf, node, WEB } from '../testing/network.js';
+import { changesOf, node, WEB, toSentences } from '../testing/network.js';
 
 /** Returns the output of a command, an error for a command that fails, or undefined for the usual answer. */
 type Answer = (command: string) => string | Error | undefined;
@@ -123,7 +123,7 @@ test('faults: a policy rule is named only if it leads past the bridge', async (t
       : undefined;
   });
   assert.match(await faults(), /^route_diverted .*"5270: lookup 52".* ts0 .*rule add pref 5269 lookup main/);
-  assert.match((await networks.facts()).join(), /5270: lookup 52/);
+  assert.match(toSentences(await networks.facts()).join(), /5270: lookup 52/);
   for (route of [{ dev: 'sw-1001', table: '7' }, { dev: 'lo', table: 'local', type: 'local' }, { dev: 'eth0' }])
     assert.equal(await faults(), '');
   await networks.close();

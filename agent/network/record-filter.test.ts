@@ -3,7 +3,8 @@ import test from 'node:test';
 import { silentLog } from '../../lib/log.js';
 import { RecordStore } from './record-store.js';
 import { nothingDirty, Records } from './records.js';
-import { changesOf, endpointRecord, expected, node, peerRecord, WEB } from '../testing/network.js';
+import { changesOf, endpointRecord, expected, node, peerRecord, WEB, toSentences } from '../testing/network.js';
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 
 /** Records with errors: a node with a link-local address, and a container whose hardware address has two lines. */
 const INVALID = {
@@ -16,7 +17,7 @@ const NOT_USED = [
   'not used: endpoint/t9/a: mac "02:42:0a:00:01:13?link": a hardware address of six pairs, as in 02:42:0a:00:01:05',
   'not used: peer/node2: addr "fe80::1%eth0": an IP address without a zone',
 ];
-const withThem = (facts: readonly string[]): string[] => [...facts, ...NOT_USED].sort();
+const withThem = (facts: readonly NetworkFact[]): string[] => [...toSentences(facts), ...NOT_USED].sort();
 
 test('networks: an invalid record loses only its own entries, and a check reports it', async (t) => {
   const { host, open } = node(t);
@@ -24,7 +25,7 @@ test('networks: an invalid record loses only its own entries, and a check report
   networks.update(changesOf(WEB), 'full');
   networks.update(changesOf(INVALID), 'increment');
   assert.deepEqual(await networks.settled(), { err: '' });
-  assert.deepEqual(await networks.facts(), withThem(expected(WEB)));
+  assert.deepEqual(toSentences(await networks.facts()), withThem(expected(WEB)));
 
   // A record that becomes invalid loses its entries.
   const spoilt = { update_peers: [{ ...peerRecord(1), addr: '10.0.0.1\nlink delete dev eth0' }] };
@@ -51,7 +52,7 @@ test('networks: an invalid record on disk does no harm, and is deleted', async (
 
   const networks = await open();
   assert.deepEqual(await networks.settled(), { err: '' });
-  assert.deepEqual(await networks.facts(), withThem(expected(WEB)));
+  assert.deepEqual(toSentences(await networks.facts()), withThem(expected(WEB)));
   await networks.close();
   const again = await open();
   assert.deepEqual(await again.facts(), expected(WEB));

@@ -6,6 +6,7 @@ import type { Log } from '../../lib/log.js';
 import type { NetworkChanges } from '../../proto/gen/swarm/v1/NetworkChanges.js';
 import { shown } from '../../proto/check.js';
 import { facts } from '../../model/network/facts.js';
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import {
   networkRecordFault,
   type NetworkRecordKind as Kind,
@@ -53,8 +54,8 @@ export class RecordFilter {
   get refused(): Iterable<Unit> {
     return this.#faults.keys();
   }
-  /** The records that are not used, as lines of model/network/facts.ts. */
-  get facts(): string[] {
+  /** The records that are not used, as facts of model/network/facts.ts. */
+  get facts(): NetworkFact[] {
     return [...this.#faults].map(([unit, fault]) => facts.unused(shown(unit), fault));
   }
 

@@ -4,7 +4,7 @@ import { must } from '../../lib/assert.js';
 import { sleep } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Commands } from './commands.js';
-import { changesOf, expected, node, WEB } from '../testing/network.js';
+import { changesOf, expected, node, WEB, toSentences } from '../testing/network.js';
 
 const PERIOD = limits.network_check_period_ms;
 const DELETE_TABLE = 'table inet swarm\ndelete table inet swarm';
@@ -168,7 +168,7 @@ test('repairs: verify reports what was wrong, and repairs it', async (t) => {
   const { host, networks } = await watchedNode(t);
   host.table.chains.get('published')?.pop();
   host.table.sets.get('members')?.clear();
-  const [found, all] = [await networks.facts(), expected(WEB)];
+  const [found, all] = [toSentences(await networks.facts()), toSentences(expected(WEB))];
   assert.deepEqual(
     [all.filter((fact) => !found.includes(fact)), found.filter((fact) => !all.includes(fact))],
     [
@@ -176,7 +176,7 @@ test('repairs: verify reports what was wrong, and repairs it', async (t) => {
       ['nftables table inet swarm: somebody has deleted or changed its rules'],
     ],
   );
-  assert.deepEqual(await networks.facts(), all);
+  assert.deepEqual(toSentences(await networks.facts()), all);
 });
 
 test('repairs: after a boot, nobody is blamed for entries that were written while the devices were created', async (t) => {

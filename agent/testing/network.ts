@@ -30,6 +30,8 @@ import type { Device } from '../network/readback.js';
 import { RESETS_REMOVAL } from '../../host/network/resets-table.js';
 import { findPackaging } from '../../host/distributions.js';
 import { nothingDirty, Records } from '../network/records.js';
+import { describeNetworkFact } from '../../model/network/fact-text.js';
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 
 const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
 export const changesOf = (input: NetworkChangesInput): NetworkChanges => changesCodec.canonical(input);
@@ -136,11 +138,13 @@ export function node(t: TestContext) {
 /** Label of a task's container. */
 export const OF_TASK = { 'com.docker.swarm.task.id': 't1' };
 
-export function expected(...changes: NetworkChangesInput[]): string[] {
+export function expected(...changes: NetworkChangesInput[]): NetworkFact[] {
   const records = new Records();
   for (const each of changes) records.apply(changesOf(each), 'increment', nothingDirty());
   return factsOf(records, 'self');
 }
+
+export const toSentences = (facts: readonly NetworkFact[]): string[] => facts.map(describeNetworkFact).sort();
 
 export const WEB: NetworkChangesInput = {
   update_networks: [ingressRecord(), networkRecord('a', 1)],

@@ -10,6 +10,7 @@ import { CHECKOUT } from '../lab/programs.js';
 import type { Lab } from '../lab/lab.js';
 import { patiently } from '../lab/patience.js';
 import type { Request } from './node.js';
+import { describeNetworkFact } from '../../model/network/fact-text.js';
 
 const changesCodec = codec<NetworkChangesInput, NetworkChanges>('NetworkChanges');
 
@@ -167,7 +168,7 @@ export class Cluster {
       ports: byKey(changes.update_ports),
       peers: new Map(changes.update_peers.map((peer) => [peer.node_id, peer])),
     };
-    return factsOf(records, nodeIdOf(host));
+    return factsOf(records, nodeIdOf(host)).map(describeNetworkFact).sort();
   }
 }
 

@@ -25,6 +25,7 @@ import { Pods } from '../../agent/task/pod.js';
 import { Preparer } from '../../agent/task/prepare.js';
 import { TaskRunner } from '../../agent/task/task.js';
 import { hostProbes } from '../../agent/ready/probes.js';
+import { describeNetworkFact } from '../../model/network/fact-text.js';
 
 /*
  * The networks and the proxy of one host without a manager. Reads requests as lines of JSON with an id from standard input, and
@@ -154,7 +155,7 @@ async function answer(request: Request): Promise<unknown> {
     case 'requests':
       return logged.splice(0);
     case 'facts':
-      return networks.facts();
+      return networks.facts().then((facts) => facts.map(describeNetworkFact).sort());
     case 'check':
       return networks.check();
     case 'run':

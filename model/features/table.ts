@@ -315,3 +315,5 @@ export const UNSET_ORDER_LEVEL = 20;
 export const SYSTEM_IMAGES_LEVEL = 21;
 /** From this level on, a task says for which member of a clustered store its stop waits. */
 export const QUORUM_LEVEL = 20;
+/** From this level on, every manager relays the coded facts of a node's network report. An older one drops them. */
+export const CODED_FACTS_LEVEL = 21;

@@ -1,10 +1,11 @@
 /**
- * The facts that must be in force on a node, given its network records: one line for each. A manager derives the
- * lines from the store. A node reads its own back from its kernel and its table of names. `swarm network verify`
- * reports the differences. Pure.
+ * The facts that must hold on a node, given its network records. A manager derives them from the store. A node reads
+ * its own back from its kernel and its table of names. `swarm network verify` compares their codes and values, and
+ * prints the differences as the sentences of fact-text.ts. Pure.
  */
 import { groupBy } from '../../lib/group-by.js';
 import type { NetworkEndpoint } from '../../proto/gen/swarm/v1/NetworkEndpoint.js';
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkPeer } from '../../proto/gen/swarm/v1/NetworkPeer.js';
 import type { NetworkService } from '../../proto/gen/swarm/v1/NetworkService.js';
 import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
@@ -28,74 +29,104 @@ export interface Balanced {
   backends: string[];
 }
 
+type NetworkFactCode =
+  | 'network'
+  | 'remote'
+  | 'misaddressed'
+  | 'altered'
+  | 'diverted'
+  | 'silent'
+  | 'black_hole'
+  | 'member'
+  | 'tunnel'
+  | 'virtual_ip'
+  | 'port'
+  | 'name'
+  | 'unused';
+
+/** For each code, a function that turns the values of a fact into text. */
+export type NetworkFactFormats = Record<NetworkFactCode, (...values: string[]) => string>;
+
+const createFact = (code: NetworkFactCode, values: readonly (string | number | boolean)[]): NetworkFact => ({
+  code,
+  values: values.map(String),
+});
+
+/** Nodes and managers of different versions compare these, so the codes and the order of their values must stay. */
 export const facts = {
-  network: (name: string, vni: number, port: number, subnets: readonly string[]) =>
-    `network ${name}: VXLAN ${vni} over UDP port ${port}, ${subnets.join(', ')}`,
+  network: (name: string, vni: number, port: number, subnets: readonly { subnet: string; gateway: string }[]) =>
+    createFact('network', [name, vni, port, ...subnets.flatMap(({ subnet, gateway }) => [subnet, gateway])]),
   /** An address of another node's container, or of another node itself in the ingress network. */
   remote: (network: string, address: string, mac: string, at: string) =>
-    `address ${address} in ${network}: ${mac} at ${at}`,
+    createFact('remote', [network, address, mac, at]),
   /**
    * Reported for a container of the node itself, if its engine gave it another hardware address than the other nodes
-   * know, so that they cannot reach it. Without this problem, there is no such line.
+   * know, so that they cannot reach it.
    */
   misaddressed: (network: string, address: string, has: string, known: string) =>
-    `address ${address} in ${network}: its container has ${has}, and other nodes send to ${known}`,
-  /** Only reported if that has happened. The node then restores them. */
-  altered: (table: string) => `nftables table ${table}: somebody has deleted or changed its rules`,
-  /** Only reported if there is such a member. */
-  silent: (addr: string, port: number, isEncrypted: boolean) =>
-    `member ${addr}: does not answer ${isEncrypted ? 'encrypted' : 'VXLAN'} packets. Check that it is up, and that firewalls open UDP port ${port} between the nodes`,
-  /** Only reported if there is such a member. `fitting`: the largest MTU of a network that the path carries. */
+    createFact('misaddressed', [network, address, has, known]),
+  /** Only reported if somebody has changed the rules of the nftables table. The node then restores them. */
+  altered: (table: string) => createFact('altered', [table]),
+  /** Only reported if the host's routing diverts packets of a network. */
+  diverted: (text: string, advice: string) => createFact('diverted', [text, advice]),
+  /** Only reported for a member that does not answer probes. */
+  silent: (addr: string, port: number, isEncrypted: boolean) => createFact('silent', [addr, port, isEncrypted]),
+  /** Only reported for a member whose path drops large packets. `fitting`: the largest MTU of a network that it carries. */
   blackHole: (addr: string, arrives: number, needed: number, fitting: number) =>
-    `member ${addr}: packets of ${arrives} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with ${mtuOption(fitting)}`,
-  /** A note, and no difference. */
-  narrow: (addr: string, mtu: number, needed: number, fitting: number) =>
-    `member ${addr}: the path to it carries packets of ${mtu} bytes, not ${needed}. TCP adapts, but large UDP datagrams may be lost. Networks with ${mtuOption(fitting)} avoid that`,
-  member: (addr: string) => `member ${addr}: may send us VXLAN`,
-  tunnel: (addr: string, key: string) => `member ${addr}: encrypted networks use its key ${key}`,
+    createFact('black_hole', [addr, arrives, needed, fitting]),
+  /** A node that may send VXLAN packets to this one. */
+  member: (addr: string) => createFact('member', [addr]),
+  /** The WireGuard key of a member. */
+  tunnel: (addr: string, key: string) => createFact('tunnel', [addr, key]),
   virtualIp: (network: string, addr: string, backends: readonly string[]) =>
-    `virtual address ${addr} in ${network}: ${listed(backends)}`,
-  port: (key: string, backends: readonly string[]) => `published port ${key}: ${listed(backends)}`,
-  name: (network: string, name: string, answers: readonly string[]) => `name ${name} in ${network}: ${listed(answers)}`,
+    createFact('virtual_ip', [network, addr, ...backends]),
+  port: (key: string, backends: readonly string[]) => createFact('port', [key, ...backends]),
+  name: (network: string, name: string, answers: readonly string[]) => createFact('name', [network, name, ...answers]),
   /** A record with impossible values. */
-  unused: (record: string, why: string) => `not used: ${record}: ${why}`,
+  unused: (record: string, why: string) => createFact('unused', [record, why]),
 };
 
+/** Two facts are equal if their keys are. */
+export const getNetworkFactKey = ({ code, values }: NetworkFact): string => JSON.stringify([code, values]);
+
+/** Sorts the facts, and drops duplicates. */
+export function normalizeNetworkFacts(all: readonly NetworkFact[]): NetworkFact[] {
+  const byKey = new Map(all.map((fact) => [getNetworkFactKey(fact), fact]));
+  return [...byKey.keys()].sort().flatMap((key) => byKey.get(key) ?? []);
+}
+
 export const mtuOption = (mtu: number): string => `--opt ${NETWORK_OPTIONS.mtu}=${mtu}`;
-const listed = (items: readonly string[]): string => (items.length === 0 ? 'nothing' : items.join(', '));
 
 /** Returns the sorted facts. `self`: the node's own id. */
-export function factsOf(records: NetworkRecords, self: string): string[] {
-  const lines: string[] = [];
+export function factsOf(records: NetworkRecords, self: string): NetworkFact[] {
+  const found: NetworkFact[] = [];
   const nameOf = (networkId: string): string => records.networks.get(networkId)?.name ?? networkId;
-  for (const { name, vni, data_path_port, ipam } of records.networks.values()) {
-    const subnets = ipam.map(({ subnet, gateway }) => `${subnet} by ${gateway}`);
-    lines.push(facts.network(name, vni, data_path_port, subnets));
-  }
+  for (const { name, vni, data_path_port, ipam } of records.networks.values())
+    found.push(facts.network(name, vni, data_path_port, ipam));
   for (const { network_id, node_id, addresses, mac } of records.endpoints.values()) {
     const peer = records.peers.get(node_id);
     const network = records.networks.get(network_id);
     const at = network && peer && endOf(network, peer);
     if (node_id === self || at === undefined) continue;
-    for (const address of addresses) lines.push(facts.remote(nameOf(network_id), address, mac, at));
+    for (const address of addresses) found.push(facts.remote(nameOf(network_id), address, mac, at));
   }
   const mesh = meshOf(records);
   const encrypts = [...records.networks.values()].some(isEncrypted);
   for (const peer of records.peers.values()) {
     const { addr, ingress_address, ingress_address6, ingress_mac, wireguard_key: key } = peer;
-    lines.push(facts.member(addr));
-    if (encrypts && key !== '') lines.push(facts.tunnel(addr, key));
+    found.push(facts.member(addr));
+    if (encrypts && key !== '') found.push(facts.tunnel(addr, key));
     for (const network of mesh) {
       const at = endOf(network, peer);
       for (const address of [ingress_address, ingress_address6])
-        if (address !== '' && at !== undefined) lines.push(facts.remote(network.name, address, ingress_mac, at));
+        if (address !== '' && at !== undefined) found.push(facts.remote(network.name, address, ingress_mac, at));
     }
   }
-  for (const { key, network, backends } of virtualIps(records)) lines.push(facts.virtualIp(network, key, backends));
-  for (const { key, backends } of publishedPorts(records)) lines.push(facts.port(key, backends));
+  for (const { key, network, backends } of virtualIps(records)) found.push(facts.virtualIp(network, key, backends));
+  for (const { key, backends } of publishedPorts(records)) found.push(facts.port(key, backends));
   for (const [network, names] of namesOf(records))
-    for (const [name, answers] of names) lines.push(facts.name(nameOf(network), name, answers));
-  return [...new Set(lines)].sort();
+    for (const [name, answers] of names) found.push(facts.name(nameOf(network), name, answers));
+  return normalizeNetworkFacts(found);
 }
 
 /** Returns the ingress network and its extensions. */

@@ -241,6 +241,7 @@ import type { NetworkAttachmentConfigInput as _swarm_v1_NetworkAttachmentConfigI
 import type { NetworkChangesInput as _swarm_v1_NetworkChangesInput, NetworkChanges as _swarm_v1_NetworkChanges } from './swarm/v1/NetworkChanges.js';
 import type { NetworkCheckInput as _swarm_v1_NetworkCheckInput, NetworkCheck as _swarm_v1_NetworkCheck } from './swarm/v1/NetworkCheck.js';
 import type { NetworkEndpointInput as _swarm_v1_NetworkEndpointInput, NetworkEndpoint as _swarm_v1_NetworkEndpoint } from './swarm/v1/NetworkEndpoint.js';
+import type { NetworkFactInput as _swarm_v1_NetworkFactInput, NetworkFact as _swarm_v1_NetworkFact } from './swarm/v1/NetworkFact.js';
 import type { NetworkMemberInput as _swarm_v1_NetworkMemberInput, NetworkMember as _swarm_v1_NetworkMember } from './swarm/v1/NetworkMember.js';
 import type { NetworkPathInput as _swarm_v1_NetworkPathInput, NetworkPath as _swarm_v1_NetworkPath } from './swarm/v1/NetworkPath.js';
 import type { NetworkPeerInput as _swarm_v1_NetworkPeerInput, NetworkPeer as _swarm_v1_NetworkPeer } from './swarm/v1/NetworkPeer.js';
@@ -735,6 +736,7 @@ export interface ProtoGrpcType {
       NetworkChanges: MessageTypeDefinition<_swarm_v1_NetworkChangesInput, _swarm_v1_NetworkChanges>
       NetworkCheck: MessageTypeDefinition<_swarm_v1_NetworkCheckInput, _swarm_v1_NetworkCheck>
       NetworkEndpoint: MessageTypeDefinition<_swarm_v1_NetworkEndpointInput, _swarm_v1_NetworkEndpoint>
+      NetworkFact: MessageTypeDefinition<_swarm_v1_NetworkFactInput, _swarm_v1_NetworkFact>
       NetworkMember: MessageTypeDefinition<_swarm_v1_NetworkMemberInput, _swarm_v1_NetworkMember>
       NetworkPath: MessageTypeDefinition<_swarm_v1_NetworkPathInput, _swarm_v1_NetworkPath>
       NetworkPeer: MessageTypeDefinition<_swarm_v1_NetworkPeerInput, _swarm_v1_NetworkPeer>

@@ -127,6 +127,7 @@ import type { NetworkAttachmentConfigInput as _swarm_v1_NetworkAttachmentConfigI
 import type { NetworkChangesInput as _swarm_v1_NetworkChangesInput, NetworkChanges as _swarm_v1_NetworkChanges } from './swarm/v1/NetworkChanges.js';
 import type { NetworkCheckInput as _swarm_v1_NetworkCheckInput, NetworkCheck as _swarm_v1_NetworkCheck } from './swarm/v1/NetworkCheck.js';
 import type { NetworkEndpointInput as _swarm_v1_NetworkEndpointInput, NetworkEndpoint as _swarm_v1_NetworkEndpoint } from './swarm/v1/NetworkEndpoint.js';
+import type { NetworkFactInput as _swarm_v1_NetworkFactInput, NetworkFact as _swarm_v1_NetworkFact } from './swarm/v1/NetworkFact.js';
 import type { NetworkPathInput as _swarm_v1_NetworkPathInput, NetworkPath as _swarm_v1_NetworkPath } from './swarm/v1/NetworkPath.js';
 import type { NetworkPeerInput as _swarm_v1_NetworkPeerInput, NetworkPeer as _swarm_v1_NetworkPeer } from './swarm/v1/NetworkPeer.js';
 import type { NetworkPositionInput as _swarm_v1_NetworkPositionInput, NetworkPosition as _swarm_v1_NetworkPosition } from './swarm/v1/NetworkPosition.js';
@@ -405,6 +406,7 @@ export interface ProtoGrpcType {
       NetworkChanges: MessageTypeDefinition<_swarm_v1_NetworkChangesInput, _swarm_v1_NetworkChanges>
       NetworkCheck: MessageTypeDefinition<_swarm_v1_NetworkCheckInput, _swarm_v1_NetworkCheck>
       NetworkEndpoint: MessageTypeDefinition<_swarm_v1_NetworkEndpointInput, _swarm_v1_NetworkEndpoint>
+      NetworkFact: MessageTypeDefinition<_swarm_v1_NetworkFactInput, _swarm_v1_NetworkFact>
       NetworkPath: MessageTypeDefinition<_swarm_v1_NetworkPathInput, _swarm_v1_NetworkPath>
       NetworkPeer: MessageTypeDefinition<_swarm_v1_NetworkPeerInput, _swarm_v1_NetworkPeer>
       NetworkPosition: MessageTypeDefinition<_swarm_v1_NetworkPositionInput, _swarm_v1_NetworkPosition>

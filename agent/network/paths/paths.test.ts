@@ -8,6 +8,7 @@ import {
   node,
   peerRecord,
   serviceRecord,
+  toSentences,
 } from '../../testing/network.js';
 
 const on = (n: number, more = {}) => ({ node_id: `node${n}`, ...more });
@@ -33,7 +34,7 @@ test('paths: virtual addresses and published ports avoid unreachable tasks while
   networks.update(records, 'full');
   await networks.settled();
   const backends = async (): Promise<string[]> =>
-    (await networks.facts()).flatMap(
+    toSentences(await networks.facts()).flatMap(
       (fact) => /^(?:virtual address|(?:published )?port) .*?: (.*)/.exec(fact)?.[1] ?? [],
     );
   await clock.advance(30_000);

@@ -1,6 +1,8 @@
-/** Turns the results of a test into the lines of `swarm network verify`. */
+/** Turns the results of a test into the facts and notes of `swarm network verify`. */
 import { canonicalAddress } from '../../../lib/ip.js';
+import { describeNarrowPath } from '../../../model/network/fact-text.js';
 import { facts } from '../../../model/network/facts.js';
+import type { NetworkFact } from '../../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { Commands } from '../commands.js';
 import { line } from '../../../host/network/line.js';
@@ -12,7 +14,7 @@ import { bytesAdded } from './plan.js';
 export interface PathReport {
   paths: NetworkPath[];
   /** Paths that are broken. */
-  facts: string[];
+  facts: NetworkFact[];
   /** Paths that are narrow, but work. */
   notes: string[];
 }
@@ -20,7 +22,7 @@ export interface PathReport {
 /** `local`: the address of this node's end of the overlay. */
 export async function reportOn(tested: readonly TestedPath[], commands: Commands, local: string): Promise<PathReport> {
   const mtus = await routeMtus(tested, commands, local);
-  const broken: string[] = [];
+  const broken: NetworkFact[] = [];
   const notes = new Map<string, string>();
   // Of two paths to a peer, the encrypted one needs the smaller MTU, so its note wins.
   for (const { path, result } of tested.toSorted((a, b) => bytesAdded(a.path) - bytesAdded(b.path))) {
@@ -30,9 +32,9 @@ export async function reportOn(tested: readonly TestedPath[], commands: Commands
     const mtu = mtus.get(addr) ?? needed;
     if (carried === 0) broken.push(facts.silent(addr, port, encrypted));
     else if (carried < path.mtu) broken.push(facts.blackHole(addr, carried + added, needed, carried));
-    else if (mtu < needed) notes.set(addr, facts.narrow(addr, mtu, needed, mtu - added));
+    else if (mtu < needed) notes.set(addr, describeNarrowPath(addr, mtu, needed, mtu - added));
   }
-  return { paths: tested.map(({ result }) => result), facts: broken.sort(), notes: [...notes.values()].sort() };
+  return { paths: tested.map(({ result }) => result), facts: broken, notes: [...notes.values()].sort() };
 }
 
 /** Returns the path MTUs that the kernel has learnt or was told, by the peer's address. */

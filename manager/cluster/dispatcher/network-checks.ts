@@ -8,7 +8,10 @@ import { newId } from '../../../lib/id.js';
 import { canonicalAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { Random } from '../../../lib/random.js';
-import { facts as factLines, factsOf, type NetworkRecords } from '../../../model/network/facts.js';
+import { CODED_FACTS_LEVEL } from '../../../model/features/table.js';
+import { describeNetworkFact } from '../../../model/network/fact-text.js';
+import { facts, factsOf, getNetworkFactKey, type NetworkRecords } from '../../../model/network/facts.js';
+import { toLegacyFactLine } from '../../../model/network/legacy-fact-lines.js';
 import { brokenPathsOf } from '../../../model/network/paths.js';
 import { isOfHost } from '../../../model/network/reach.js';
 import { shown } from '../../../proto/check.js';
@@ -16,11 +19,13 @@ import type { CheckedNetworks } from '../../../proto/gen/swarm/v1/CheckedNetwork
 import type { FindListenersRequest } from '../../../proto/gen/swarm/v1/FindListenersRequest.js';
 import type { FindListenersResponse } from '../../../proto/gen/swarm/v1/FindListenersResponse.js';
 import type { ManagerMessageInput } from '../../../proto/gen/swarm/v1/ManagerMessage.js';
+import type { NetworkFact } from '../../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkReport } from '../../../proto/gen/swarm/v1/NetworkReport.js';
 import type { NodeNetworks } from '../../../proto/gen/swarm/v1/NodeNetworks.js';
 import type { PortListener } from '../../../proto/gen/swarm/v1/PortListener.js';
 import type { VerifyNetworksResponse } from '../../../proto/gen/swarm/v1/VerifyNetworksResponse.js';
 import type { Node } from '../../../proto/types.js';
+import { clusterLevel } from '../../rules/objects/levels.js';
 import { nodeName } from '../../rules/objects/resolve.js';
 import type { Store, StoreView } from '../../store/types.js';
 import { recordsFor } from '../sessions/networks/node-networks.js';
@@ -53,6 +58,14 @@ interface Answer {
   report: NetworkReport;
   /** See CheckedNetworks. */
   index: number;
+}
+
+/** The facts that a node has reported, in either form. */
+interface ReportedFacts {
+  /** Returns the key that the fact has in `sentences`, if the node has reported it. */
+  getKey: (fact: NetworkFact) => string;
+  /** By key, a function that returns the fact's sentence: few are ever printed. */
+  sentences: ReadonlyMap<string, () => string>;
 }
 
 export class NetworkChecks {
@@ -113,9 +126,13 @@ export class NetworkChecks {
         const projection = this.#options.projection();
         const hasChanged = (group: string): boolean => (projection.logOf(group)?.changedAt ?? 0) > index;
         if ((index === 0 || [...projection.groupsOf(id)].some(hasChanged)) && attempt < ATTEMPTS) continue;
-        const facts = factsFor(report, recordsFor(projection, id), id);
-        const lists = shortened({ ...differences(facts, this.#withoutGuesses(node, report)), notes: report.notes });
-        return { ...found, facts: facts.length, ...lists, err: report.err };
+        const reported = readReportedFacts(report);
+        const expected = factsFor(reported, recordsFor(projection, id), id);
+        const lists = shortened({
+          ...differences(expected, this.#withoutGuesses(node, reported)),
+          notes: report.notes,
+        });
+        return { ...found, facts: expected.length, ...lists, err: report.err };
       }
     } catch (error) {
       return { ...found, err: messageOf(error) };
@@ -123,11 +140,11 @@ export class NetworkChecks {
   }
 
   /** A node blames a firewall for a silent peer, even if one of the two has reported the true cause. */
-  #withoutGuesses(node: Node, report: NetworkReport): string[] {
+  #withoutGuesses(node: Node, { getKey, sentences }: ReportedFacts): ReportedFacts {
     const guesses = brokenPathsOf(node, this.#options.view.nodes)
       .filter(({ cause }) => cause === 'routing')
-      .map(({ to, path }) => factLines.silent(canonicalAddress(dataPathOf(to)), path.port, path.encrypted));
-    return report.facts.filter((fact) => !guesses.includes(fact));
+      .map(({ to, path }) => getKey(facts.silent(canonicalAddress(dataPathOf(to)), path.port, path.encrypted)));
+    return { getKey, sentences: new Map([...sentences].filter(([key]) => !guesses.includes(key))) };
   }
 
   /**
@@ -151,14 +168,15 @@ export class NetworkChecks {
       timeout = ANSWER_TIMEOUT,
     }: { ports?: readonly string[]; peer_ids?: string[]; timeout?: Millis } = {},
   ): Promise<Answer> {
-    const { clock, random, sendTo } = this.#options;
+    const { clock, random, sendTo, view } = this.#options;
+    const wants_coded_facts = clusterLevel(view) >= CODED_FACTS_LEVEL;
     const check_id = newId(random);
     let cancel = (): void => {};
     const answer = await new Promise<Answer | Error>((resolve) => {
       this.#asked.set(check_id, resolve);
       const silent = `no answer within ${timeout / 1000} s`;
       cancel = clock.after(timeout, () => resolve(swarmError('UNREACHABLE', { addr: 'it', detail: silent })));
-      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids } }))
+      if (!sendTo(nodeId, { network_check: { check_id, ports: [...ports], peer_ids, wants_coded_facts } }))
         resolve(swarmError('UNREACHABLE', { addr: 'it', detail: 'it is not connected to a manager' }));
     });
     cancel();
@@ -168,17 +186,25 @@ export class NetworkChecks {
   }
 }
 
+/** A node sends lines if it is older, or if the request has not asked for codes. */
+function readReportedFacts({ coded_facts: coded, facts: lines }: NetworkReport): ReportedFacts {
+  if (coded.length === 0)
+    return { getKey: toLegacyFactLine, sentences: new Map(lines.map((line) => [line, () => line])) };
+  const sentences = new Map(coded.map((fact) => [getNetworkFactKey(fact), () => describeNetworkFact(fact)]));
+  return { getKey: getNetworkFactKey, sentences };
+}
+
 /**
  * Returns the facts that the node's version should have. While a swarm is updated, some nodes have an older version
  * without lasting names, which is no error.
  */
-function factsFor(report: NetworkReport, records: NetworkRecords, nodeId: string): readonly string[] {
-  const facts = factsOf(records, nodeId);
-  const told = new Set(report.facts);
-  if (facts.every((fact) => told.has(fact))) return facts;
+function factsFor({ getKey, sentences }: ReportedFacts, records: NetworkRecords, nodeId: string): NetworkFact[] {
+  const current = factsOf(records, nodeId);
+  const keys = current.map(getKey);
+  if (keys.every((key) => sentences.has(key))) return current;
   const earlier = factsOf(withoutLastingNames(records), nodeId);
-  const known = new Set(earlier);
-  return facts.some((fact) => !known.has(fact) && told.has(fact)) ? facts : earlier;
+  const known = new Set(earlier.map(getKey));
+  return keys.some((key) => !known.has(key) && sentences.has(key)) ? current : earlier;
 }
 
 function withoutLastingNames(records: NetworkRecords): NetworkRecords {
@@ -204,12 +230,14 @@ interface Differences {
   surplus: string[];
 }
 
-/** Compares two lists, each in any order. */
-export function differences(expected: readonly string[], found: readonly string[]): Differences {
-  const wanted = new Set(expected);
-  const present = new Set(found);
+/** Compares the facts by their keys, and returns the sorted sentences of those that differ. */
+function differences(expected: readonly NetworkFact[], { getKey, sentences }: ReportedFacts): Differences {
+  const expectedKeys = new Set(expected.map(getKey));
   return {
-    missing: [...wanted].filter((fact) => !present.has(fact)).sort(),
-    surplus: [...present].filter((fact) => !wanted.has(fact)).sort(),
+    missing: expected
+      .filter((fact) => !sentences.has(getKey(fact)))
+      .map(describeNetworkFact)
+      .sort(),
+    surplus: [...sentences].flatMap(([key, describe]) => (expectedKeys.has(key) ? [] : describe())).sort(),
   };
 }

@@ -42,6 +42,7 @@ import type { GenericResource } from '../../../proto/gen/swarm/v1/GenericResourc
 import type { HostSubnet } from '../../../proto/gen/swarm/v1/HostSubnet.js';
 import type { NamedGenericResource } from '../../../proto/gen/swarm/v1/NamedGenericResource.js';
 import type { NetworkAck } from '../../../proto/gen/swarm/v1/NetworkAck.js';
+import type { NetworkFact } from '../../../proto/gen/swarm/v1/NetworkFact.js';
 import type { NetworkPath } from '../../../proto/gen/swarm/v1/NetworkPath.js';
 import type { NetworkPosition } from '../../../proto/gen/swarm/v1/NetworkPosition.js';
 import type { NetworkReport } from '../../../proto/gen/swarm/v1/NetworkReport.js';
@@ -271,6 +272,7 @@ const message = fields<AgentMessage>({
         check_id: id,
         sequence: amount,
         facts: anything,
+        coded_facts: list(fields<NetworkFact>({ code: word, values: anything }), Infinity),
         notes: anything,
         paths: list(path, limits.network_paths_probed_max),
         err: anything,

@@ -2,6 +2,7 @@
 
 import type { PortListenerInput as _swarm_v1_PortListenerInput, PortListener as _swarm_v1_PortListener } from '../../swarm/v1/PortListener.js';
 import type { NetworkPathInput as _swarm_v1_NetworkPathInput, NetworkPath as _swarm_v1_NetworkPath } from '../../swarm/v1/NetworkPath.js';
+import type { NetworkFactInput as _swarm_v1_NetworkFactInput, NetworkFact as _swarm_v1_NetworkFact } from '../../swarm/v1/NetworkFact.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface NetworkReportInput {
@@ -12,6 +13,7 @@ export interface NetworkReportInput {
   'listeners'?: (_swarm_v1_PortListenerInput)[];
   'notes'?: (string)[];
   'paths'?: (_swarm_v1_NetworkPathInput)[];
+  'coded_facts'?: (_swarm_v1_NetworkFactInput)[];
 }
 
 export interface NetworkReport {
@@ -22,4 +24,5 @@ export interface NetworkReport {
   'listeners': (_swarm_v1_PortListener)[];
   'notes': (string)[];
   'paths': (_swarm_v1_NetworkPath)[];
+  'coded_facts': (_swarm_v1_NetworkFact)[];
 }

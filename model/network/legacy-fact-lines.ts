@@ -1,0 +1,35 @@
+/**
+ * FROZEN: a wire format, although it reads like English. Versions up to 0.21 send facts as these lines, and compare them
+ * byte by byte, so any change here reports false differences during an upgrade. For the same reason, this file shares
+ * no text with others. To reword what users read, edit fact-text.ts.
+ */
+import type { NetworkFact } from '../../proto/gen/swarm/v1/NetworkFact.js';
+import type { NetworkFactFormats } from './facts.js';
+
+const LEGACY_LINES: NetworkFactFormats = {
+  network: (name, vni, port, ...subnets) =>
+    `network ${name}: VXLAN ${vni} over UDP port ${port}, ${joinSubnets(subnets)}`,
+  remote: (network, address, mac, at) => `address ${address} in ${network}: ${mac} at ${at}`,
+  misaddressed: (network, address, has, known) =>
+    `address ${address} in ${network}: its container has ${has}, and other nodes send to ${known}`,
+  altered: (table) => `nftables table ${table}: somebody has deleted or changed its rules`,
+  diverted: (text, advice) => `host: ${text}. ${advice}`,
+  silent: (addr, port, isEncrypted) =>
+    `member ${addr}: does not answer ${isEncrypted === 'true' ? 'encrypted' : 'VXLAN'} packets. Check that it is up, and that firewalls open UDP port ${port} between the nodes`,
+  black_hole: (addr, arrives, needed, fitting) =>
+    `member ${addr}: packets of ${arrives} bytes reach it, but those of ${needed} are lost without an error, so large requests hang. Let the path carry them or report its MTU by ICMP, or create the networks with --opt com.docker.network.driver.mtu=${fitting}`,
+  member: (addr) => `member ${addr}: may send us VXLAN`,
+  tunnel: (addr, key) => `member ${addr}: encrypted networks use its key ${key}`,
+  virtual_ip: (network, addr, ...backends) => `virtual address ${addr} in ${network}: ${joinItems(backends)}`,
+  port: (key, ...backends) => `published port ${key}: ${joinItems(backends)}`,
+  name: (network, name, ...answers) => `name ${name} in ${network}: ${joinItems(answers)}`,
+  unused: (record, why) => `not used: ${record}: ${why}`,
+};
+
+/** Takes only facts that this version has made. */
+export const toLegacyFactLine = ({ code, values }: NetworkFact): string =>
+  LEGACY_LINES[code as keyof NetworkFactFormats](...values);
+
+const joinItems = (items: readonly string[]): string => (items.length === 0 ? 'nothing' : items.join(', '));
+const joinSubnets = (values: readonly string[]): string =>
+  values.flatMap((subnet, at) => (at % 2 === 0 ? `${subnet} by ${values[at + 1] ?? ''}` : [])).join(', ');
