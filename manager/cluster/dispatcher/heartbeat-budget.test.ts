@@ -11,6 +11,7 @@ import { newNode, type Agent } from '../../testing/dispatcher.js';
 import { sessionGroup } from '../../testing/session-group.js';
 import { patienceFor } from '../sessions/networks/withdrawals.js';
 import { heartbeatPeriod } from '../sessions/timing.js';
+import { computeTimeouts } from './silence.js';
 
 const createCluster = (feature_level = HEARTBEAT_BUDGET_LEVEL, heartbeat_period = 1e9) =>
   makeCluster({ id: 'c', feature_level, spec: { heartbeat_period } });
@@ -102,4 +103,10 @@ test('heartbeat budget: a stop waits until nodes can have noticed the loss of th
   assert.equal(patienceFor(question, store().view), 30_000);
   await shrink();
   assert.equal(patienceFor(question, store().view), 15_000);
+});
+
+test('heartbeat budget: a hung daemon is given 75 s among 1,000 nodes, and not 15 of their periods', async () => {
+  const { view } = (await createLargeGroup()).store();
+  const { grace, reconnect, hungDaemon } = computeTimeouts(view, heartbeatPeriod(view), 0);
+  assert.deepEqual([grace, reconnect, hungDaemon], [25_000, 39_000, 75_000]);
 });

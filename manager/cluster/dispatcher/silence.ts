@@ -1,7 +1,7 @@
 /** Decides when a silent node is suspect, and when it has failed. Pure. */
 import type { Millis } from '../../../lib/clock.js';
 import type { StoreView } from '../../store/types.js';
-import { connectPatience, graceOf, SEARCH_PERIODS } from '../sessions/timing.js';
+import { connectPatience, graceOf, heartbeatPeriod, SEARCH_PERIODS } from '../sessions/timing.js';
 import { isHostUp, type HostState } from './host-evidence.js';
 
 /**
@@ -38,17 +38,26 @@ const MANAGERS_GONE = 3;
 const RESTART: Millis = 15_000;
 /** A daemon may hang for ever, and then its tasks must run elsewhere. */
 const HUNG_DAEMON = { periods: 15, min: 15_000 };
+/** In a large cluster, it may only be waiting in line, or have yet to notice the loss of its manager. */
+const HUNG_IN_CROWD = { periods: 6, perNode: 75, max: 150_000 };
 
 /** `delay`: by how much the managers are late. */
 export function computeTimeouts(view: StoreView, period: Millis, delay: Millis): SilenceTimeouts {
   const grace = graceOf(period, delay);
   const notice = Math.max(SEARCH_PERIODS * period, NOTICE_MIN) + 2 * delay;
+  const configuredPeriod = heartbeatPeriod(view, 0);
+  const crowd = Math.min(view.nodes.size * HUNG_IN_CROWD.perNode, HUNG_IN_CROWD.max);
   return {
     grace,
     notice,
     reconnect: notice + MANAGERS_GONE * connectPatience(view),
     restart: RESTART + grace,
-    hungDaemon: Math.max(HUNG_DAEMON.periods * period, HUNG_DAEMON.min),
+    hungDaemon: Math.max(
+      HUNG_DAEMON.periods * configuredPeriod,
+      HUNG_DAEMON.min,
+      crowd,
+      HUNG_IN_CROWD.periods * period,
+    ),
   };
 }
 
