@@ -10,6 +10,7 @@
  */
 import { retried, type Faults } from '../../agent/faults.js';
 import { assertNever } from '../../lib/assert.js';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { Backoff } from '../../lib/backoff.js';
 import type { Clock } from '../../lib/clock.js';
 import { messageOf, swarmError } from '../../lib/errors.js';
@@ -45,30 +46,27 @@ export interface RoleReconcilerOptions {
 export class RoleReconciler {
   readonly #options: RoleReconcilerOptions;
   readonly #backoff: Backoff;
+  readonly #worker: BackgroundWorker;
   readonly #listeners = new Set<() => void>();
   #told: NodeRole | undefined;
   #expelled = false;
   #halted = false;
   #doubted = false;
   #error: Error | undefined;
-  #stopped = false;
-  #awake = false;
-  #wake: () => void = () => undefined;
-  #running = Promise.resolve();
 
   constructor(options: RoleReconcilerOptions) {
     this.#options = options;
     this.#backoff = new Backoff({ ...RETRY, random: options.random });
+    this.#worker = new BackgroundWorker({ clock: options.clock, backoff: this.#backoff, run: () => this.#run() });
   }
 
   start(): void {
-    this.#running = this.#run();
+    this.#worker.start();
   }
   /** Resolves when the current step has ended. A running manager is not closed. */
   async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#look();
-    await this.#running;
+    await this.#worker.stop();
+    this.#notify();
   }
 
   /** Called when a manager has sent the wanted role of this node. */
@@ -90,7 +88,7 @@ export class RoleReconciler {
   /** Called when a result of `acts.facts` may have changed. A failed step is then retried at once. */
   changed(): void {
     this.#backoff.reset();
-    this.#look();
+    this.#worker.wake();
   }
 
   /** Called when there is a new certificate. If it does not settle the role, the next request waits for the backoff. */
@@ -109,7 +107,7 @@ export class RoleReconciler {
   until(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const look = (): void => {
-        if (!this.#stopped && !condition()) return;
+        if (!this.#worker.signal.aborted && !condition()) return;
         this.#listeners.delete(look);
         resolve();
       };
@@ -126,14 +124,12 @@ export class RoleReconciler {
     return { ...facts, manager, told: this.#told, doubted: this.#doubted };
   }
 
-  async #run(): Promise<void> {
-    while (!this.#stopped) {
-      this.#awake = false;
-      const { step } = this;
-      if (step === 'rest') await this.#rest();
-      else if (!(await this.#done(step))) await this.#pause();
-    }
+  async #run(): Promise<NextRun | 'retry'> {
+    const { step } = this;
+    if (step !== 'rest') return (await this.#done(step)) ? 'now' : 'retry';
+    this.#error = undefined;
     this.#notify();
+    return 'idle';
   }
 
   /** Takes the step, and returns whether it succeeded. */
@@ -144,7 +140,7 @@ export class RoleReconciler {
       this.#options.log.debug({ step }, 'a step of the change of role');
       return true;
     } catch (error) {
-      if (this.#stopped) return false;
+      if (this.#worker.signal.aborted) return false;
       this.#error = error instanceof Error ? error : new Error(messageOf(error));
       this.#options.log.warn({ step, reason: messageOf(error) }, FAILED[step]);
       return false;
@@ -190,28 +186,8 @@ export class RoleReconciler {
     }
   }
 
-  async #rest(): Promise<void> {
-    this.#error = undefined;
-    this.#backoff.reset();
-    this.#notify();
-    await this.#woken();
-  }
-
-  async #pause(): Promise<void> {
-    const cancel = this.#options.clock.after(this.#backoff.next(), () => this.#look());
-    await this.#woken();
-    cancel();
-  }
-
-  async #woken(): Promise<void> {
-    if (!this.#awake && !this.#stopped) await new Promise<void>((resolve) => (this.#wake = resolve));
-  }
-  #look(): void {
-    this.#awake = true;
-    this.#wake();
-  }
   #notify(): void {
-    this.#options.faults?.noteError(STUCK, this.#stopped ? '' : (this.#error?.message ?? ''));
+    this.#options.faults?.noteError(STUCK, this.#worker.signal.aborted ? '' : (this.#error?.message ?? ''));
     for (const listener of [...this.#listeners]) listener();
   }
 }
