@@ -8,6 +8,7 @@
  * Never: closes a connection. Servers do that when a root is no longer trusted.
  */
 import { X509Certificate } from 'node:crypto';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { Backoff } from '../../lib/backoff.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
@@ -60,24 +61,29 @@ export interface RootReconcilerOptions {
 export class RootReconciler {
   readonly #options: RootReconcilerOptions;
   readonly #backoff: Backoff;
+  readonly #worker: BackgroundWorker;
   readonly #unwatch: () => void;
   #told = '';
   #within: Millis = 0;
-  #running: Promise<void> | undefined;
-  #stopped = false;
-  #cancelRetry: () => void = () => undefined;
 
   constructor(options: RootReconcilerOptions) {
     this.#options = options;
     this.#backoff = new Backoff({ ...RETRY, random: options.random });
-    this.#unwatch = options.identity.watch(() => this.#look());
+    this.#worker = new BackgroundWorker({
+      clock: options.clock,
+      backoff: this.#backoff,
+      run: (signal) => this.#run(signal),
+    });
+    this.#worker.start('idle');
+    // A renewal that brings no progress also changes the identity. That must not end the backoff.
+    this.#unwatch = options.identity.watch(() => {
+      if (this.#worker.isIdle) this.#worker.wake();
+    });
   }
   /** Resolves when no more writes can happen. */
-  async stop(): Promise<void> {
-    this.#stopped = true;
+  stop(): Promise<void> {
     this.#unwatch();
-    this.#cancelRetry();
-    await this.#running;
+    return this.#worker.stop();
   }
 
   /**
@@ -89,49 +95,31 @@ export class RootReconciler {
     this.#told = roots;
     this.#within = within;
     this.#backoff.reset();
-    this.#cancelRetry();
-    this.#look();
+    this.#worker.wake();
   }
   /** Called with the roots in the store of this host's manager. */
   stored(roots: string): void {
     if (dropsRoots(this.#options.identity.current, roots)) this.told(roots);
   }
 
-  #look(): void {
-    if (this.#stopped || this.#running || rootStep(this.#options.identity.current, this.#told) === 'rest') return;
-    this.#running = this.#run().finally(() => (this.#running = undefined));
-  }
-  async #run(): Promise<void> {
+  async #run(signal: AbortSignal): Promise<NextRun | 'retry'> {
     const { identity, renew, trust, random, log } = this.#options;
-    await Promise.resolve(); // the caller, which may have just changed the identity, finishes first
-    while (!this.#stopped) {
-      const told = this.#told;
-      const step = rootStep(identity.current, told);
-      if (step === 'rest') return this.#backoff.reset();
-      if (step === 'renew' && this.#within > 0) {
-        const wait = random.int(this.#within);
-        this.#within = 0;
-        await this.#pause(wait);
-        continue;
-      }
-      try {
-        await (step === 'renew' ? renew() : trust(told));
-        if (rootStep(identity.current, told) !== step) continue;
-        log.debug({ step }, 'a manager does not know the new root yet');
-      } catch (error) {
-        if (this.#stopped) return;
-        log.warn({ step, reason: messageOf(error) }, 'cannot change to the new root yet');
-      }
-      if (told === this.#told && !this.#stopped) await this.#pause(this.#backoff.next());
+    const told = this.#told;
+    const step = rootStep(identity.current, told);
+    if (step === 'rest') return 'idle';
+    if (step === 'renew' && this.#within > 0) {
+      const wait = random.int(this.#within);
+      this.#within = 0;
+      return wait;
     }
-  }
-  async #pause(ms: Millis): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const cancel = this.#options.clock.after(ms, resolve);
-      this.#cancelRetry = () => {
-        cancel();
-        resolve();
-      };
-    });
+    try {
+      await (step === 'renew' ? renew() : trust(told));
+      if (rootStep(identity.current, told) !== step) return 'now';
+      log.debug({ step }, 'a manager does not know the new root yet');
+    } catch (error) {
+      if (signal.aborted) return 'idle';
+      log.warn({ step, reason: messageOf(error) }, 'cannot change to the new root yet');
+    }
+    return told === this.#told ? 'retry' : 'now';
   }
 }
