@@ -7,4 +7,8 @@ export class Mutex {
     this.#last = Promise.allSettled([result]);
     return result;
   }
+  /** Resolves when all work requested so far has ended or failed. */
+  async settled(): Promise<void> {
+    await this.#last;
+  }
 }

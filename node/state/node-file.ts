@@ -6,6 +6,7 @@
  */
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { Mutex } from '../../lib/mutex.js';
 import type { NodeRole } from '../../proto/types.js';
 import type { InterfaceAddress } from '../address/interfaces.js';
 import { located } from '../address/moved-host.js';
@@ -23,7 +24,7 @@ export class NodeFile implements Part {
   #state: NodeState;
   /** Whether the file exists and must follow every change. */
   #exists = false;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saving = new Mutex();
 
   constructor(options: Options, state: NodeState) {
     this.#options = options;
@@ -70,18 +71,13 @@ export class NodeFile implements Part {
 
   /** Resolves when the writes have ended. */
   stop(): Promise<void> {
-    return this.#saving;
+    return this.#saving.settled();
   }
 
   /** Each write takes the state that is current at its turn. */
   async #save(): Promise<void> {
     const { stateDir, interfaces } = this.#options;
     this.#state = located(this.#state, interfaces());
-    const save = this.#saving.then(() => saveNodeState(stateDir, this.#state));
-    this.#saving = save.then(
-      () => undefined,
-      () => undefined, // the caller of this write gets the error; the next write still runs
-    );
-    return save;
+    return this.#saving.run(() => saveNodeState(stateDir, this.#state));
   }
 }
