@@ -1,3 +1,4 @@
+import { Mutex } from '../../lib/mutex.js';
 import type { LiveIdentity, Identity } from '../../proto/rpc/identity.js';
 import type { KeyRing } from '../../raft/key-ring.js';
 import { saveIdentity } from './files.js';
@@ -7,7 +8,7 @@ export class IdentityStore {
   readonly #stateDir: string;
   readonly #live: LiveIdentity;
   #ring: KeyRing | undefined;
-  #queue: Promise<void> = Promise.resolve();
+  readonly #writes = new Mutex();
 
   /** `ring`: seals the private key on the disk at present. */
   constructor(stateDir: string, live: LiveIdentity, ring?: KeyRing) {
@@ -17,14 +18,14 @@ export class IdentityStore {
   }
   /** Writes `identity` durably, then uses it. */
   save(identity: Identity): Promise<void> {
-    return this.#exclusively(async () => {
+    return this.#writes.run(async () => {
       await saveIdentity(this.#stateDir, identity, this.#ring);
       this.#live.swap(identity);
     });
   }
   /** Trusts only these roots, after writing them durably. */
   trust(rootPem: string): Promise<void> {
-    return this.#exclusively(async () => {
+    return this.#writes.run(async () => {
       const identity = { ...this.#live.current, rootPem };
       await saveIdentity(this.#stateDir, identity, this.#ring);
       this.#live.swap(identity);
@@ -33,7 +34,7 @@ export class IdentityStore {
   /** Seals the private key with `ring` from now on. Undefined: writes it unencrypted. */
   async sealWith(ring: KeyRing | undefined): Promise<void> {
     if (ring === this.#ring) return;
-    await this.#exclusively(async () => {
+    await this.#writes.run(async () => {
       await saveIdentity(this.#stateDir, this.#live.current, ring);
       this.#follow(ring);
     });
@@ -41,17 +42,9 @@ export class IdentityStore {
   #follow(ring: KeyRing | undefined): void {
     this.#ring = ring;
     ring?.alsoSeals(() =>
-      this.#exclusively(async () => {
+      this.#writes.run(async () => {
         if (this.#ring === ring) await saveIdentity(this.#stateDir, this.#live.current, ring);
       }),
     );
-  }
-  #exclusively(write: () => Promise<void>): Promise<void> {
-    const written = this.#queue.then(write);
-    this.#queue = written.then(
-      () => undefined,
-      () => undefined, // the caller of this write gets the error
-    );
-    return written;
   }
 }
