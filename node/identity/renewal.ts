@@ -7,10 +7,12 @@
  * a manager signs for itself. Never closes a connection: servers ask clients to reconnect when a certificate expires.
  */
 import { X509Certificate } from 'node:crypto';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { Backoff } from '../../lib/backoff.js';
-import { rfc3339, sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { rfc3339, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
+import { Mutex } from '../../lib/mutex.js';
 import type { Random } from '../../lib/random.js';
 import { unary } from '../../proto/rpc/client.js';
 import { readNodeCertificate } from '../../proto/rpc/certificate.js';
@@ -63,27 +65,37 @@ export interface RenewalOptions {
 
 export class Renewal {
   readonly #options: RenewalOptions;
-  readonly #stopping = new AbortController();
-  #running: Promise<void> | undefined;
+  readonly #backoff: Backoff;
+  readonly #worker: BackgroundWorker;
+  readonly #renewing = new Mutex();
   /** When to renew the certificate in use, and the start of its validity. */
   #due: Millis = 0;
   #validFrom: Millis = 0;
-  #renewing: Promise<unknown> = Promise.resolve();
+  /** When the daemon started or the wall clock was last set. Monotonic. */
+  #clockSetAt: Millis = 0;
+  /** How far the wall clock was ahead of the monotonic clock at the last check. */
+  #clockOffset: Millis = 0;
+  /** Since when the certificate has been seen as not valid yet. Monotonic. */
+  #earlySince: Millis | undefined;
 
   constructor(options: RenewalOptions) {
     this.#options = options;
+    this.#backoff = new Backoff({ ...RETRY, random: options.random });
+    this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
   start(): void {
     const { identity, clock, log } = this.#options;
     const expired = expiryOf(identity.current, clock.now());
     if (expired) log.error({ code: expired.code }, expired.message);
-    this.#running = this.#run(this.#stopping.signal);
+    this.#plan();
+    this.#clockSetAt = clock.monotonic();
+    this.#clockOffset = clock.now() - this.#clockSetAt;
+    this.#worker.start(0);
   }
   /** Resolves when no more writes can happen. */
   async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
-    await this.#renewing;
+    await this.#worker.stop();
+    await this.#renewing.settled();
   }
 
   /**
@@ -91,38 +103,25 @@ export class Renewal {
    * after `stop`.
    */
   now(): Promise<Identity> {
-    const renewal = this.#renewing.then(() => this.#renew(this.#stopping.signal));
-    this.#renewing = renewal.then(
-      () => undefined,
-      () => undefined, // the caller gets the error; the next renewal still runs
-    );
-    return renewal;
+    return this.#renewing.run(() => this.#renew(this.#worker.signal));
   }
 
-  async #run(stopping: AbortSignal): Promise<void> {
-    const { clock, random } = this.#options;
-    const backoff = new Backoff({ ...RETRY, random });
-    this.#plan();
-    let begun = clock.monotonic();
-    let ahead = clock.now() - begun;
-    let earlySince: Millis | undefined;
-    for (let wait = 0; await this.#waited(wait, stopping);) {
-      const [now, at] = [clock.now(), clock.monotonic()];
-      const wasSet = Math.abs(now - at - ahead) > SET_BY_MS;
-      ahead = now - at;
-      if (wasSet) begun = at;
-      // The certificate is not valid yet. Either a manager signed it while its clock was ahead, or the clock
-      // is behind, as some are while their hosts start.
-      const isEarly = now < this.#validFrom;
-      earlySince = isEarly ? (earlySince ?? at) : undefined;
-      const isWrong = earlySince !== undefined && (wasSet || at - earlySince >= EARLY_MS);
-      const isDue = now >= this.#due || isWrong;
-      const isCurrent = !isDue || (await this.#tried(stopping));
-      if (stopping.aborted) return;
-      if (isCurrent) backoff.reset();
-      const next = at - begun < FIRST_LOOKS.within ? FIRST_LOOKS.every : LOOK_EVERY_MS;
-      wait = isCurrent ? next : Math.min(backoff.next(), isEarly ? EARLY_MS : Infinity);
-    }
+  async #run(stopping: AbortSignal): Promise<NextRun> {
+    const { clock } = this.#options;
+    const [now, at] = [clock.now(), clock.monotonic()];
+    const wasSet = Math.abs(now - at - this.#clockOffset) > SET_BY_MS;
+    this.#clockOffset = now - at;
+    if (wasSet) this.#clockSetAt = at;
+    // The certificate is not valid yet. Either a manager signed it while its clock was ahead, or the clock
+    // is behind, as some are while their hosts start.
+    const isEarly = now < this.#validFrom;
+    this.#earlySince = isEarly ? (this.#earlySince ?? at) : undefined;
+    const isWrong = this.#earlySince !== undefined && (wasSet || at - this.#earlySince >= EARLY_MS);
+    const isDue = now >= this.#due || isWrong;
+    const isCurrent = !isDue || (await this.#tried(stopping));
+    if (!isCurrent) return Math.min(this.#backoff.next(), isEarly ? EARLY_MS : Infinity);
+    this.#backoff.reset();
+    return at - this.#clockSetAt < FIRST_LOOKS.within ? FIRST_LOOKS.every : LOOK_EVERY_MS;
   }
 
   async #tried(stopping: AbortSignal): Promise<boolean> {
@@ -156,17 +155,6 @@ export class Renewal {
     const facts = readNodeCertificate(new X509Certificate(identity.current.certificatePem));
     this.#due = renewalPoint(facts, random);
     this.#validFrom = facts.notBefore;
-  }
-
-  /** Returns false if `stopping` aborts the wait. */
-  async #waited(ms: Millis, stopping: AbortSignal): Promise<boolean> {
-    try {
-      await sleep(this.#options.clock, ms, stopping);
-      return true;
-    } catch (error) {
-      if (stopping.aborted) return false;
-      throw error;
-    }
   }
 }
 
