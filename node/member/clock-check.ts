@@ -2,7 +2,8 @@
  * While this node has no session, compares its clock with the managers'. So `swarm status` can name a wrong clock on
  * both sides, although TLS refuses every other call.
  */
-import { sleep, type Clock, type Millis } from '../../lib/clock.js';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
+import type { Clock, Millis } from '../../lib/clock.js';
 import type { SwarmError } from '../../lib/errors.js';
 import type { LiveIdentity } from '../../proto/rpc/identity.js';
 import { compareClocks } from '../identity/compare-clocks.js';
@@ -21,35 +22,33 @@ interface Options {
 
 export class ClockCheck implements Part {
   readonly #options: Options;
-  readonly #stopping = new AbortController();
-  #running: Promise<void> | undefined;
+  readonly #worker: BackgroundWorker;
   #error: SwarmError | undefined;
 
   constructor(options: Options) {
     this.#options = options;
+    this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
   get error(): SwarmError | undefined {
     return this.#options.hasSession() ? undefined : this.#error;
   }
   start(): void {
-    const { signal } = this.#stopping;
-    this.#running = this.#run(signal).catch((error: unknown) => {
-      if (!signal.aborted) throw error;
-    });
+    this.#worker.start(EVERY / 3);
   }
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
+  stop(): Promise<void> {
+    return this.#worker.stop();
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
+  async #run(signal: AbortSignal): Promise<NextRun> {
     const { identity, managers, hasSession, clock } = this.#options;
-    for (let wait = EVERY / 3; ;) {
-      await sleep(clock, wait, signal);
-      const addrs = hasSession() ? [] : managers();
+    const addrs = hasSession() ? [] : managers();
+    try {
       const results = await Promise.all(addrs.map((addr) => compareClocks({ addr, shows: identity }, clock, signal)));
       this.#error = results.find((result) => typeof result !== 'string');
-      wait = !this.#error && results.includes('same') ? AFTER_SAME : EVERY;
+      return !this.#error && results.includes('same') ? AFTER_SAME : EVERY;
+    } catch (error) {
+      if (!signal.aborted) throw error;
+      return 'idle';
     }
   }
 }
