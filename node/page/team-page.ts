@@ -9,6 +9,7 @@ import { EngineClient } from '../../engine/client.js';
 import type { Cancel, Millis } from '../../lib/clock.js';
 import { messageOf, swarmError, type SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { Mutex } from '../../lib/mutex.js';
 import type { Manager } from '../../manager/manager.js';
 import type { PageSettings } from '../../model/access/page-flags.js';
 import { isEveryAddress } from '../../model/node/served-at.js';
@@ -40,7 +41,7 @@ export class TeamPage {
   readonly #renew: Renewal | undefined;
   #serving: { manager: Manager; page: PageServer } | undefined;
   #names: readonly string[] = [];
-  #looking = Promise.resolve();
+  readonly #looking = new Mutex();
   #cancelLook: Cancel | undefined;
   #complaint = '';
   #isClosed = false;
@@ -73,7 +74,7 @@ export class TeamPage {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.follow(undefined);
-    await this.#looking;
+    await this.#looking.settled();
     await this.#front.close();
   }
 
@@ -91,7 +92,7 @@ export class TeamPage {
 
   /** One look runs at a time, so that an older certificate cannot replace a newer one. */
   #lookSoon(): void {
-    this.#looking = this.#looking.then(async () => {
+    void this.#looking.run(async () => {
       this.#cancelLook?.();
       if (this.#isClosed) return;
       this.#cancelLook = this.#options.clock.after(LOOK_EVERY, () => this.#lookSoon());
