@@ -3,6 +3,7 @@
  * the engine, and may wait for an image for minutes. A watchdog has a proxy that hangs replaced.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { Backoff } from '../../lib/backoff.js';
 import type { Millis } from '../../lib/clock.js';
 import { cut } from '../../lib/cut.js';
@@ -19,7 +20,6 @@ import { removeProxyFolder, type ProxyHost } from './host.js';
 import { findFirewallObstacle, LISTENED } from './obstacles.js';
 import type { LoadedProxy, ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
-import { Rounds } from './rounds.js';
 import { Steering } from './steering.js';
 import { Watchdog } from './watchdog.js';
 
@@ -40,7 +40,7 @@ export class Haproxy implements LoadedProxy {
   readonly #folder: ProxyFolder;
   readonly #steering: Steering;
   readonly #containers: Containers;
-  readonly #containerRounds: Rounds;
+  readonly #containerRounds: BackgroundWorker;
   readonly #backoff: Backoff;
   readonly #watchdog: Watchdog;
   /** The numbers of the containers that hang, while they are being removed. */
@@ -72,7 +72,11 @@ export class Haproxy implements LoadedProxy {
       onRound: () => this.#steered(),
     });
     this.#containers = new Containers(host, this.#folder, this.#steering, () => this.#lookAtContainers());
-    this.#containerRounds = new Rounds(() => this.#keepContainers(), host.clock, signal);
+    this.#containerRounds = new BackgroundWorker({
+      clock: host.clock,
+      signal,
+      run: () => this.#keepContainers(),
+    }).start('idle');
     this.#backoff = new Backoff({ ...RETRY, random: host.random });
     this.#watchdog = new Watchdog({
       folder: this.#folder,
@@ -126,10 +130,10 @@ export class Haproxy implements LoadedProxy {
 
   #lookAtContainers(): void {
     this.#pulling.abort();
-    void this.#containerRounds.ask();
+    this.#containerRounds.wake();
   }
 
-  async #keepContainers(): Promise<Millis | undefined> {
+  async #keepContainers(): Promise<NextRun> {
     const { signal: pulling } = (this.#pulling = new AbortController());
     const { proxy } = this.#records;
     this.#watchdog.watch();
@@ -171,10 +175,10 @@ export class Haproxy implements LoadedProxy {
     }
   }
 
-  async #removeAll(): Promise<Millis | undefined> {
+  async #removeAll(): Promise<NextRun> {
     const isDone = await this.#containers.retireAll();
     await (isDone ? removeProxyFolder(this.#host.proxyDir) : this.#folder.keepCertificates([]));
-    return isDone ? undefined : LOOK_EVERY;
+    return isDone ? 'idle' : LOOK_EVERY;
   }
 
   #steered(): void {

@@ -2,6 +2,7 @@
  * The loop that talks to HAProxy. It finds the workers, puts the records in force, reloads, and takes the counts. All of
  * that holds one mutex, since a master answers nobody while it reloads.
  */
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import { DAY, type Clock, type Millis } from '../../lib/clock.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
@@ -20,7 +21,6 @@ import type { ProxyEvents } from './proxy.js';
 import type { ProxyRecords } from './records.js';
 import { RequestCounts, type WorkerCounts } from './request-counts.js';
 import { RequestLog } from './request-log.js';
-import { Rounds } from './rounds.js';
 import { whileConnected } from './socket.js';
 import { Workers } from './workers.js';
 
@@ -47,7 +47,7 @@ export class Steering implements Processes {
   readonly #configuration: Configuration;
   readonly #counts: RequestCounts;
   readonly #requestLog: RequestLog;
-  readonly #rounds: Rounds;
+  readonly #rounds: BackgroundWorker;
   /** Samples must not pile up behind a worker that hangs. */
   readonly #counting = new SingleFlight(() => this.#mutex.run(() => this.#count()));
   #hasLooked = false;
@@ -61,7 +61,9 @@ export class Steering implements Processes {
     this.#configuration = new Configuration(records, folder, this.#workers, clock);
     this.#counts = new RequestCounts(records, clock.monotonic());
     this.#requestLog = new RequestLog(options);
-    this.#rounds = new Rounds(() => this.#mutex.run(() => this.#round()), clock, signal);
+    this.#rounds = new BackgroundWorker({ clock, signal, run: () => this.#mutex.run(() => this.#round()) }).start(
+      'idle',
+    );
   }
 
   get isServing(): boolean {
@@ -82,7 +84,7 @@ export class Steering implements Processes {
   /** Resolves when all workers have what they can take of the records. A reload may follow. */
   follow(): Promise<void> {
     this.#counts.noteCanaries();
-    return this.#rounds.ask();
+    return this.#rounds.wakeAndWait();
   }
   async settled(): Promise<void> {
     await this.#rounds.settled();
@@ -120,7 +122,7 @@ export class Steering implements Processes {
       }
       await this.#count(); // the container before ends soon
     });
-    await this.#rounds.ask();
+    await this.#rounds.wakeAndWait();
   }
   serves(number: number): Promise<boolean> {
     return this.#mutex.run(() => this.#serves(number));
@@ -144,7 +146,7 @@ export class Steering implements Processes {
     this.#counts.add(counts);
   }
 
-  async #round(): Promise<Millis | undefined> {
+  async #round(): Promise<NextRun> {
     const { records, clock, onRound } = this.#options;
     let pause: Millis | undefined = LOOK_EVERY;
     try {
@@ -160,7 +162,7 @@ export class Steering implements Processes {
     }
     await this.#workers.each((worker) => worker.drain(records, (connections) => this.#reset(connections)));
     onRound();
-    if (pause === undefined) return undefined;
+    if (pause === undefined) return 'idle';
     const untilReload = (this.#configuration.reloadAt ?? Infinity) - clock.monotonic();
     if (untilReload > 0) return Math.min(pause, untilReload, this.openRequests().length > 0 ? WHILE_DRAINING : pause);
     // Queued separately, so that nobody who waits for this round waits for it.

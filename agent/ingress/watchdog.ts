@@ -2,12 +2,12 @@
  * Finds containers with a process that answers nothing. It asks on its own connections, since the loop that steers the
  * proxy waits for such a process itself.
  */
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Clock, Millis } from '../../lib/clock.js';
 import { hasCode } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import { readWorkers } from './answers.js';
 import type { FoundSocket, ProxyFolder } from './folder.js';
-import { Rounds } from './rounds.js';
 import { askAt } from './socket.js';
 
 const ASK_EVERY: Millis = 2_000;
@@ -26,21 +26,25 @@ export interface WatchdogOptions {
 
 export class Watchdog {
   readonly #options: WatchdogOptions;
-  readonly #rounds: Rounds;
+  readonly #rounds: BackgroundWorker;
   /** In a row, by the number of the container. */
   #misses = new Map<number, number>();
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
-    this.#rounds = new Rounds(() => this.#round(), options.clock, options.signal);
+    this.#rounds = new BackgroundWorker({
+      clock: options.clock,
+      signal: options.signal,
+      run: () => this.#round(),
+    }).start('idle');
   }
 
   /** It watches until the last container is gone. */
   watch(): void {
-    if (this.#misses.size === 0) void this.#rounds.ask();
+    if (this.#misses.size === 0) this.#rounds.wake();
   }
 
-  async #round(): Promise<Millis | undefined> {
+  async #round(): Promise<NextRun> {
     const { folder, isExcused, onHang, clock } = this.#options;
     const began = clock.monotonic();
     const sockets = await folder.sockets().catch(() => []); // the folder is being removed
@@ -54,7 +58,7 @@ export class Watchdog {
       this.#misses.set(number, 0); // its successor may get the same number
       onHang(number);
     }
-    return sockets.length === 0 ? undefined : Math.max(0, began + ASK_EVERY - clock.monotonic());
+    return sockets.length === 0 ? 'idle' : Math.max(0, began + ASK_EVERY - clock.monotonic());
   }
 
   /** A process that has ended is not silent: the engine restarts its container. */
