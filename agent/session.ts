@@ -7,6 +7,7 @@
  * and the tasks keep running. While the engine is unreachable there is no session: this node cannot run anything then,
  * and the managers must see it as down.
  */
+import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
 import type { Backoff } from '../lib/backoff.js';
 import { sleep, type Clock, type Millis } from '../lib/clock.js';
 import { hasCode, messageOf, SwarmError, swarmError } from '../lib/errors.js';
@@ -45,6 +46,7 @@ export class Sessions {
   readonly #options: SessionsOptions;
   readonly #route: Route;
   readonly #receiver: SessionReceiver;
+  readonly #worker: BackgroundWorker;
   #description: NodeDescription | undefined;
   /** The connection that a manager has welcomed. */
   #session: ManagerConnection | undefined;
@@ -53,8 +55,6 @@ export class Sessions {
   /** The connections on which the node has said why it goes. */
   readonly #announced = new WeakSet<ManagerConnection>();
   #nextAttemptAt = -Infinity;
-  /** Makes `run` decide again. */
-  #wake: () => void = () => undefined;
   #probe: AbortController | undefined;
   /** Why the last attempt has failed. `isLeaderless`: a manager in this round knew no leader, which says more. */
   #failure = { message: '', isUnreachable: false, isLeaderless: false };
@@ -67,6 +67,7 @@ export class Sessions {
     this.#options = options;
     this.#route = new Route(options.backoff, options.random);
     this.#receiver = new SessionReceiver(options.handlers, options.reporter);
+    this.#worker = new BackgroundWorker({ clock: options.clock, run: () => this.#connectIfDue() });
   }
 
   /**
@@ -83,7 +84,7 @@ export class Sessions {
       else if (description.tls_info?.issuer === issuer) connection.send({ description });
       else connection.end(swarmError('SESSION_RENEWED', { why }, { leader: connection.addr }));
     }
-    this.#wake();
+    this.#worker.wake();
   }
 
   /**
@@ -153,21 +154,7 @@ export class Sessions {
 
   /** Keeps a session with some manager until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, managers } = this.#options;
-    const onAbort = (): void => this.#wake();
-    signal.addEventListener('abort', onAbort);
-    while (!signal.aborted) {
-      const wait = this.#nextAttemptAt - clock.monotonic();
-      if (!this.#description || this.#connections.some(({ isSlow }) => !isSlow)) await this.#waitForChange();
-      else if (wait > 0) await this.#waitForChange(wait);
-      else {
-        const pending = [...this.#attempts].map(({ addr }) => addr);
-        const step = this.#route.next(managers(), pending);
-        if ('pause' in step) this.#endRound(step);
-        else this.#connect(step, this.#description);
-      }
-    }
-    signal.removeEventListener('abort', onAbort);
+    await this.#worker.runUntil(signal);
     this.#stopProbing();
     this.#closeAttempts();
     this.#close(this.#session);
@@ -176,11 +163,17 @@ export class Sessions {
   get #connections(): ManagerConnection[] {
     return this.#session ? [this.#session, ...this.#attempts] : [...this.#attempts];
   }
-  async #waitForChange(timeout?: Millis): Promise<void> {
-    const changed = new Promise<void>((resolve) => (this.#wake = resolve));
-    const cancel = timeout === undefined ? undefined : this.#options.clock.after(timeout, this.#wake);
-    await changed;
-    cancel?.();
+  #connectIfDue(): NextRun {
+    const { clock, managers } = this.#options;
+    while (this.#description && this.#connections.every(({ isSlow }) => isSlow)) {
+      const wait = this.#nextAttemptAt - clock.monotonic();
+      if (wait > 0) return wait;
+      const pending = [...this.#attempts].map(({ addr }) => addr);
+      const step = this.#route.next(managers(), pending);
+      if ('pause' in step) this.#endRound(step);
+      else this.#connect(step, this.#description);
+    }
+    return 'idle';
   }
   #endRound({ pause, isDead }: { pause: Millis; isDead: boolean }): void {
     const { message, isUnreachable, isLeaderless } = this.#failure;
@@ -234,7 +227,7 @@ export class Sessions {
     this.#isFailureLogged = true;
     if (hasCode(reason, 'NODE_COPIED')) handlers.onCopied(reason);
     this.#nextAttemptAt = Math.max(this.#nextAttemptAt, clock.monotonic() + this.#route.ended(outcome));
-    this.#wake();
+    this.#worker.wake();
   }
   #resetFailures(): void {
     this.#isFailureLogged = false;
@@ -274,7 +267,7 @@ export class Sessions {
       this.#closeAttempts(['dialing']);
       this.#route.restart();
       this.#nextAttemptAt = -Infinity;
-      this.#wake();
+      this.#worker.wake();
     });
   }
   #stopProbing(): void {
