@@ -2,6 +2,7 @@
  * Finds out what this host lacks to be a node, for `swarm node inspect` and `swarm status`. The check starts programs,
  * and hosts seldom change. So it runs after the start, each hour, and when another part of the agent notices a change.
  */
+import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
 import { HOUR, type Clock, type Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
@@ -38,12 +39,13 @@ export class Shortcomings {
   readonly #options: ShortcomingsOptions;
   readonly #faults: Faults;
   #known: readonly string[] = [];
-  #next = new AbortController();
+  readonly #worker: BackgroundWorker;
   readonly #connected = new AbortController();
 
   constructor(options: ShortcomingsOptions) {
     this.#options = options;
     this.#faults = new Faults({ ...options, recheck: () => this.lookAgain() });
+    this.#worker = new BackgroundWorker({ clock: options.clock, run: (signal) => this.#run(signal) });
   }
 
   get known(): readonly string[] {
@@ -55,7 +57,7 @@ export class Shortcomings {
 
   /** Checks again at once, because the host may have changed. */
   lookAgain(): void {
-    this.#next.abort();
+    this.#worker.wake();
   }
 
   /** Call it when a session has begun. */
@@ -66,15 +68,14 @@ export class Shortcomings {
   /** Runs until `signal` is aborted. */
   async watch(signal: AbortSignal): Promise<void> {
     await pause(this.#options.clock, SESSION_FIRST, AbortSignal.any([signal, this.#connected.signal]));
-    while (!signal.aborted) {
-      this.#next = new AbortController();
-      const next = AbortSignal.any([signal, this.#next.signal]);
-      await this.#look(signal);
-      await pause(this.#options.clock, this.faults.length > 0 ? PERIOD_WITH_FAULTS : PERIOD, next);
-    }
+    await this.#worker.runUntil(signal);
     this.#faults.stop();
   }
 
+  async #run(signal: AbortSignal): Promise<NextRun> {
+    await this.#look(signal);
+    return this.faults.length > 0 ? PERIOD_WITH_FAULTS : PERIOD;
+  }
   async #look(signal: AbortSignal): Promise<void> {
     const { look, onChange, log } = this.#options;
     try {
