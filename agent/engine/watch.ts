@@ -12,6 +12,7 @@
  * streams open, so only an unanswered ping reveals it.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Backoff } from '../../lib/backoff.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
@@ -123,22 +124,17 @@ function watchSilence({ engine, clock }: EngineWatchOptions, onSilent: (reason: 
 /** Ignores failed requests for the facts. The pings detect an engine that is down. */
 function watchFacts({ engine, clock, log, onInfo }: EngineWatchOptions, first: EngineInfo): Cancel {
   let known = first;
-  let over = false;
-  let cancel: Cancel;
-  const ask = async (): Promise<void> => {
+  const run = async (signal: AbortSignal): Promise<NextRun> => {
     try {
       const info = await engine.info();
-      if (over) return;
+      if (signal.aborted) return 'idle';
       if (!isDeepStrictEqual(info, known)) onInfo(info);
       known = info;
     } catch (error) {
       log.debug({ engine: engine.addr, err: messageOf(error) }, 'the engine did not describe itself');
     }
-    if (!over) cancel = clock.after(FACTS_PERIOD, () => void ask());
+    return FACTS_PERIOD;
   };
-  cancel = clock.after(FACTS_PERIOD, () => void ask());
-  return () => {
-    over = true;
-    cancel();
-  };
+  const worker = new BackgroundWorker({ clock, run }).start(FACTS_PERIOD);
+  return () => void worker.stop();
 }
