@@ -3,12 +3,13 @@
  * of the runtime status, it probes the runtime itself, so the fault appears and clears without any task. A start that
  * hangs is a second signal, for what the probe does not reach, such as runc.
  */
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Cancel, Clock, Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Fault } from '../../model/node/faults.js';
 import type { TaskSpec } from '../../proto/types.js';
-import { afterListening, pause } from '../pause.js';
+import { afterListening } from '../pause.js';
 import type { Engine } from './engine.js';
 
 /**
@@ -96,19 +97,16 @@ export class RuntimeMonitor {
 
   /** Probes until it is cancelled. Call it while the engine is up: the absence of the engine is not this fault. */
   watch(): Cancel {
-    const stop = new AbortController();
-    const run = async (): Promise<void> => {
-      while (!stop.signal.aborted) {
-        await this.#probe();
-        await pause(this.#options.clock, this.#isStalled ? RETRY_PERIOD : PROBE_PERIOD, stop.signal);
-      }
+    const run = async (): Promise<NextRun> => {
+      await this.#probe();
+      return this.#isStalled ? RETRY_PERIOD : PROBE_PERIOD;
     };
     this.#probeDeadline.clear();
     this.#isWatching = true;
-    void run();
+    const worker = new BackgroundWorker({ clock: this.#options.clock, run }).start();
     return () => {
       this.#isWatching = false;
-      stop.abort();
+      void worker.stop();
       this.#probeDeadline.clear();
     };
   }
