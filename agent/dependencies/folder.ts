@@ -8,6 +8,7 @@ import { chmod, chown, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promi
 import { dirname, join } from 'node:path';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
+import { Mutex } from '../../lib/mutex.js';
 import type { FileMount } from '../engine/config/mounts.js';
 import type { TaskFile } from './task-files.js';
 import { systemTmpfs, type Tmpfs } from './tmpfs.js';
@@ -21,7 +22,7 @@ export class TaskFolder {
   /** Bytes by task. */
   readonly #sizes = new Map<string, number>();
   /** One check at a time: two concurrent ones could both mount a tmpfs. */
-  #ensuring: Promise<void> = Promise.resolve();
+  readonly #ensuring = new Mutex();
 
   constructor(options: { path: string; tmpfs?: Tmpfs }) {
     this.#path = options.path;
@@ -82,16 +83,11 @@ export class TaskFolder {
     this.#sizes.set(taskId, size);
   }
   #ensureTmpfs(): Promise<void> {
-    const ensured = this.#ensuring.then(async () => {
+    return this.#ensuring.run(async () => {
       await mkdir(this.#path, { recursive: true, mode: 0o700 });
       // Twice the limit, because each file occupies whole pages.
       await this.#tmpfs.ensure(this.#path, 2 * limits.task_files_bytes_max);
     });
-    this.#ensuring = ensured.then(
-      () => undefined,
-      () => undefined, // this caller gets the error, and the next one tries again
-    );
-    return ensured;
   }
   async #remove(taskId: string): Promise<void> {
     this.#sizes.delete(taskId);
