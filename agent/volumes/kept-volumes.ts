@@ -11,6 +11,7 @@ import type { DiskSpace } from '../../lib/disk.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
+import { Mutex } from '../../lib/mutex.js';
 import { isNearlyFull } from '../../model/usage/disks.js';
 import { isAnonymousName, isCacheIn, keptUntil, staying, type Kept } from '../../model/volume/anonymous.js';
 import type { VolumeEngine } from './engine.js';
@@ -38,7 +39,7 @@ type Remove = (how: { keepVolumes: boolean }) => Promise<void>;
 
 export class KeptVolumes {
   readonly #options: KeptOptions;
-  #sweeping = Promise.resolve();
+  readonly #sweeping = new Mutex();
   #cancelSweep: Cancel = () => undefined;
   #isClosed = false;
 
@@ -69,14 +70,14 @@ export class KeptVolumes {
   /** Removes what is no longer kept, and repeats that for as long as something is. Never rejects. */
   sweep(): Promise<void> {
     const { clock, log } = this.#options;
-    return (this.#sweeping = this.#sweeping.then(async () => {
+    return this.#sweeping.run(async () => {
       const isDone = await this.#removeSurplus().catch((error: unknown) => {
         if (!this.#isClosed) log.warn({ err: messageOf(error) }, 'cannot remove the anonymous volumes of ended tasks');
         return false;
       });
       this.#cancelSweep();
       if (!isDone && !this.#isClosed) this.#cancelSweep = clock.after(SWEEP_EVERY, () => void this.sweep());
-    }));
+    });
   }
 
   close(): void {
