@@ -1,5 +1,6 @@
 /** Listens at each of the given addresses, over UDP and TCP, and nowhere else. */
 import { messageOf } from '../../../lib/errors.js';
+import { Mutex } from '../../../lib/mutex.js';
 import { connectionsMax } from '../../../lib/open-files.js';
 import { EvictingPool } from '../../../proto/rpc/strangers.js';
 import type { Transport, TransportOptions } from './transport.js';
@@ -12,8 +13,7 @@ export class Listeners {
   readonly #options: TransportOptions;
   readonly #transports = new Map<string, Transport>();
   readonly #connections = new EvictingPool(connectionsMax('nameConnections'));
-  /** Resolves when all earlier changes are done. They run one after the other. */
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #changes = new Mutex();
   #wanted: ReadonlySet<string> = new Set();
 
   constructor(options: TransportOptions) {
@@ -24,9 +24,7 @@ export class Listeners {
   listen(gateways: readonly string[]): Promise<string> {
     const wanted = new Set(gateways);
     this.#wanted = wanted;
-    const done = this.#last.then(() => this.#adjust(wanted));
-    this.#last = done;
-    return done;
+    return this.#changes.run(() => this.#adjust(wanted));
   }
   /** Whether we listen at this address, or are about to. */
   has(address: string): boolean {
