@@ -16,6 +16,7 @@ import type { NodeNetwork } from '../../proto/gen/swarm/v1/NodeNetwork.js';
 import type { AttachedContainer } from '../../proto/types.js';
 import type { Engine, EngineNetwork, NetworkContainer, NetworkEnd } from '../engine/engine.js';
 import { containsAddress } from '../../lib/ip.js';
+import { Mutex } from '../../lib/mutex.js';
 import { engineNetworkOf } from './devices.js';
 import type { Records } from './records.js';
 import { askingEngine, askingGateway, changeResolvFile, watchResolvFile } from './resolv-file.js';
@@ -47,7 +48,7 @@ export class Attached {
    */
   readonly #left = new Set<string>();
   /** Files are changed one at a time, in order. */
-  #moving = Promise.resolve();
+  readonly #moving = new Mutex();
 
   constructor(options: AttachedOptions) {
     this.#options = options;
@@ -80,7 +81,7 @@ export class Attached {
     const watching = new AbortController();
     this.#entering.set(placeOf(network.id, containerId), { network, containerId, watching });
     const onWritten = (): void => void this.#changeServer(network, containerId, 'connect');
-    this.#moving = this.#moving.then(() => watchResolvFile({ rootDir, containerId, log }, onWritten, watching.signal));
+    void this.#moving.run(() => watchResolvFile({ rootDir, containerId, log }, onWritten, watching.signal));
   }
   #endEntering(place: string): void {
     this.#entering.get(place)?.watching.abort();
@@ -93,10 +94,7 @@ export class Attached {
     const gateway = network.ipam.find(({ subnet }) => !subnet.includes(':'))?.gateway;
     if (gateway === undefined) return;
     const change = kind === 'connect' ? askingGateway : askingEngine;
-    this.#moving = this.#moving.then(() =>
-      changeResolvFile({ rootDir, containerId, log }, (text) => change(text, gateway)),
-    );
-    await this.#moving;
+    await this.#moving.run(() => changeResolvFile({ rootDir, containerId, log }, (text) => change(text, gateway)));
   }
 
   async #lookWhileDue(networks: () => readonly EngineNetwork[] | undefined): Promise<void> {
