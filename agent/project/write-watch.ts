@@ -1,4 +1,6 @@
-import type { Cancel, Clock } from '../../lib/clock.js';
+import { must } from '../../lib/assert.js';
+import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
+import type { Clock } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
@@ -18,22 +20,24 @@ interface Deps {
 export class WriteWatch {
   readonly #deps: Deps;
   readonly #onWritten: (names: string[]) => void;
+  readonly #worker: BackgroundWorker;
   #known = 0;
-  #isEnded = false;
-  #cancel: Cancel | undefined;
+  #task: Task | undefined;
 
   constructor(deps: Deps, onWritten: (names: string[]) => void) {
     this.#deps = deps;
     this.#onWritten = onWritten;
+    this.#worker = new BackgroundWorker({ clock: deps.clock, run: () => this.#run() });
   }
 
   /** Idempotent. */
   begin(task: Task): void {
-    if (!this.#cancel) this.#lookIn(limits.seed_watch_ms / 5, task);
+    if (!this.#isOpen(task)) return;
+    this.#task ??= task;
+    this.#worker.start(limits.seed_watch_ms / 5);
   }
   end(): void {
-    this.#cancel?.();
-    this.#isEnded = true;
+    void this.#worker.stop();
   }
 
   /** A failure is left to the next look, or to a survey. */
@@ -53,13 +57,12 @@ export class WriteWatch {
   #isOpen({ spec }: Task): boolean {
     return spec.container_spec.project_mounts.filter(mayBeReproducible).length > this.#known;
   }
-  #lookIn(delay: number, task: Task): void {
+  async #run(): Promise<NextRun> {
     const { clock } = this.#deps;
-    if (this.#isEnded || !this.#isOpen(task)) return;
-    this.#cancel = clock.after(delay, () => {
-      const began = clock.monotonic();
-      const pause = (): number => Math.max(limits.seed_watch_ms, PAUSE_FACTOR * (clock.monotonic() - began));
-      void this.look(task).then(() => this.#lookIn(Math.min(pause(), limits.volume_watch_ms), task));
-    });
+    const task = must(this.#task, 'the task of a watch that has begun');
+    const began = clock.monotonic();
+    await this.look(task);
+    const pause = Math.max(limits.seed_watch_ms, PAUSE_FACTOR * (clock.monotonic() - began));
+    return this.#isOpen(task) ? Math.min(pause, limits.volume_watch_ms) : 'idle';
   }
 }
