@@ -4,10 +4,9 @@
  * reports the right one, so this class checks until the host has it.
  */
 import { isIP } from 'node:net';
-import type { Clock, Millis } from '../lib/clock.js';
+import { pause, type Clock, type Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
-import { pause } from './pause.js';
 
 /** IP addresses: the one at which other nodes reach this node, and the one from which it sends. "": unknown. */
 export interface DataPath {

@@ -2,8 +2,7 @@
  * Watches for unreachable managers to come back. When the network works again, a node should not have to wait for the
  * end of a pause, or for TCP, which repeats its packets at ever longer intervals.
  */
-import type { Clock, Millis } from '../lib/clock.js';
-import { pause } from './pause.js';
+import { pause, type Clock, type Millis } from '../lib/clock.js';
 
 /**
  * Time between two knocks at one manager, and the timeout of each. If connecting takes longer, only the ordinary

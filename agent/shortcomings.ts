@@ -3,12 +3,11 @@
  * and hosts seldom change. So it runs after the start, each hour, and when another part of the agent notices a change.
  */
 import { BackgroundWorker, type NextRun } from '../lib/background-worker.js';
-import { HOUR, type Clock, type Millis } from '../lib/clock.js';
+import { HOUR, pause, type Clock, type Millis } from '../lib/clock.js';
 import { messageOf } from '../lib/errors.js';
 import type { Log } from '../lib/log.js';
 import type { Fault } from '../model/node/faults.js';
 import { Faults } from './faults.js';
-import { pause } from './pause.js';
 
 const PERIOD: Millis = HOUR;
 /** Whoever has fixed a fault waits for its alert to end. */

@@ -4,12 +4,11 @@
  * Writes: the tasks' statuses as withdrawn, then a request that the leader answers when all nodes have that in force.
  * Never: stops a task, or waits for a manager while there is no session. The whole cluster may be shutting down.
  */
-import type { Clock, Millis } from '../lib/clock.js';
+import { pause, type Clock, type Millis } from '../lib/clock.js';
 import { limits } from '../lib/limits.js';
 import type { Log } from '../lib/log.js';
 import type { AgentMessageInput } from '../proto/gen/swarm/v1/AgentMessage.js';
 import type { Welcome } from '../proto/gen/swarm/v1/Welcome.js';
-import { pause } from './pause.js';
 import type { Reporter } from './reporter.js';
 import type { Worker } from './worker.js';
 

@@ -62,6 +62,15 @@ export function sleep(clock: Clock, ms: Millis, signal?: AbortSignal): Promise<v
   });
 }
 
+/** Like `sleep`, for loops that check the signal themselves: an abort ends the pause without an error. */
+export async function pause(clock: Clock, ms: Millis, signal: AbortSignal): Promise<void> {
+  try {
+    await sleep(clock, ms, signal);
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}
+
 const TIMEOUT_MAX_MS = 2 ** 31 - 1; // Node.js runs the callback of a longer timeout at once
 
 export class SystemClock implements Clock {

@@ -5,14 +5,13 @@
  * Never: removes an image that has a tag, because a user may have built or named it, nor one that a container uses.
  * That includes containers that have ended, so that a rollback finds its image.
  */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { isDiskFull, type DiskSpace } from '../../lib/disk.js';
 import { hasCode, messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { digestOf } from '../../model/image/reference.js';
 import type { Engine } from '../engine/engine.js';
-import { pause } from '../pause.js';
 import type { CallHandlers } from '../server/calls.js';
 
 const LOOK_EVERY: Millis = 600_000;

@@ -14,10 +14,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BackgroundWorker, type NextRun } from '../../lib/background-worker.js';
 import type { Backoff } from '../../lib/backoff.js';
-import type { Cancel, Clock, Millis } from '../../lib/clock.js';
+import { pause, type Cancel, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf, SwarmError, swarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
-import { afterListening, pause } from '../pause.js';
+import { afterListening } from '../pause.js';
 import { NODE_LABEL } from '../../engine/labels.js';
 import type { ContainerSummary, Engine, EngineEvent, EngineInfo } from './engine.js';
 import type { RuntimeMonitor } from './runtime-monitor.js';

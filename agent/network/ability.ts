@@ -12,10 +12,9 @@ import {
   TRIAL_COMMAND,
 } from '../../host/network/trial.js';
 import { BRIDGE_FILTER_MISSING, type Fault } from '../../model/node/faults.js';
-import type { Clock, Millis } from '../../lib/clock.js';
+import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
-import { pause } from '../pause.js';
 import type { Applier } from './apply.js';
 import { attempt, runs, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';

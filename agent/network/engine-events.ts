@@ -1,10 +1,9 @@
 /** Subscribes to the engine's network events, and again after each end. */
 import type { Backoff } from '../../lib/backoff.js';
-import type { Clock } from '../../lib/clock.js';
+import { pause, type Clock } from '../../lib/clock.js';
 import { messageOf, SwarmError } from '../../lib/errors.js';
 import type { Log } from '../../lib/log.js';
 import type { Engine, NetworkEvent } from '../engine/engine.js';
-import { pause } from '../pause.js';
 
 export interface EngineEventsOptions {
   engine: Pick<Engine, 'addr' | 'watchNetworks'>;

@@ -1,5 +1,5 @@
 /** Finds the IPv4 subnets that this host uses outside the swarm, so that managers keep overlay networks out of them. */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { SwarmError } from '../../lib/errors.js';
 import { addressPart, containsAddress, formatBlock, isWithin, subnetOf, type Block } from '../../lib/ip.js';
 import { limits } from '../../lib/limits.js';
@@ -7,7 +7,6 @@ import type { Log } from '../../lib/log.js';
 import { SingleFlight } from '../../lib/single-flight.js';
 import { rulesOut } from '../../model/network/host-subnets.js';
 import type { HostSubnet } from '../../proto/gen/swarm/v1/HostSubnet.js';
-import { pause } from '../pause.js';
 import { output, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
 import { isOwnDevice } from '../../host/network/names-of-devices.js';

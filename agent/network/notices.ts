@@ -3,10 +3,9 @@
  * changes, but reading the state starts a dozen programs.
  */
 import { Backoff } from '../../lib/backoff.js';
-import type { Clock, Millis } from '../../lib/clock.js';
+import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import type { Log } from '../../lib/log.js';
 import type { Random } from '../../lib/random.js';
-import { pause } from '../pause.js';
 import { outputIfAny, type Commands } from './commands.js';
 import { Complaint } from './complaint.js';
 import { mayHaveOurRules } from './firewall.js';

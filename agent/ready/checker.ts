@@ -3,7 +3,7 @@
  *
  * Owns: the verdict (readiness.ts). Never: reports or stops anything. The task's runner does, by task/step.ts.
  */
-import { nanosToMillis, type Clock, type Millis } from '../../lib/clock.js';
+import { nanosToMillis, pause, type Clock, type Millis } from '../../lib/clock.js';
 import { inTime } from '../../lib/within.js';
 import { completeCheck, usualPorts } from '../../model/service/ready-check.js';
 import type { TextRedactor } from '../../model/variables/redact.js';
@@ -12,7 +12,6 @@ import type { QueuedConnection } from '../../proto/rpc/tcp-table.js';
 import type { ReadyCheck, Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
 import type { RuntimeMonitor } from '../engine/runtime-monitor.js';
-import { pause } from '../pause.js';
 import { answered, readinessOf, READY, type ProbeResult, type Readiness, type Verdict } from './readiness.js';
 
 /** What is checked. */

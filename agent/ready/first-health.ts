@@ -4,13 +4,12 @@
  *
  * Owns: the health that counts. Never: reports or stops anything. The task's runner does, by task/step.ts.
  */
-import { millisToNanos, nanosToMillis, type Millis, type Nanos } from '../../lib/clock.js';
+import { millisToNanos, nanosToMillis, pause, type Millis, type Nanos } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { inTime } from '../../lib/within.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import { DEFAULT_START_INTERVAL, type Container, type ContainerCheck } from '../engine/engine.js';
-import { pause } from '../pause.js';
 import type { CheckerDeps } from './checker.js';
 import { untilListening } from './listening.js';
 

@@ -3,9 +3,9 @@
  * that the server then cannot read, and that of a database passes on the temporary server which fills an empty volume.
  * Such servers listen only on a Unix socket or on the loopback interface.
  */
+import { pause } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import type { Task } from '../../proto/types.js';
-import { pause } from '../pause.js';
 import type { CheckerDeps } from './checker.js';
 import { openPorts, portPause } from './ports.js';
 

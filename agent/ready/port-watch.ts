@@ -3,12 +3,11 @@
  *
  * Owns: the `PortWait`. Never: stops a task. Nobody has asked for this check, and the start may be a long migration.
  */
-import type { Millis } from '../../lib/clock.js';
+import { pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { taskReason } from '../../model/reasons.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
-import { pause } from '../pause.js';
 import type { CheckerDeps } from './checker.js';
 import { openPorts, portPause, whyClosed } from './ports.js';
 

@@ -5,14 +5,13 @@
  * Owns: the `QuickFacts` in the task's status.
  * Never: fails or withdraws a task, or counts toward `retries`. After a failure, everybody waits for the regular checks.
  */
-import { millisToNanos, nanosToMillis, parseTime, type Millis } from '../../lib/clock.js';
+import { millisToNanos, nanosToMillis, parseTime, pause, type Millis } from '../../lib/clock.js';
 import { limits } from '../../lib/limits.js';
 import { inTime, resolvesWithin, unlessAborted } from '../../lib/within.js';
 import { TRIAL_MS } from '../../model/service/monitor.js';
 import { makeReadyCheck } from '../../proto/blank.js';
 import type { Task, TaskStatus } from '../../proto/types.js';
 import type { Container } from '../engine/engine.js';
-import { pause } from '../pause.js';
 import type { Gate } from '../task/gate.js';
 import type { CheckerDeps, Target } from './checker.js';
 import { untilListening } from './listening.js';

@@ -4,7 +4,7 @@
  * Owns: the last totals, from which it computes rates. Watches: the kernel's counters; the engine's for containers whose
  * cgroups are not found. Writes: nothing. Never: reports 0 for what it could not read.
  */
-import type { Clock, Millis } from '../../lib/clock.js';
+import { pause, type Clock, type Millis } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
@@ -13,7 +13,6 @@ import { SAMPLE_EVERY, useBetween, type Counted, type Use } from '../../model/us
 import type { Task } from '../../proto/types.js';
 import type { Engine } from '../engine/engine.js';
 import type { Proxy } from '../ingress/proxy.js';
-import { pause } from '../pause.js';
 import type { AnonymousSurvey } from '../volumes/anonymous-survey.js';
 import type { Measured } from './measured.js';
 import type { Folders, Meter, RunningContainer } from './meter.js';

@@ -3,13 +3,12 @@
  * would wait for an answer, or keep a lock, for hours. The kernel's connection tracking knows these connections: they
  * are still established. host/network/resets-table.ts says how they are reset.
  */
-import type { Clock, Millis } from '../../../lib/clock.js';
+import { pause, type Clock, type Millis } from '../../../lib/clock.js';
 import { messageOf } from '../../../lib/errors.js';
 import { canonicalAddress } from '../../../lib/ip.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
 import { SingleFlight } from '../../../lib/single-flight.js';
-import { pause } from '../../pause.js';
 import { output, type Commands } from '../commands.js';
 import { Complaint } from '../complaint.js';
 import { establishedFlows, type TrackedFlow } from '../conntrack.js';

@@ -14,7 +14,7 @@
  * decision that they have overtaken is not written.
  */
 import { Backoff } from '../../../lib/backoff.js';
-import { sleep, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
+import { pause, type Cancel, type Clock, type Millis } from '../../../lib/clock.js';
 import { SwarmError } from '../../../lib/errors.js';
 import { limits } from '../../../lib/limits.js';
 import type { Log } from '../../../lib/log.js';
@@ -141,12 +141,8 @@ export class Scheduler implements LeaderLoop {
   }
 
   /** A stop ends the pause. */
-  async #pause(ms: Millis): Promise<void> {
-    try {
-      await sleep(this.#clock, ms, this.#stopping.signal);
-    } catch (error) {
-      if (!this.#stopping.signal.aborted) throw error;
-    }
+  #pause(ms: Millis): Promise<void> {
+    return pause(this.#clock, ms, this.#stopping.signal);
   }
 }
 
