@@ -1,4 +1,5 @@
 import type { Clock, Millis } from '../../lib/clock.js';
+import { resolvesWithin } from '../../lib/within.js';
 
 /** Ends all waits of a runner when anything about its task changes. A wait that begins later needs another `wake`. */
 export class Wakeup {
@@ -20,10 +21,7 @@ export class Wakeup {
   }
   /** Resolves after `ms`, or at the next `wake` if that comes first. */
   async pause(ms: Millis): Promise<void> {
-    let cancel = (): void => undefined;
-    const elapsed = new Promise<void>((resolve) => (cancel = this.#clock.after(ms, resolve)));
-    await Promise.race([elapsed, this.#next]);
-    cancel();
+    await resolvesWithin(this.#clock, ms, this.#next);
   }
 
   #arm(): Promise<void> {
