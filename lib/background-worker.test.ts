@@ -131,8 +131,7 @@ test('background worker: an error for which nobody waits is an unhandled rejecti
   });
   const errors = [new Error('first'), new Error('second')];
   const { clock, worker } = createWorker([...errors], 10);
-  worker.start();
-  await clock.advance(20);
+  await Promise.all([worker.start().settled(), clock.advance(20)]);
   worker.wake();
   await clock.advance(5);
   await Promise.all([worker.stop(), clock.advance(5)]);

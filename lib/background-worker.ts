@@ -76,10 +76,10 @@ export class BackgroundWorker {
     void this.wakeAndWait();
   }
   /** Like `wake`. Resolves when the requested run has ended, or was skipped because the worker is not running. */
-  wakeAndWait(): Promise<void> {
-    if (this.#state === 'new') return Promise.resolve();
+  async wakeAndWait(): Promise<void> {
+    if (this.#state === 'new') return;
     this.#state = 'due';
-    return this.#runs.ask();
+    await this.#runs.ask(); // `settled` marks the shared promise as handled, so each caller needs its own
   }
   /** Resolves when the runs that are in progress or requested have ended. Does not wait for a delay. */
   settled(): Promise<void> {
