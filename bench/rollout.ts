@@ -10,10 +10,13 @@ import { loadProbeImage, PROBE_IMAGE } from '../e2e/load/probe-image.js';
 import { Cluster } from '../e2e/scenarios/cluster.js';
 import { Laptop } from '../e2e/scenarios/laptop.js';
 import { hasNomad } from './peers/nomad.js';
-import { compareWithPeers } from './rollout-peer.js';
+import { compareWithPeers, selectStacks } from './rollout-peer.js';
+import { followSteps } from './rollout-steps.js';
 
 /*
  * `npm run bench:rollout -- --rounds 2 --peer-rounds 2` times deploys beside Docker Swarm and Nomad (rollout-peer.ts).
+ * `--without-nomad`, `--peer-rounds 0` and `--stack NAME` shorten that, and `--trace` prints each step of our tasks.
+ *
  * With `--steps`, it traces `swarm stack deploy` from the command to its exit.
  *
  * The service has two replicas with a route, a readiness check and start-first, on two lab hosts, with
@@ -41,7 +44,14 @@ services:
 `;
 
 const { values } = parseArgs({
-  options: { steps: { type: 'boolean' }, rounds: { type: 'string', default: '2' }, 'peer-rounds': { type: 'string' } },
+  options: {
+    steps: { type: 'boolean' },
+    rounds: { type: 'string', default: '2' },
+    'peer-rounds': { type: 'string' },
+    'without-nomad': { type: 'boolean' },
+    stack: { type: 'string' },
+    trace: { type: 'boolean', default: false },
+  },
 });
 if (values.steps) {
   await inCluster(3, 2, async (cluster) => {
@@ -50,8 +60,10 @@ if (values.steps) {
   });
 } else {
   const peerRounds = Number(values['peer-rounds'] ?? values.rounds);
-  const plan = { rounds: Number(values.rounds), peerRounds, withNomad: peerRounds > 0 && (await hasNomad()) };
-  await inCluster(plan.withNomad ? 9 : 6, 3, (cluster) => compareWithPeers(cluster, plan));
+  const withNomad = peerRounds > 0 && !values['without-nomad'] && (await hasNomad());
+  const stacks = selectStacks(values.stack);
+  const plan = { rounds: Number(values.rounds), peerRounds, withNomad, stacks, showsSteps: values.trace };
+  await inCluster(withNomad ? 9 : peerRounds > 0 ? 6 : 3, 3, (cluster) => compareWithPeers(cluster, plan));
 }
 
 async function inCluster(hosts: number, joined: number, work: (cluster: Cluster) => Promise<void>): Promise<void> {
@@ -70,20 +82,7 @@ async function measure(cluster: Cluster): Promise<void> {
   const seconds = (): number => (performance.now() - began) / 1000;
   let say: (text: string) => void = () => undefined;
 
-  const known = new Map<string, string>();
-  const note = (key: string, text: string): void => {
-    if (known.get(key) !== text) say(`    ${text}`);
-    known.set(key, text);
-  };
-  cluster.onEvent(() => {
-    for (const { id, spec, update_status: update } of cluster.services) {
-      if (update) note(id, `update ${update.state}`);
-      for (const task of cluster.tasks(spec.name)) {
-        const [version] = task.spec.container_spec.env.filter((each) => each.startsWith('VERSION'));
-        note(task.id, `task ${task.slot}, ${version}: ${task.status.state}, wanted ${task.desired_state}`);
-      }
-    }
-  });
+  followSteps(cluster, (text) => say(text));
 
   const deploy = async (version: number): Promise<number> => {
     await lab.must('h1', ['sh', '-c', 'cat > /run/shop.yml'], { input: shop(version) });
