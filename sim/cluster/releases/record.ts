@@ -1,6 +1,6 @@
 /**
  * Prints the damage of each bad release, as in `testdata/`. To measure an earlier commit, copy this folder into it, and
- * give its `Machine` the field `checks`, as in host/machine.ts and host/daemon.ts.
+ * give its `Machine` the field `checks`, as in host/machine.ts and host/daemon.ts. compare.ts compares two such tables.
  */
 import { damageOf, KINDS, SETUPS } from './kinds.js';
 
