@@ -131,6 +131,7 @@ const NEVER_SHOWN = new Set([
   'watched_services',
   'move_failure',
   'awaited_member',
+  'prepared_ahead',
   'expects_image',
   'data_epoch',
   'accept_older_data',

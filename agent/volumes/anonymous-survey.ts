@@ -3,14 +3,16 @@ import type { EngineClient } from '../../engine/client.js';
 import { TASK_LABEL } from '../../engine/labels.js';
 import { taskOf } from '../../engine/log-files.js';
 import type { ListedContainer } from '../../engine/own-containers.js';
-import { rfc3339, type Clock, type Millis } from '../../lib/clock.js';
+import { rfc3339, type Clock, type Millis, type Nanos } from '../../lib/clock.js';
 import { messageOf } from '../../lib/errors.js';
 import { limits } from '../../lib/limits.js';
 import type { Log } from '../../lib/log.js';
 import { resolvesWithin } from '../../lib/within.js';
+import { DEFAULT_HEALTH_INTERVAL } from '../../model/service/monitor.js';
 import { isAnonymousName, keptUntil } from '../../model/volume/anonymous.js';
 import type { AnonymousCalls } from '../../model/volume/calls/anonymous.js';
 import type { AnonymousVolume } from '../../proto/gen/swarm/v1/AnonymousVolume.js';
+import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
 import type { CallHandlers } from '../server/calls.js';
 import { withoutDigest } from '../task/images.js';
 import type { KeptVolume, KeptVolumes } from './kept-volumes.js';
@@ -49,8 +51,8 @@ export class AnonymousSurvey {
   readonly calls: CallHandlers<keyof AnonymousCalls> = {
     'anonymous-volumes': async ({ services }) => ({ volumes: await this.#list(services) }),
     'image-volumes': async ({ images }) => {
-      const found = await Promise.all(images.map(async (image) => ({ image, targets: await this.#declared(image) })));
-      return { images: found.flatMap(({ image, targets }) => (targets ? [{ image, targets }] : [])) };
+      const found = await Promise.all(images.map((image) => this.#declared(image)));
+      return { images: found.filter((one) => one !== undefined) };
     },
   };
 
@@ -116,14 +118,29 @@ export class AnonymousSurvey {
   }
 
   /** Undefined: the node does not have the image. An earlier image with its tag most likely has the same volumes. */
-  async #declared(image: string): Promise<string[] | undefined> {
+  async #declared(image: string): Promise<ImageVolumes | undefined> {
     for (const name of new Set([image, withoutDigest(image) ?? image])) {
       const path = `/images/${encodeURIComponent(name)}/json`;
-      const found = await this.#options.engine.find<{ Config?: { Volumes?: object | null } | null }>(path);
-      if (found) return Object.keys(found.Config?.Volumes ?? {});
+      const found = await this.#options.engine.find<{ Config?: ImageConfig | null }>(path);
+      if (found) return describeImage(image, found.Config ?? {});
     }
     return undefined;
   }
+}
+
+interface ImageConfig {
+  Volumes?: object | null;
+  Healthcheck?: { Test?: string[] | null; Interval?: Nanos; StartPeriod?: Nanos } | null;
+}
+
+function describeImage(image: string, { Volumes, Healthcheck: check }: ImageConfig): ImageVolumes {
+  const hasCheck = (check?.Test?.[0] ?? 'NONE') !== 'NONE';
+  return {
+    image,
+    targets: Object.keys(Volumes ?? {}),
+    check_interval: hasCheck ? check?.Interval || DEFAULT_HEALTH_INTERVAL : 0,
+    check_start_period: check?.StartPeriod ?? 0,
+  };
 }
 
 function describeKept(kept: KeptVolume): AnonymousVolume {

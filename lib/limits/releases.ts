@@ -70,6 +70,8 @@ export const releases = {
   quick_check_end_ms: 3_000,
   /** How long a task must have been healthy before others of its version take traffic early from older ones. */
   young_version_ms: 30_000,
+  /** How long a prepared batch waits after its turn: about the time to place and create a task with a local image. */
+  prepared_batch_margin_ms: 220,
   /** How long a head start prolongs the trial of a version: the default interval of the engine's health checks. */
   head_start_hold_ms_max: 30_000,
   /** How long after a deploy the next one may wait for its watch. An urgent fix must not wait for a long interval. */

@@ -290,6 +290,7 @@ test('an update of a task can change each field that may change, to any value an
     data_epoch: 7,
     oom_killed_at: '2026-01-01T00:00:04Z',
     canary: true,
+    prepared_ahead: true,
     route_ports: [8080],
     confinement: { holder: 'ci', volumes: ['nas'] },
     not_ready_since: '2026-01-01T00:00:04Z',

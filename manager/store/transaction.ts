@@ -260,6 +260,7 @@ function withoutOrigin(task: Task, now: string): TaskInput {
     not_ready_since: task.not_ready_since,
     confinement: task.confinement,
     canary: task.canary,
+    prepared_ahead: task.prepared_ahead,
     route_ports: task.route_ports,
     run: task.run,
     stop_grace_period: task.stop_grace_period as number, // may be undefined, which leaves the field unset

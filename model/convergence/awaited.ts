@@ -15,7 +15,7 @@ export function awaitedBy(seen: Observed, service: Service): string {
     const node = seen.nodes.get(node_id);
     return node ? ` on ${nodeName(node)}` : '';
   };
-  const wanted = open.filter(isWanted);
+  const wanted = open.filter((task) => isWanted(task) && !task.prepared_ahead);
   const lost = wanted.find((task) => isLost(seen, task));
   if (lost) return `waiting for a task${where(lost)}, which is down`;
   const stopping = open.find((task) => !isWanted(task) && task.status.state === 'running' && !isLost(seen, task));

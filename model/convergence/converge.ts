@@ -29,7 +29,7 @@ export function assess(seen: Observed, serviceId: string, rollback = false, ends
   if (!service) return { ...none, phase: seen.synced ? 'removed' : 'waiting' };
   if (service.stopped) return assessStop(seen, service);
   if (isJob(service.spec) || service.run_skipped) return assessJob(seen, service);
-  const all = [...(seen.tasks.get(serviceId)?.values() ?? [])];
+  const all = [...(seen.tasks.get(serviceId)?.values() ?? [])].filter((task) => !task.prepared_ahead);
   const reachable = all.filter((task) => isDone(task) || !isLost(seen, task));
   if (isOnTrial(service)) return assessCanaries(service, reachable, seen.synced);
   const awaited = awaitedVolumes(all);

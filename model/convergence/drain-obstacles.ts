@@ -21,6 +21,7 @@ export const isReplacedByDrain = (task: Task): boolean =>
 export function newestInSlot(task: Task, tasks: readonly Task[]): Task | undefined {
   return tasks
     .filter(({ service_id, slot, canary }) => service_id === task.service_id && slot === task.slot && !canary)
+    .filter(({ prepared_ahead }) => !prepared_ahead)
     .sort((a, b) => a.created_at.localeCompare(b.created_at) || Number(isWanted(a)) - Number(isWanted(b)))
     .at(-1);
 }

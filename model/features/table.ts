@@ -215,6 +215,7 @@ export const FEATURES: readonly Feature[] = [
   SET_ENV,
   { name: 'the records of removed variables', level: 21, indicators: ['VariableSet.removed_names'] },
   { name: 'the pins of system images', level: 21, indicators: ['Cluster.system_images'] },
+  { name: 'tasks that an update prepares ahead', level: 21, indicators: ['Task.prepared_ahead'] },
 ];
 
 /** From this level on, the store knows which variables of an imported file were removed. */
@@ -317,3 +318,5 @@ export const SYSTEM_IMAGES_LEVEL = 21;
 export const QUORUM_LEVEL = 20;
 /** From this level on, every manager relays the coded facts of a node's network report. An older one drops them. */
 export const CODED_FACTS_LEVEL = 21;
+/** From this level on, an update prepares its next batch. An older leader would start those tasks at once. */
+export const PREPARE_AHEAD_LEVEL = 21;

@@ -44,7 +44,7 @@ export function stateOf(service: Service, facts: Facts): ServiceState {
   const all = wantsNoTasks(service) ? [] : [...facts.view.tasks.byService(service.id)];
   const resting = countAtRest(service, all, facts);
   if (resting !== undefined) return { service, slots: [], hurt: [], up: resting, wanted: resting };
-  const kept = all.filter(({ canary, desired_state }) => !canary && desired_state !== 'remove');
+  const kept = all.filter((task) => !task.canary && !task.prepared_ahead && task.desired_state !== 'remove');
   const slots = [...groupBy(kept, slotOf).values()].flatMap((tasks) => slotWith(tasks.sort(byAge), facts) ?? []);
   const count = (state: Slot['state']): number => slots.filter((slot) => slot.state === state).length;
   const [up, wanted] = [count('up'), Math.max(0, (wantedReplicas(service) ?? slots.length) - count('idle'))];

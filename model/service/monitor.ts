@@ -12,6 +12,9 @@ import { completeCheck } from './ready-check.js';
 /** Even a version that ends soon after its start runs for a moment. */
 export const TRIAL_MS: Millis = 5_000;
 
+/** Docker reference: "Dockerfile", HEALTHCHECK. */
+export const DEFAULT_HEALTH_INTERVAL: Nanos = 30e9;
+
 export interface Monitor {
   /** How long the update waits after its last task has begun to run. */
   waits: Nanos;
@@ -57,5 +60,9 @@ export const timeToFail = ({ interval, retries }: Rounds): Nanos => interval * r
 export function healthRounds({ container_spec: { healthcheck: check } }: TaskSpec): Rounds | null {
   if (!check || check.test[0] === 'NONE') return null;
   // Docker reference: "Dockerfile", HEALTHCHECK.
-  return { interval: check.interval || 30e9, timeout: check.timeout || 30e9, retries: check.retries || 3 };
+  return {
+    interval: check.interval || DEFAULT_HEALTH_INTERVAL,
+    timeout: check.timeout || 30e9,
+    retries: check.retries || 3,
+  };
 }

@@ -27,7 +27,7 @@ export function taskCounts(view: View, service: Service): TaskCounts {
       if (!isOfCurrentRun(task, service)) continue;
       if (isCompletion(task, service)) counts.completed_tasks++;
     }
-    if (task.canary || isAtLeast(task.desired_state, 'shutdown')) continue;
+    if (task.canary || task.prepared_ahead || isAtLeast(task.desired_state, 'shutdown')) continue;
     const node = view.nodes.get(task.node_id);
     const isHeard = node !== undefined && node.status.state !== 'down' && !task.status.unheard;
     if (runsReady(task) && isHeard) counts.running_tasks++;

@@ -8,6 +8,7 @@ import { NO_EFFECT } from '../service/forecast.js';
 import { anonymousVolumeWarnings } from './anonymous-volumes.js';
 import { accessTo, h1, named, taskOf, warnings } from './testing/cluster.js';
 
+const NO_CHECK = { check_interval: 0, check_start_period: 0 };
 const { call } = accessTo({});
 
 const redis = (version: number, mounts: MountInput[] = [], labels = {}): ServiceSpec =>
@@ -22,7 +23,7 @@ async function plan(spec: ServiceSpec, before: ServiceSpec | null = null, bytes 
   const cluster = {
     listAnonymousVolumes: () => Promise.resolve({ volumes: [volume] }),
     findImageVolumes: ({ images }: { images: string[] }) =>
-      Promise.resolve({ images: images.map((image) => ({ image, targets: ['/data/'] })) }),
+      Promise.resolve({ images: images.map((image) => ({ ...NO_CHECK, image, targets: ['/data/'] })) }),
   };
   const forecast = { ...NO_EFFECT, restarted: before ? [taskOf(before)] : [], nodes: new Map([[h1.id, h1]]) };
   return (await anonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');
@@ -74,7 +75,9 @@ async function planMongo(spec: ServiceSpec, before: ServiceSpec | null = null, v
   const cluster = {
     listAnonymousVolumes: () => Promise.resolve({ volumes }),
     findImageVolumes: ({ images }: { images: string[] }) =>
-      Promise.resolve({ images: images.map((image) => ({ image, targets: ['/data/configdb', '/data/db'] })) }),
+      Promise.resolve({
+        images: images.map((image) => ({ ...NO_CHECK, image, targets: ['/data/configdb', '/data/db'] })),
+      }),
   };
   const forecast = { ...NO_EFFECT, restarted: before ? [taskOf(before)] : [] };
   return (await anonymousVolumeWarnings({ services: [{ spec, before }], forecast }, { cluster, call })).join('\n');

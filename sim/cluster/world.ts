@@ -20,6 +20,7 @@ import { checkAddresses } from './rules/addresses.js';
 import { checkClaims, checkRoutes } from './rules/routes.js';
 import { checkAtRest } from './rules/at-rest.js';
 import { NodeRules } from './rules/nodes.js';
+import { PreparedTaskRules } from './rules/prepared-tasks.js';
 import { ReleaseRules } from './rules/releases.js';
 import { SlownessRules } from './rules/slowness.js';
 import { Ledger } from './rules/ledger.js';
@@ -54,6 +55,7 @@ export class ServiceWorld {
   readonly #faults: Faults;
   readonly #ledger: Ledger;
   readonly #volumes: VolumeRules;
+  readonly #prepared = new PreparedTaskRules();
   readonly #releases: ReleaseRules;
   readonly #nodes: NodeRules;
   readonly #slowness: SlownessRules;
@@ -99,7 +101,7 @@ export class ServiceWorld {
   get counts(): Record<string, number> {
     const starts = this.#cluster.hosts.flatMap(({ engine }) => engine.calls.filter((call) => call === 'start')).length;
     const parts = [this.#nodes, this.#slowness, this.#hostAdmin, this.#ledger, this.#owner, this.#releases];
-    return parts.reduce((all, { counts }) => ({ ...all, ...counts }), { starts });
+    return parts.reduce((all, { counts }) => ({ ...all, ...counts }), { starts, ...this.#prepared.counts });
   }
 
   async run(seconds: number): Promise<void> {
@@ -208,6 +210,7 @@ export class ServiceWorld {
   #checkAtRest(): void {
     checkAtRest(this.#cluster);
     this.#ledger.checkAtRest();
+    this.#prepared.checkAtRest(this.#cluster.view);
   }
   #checkCommit(commit: Commit, view: StoreView): void {
     this.#run.countCommit(this.#cluster);
@@ -219,5 +222,6 @@ export class ServiceWorld {
     this.#ledger.noteCommit(commit);
     this.#volumes.noteCommit(commit, view);
     this.#releases.noteCommit(commit, view);
+    this.#prepared.noteCommit(commit, view);
   }
 }

@@ -62,7 +62,7 @@ export async function checkPlan(
   const { unavailable } = planned.history;
   if (unavailable !== undefined) checkNeedsNoRevision(planned, options, unavailable);
   if (options.rollbackWithin) checkRollbackWithinAvailable(await context.cluster.getCluster({}, context.call));
-  const { warnings, downtimes = [], olderData = [] } = await outlookOf(context, planned);
+  const { warnings, downtimes = [], olderData = [] } = await outlookOf(context, planned, { withNotes: false });
   if (olderData.length > 0 && !options.acceptOlderData)
     throw swarmError('OLDER_DATA', { changes: olderData.join('. ') });
   return { warnings, downtimes };

@@ -14,12 +14,17 @@ import type { ServiceOutlook } from '../plan/effects.js';
 import type { Outlook } from '../plan/format.js';
 import { planWarnings } from '../plan/warnings.js';
 import type { Planned } from './make-plan.js';
+import { describeSlowChecks } from './slow-checks.js';
 
 /**
  * Returns what the plan would do to tasks, by the managers' current state, and warnings. Changes nothing. Throws the
- * error with which the managers would refuse the plan.
+ * error with which the managers would refuse the plan. `withNotes`: a deploy shows none, so it need not wait for them.
  */
-export async function outlookOf(access: RuleAccess, { plan, services: stored }: Planned): Promise<Outlook> {
+export async function outlookOf(
+  access: RuleAccess,
+  { plan, services: stored }: Planned,
+  { withNotes = true } = {},
+): Promise<Outlook> {
   const ofServices = plan.operations.filter((one) => one.kind === 'service');
   const specs = ofServices.flatMap((one) => (one.action === 'create' || one.action === 'update' ? [one.spec] : []));
   const removed = ofServices.filter(({ action }) => action === 'remove').map(({ name }) => name);
@@ -40,6 +45,8 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
   const hasVolumes = services.some(({ spec }) => localVolumes(spec.task_template).length > 0);
   const facts = hasVolumes ? await volumeFacts(access) : undefined;
   const backups = backupOutlook(plan, stored, facts?.volumes ?? []);
+  // The version of a rollback gets quick checks.
+  const slowChecks = withNotes && !is_rollback ? await describeSlowChecks(access, specs, forecast) : [];
   return {
     services: serviceOutlooks(forecast),
     warnings: [
@@ -50,7 +57,7 @@ export async function outlookOf(access: RuleAccess, { plan, services: stored }: 
     ],
     downtimes: forecast.downtimes,
     olderData,
-    notes: backups.notes,
+    notes: [...backups.notes, ...slowChecks],
   };
 }
 

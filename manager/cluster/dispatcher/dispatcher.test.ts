@@ -85,6 +85,15 @@ test('dispatcher: a task that ends after its stop order counts as stopped, but t
   assert.equal(await endOf('b', 'complete', { desired_state: 'shutdown', job_iteration: { index: 1 } }), 'complete');
 });
 
+test('dispatcher: a task that is prepared ahead of its turn cannot fail', async () => {
+  const { clock, store, join } = await cluster(newTask('a', 'n1', 'assigned'));
+  const agent = await join('n1');
+  await change(store, 'a', { desired_state: 'ready', prepared_ahead: true });
+  agent.session.receive(report(1, ['a', 'rejected']));
+  await clock.advance(0);
+  assert.equal(store.view.tasks.get('a')?.status.state, 'shutdown');
+});
+
 test('dispatcher: reports that arrive during a commit share the next one, across all sessions', async () => {
   const tasks = [1, 2, 3, 4].map((i) => newTask(`t${i}`, i % 2 ? 'n1' : 'n2', 'assigned'));
   const { clock, store, join } = await cluster(...tasks);

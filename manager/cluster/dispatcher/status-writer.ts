@@ -124,11 +124,12 @@ export class StatusWriter {
 /**
  * Returns `reported`, or `shutdown` for a task that was asked to stop before it ended. It counts as stopped, whatever
  * end its node reports, since the request may still have been on its way. That is no failure, neither for an update nor
- * for the restart policy. A job's task that has completed its work still counts as complete.
+ * for the restart policy. A job's task that has completed its work still counts as complete. A task that is prepared
+ * ahead cannot fail either: its slot gets a new task when its turn comes.
  */
 function asStopped(task: Task, reported: TaskStatus): TaskStatus {
   const wasAsked = isAtLeast(task.desired_state, 'shutdown') && !isOwnEnd(task.status.state);
-  if (!wasAsked || !isOwnEnd(reported.state)) return reported;
+  if (!(wasAsked || task.prepared_ahead) || !isOwnEnd(reported.state)) return reported;
   if (task.job_iteration !== null && reported.state === 'complete') return reported;
   return { ...reported, state: 'shutdown', message: 'shutdown' };
 }

@@ -266,3 +266,16 @@ test('a network whose subnet is taken says so, and gets the subnet when it becom
   await allocateAll(scene.store);
   assert.equal(addresses(scene.view.tasks.get('t')!)[0], '172.20.0.3/24');
 });
+
+test('a task that is prepared ahead leaves half of a network to the others', async () => {
+  const scene = new Scene();
+  await scene.network('net', { ipam: { configs: [{ subnet: '10.9.0.0/28' }] } });
+  await scene.service('web', { task_template: { networks: [{ target: 'net' }] } });
+  const prepare = (id: string): Promise<Task> =>
+    scene.task(id, 'web', { desired_state: 'ready', prepared_ahead: true });
+  assert.equal((await prepare('early')).networks.length, 1);
+  for (const id of 'abcdef') await scene.task(id, 'web');
+  const late = await prepare('late');
+  assert.deepEqual([late.networks, late.status.err.startsWith('not prepared ahead')], [[], true]);
+  assert.equal((await scene.task('other', 'web')).networks.length, 1);
+});

@@ -76,6 +76,10 @@ export class Draft {
     const ids = awaited === MESH ? this.#mesh().map(({ id }) => id) : [awaited];
     return ids.reduce((sum, id) => sum + this.#roomIn(id), 0);
   }
+  /** Whether more than half of the network's addresses are free. */
+  isMostlyFree(networkId: string): boolean {
+    return this.#table.poolsOf(networkId).every((pool) => this.#left(pool) > pool.total / 2);
+  }
   /** Describes a network that has no address left. The ingress network counts together with its extensions. */
   shortageIn(network: Network): Shortage {
     const all = network.spec.ingress ? this.#mesh() : [network];

@@ -47,6 +47,9 @@ export function allocated(
   }
   const endpoint = service && endpointOf(service);
   if (endpoint && !endpoint.isReady) return waits([], endpoint.shortage);
+  // The orchestrator gives such a task up, and its slot gets a new one when its turn comes.
+  if (task.prepared_ahead && !wanted.every(({ target }) => draft.isMostlyFree(target)))
+    return waits([], 'not prepared ahead, since half of the addresses of a network are in use');
   const taken = draft.take(wanted.map(({ target }) => target));
   if ('exhausted' in taken) {
     const { of, message } = draft.shortageIn(must(view.networks.get(taken.exhausted), 'a network'));

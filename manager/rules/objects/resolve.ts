@@ -106,7 +106,9 @@ export function resolveNode(view: StoreView, ref: string): Node {
 export function resolveTask(view: StoreView, ref: string): Task {
   const known = view.tasks.get(ref) ?? [...view.tasks.values()].find((task) => isContainers(task, ref));
   if (known) return known;
-  const named = [...view.tasks.values()].filter((task) => mayName(ref, task) && taskName(task) === ref);
+  const named = [...view.tasks.values()].filter(
+    (task) => mayName(ref, task) && taskName(task) === ref && !task.prepared_ahead,
+  );
   const wanted = named.filter(({ desired_state: desired }) => desired === 'ready' || desired === 'running');
   const newest = (wanted.length > 0 ? wanted : named).reduce<Task | undefined>(
     (a, b) => (a && a.created_at >= b.created_at ? a : b),

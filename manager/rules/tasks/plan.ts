@@ -30,7 +30,10 @@ export interface CanaryAnswers {
 /** Place of one running task: a replica's number, or one node of a global service. */
 export interface Slot {
   place: { slot: number; canary?: boolean } | { node_id: string };
-  /** Its stored tasks, oldest first. The canaries of a slot count as a slot of their own (canary.ts). */
+  /**
+   * Its stored tasks, oldest first. The canaries of a slot count as a slot of their own (canary.ts). A task that
+   * is prepared ahead is left out (prepare-ahead.ts).
+   */
   tasks: readonly Task[];
 }
 
@@ -194,6 +197,10 @@ export class Plan implements Context {
   /** Makes an ordinary task of a canary. */
   adopt(task: Task): void {
     this.#update(task, { canary: false });
+  }
+  /** Makes an ordinary task of one that was prepared ahead. `settings`: those that a new task would get now. */
+  activate(task: Task, settings: Partial<Task>): void {
+    this.#update(task, { ...settings, prepared_ahead: false });
   }
   /** Records that a task of the present version serves these ports too, or only these. */
   route(task: Task, route_ports: number[]): void {

@@ -166,6 +166,7 @@ export function newTask(
     start_after?: string;
     replaces?: string;
     move_failure?: string;
+    prepared_ahead?: boolean;
   },
 ): Task {
   const route_ports = routePortsOf(service.spec);

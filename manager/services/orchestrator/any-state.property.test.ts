@@ -84,6 +84,7 @@ const aTask = fc.record({
   relocation: fc.option(fc.record({ reason: fc.constant('rebalance'), node_id: oneOf('', 'gone', ...NODES) })),
   replaces: oneOf('', '', 't0', 't1'),
   unheard: fc.boolean(),
+  prepared_ahead: fc.constantFrom(false, false, false, true),
 });
 const scene = fc.record({
   nodes: fc.tuple(aNode, aNode, aNode),
@@ -229,6 +230,7 @@ test('from any stored state, decisions come to an end and leave the tasks in ord
       checkInOrder(w, 's0');
       checkInOrder(w, 's1');
       assert.deepEqual(w.wanted('gone'), []);
+      assert.ok(![...w.wanted('s0'), ...w.wanted('s1')].some((task) => task.prepared_ahead));
       assert.deepEqual(await w.decide(), { changed: false, wakeAt: undefined });
     }),
     { numRuns: RUNS, seed: 9 },

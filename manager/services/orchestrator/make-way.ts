@@ -41,7 +41,7 @@ function gapsOf(service: Service, view: StoreView): number {
     const slot = task.slot || task.node_id;
     if (task.running_since !== '') open.delete(slot);
     const isStopped = taskReason(task.status) === 'stopped_first' && !isWanted(task) && task.desired_state !== 'remove';
-    const follows = isWanted(task) && task.follows !== '' && task.running_since === '';
+    const follows = isWanted(task) && task.follows !== '' && !task.prepared_ahead && task.running_since === '';
     if (isStopped || follows) open.add(slot);
   }
   return open.size;

@@ -6,8 +6,8 @@ import { parseTime } from '../../../lib/clock.js';
 import { limits } from '../../../lib/limits.js';
 import { QUICK_CHECKS_LEVEL } from '../../../model/features/table.js';
 import { isUp } from '../../../model/service/canary.js';
+import { allowsQuickChecks } from '../../../model/service/first-check.js';
 import { isJob } from '../../../model/service/job-runs.js';
-import { hasOwnMonitor } from '../../../model/service/monitor.js';
 import { isRollingBack } from '../../../model/service/update-state.js';
 import type { Service, Task } from '../../../proto/types.js';
 import { clusterLevel } from '../../rules/objects/levels.js';
@@ -21,9 +21,7 @@ export function quickChecksOf(plan: Plan, service: Service, stopsFirst: boolean)
   const { view } = plan;
   const { update_config, rollback_config, task_template } = service.spec;
   if (clusterLevel(view) < QUICK_CHECKS_LEVEL || isJob(service)) return 'never';
-  if (hasOwnMonitor(isRollingBack(service) ? rollback_config : update_config)) return 'never';
-  // Traefik sends no requests to a container whose health is `starting`.
-  if (Object.keys(task_template.container_spec.labels).some((key) => key.startsWith('traefik.'))) return 'never';
+  if (!allowsQuickChecks(task_template, isRollingBack(service) ? rollback_config : update_config)) return 'never';
   const isEarlier = service.spec_version.index !== view.services.get(service.id)?.spec_version.index;
   if (isEarlier || isRollingBack(service)) return 'from_start';
   const stopping = stopsFirst ? rulesOf(service).parallelism : 0;

@@ -28,8 +28,9 @@ export const slotKey = ({ service_id, slot, node_id }: SlotRef): string => `${se
 
 /** Returns the tasks of a slot to delete. */
 export function reap(view: StoreView, ref: SlotRef): Task[] {
-  const tasks = tasksOfSlot(view, ref);
-  const dead = tasks.filter((task) => isDead(task, view));
+  const all = tasksOfSlot(view, ref);
+  const dead = all.filter((task) => isDead(task, view));
+  const tasks = all.filter((task) => !task.prepared_ahead);
   const rest = tasks.filter((task) => !dead.includes(task));
   const surplus = rest.length - historyLimit(view);
   if (surplus <= 0) return dead;

@@ -13,7 +13,8 @@ import { closeSlot, dismiss, fillSlot, slotState, tendSlot } from './slot.js';
  */
 export function reconcileGlobal(plan: Plan, service: Service): Slot[] {
   const { view, now } = plan;
-  const tasksByNode = groupBy(view.tasks.byService(service.id), (task) => task.node_id);
+  const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.prepared_ahead);
+  const tasksByNode = groupBy(tasks, (task) => task.node_id);
   const open: Slot[] = [];
   for (const node of view.nodes.values()) {
     if (plan.full) break;

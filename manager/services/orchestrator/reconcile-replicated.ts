@@ -33,9 +33,9 @@ export interface NumberedSlot extends Slot {
   place: { slot: number };
 }
 
-/** Returns the slots that have tasks, by number. Canaries are left out. */
+/** Returns the slots that have tasks, by number. Canaries and tasks that are prepared ahead are left out. */
 export function slotsOf({ view }: Moment, service: Service): NumberedSlot[] {
-  const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary);
+  const tasks = [...view.tasks.byService(service.id)].filter((task) => !task.canary && !task.prepared_ahead);
   const groups = groupBy(tasks, (task) => task.slot);
   return [...groups].map(([slot, tasks]) => ({ place: { slot }, tasks })).sort((a, b) => a.place.slot - b.place.slot);
 }

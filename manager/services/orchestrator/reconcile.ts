@@ -8,6 +8,7 @@
  * - pods.ts: services that share a network namespace
  * - canary.ts: a new version beside the stable one
  * - update.ts: rolling updates
+ * - prepare-ahead.ts: the next batch of an update
  * - voluntary-stop.ts: when a member of a clustered store may stop
  * - stopped.ts: services that a user has stopped
  */
@@ -27,6 +28,7 @@ import { admit, hasBeenPastNew, waitsForDependents, waitsOf } from './dependenci
 import { endTasksOfLeftNodes } from './left-nodes.js';
 import { isResuming } from './outage.js';
 import { podNamesOf } from './pods.js';
+import { dropPreparedTasks } from './prepare-ahead.js';
 import { reconcileGlobal } from './reconcile-global.js';
 import { endEarlierRuns, endTasksOfRemovedNodes, reconcileReplicatedJob } from './reconcile-jobs.js';
 import { reconcileReplicated, removeAll } from './reconcile-replicated.js';
@@ -49,7 +51,7 @@ export function reconcile(context: Context, serviceId: string, zoneWarning: Zone
     if (!view.tasks.get(serviceId)?.run) removeAll(plan, view.tasks.byService(serviceId)); // see manager/services/runs
     return plan;
   }
-  if (noteZoneWarning(plan, service, zoneWarning)) return plan;
+  if (noteZoneWarning(plan, service, zoneWarning) || dropPreparedTasks(plan, service)) return plan;
   if (service.stopped) {
     reconcileStopped(plan, service);
     return plan;

@@ -83,13 +83,20 @@ export function dismiss(plan: Plan, task: Task, why?: TaskError): void {
 
 /**
  * Creates a task. Its desired state is `ready` while an old task of the slot must stop first. Otherwise it is `running`.
+ * A `prepared` task of that version takes the place of the new one.
  */
-export function fillSlot(plan: Plan, service: Service, slot: Slot): void {
-  fillWith(plan, versionFor(slot.tasks, service, plan.view), slot);
+export function fillSlot(plan: Plan, service: Service, slot: Slot, prepared?: Task): void {
+  fillWith(plan, versionFor(slot.tasks, service, plan.view), slot, { prepared });
 }
 
-/** `service` is in the version that the slot should run. The task also stays `ready` until `startAfter`. */
-function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAfter?: Millis): void {
+interface FillOptions {
+  /** The task also stays `ready` until then. */
+  startAfter?: Millis | undefined;
+  prepared?: Task | undefined;
+}
+
+/** `service` is in the version that the slot should run. */
+function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, { startAfter, prepared }: FillOptions): void {
   const { view } = plan;
   const alive = tasks.filter((task) => isAlive(task, view) && !isStuckStarting(task, service, view));
   // The new task needs the place of the task that serves, which runs until the new one is prepared. A later task may
@@ -100,18 +107,17 @@ function fillWith(plan: Plan, service: Service, { place, tasks }: Slot, startAft
   const waits =
     (isPresent ? plan.waits : undefined) ?? (isRestart ? plan.outage(() => outageOf(service, view)) : undefined);
   const follows = old && !startsBesideOld(tasks, service, view) ? old.id : '';
-  plan.create(
-    newTask(plan, service, place, {
-      desired_state: startAfter !== undefined || old ? 'ready' : 'running',
-      start_after: startAfter === undefined ? '' : rfc3339(startAfter),
-      ...pastOf(plan, tasks, service),
-      quick_checks: tasks.at(-1)?.canary ? 'never' : quickChecksOf(plan, service, follows !== ''),
-      extra_start_time: extraStartTime(plan, tasks, service),
-      data_node_id: dataNodeOf(tasks, service, view),
-      follows,
-    }),
-    waits,
-  );
+  const settings = {
+    desired_state: startAfter !== undefined || old ? 'ready' : 'running',
+    start_after: startAfter === undefined ? '' : rfc3339(startAfter),
+    ...pastOf(plan, tasks, service),
+    quick_checks: tasks.at(-1)?.canary ? 'never' : quickChecksOf(plan, service, follows !== ''),
+    extra_start_time: extraStartTime(plan, tasks, service),
+    data_node_id: dataNodeOf(tasks, service, view),
+    follows,
+  } as const;
+  if (prepared) plan.activate(prepared, settings);
+  else plan.create(newTask(plan, service, place, settings), waits);
 }
 
 /**
@@ -209,7 +215,8 @@ function replace(plan: Plan, service: Service, slot: Slot, gone: readonly Task[]
     const isOld = (task: Task): boolean => isWanted(task) && !gone.includes(task) && isDirty(task, service, view);
     for (const task of slot.tasks.filter(isOld)) dismiss(plan, task);
   }
-  if (needsSuccessor) fillWith(plan, service, slot, hasFailed || restartsAt > now ? restartsAt : undefined);
+  if (needsSuccessor)
+    fillWith(plan, service, slot, { startAfter: hasFailed || restartsAt > now ? restartsAt : undefined });
 }
 
 /**

@@ -1,5 +1,8 @@
 // Tier: promises
-/** During updates and moves, the number of tasks always stays within the limits of order, parallelism and replicas. */
+/**
+ * During updates and moves, the number of tasks always stays within the limits of order, parallelism and replicas. Beside
+ * these, at most one batch is prepared ahead, and none of it starts.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
@@ -17,6 +20,7 @@ const serving = (w: World): Task[] =>
 
 async function running(replicas: number, update_config: UpdateConfigInput, seed: number): Promise<World> {
   const w = new World(seed);
+  await w.keepRevisions();
   for (const id of NODES) await w.addNode(id);
   // Each task needs addresses in two networks, and the service a published port.
   await w.addNetwork('ingress');
@@ -24,6 +28,7 @@ async function running(replicas: number, update_config: UpdateConfigInput, seed:
   const endpoint_spec = { ports: [{ target_port: 80 }] };
   await w.addService('s', { mode: { replicated: { replicas } }, ...template('a'), endpoint_spec, update_config });
   await w.settle();
+  await w.clock.advance(60_000); // the first version has passed its trial
   assert.equal(serving(w).length, replicas);
   return w;
 }
@@ -69,18 +74,24 @@ async function take(w: World, s: Step): Promise<void> {
 }
 
 test('updates, newer updates, drains and moves together: never too few tasks serve, and never too many are wanted', async () => {
+  let checksWithPrepared = 0;
   await fc.assert(
     fc.asyncProperty(
-      fc.array(step, { maxLength: 50 }),
+      fc.array(step, { maxLength: 50, size: 'max' }),
       fc.integer({ min: 1, max: 5 }),
       fc.integer({ min: 0, max: 3 }),
       order,
+      fc.constantFrom(0, 1),
       fc.nat(),
-      async (steps, replicas, parallelism, order, seed) => {
-        const w = await running(replicas, { parallelism, order, monitor: 1 }, seed);
+      async (steps, replicas, parallelism, order, monitor, seed) => {
+        const w = await running(replicas, { parallelism, order, monitor }, seed);
         const atOnce = parallelism === 0 ? replicas : parallelism;
         const check = (): void => {
-          const [up, wanted] = [serving(w).length, w.wanted('s')];
+          const [up, wanted] = [serving(w).length, w.wanted('s').filter((task) => !task.prepared_ahead)];
+          const prepared = w.wanted('s').filter((task) => task.prepared_ahead);
+          assert.ok(prepared.length <= atOnce, `${prepared.length} are prepared`);
+          assert.ok(!prepared.some((task) => task.desired_state !== 'ready'));
+          if (prepared.length > 0) checksWithPrepared++;
           if (order === 'start_first') {
             assert.ok(up >= replicas, `${up} of ${replicas} serve`);
             assert.ok(wanted.length <= replicas + atOnce, `${wanted.length} are wanted`);
@@ -91,6 +102,7 @@ test('updates, newer updates, drains and moves together: never too few tasks ser
         };
         w.afterDecision = check;
         for (const s of steps) {
+          await w.clock.advance(1); // an update counts the tasks created since its start
           await take(w, s);
           await decideAll(w);
           check();
@@ -107,6 +119,7 @@ test('updates, newer updates, drains and moves together: never too few tasks ser
     ),
     { numRuns: 150, seed: 11 },
   );
+  assert.ok(checksWithPrepared > 0);
 });
 
 test('an update whose tasks fail stops after its failure ratio and one batch', async () => {
@@ -128,7 +141,7 @@ test('an update whose tasks fail stops after its failure ratio and one batch', a
         const most = Math.min(replicas, Math.floor(max_failure_ratio * replicas) + (parallelism || replicas));
         const touched = new Set<number>();
         w.afterDecision = () => {
-          for (const task of w.tasks('s')) if (image(task) === 'bad') touched.add(task.slot);
+          for (const task of w.tasks('s')) if (image(task) === 'bad' && !task.prepared_ahead) touched.add(task.slot);
           assert.ok(touched.size <= most, `${touched.size} slots were tried, ${most} are allowed`);
           // A task that ran, even for a moment, has replaced the old task.
           if (fault === 'when prepared' || (order === 'start_first' && !runsFirst))

@@ -36,6 +36,7 @@ import { updatesStartFirst } from '../../rules/volumes/task-order.js';
 import { portConflict } from '../../store/ports.js';
 import { referencedIds } from '../../store/references.js';
 import type { StoreView } from '../../store/types.js';
+import { findPreparedTask, getBatchMargin, prepareNextBatch } from './prepare-ahead.js';
 import { isLeaving, isMoving } from './relocate.js';
 import { fillSlot } from './slot.js';
 import { awaitsReadiness, overdueOf } from './unready.js';
@@ -168,7 +169,8 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
   const { view, now } = plan;
   const isClustered = findQuorumGroup(service.spec, view.cluster()) !== undefined;
   let free = isClustered ? 1 : rules.parallelism;
-  const trial = trialOf(plan, service);
+  const margin = getBatchMargin(service, view);
+  const trial = trialOf({ view, now: now - margin }, service);
   // Behind Traefik, old tasks keep serving beside the new ones. Without a limit, a large service would need twice the
   // room.
   const isBounded = rules.isStartFirst && isFoundByTasks(service.spec.labels);
@@ -185,7 +187,7 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     // turn, and no other slot loses its task too.
     const awaited = dataAwaitedUntil(slot.tasks, service, plan);
     const pause = first && hasFailed(first, rules) ? rules.delay : Math.max(rules.delay, trial);
-    const until = awaited ?? (settledAt === undefined ? now : waitsUntil(settledAt, pause, now));
+    const until = awaited ?? (settledAt === undefined ? now : waitsUntil(settledAt, pause + margin, now));
     if (until > now) plan.wake(until);
     if ((underWay || isUnready || until > now) && !isGivenUp(slot)) free--;
     if (slot.tasks.some(isStopping)) room--;
@@ -198,10 +200,11 @@ function startSlots(plan: Plan, { service, rules }: Update, all: readonly Progre
     const hasTurn = (free-- > 0 && room-- > 0) || (isClustered && !member);
     if (plan.full) return;
     if (hasTurn) startSlot(plan, service, slot);
-    else if (!member) return;
+    else if (!member) break;
     else next ??= member;
   }
   if (next) noteMemberWait(plan, next);
+  if (plan.changes.length === 0) prepareNextBatch(plan, service, pending);
 }
 
 function startSlot(plan: Plan, service: Service, slot: Slot): void {
@@ -210,7 +213,9 @@ function startSlot(plan: Plan, service: Service, slot: Slot): void {
   const stays = (task: Task): boolean =>
     isDirty(task, service, view) && (serves(task, view) || updatesStartFirst(task, service, view));
   const leaving = slot.tasks.filter((task) => isWanted(task) && !stays(task));
-  if (leaving.every((task) => stopVoluntarily(plan, task))) fillSlot(plan, service, slot);
+  if (!leaving.every((task) => stopVoluntarily(plan, task))) return;
+  const prepared = findPreparedTask(slot, service, view);
+  fillSlot(plan, service, slot, prepared && isWanted(prepared) ? prepared : undefined);
 }
 
 /**

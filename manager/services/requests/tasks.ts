@@ -82,6 +82,7 @@ function whyWithoutTasks({ spec, stopped, schedule_status: status }: Service): s
 function presentTasks(tasks: Iterable<Task>): Iterable<Task> {
   const newest = new Map<string, Task>();
   for (const task of tasks) {
+    if (task.prepared_ahead) continue;
     const name = taskName(task);
     const other = newest.get(name);
     if (!other || other.created_at <= task.created_at) newest.set(name, task);
@@ -100,7 +101,9 @@ function urgency(task: Task): number {
 function isUpToDate(task: Task, view: StoreView): boolean {
   const service = view.services.get(task.service_id);
   const isUnconfirmed = task.status.unconfirmed && task.status.state === 'running';
-  return service !== undefined && !task.canary && !isUnconfirmed && !isDirty(task, service, view);
+  return (
+    service !== undefined && !task.canary && !task.prepared_ahead && !isUnconfirmed && !isDirty(task, service, view)
+  );
 }
 
 /**

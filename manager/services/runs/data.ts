@@ -63,7 +63,7 @@ function isOpen(nodeId: string, view: StoreView): boolean {
 
 /** Returns the last task with a container in the lowest slot whose node is open. `tasks`: the oldest first. */
 function bestOf(tasks: readonly Task[], view: StoreView): Task | undefined {
-  const placed = tasks.filter(({ status }) => status.container_status?.container_id);
+  const placed = tasks.filter(({ status, prepared_ahead }) => status.container_status?.container_id && !prepared_ahead);
   const last = new Map(placed.map((task) => [taskName(task), task]));
   const bySlot = [...last.values()].sort((a, b) => a.slot - b.slot);
   return bySlot.find(({ node_id }) => isOpen(node_id, view)) ?? bySlot[0];

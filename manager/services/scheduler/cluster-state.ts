@@ -1,5 +1,6 @@
 import { must } from '../../../lib/assert.js';
 import type { Clock } from '../../../lib/clock.js';
+import { groupBy } from '../../../lib/group-by.js';
 import { eachInSteps, type Steps } from '../../../lib/slices.js';
 import { bindsOf } from '../../../model/host-paths/binds.js';
 import { isWanted, occupies } from '../../../model/task/state.js';
@@ -186,6 +187,18 @@ export class ClusterState {
         const old = this.placed(id);
         if (old && isWanted(old.task)) yield old;
       }
+    }
+  }
+  /**
+   * For the services of which a waiting task is prepared ahead, returns the wanted tasks whose successors have a node.
+   * These stop before that task starts.
+   */
+  *superseded(): Generator<{ task: Task; node: NodeInfo }, void> {
+    const waiting = [...this.#successors, ...this.#overlapping].filter(({ task }) => task.prepared_ahead);
+    for (const serviceId of new Set(waiting.map(({ task }) => task.service_id))) {
+      const placed = [...this.view.tasks.byService(serviceId)].flatMap(({ id }) => this.placed(id) ?? []);
+      const wanted = placed.filter(({ task }) => task.slot !== 0 && isWanted(task));
+      for (const slot of groupBy(wanted, ({ task }) => task.slot).values()) yield* slot.slice(0, -1);
     }
   }
   /** Returns the task and its node while it takes up room there. */

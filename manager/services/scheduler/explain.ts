@@ -146,6 +146,7 @@ function waiting(task: Task, on: string, verdicts: readonly NodeVerdict[]): stri
 /** Returns why a task with the desired state `ready` has not started yet. */
 function startOf(task: Task, now: Millis): string {
   if (task.desired_state !== 'ready') return '';
+  if (task.prepared_ahead) return 'It starts when the update reaches it';
   const at = startsAt(task, now);
   if (at > now) return `It starts at the earliest in ${formatWait(at - now)}, at ${task.start_after}`;
   return 'It starts when the task that it replaces has stopped';

@@ -29,7 +29,7 @@ export class Predecessors {
       old.node.replace(old.task, leaving);
       this.#byId.set(follows, { ...old, leaving });
     }
-    for (const { task, node } of state.outgoing()) {
+    for (const { task, node } of [...state.outgoing(), ...state.superseded()]) {
       if (this.#byId.has(task.id)) continue;
       const nodes = this.#outgoing.get(task.service_id) ?? new Map<string, NodeInfo>();
       this.#outgoing.set(task.service_id, nodes.set(task.id, node));

@@ -9,8 +9,11 @@ import { localStore } from '../../testing/store.js';
 import { ClusterState } from './cluster-state.js';
 import { schedule } from './schedule.js';
 
-/** Slot 1 runs on n1 and slot 2 on n2. Returns the node of a task that starts beside the one of `slot`. */
-async function nodeOfSuccessor(slot: number, max_replicas = 0): Promise<string | undefined> {
+/**
+ * Slot 1 runs on n1 and slot 2 on n2. Returns the node of a task that starts beside the one of `slot`. With
+ * `batchNode`, it is prepared ahead while the new task of slot 1 runs on that node.
+ */
+async function nodeOfSuccessor(slot: number, max_replicas = 0, batchNode?: string): Promise<string | undefined> {
   const clock = new SimClock();
   const store = localStore(clock);
   const task = (id: string, more: TaskInput): StoreChange => ({
@@ -25,7 +28,14 @@ async function nodeOfSuccessor(slot: number, max_replicas = 0): Promise<string |
       { action: 'create', kind: 'node', object: makeNode({ id: `n${n}`, status: { state: 'ready' } }) },
       task(`old${n}`, { ...old, slot: n, node_id: `n${n}` }),
     ]),
-    task('new', { slot, spec_version: { index: 2 }, desired_state: 'ready', status: { state: 'pending' } }),
+    ...(batchNode ? [task('batch', { ...old, spec_version: { index: 2 }, slot: 1, node_id: batchNode })] : []),
+    task('new', {
+      slot,
+      spec_version: { index: 2 },
+      desired_state: 'ready',
+      status: { state: 'pending' },
+      prepared_ahead: batchNode !== undefined,
+    }),
   ]);
   const state = atOnce(ClusterState.of(store.view, clock));
   return atOnce(schedule(state, clock.now()))[0]?.node?.id;
@@ -37,4 +47,8 @@ test('a task that starts beside its predecessor stays away from the other replic
 
 test('its predecessor still counts against the replicas per node, since both run for a while', async () => {
   assert.equal(await nodeOfSuccessor(2, 1), undefined);
+});
+
+test('a task that is prepared ahead stays away from the present batch, and not from the old tasks that this replaces', async () => {
+  assert.deepEqual([await nodeOfSuccessor(2, 0, 'n1'), await nodeOfSuccessor(2, 0, 'n2')], ['n2', 'n1']);
 });

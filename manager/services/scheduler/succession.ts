@@ -128,7 +128,7 @@ function* ofReplicatedJob(service: Service, view: StoreView, now: Millis, most: 
 }
 
 const iterationOf = (service: Service): number | undefined => service.job_status?.job_iteration?.index;
-export const isLive = (task: Task): boolean => isWanted(task) && !hasEnded(task);
+export const isLive = (task: Task): boolean => isWanted(task) && !hasEnded(task) && !task.prepared_ahead;
 const runs = (tasks: readonly Task[], view: StoreView): boolean =>
   tasks.some((task) => task.status.state === 'running' && !isLost(task, view));
 

@@ -4,6 +4,6 @@ import type { ImageVolumes } from '../../../proto/gen/swarm/v1/ImageVolumes.js';
 export interface AnonymousCalls {
   /** With `services`: those of their running tasks. Without: those of all tasks, and the kept ones. */
   'anonymous-volumes': { request: { services?: string[] }; result: { volumes: AnonymousVolume[] } };
-  /** Returns the volumes that these images declare. Pulls nothing, and leaves out the images that the node lacks. */
+  /** Returns the volumes and checks that these images declare. Pulls nothing, and leaves out those that it lacks. */
   'image-volumes': { request: { images: string[] }; result: { images: ImageVolumes[] } };
 }

@@ -145,7 +145,8 @@ export class Rollout {
     const start = engine.startContainer.bind(engine);
     engine.startContainer = async (id) => {
       const container = find(id);
-      if (container.config.Healthcheck) container.check = CHECK;
+      const check = container.config.Healthcheck;
+      if (check) container.check = { ...CHECK, startPeriod: check.StartPeriod ?? 0 };
       await start(id);
       this.#startedAt.set(container, this.clock.now());
       if (container.check) this.#checkLater(engine, container, 0);

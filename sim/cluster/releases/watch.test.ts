@@ -98,3 +98,16 @@ test('watch: a second batch without room stops no old task during the trial', as
   );
   assert.equal(await rollout.deploy('app:3', setup), 'succeeded');
 });
+
+test('watch: what a plan advises against a slow first check shortens the deploy, on an engine without start intervals', async () => {
+  const measureSeconds = async (checks: object): Promise<number> => {
+    const setup = { service: { ...SETUPS['default interval'].service, ...checks } };
+    const rollout = await running(setup);
+    const began = rollout.clock.now();
+    assert.deepEqual([await rollout.deploy('app:2', setup), rollout.failedRequests], ['succeeded', 0]);
+    return (rollout.clock.now() - began) / 1000;
+  };
+  assert.ok((await measureSeconds({})) > 60);
+  assert.ok((await measureSeconds({ healthcheck: { test: 'check', start_period: '30s', start_interval: '1s' } })) < 20);
+  assert.ok((await measureSeconds({ healthcheck: { disable: true }, 'x-ready': { path: '/', port: 80 } })) < 20);
+});

@@ -17,7 +17,8 @@ export const featureLevel =
   (task) => {
     const used = [
       // An older node checks what it knows of a confinement. It may have the task's data, so it must still get the task.
-      ...features.above(0, 'Task', { ...task, confinement: null }),
+      // A node of any version keeps a task `ready`, which is all that `prepared_ahead` needs.
+      ...features.above(0, 'Task', { ...task, confinement: null, prepared_ahead: false }),
       ...(checksRoutedPort(task) ? [READY_BY_ROUTE] : []),
       ...(hasForeignTemplate(task.spec.container_spec) ? [FOREIGN_TEMPLATES] : []),
     ];

@@ -125,6 +125,7 @@ export interface TaskInput {
   'checks_ports'?: (boolean);
   'quick_checks'?: (_swarm_v1_Task_QuickChecksInput);
   'awaited_member'?: (_swarm_v1_MemberWaitInput | null);
+  'prepared_ahead'?: (boolean);
   'data_epoch'?: (number | string | Long);
   '_stop_grace_period'?: "stop_grace_period";
 }
@@ -172,5 +173,6 @@ export interface Task {
   'checks_ports': (boolean);
   'quick_checks': (_swarm_v1_Task_QuickChecks);
   'awaited_member': (_swarm_v1_MemberWait | null);
+  'prepared_ahead': (boolean);
   'data_epoch': (number);
 }

@@ -1,0 +1,24 @@
+/** How long a new task waits for its first health check. Pure. */
+import type { Nanos } from '../../lib/clock.js';
+import type { ImageVolumes } from '../../proto/gen/swarm/v1/ImageVolumes.js';
+import type { TaskSpec, UpdateConfig } from '../../proto/types.js';
+import { hasOwnMonitor, healthRounds } from './monitor.js';
+
+export type ImageCheck = Pick<ImageVolumes, 'check_interval' | 'check_start_period'>;
+
+/** Whether a node may check a task before its engine does. `config`: that of the update or the rollback. */
+export function allowsQuickChecks({ container_spec: { labels } }: TaskSpec, config: UpdateConfig | null): boolean {
+  // Traefik sends no requests to a container whose health is `starting`.
+  return !hasOwnMonitor(config) && !Object.keys(labels).some((key) => key.startsWith('traefik.'));
+}
+
+/**
+ * Returns the interval, if the engine waits that long before its first check. Undefined: there is no check, or one with
+ * a start period, in which checks come sooner. As in the engine, the image gives what the service leaves unset.
+ */
+export function findFirstCheckDelay(task: TaskSpec, image: ImageCheck | undefined): Nanos | undefined {
+  const { test = [], interval = 0, start_period = 0 } = task.container_spec.healthcheck ?? {};
+  if (test[0] === 'NONE' || start_period || image?.check_start_period) return undefined;
+  if (image?.check_interval) return interval || image.check_interval;
+  return test.length > 0 ? healthRounds(task)?.interval : undefined;
+}

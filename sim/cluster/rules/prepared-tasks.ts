@@ -1,0 +1,34 @@
+/** The rules for tasks that an update prepares before their turn. */
+import type { Commit, StoreView } from '../../../manager/store/types.js';
+import { isOwnEnd, isWanted } from '../../../model/task/state.js';
+import type { Task } from '../../../proto/types.js';
+import { rule } from '../../context.js';
+
+export class PreparedTaskRules {
+  /** What has happened, so that a test can see that the rules had something to check. */
+  readonly counts = { prepared: 0 };
+
+  noteCommit({ events }: Commit, view: StoreView): void {
+    for (const { kind, action, object: task } of events) {
+      if (kind !== 'task' || action === 'remove' || !task.prepared_ahead) continue;
+      const story = (): string => `${task.id} is wanted ${task.desired_state}, and is ${task.status.state}`;
+      const hasActed = task.desired_state === 'running' || task.running_since !== '' || isOwnEnd(task.status.state);
+      rule(!hasActed, 'a prepared task neither starts nor fails', story);
+      if (action !== 'create') continue;
+      this.counts.prepared++;
+      checkCount(task, view);
+    }
+  }
+
+  checkAtRest(view: StoreView): void {
+    const left = [...view.tasks.values()].filter((task) => task.prepared_ahead);
+    rule(left.length === 0, 'prepared tasks go with their update', () => left.map(({ id }) => id).join(', '));
+  }
+}
+
+function checkCount({ service_id }: Task, view: StoreView): void {
+  const { spec, update_status: status } = view.services.get(service_id) ?? {};
+  const config = status?.state === 'rollback_started' ? spec?.rollback_config : spec?.update_config;
+  const count = [...view.tasks.byService(service_id)].filter((task) => task.prepared_ahead && isWanted(task)).length;
+  rule(count <= (config?.parallelism ?? 1), 'one batch is prepared', () => `${service_id} has ${count} such tasks`);
+}
